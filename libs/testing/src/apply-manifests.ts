@@ -10,8 +10,8 @@ import {
   parseApiVersion,
 } from '@orrery/api/objects';
 import type { DynamicClient, ServedResource } from '@orrery/client';
-import { type ManifestDocument, ManifestError, manifestsIn, parseManifests, readManifestPath } from '@orrery/cluster';
 import { checkOptionNames, conditionOf } from '@orrery/controller';
+import { type ManifestDocument, ManifestError, manifestsIn, parseManifests, readManifestPath } from '@orrery/manifests';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import { isServed } from './tested-controllers.ts';
 

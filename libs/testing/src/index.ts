@@ -1,4 +1,3 @@
-export { ManifestError } from '@orrery/cluster';
 export { SnapshotError } from '@orrery/control';
 export { ImportError, type ImportOptions } from '@orrery/control/import';
 export type { Diagnosis, ObjectReport, Problem, ProblemReport } from '@orrery/diagnosis';
@@ -14,6 +13,7 @@ export {
   type WhyStep,
 } from '@orrery/history';
 export { type LogLine, type LogPage, type LogQuery, LogQueryError, type UnavailableNode } from '@orrery/log-search';
+export { ManifestError } from '@orrery/manifests';
 export { ConditionNotMetError } from '@orrery/runtime';
 export type { ApplyOptions, Manifests } from './apply-manifests.ts';
 export { ClusterSnapshot } from './cluster-snapshot.ts';

@@ -16,7 +16,7 @@ import { createLogger, FileDisk, forEachBounded, type Host, systemHost, systemPr
 import { type ClusterNetwork, ORRERY_VERSION, startService } from '@orrery/service';
 import { lastStart, nodesOf } from '../clusters/last-start.driver.ts';
 import { removeExternalPods } from '../external-runtime/external-runtime.driver.ts';
-import { isClaimedByOther, machineBridge } from '../launcher/machine-network/machine-claim.driver.ts';
+import { isClaimedByOther, machineBridge } from '../host/machine-claim.driver.ts';
 import { ensureNamespaces, removeNamespaces } from '../launcher/machine-network/node-namespaces.driver.ts';
 import { closeUplink } from '../launcher/machine-network/node-uplink.ts';
 import { withOwnCgroup } from '../launcher/node-bootstrap/plan-node.ts';

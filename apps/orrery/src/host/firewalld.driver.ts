@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { machineBridge } from '../launcher/machine-network/machine-claim.driver.ts';
+import { machineBridge } from './machine-claim.driver.ts';
 
 /** firewalld rejects in an nftables table of its own, which no iptables rule overrides. */
 export const firewalldFix = `firewall-cmd --permanent --zone=trusted --add-interface=${machineBridge} && firewall-cmd --reload`;

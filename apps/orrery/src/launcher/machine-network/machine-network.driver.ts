@@ -3,7 +3,7 @@ import { loadBalancerCidr, nodeCidr, nodeCidrIpv6 } from '@orrery/cluster';
 import { IpNodeNetwork, routeProtocol, sinkDevice } from '@orrery/pod-network';
 import { CommandNotFoundError, FileDisk, forEachBounded, type Processes } from '@orrery/runtime';
 import { type ClusterNetwork, inEachFamily } from '@orrery/service';
-import { claimMachine, machineBridge } from './machine-claim.driver.ts';
+import { claimMachine, machineBridge } from '../../host/machine-claim.driver.ts';
 import { ipBatch, MachineNetworkError, mustRun } from './network-commands.ts';
 import { connectNode, ensureNamespaces } from './node-namespaces.driver.ts';
 import { openUplink } from './node-uplink.ts';

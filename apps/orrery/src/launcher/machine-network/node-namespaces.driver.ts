@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { machineIp, machineIpv6 } from '@orrery/cluster/basics';
 import { inNetwork, type Processes } from '@orrery/runtime';
 import type { NodeHost } from '@orrery/service';
-import { machineBridge } from './machine-claim.driver.ts';
+import { machineBridge } from '../../host/machine-claim.driver.ts';
 import { ipBatch, mustRun } from './network-commands.ts';
 
 /** What statfs says of a bound namespace file. */

@@ -10,7 +10,7 @@ import {
 import { forwarding, IpNodeNetwork, KernelParameters } from '@orrery/pod-network';
 import type { Disk, Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import { machineBridge } from './machine-claim.driver.ts';
+import { machineBridge } from '../../host/machine-claim.driver.ts';
 
 const chain = 'ORRERY-NODES';
 const rule = ['-m', 'comment', '--comment', 'orrery node traffic', '-j', chain];
