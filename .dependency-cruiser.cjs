@@ -29,7 +29,7 @@ const layers = [
   ],
   // Every app is a service but the command line.
   ['apps/(?!orrery/)[^/]+'],
-  ['libs/cluster', 'libs/testing', 'libs/sim', 'libs/explore'],
+  ['libs/cluster', 'libs/testing', 'libs/sim', 'libs/explore', 'libs/deploy'],
   ['apps/orrery'],
 ];
 

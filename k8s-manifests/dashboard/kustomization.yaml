@@ -1,4 +1,4 @@
-# Written by `npm run manifests` from tools/deploy.
+# Written by `npm run manifests` from libs/deploy.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

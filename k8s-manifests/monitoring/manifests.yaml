@@ -1,4 +1,4 @@
-# Written by `npm run manifests` from tools/deploy.
+# Written by `npm run manifests` from libs/deploy.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -1,4 +1,4 @@
-# Written by `npm run manifests` from tools/deploy.
+# Written by `npm run manifests` from libs/deploy.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { components, imageOf } from '../../tools/deploy/components.ts';
+import { components, imageOf } from '@orrery/deploy';
 import { TestMachine } from '../support/test-machine.ts';
 import { DeployedCluster, pagesOfNewPod } from './deployed-cluster.ts';
 import { DockerHost } from './docker-host.ts';

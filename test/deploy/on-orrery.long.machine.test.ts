@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { components } from '../../tools/deploy/components.ts';
+import { components } from '@orrery/deploy';
 import { succeeded } from '../support/orrery-command.ts';
 import { TestMachine } from '../support/test-machine.ts';
 import { DeployedCluster, pagesOfNewPod } from './deployed-cluster.ts';

@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { ensureClusterCertificates } from '@orrery/cluster';
+import { baseFiles, choicesOf, defaultFlags, partsOf } from '@orrery/deploy';
 import { invariant, MemoryDisk } from '@orrery/runtime';
-import { choicesOf, defaultFlags } from './choices.ts';
-import { partsOf } from './configuration.ts';
-import { baseFiles } from './kustomizations.ts';
 import { settingsPage, settingsPagePath } from './settings-page.ts';
 
 describe('a deployment', () => {

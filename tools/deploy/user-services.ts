@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { loadUserServices, type UserService } from '@orrery/cluster';
+import { components, type DeployedService } from '@orrery/deploy';
 import { ORRERY_VERSION } from '@orrery/service';
 import { bundleService } from './bundle-service.ts';
-import { components, type DeployedService } from './components.ts';
 
 /** Entries of a deployment's directory, and names of its objects and passwords. */
 const reservedNames = [

@@ -1,12 +1,15 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { sbomFile } from '@orrery/deploy';
 import { bundlePrograms } from '../bundle/bundle-programs.ts';
 import { bundleScript } from '../bundle/bundle-script.ts';
 import { programsFolder, releaseIn } from '../bundle/destination.ts';
 import { loadEntry } from '../bundle/load-product.cjs';
 import { builtInsImport, bundleBuiltIns } from '../bundle/node-20/older-node.ts';
+import { billOfMaterials } from './bill-of-materials.ts';
 import { writeDeclarations } from './declarations.ts';
+import { goExample } from './go-example.ts';
 import { helperFiles, licenseFiles, manualFolder, writeManual } from './package-manual.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -20,6 +23,7 @@ const files = [
   'apps/orrery/go-clock',
   'k8s-manifests/examples/hello.yaml',
   'k8s-manifests/experiments/dying-pods.yaml',
+  'libs/deploy/scripts',
   'proto/orrery',
 ];
 /** What runs before a bundle is loaded. */
@@ -48,6 +52,8 @@ export async function makePackageFolder(folder: string): Promise<void> {
   await bundlePrograms(releaseIn(dist));
   await bundleScript(releaseIn(dist), script, entries);
   await bundleBuiltIns(dist);
+  writeFileSync(join(dist, sbomFile), billOfMaterials());
+  writeFileSync(join(dist, 'go-operator.tar'), goExample());
   const doors = entries.map(({ specifier }) => specifier);
   writeDeclarations(folder, doors);
   writeManual(folder);

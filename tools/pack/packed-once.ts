@@ -12,6 +12,7 @@ const cache = join(root, 'node_modules/.cache/orrery/packed');
 const inputs = [
   'apps',
   'clients',
+  'examples/controller-runtime',
   'libs',
   'proto',
   'k8s-manifests',

@@ -11,6 +11,7 @@ import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 import { controlCommands } from './control/control-commands.ts';
 import { typesCommand } from './crd-types/types-command.ts';
 import { dashboardCommand } from './dashboard/dashboard-command.ts';
+import { deploymentCommands } from './deployment/deployment-commands.ts';
 import { envtestCommandFlags } from './envtest/envtest-flags.ts';
 import { etcdCommand } from './envtest/etcd-command.ts';
 import { exploreCommands } from './explore/explore-commands.ts';
@@ -91,6 +92,7 @@ export const commands: readonly Command[] = [
   }),
   statusCommand,
   dashboardCommand,
+  ...deploymentCommands,
   ...monitoringCommands,
   command({
     name: 'doctor',

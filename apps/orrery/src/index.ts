@@ -1,4 +1,4 @@
-/** What the image build needs of the command line; the rest has moved and stays for programs written against it. */
+/** These have moved, and stay for programs written against them. */
 /** @deprecated Import from `@orrery/certificates`. */
 export { CertificateAuthority, createSigningKey } from '@orrery/certificates';
 /** @deprecated Import from `@orrery/cluster`. */
@@ -24,4 +24,5 @@ export {
   type ServicePlan,
   services,
 } from '@orrery/cluster';
-export { machineProgramFiles } from './example-images/machine-program.driver.ts';
+/** @deprecated Import from `@orrery/deploy`. */
+export { machineProgramFiles } from '@orrery/deploy';

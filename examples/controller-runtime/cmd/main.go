@@ -3,6 +3,7 @@ package main
 
 import (
 	"log"
+	"os"
 
 	"k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -19,7 +20,9 @@ func main() {
 	manager, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{})
 	must(err)
 	must((&controller.WebsiteReconciler{Client: manager.GetClient()}).SetupWithManager(manager))
-	must(webhookv1.SetupWebsiteWebhookWithManager(manager))
+	if os.Getenv("ENABLE_WEBHOOKS") != "false" {
+		must(webhookv1.SetupWebsiteWebhookWithManager(manager))
+	}
 	must(manager.Start(ctrl.SetupSignalHandler()))
 }
 

@@ -1,9 +1,8 @@
 import { crc32 } from 'node:zlib';
 import type { ClusterLayout } from '@orrery/cluster/basics';
 import { buildImage, busyboxFiles, storeArchive } from '@orrery/container-runtime';
+import { helloImages, machineProgramFiles } from '@orrery/deploy';
 import { FileDisk, findProgram } from '@orrery/runtime';
-import { helloImages } from './hello-images.ts';
-import { machineProgramFiles } from './machine-program.driver.ts';
 
 /** Beside the archives: what they were built from. */
 const stampFile = 'hello.stamp';

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Processes } from '@orrery/runtime';
-import { MachineNetworkError, mustRun } from '../launcher/machine-network/network-commands.ts';
+import { MachineNetworkError, mustRun } from './network-commands.ts';
 
 /**
  * The cluster's bridge on the machine: pods hang on it where the machine is the node, nodes otherwise. It is also the lock on the cluster's address

@@ -1,4 +1,4 @@
-# Written by `npm run manifests` from tools/deploy.
+# Written by `npm run manifests` from libs/deploy.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -4,7 +4,7 @@ import { IpNodeNetwork, routeProtocol, sinkDevice } from '@orrery/pod-network';
 import { CommandNotFoundError, FileDisk, forEachBounded, type Processes } from '@orrery/runtime';
 import { type ClusterNetwork, inEachFamily } from '@orrery/service';
 import { claimMachine, machineBridge } from '../../host/machine-claim.driver.ts';
-import { ipBatch, MachineNetworkError, mustRun } from './network-commands.ts';
+import { ipBatch, MachineNetworkError, mustRun } from '../../host/network-commands.ts';
 import { connectNode, ensureNamespaces } from './node-namespaces.driver.ts';
 import { openUplink } from './node-uplink.ts';
 

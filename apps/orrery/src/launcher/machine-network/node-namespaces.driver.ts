@@ -4,7 +4,7 @@ import { machineIp, machineIpv6 } from '@orrery/cluster/basics';
 import { inNetwork, type Processes } from '@orrery/runtime';
 import type { NodeHost } from '@orrery/service';
 import { machineBridge } from '../../host/machine-claim.driver.ts';
-import { ipBatch, mustRun } from './network-commands.ts';
+import { ipBatch, mustRun } from '../../host/network-commands.ts';
 
 /** What statfs says of a bound namespace file. */
 const namespaceFileSystem = 0x6e736673;

@@ -12,8 +12,8 @@ import {
   nodesFolder,
   ports,
   replicasOf,
-} from './components.ts';
-import type { Part } from './configuration.ts';
+} from '../plan/components.ts';
+import type { Part } from '../plan/configuration.ts';
 
 /** A Compose file with a container for each program of each replica. The first API server is published on loopback. */
 export function composeFile(parts: readonly Part[], choices: Choices): object {

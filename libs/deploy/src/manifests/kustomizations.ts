@@ -6,8 +6,8 @@ import {
   localRegistry,
   nodeHost,
   replicasOf,
-} from './components.ts';
-import type { Part } from './configuration.ts';
+} from '../plan/components.ts';
+import type { Part } from '../plan/configuration.ts';
 import { baseVariables, objectsOf, singleObjects, workloadKindOf } from './manifests.ts';
 import { exporterProgram, monitorsOf } from './monitors.ts';
 import { rulesAndBoards } from './rules-and-boards.ts';
@@ -15,7 +15,7 @@ import { yamlOf } from './yaml-of.ts';
 
 type Files = Record<string, string>;
 
-const notice = '# Written by `npm run manifests` from tools/deploy.\n';
+const notice = '# Written by `npm run manifests` from libs/deploy.\n';
 
 /** By path below `k8s-manifests`: the base and the monitors of each component, the overlays, and the rules and boards. They lack only the Secrets. */
 export function baseFiles(all = components): Files {

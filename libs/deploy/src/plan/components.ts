@@ -137,6 +137,14 @@ export function componentsOf(choices: Choices): Component[] {
   return [...components, ...choices.services.map(({ component }) => component)];
 }
 
+/** Those that belong to the chosen topology and kind of containers. */
+export function chosenComponents(choices: Choices): Component[] {
+  return componentsOf(choices).filter(
+    ({ containers = choices.containers, topology = choices.topology }) =>
+      containers === choices.containers && topology === choices.topology,
+  );
+}
+
 /** Names of a component's replicas, where they are numbered or run by Compose. */
 export function replicasOf(name: string, { topology, nodes }: Pick<Choices, 'topology' | 'nodes'>): string[] {
   const { haReplicas = 1, perNode } = components.find((component) => component.name === name) ?? {};

@@ -1,6 +1,6 @@
 import { ORRERY_VERSION } from '@orrery/service';
-import { type Choices, type Component, nodeHost, replicasOf } from './components.ts';
-import type { Part } from './configuration.ts';
+import { type Choices, type Component, nodeHost, replicasOf } from '../plan/components.ts';
+import type { Part } from '../plan/configuration.ts';
 import { baseVariables, objectsOf } from './manifests.ts';
 import { monitorsOf } from './monitors.ts';
 import { yamlOf } from './yaml-of.ts';

@@ -14,7 +14,7 @@ import {
   portsOf,
   programFileOf,
   userId,
-} from './components.ts';
+} from '../plan/components.ts';
 
 /** What differs between deployments. A base has the defaults, the chart has expressions. */
 export interface Variables {

@@ -20,6 +20,7 @@ import {
   brokerHostsOf,
   type Choices,
   type Component,
+  chosenComponents,
   componentsOf,
   configFileOf,
   configFolder,
@@ -66,9 +67,7 @@ const realNetwork: ClusterNetwork = {
 /** The parts of a cluster, in the order of `components`. */
 export function partsOf(choices: Choices, secrets: Secrets): Part[] {
   const plans = plansOf(choices, secrets);
-  return componentsOf(choices).flatMap((component) => {
-    if ((component.containers ?? choices.containers) !== choices.containers) return [];
-    if ((component.topology ?? choices.topology) !== choices.topology) return [];
+  return chosenComponents(choices).flatMap((component) => {
     if (component.name === nodeHost) return [{ component, files: {} }];
     if (!runsServices(component)) {
       const files = { ...busFiles(secrets.broker.server, secrets), 'nats.conf': brokerFile(choices, secrets) };

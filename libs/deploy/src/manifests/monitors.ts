@@ -9,7 +9,7 @@ import {
   programFileOf,
   replicasOf,
   runsServices,
-} from './components.ts';
+} from '../plan/components.ts';
 import { selectorOf, type Variables } from './manifests.ts';
 
 /** Pods of namespaces with this label may read the metrics. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Flags } from './choices.ts';
+import type { Flags } from '../plan/choices.ts';
 
 /** What a deployment's folder keeps for the next run and for `npm run images`, beside its certificates. */
 export interface State {

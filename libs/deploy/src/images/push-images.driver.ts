@@ -1,8 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { localRegistry } from './components.ts';
+import { UsageError } from '@orrery/cluster/basics';
+import { localRegistry } from '../plan/components.ts';
 
 /** Copies images of an OCI layout to a registry, with their digests. skopeo knows the logins of Docker and Podman, and which layers are there already. */
-export function pushImages(layout: string, references: readonly string[], registry: string): void {
+export function pushImages(
+  layout: string,
+  references: readonly string[],
+  registry: string,
+  report: (text: string) => void,
+): void {
   const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])([:/]|$)/.test(registry);
   for (const reference of references) {
     const target = registry + reference.slice(localRegistry.length);
@@ -14,8 +20,9 @@ export function pushImages(layout: string, references: readonly string[], regist
         stdio: 'inherit',
       },
     );
-    if (error) throw new Error('--push needs skopeo; on Debian and Ubuntu: apt-get install skopeo', { cause: error });
-    if (status !== 0) throw new Error(`${target} was not pushed`);
-    process.stdout.write(`pushed ${target}\n`);
+    if (error)
+      throw new UsageError('--push needs skopeo; on Debian and Ubuntu: apt-get install skopeo', { cause: error });
+    if (status !== 0) throw new UsageError(`${target} was not pushed`);
+    report(`pushed ${target}`);
   }
 }

@@ -1,20 +1,27 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { delimiter, join, relative } from 'node:path';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, delimiter, join } from 'node:path';
+import { UsageError } from '@orrery/cluster/basics';
 import { buildImages, busyboxFiles, type ImageRecipe } from '@orrery/container-runtime';
-import { machineProgramFiles } from '@orrery/orrery';
 import { ORRERY_VERSION } from '@orrery/service';
-import { helloImages } from '../../apps/orrery/src/example-images/hello-images.ts';
-import { bundlePrograms } from '../bundle/bundle-programs.ts';
-import { releaseIn } from '../bundle/destination.ts';
-import { licenseFiles } from '../pack/package-manual.ts';
-import { components, dataFolder, imageOf, localRegistry, nodeHost, programFileOf, userId } from './components.ts';
-import { bundleFileOf, readState } from './deployment-state.ts';
+import { bundleFileOf, readState } from '../directory/deployment-state.driver.ts';
+import { components, dataFolder, imageOf, localRegistry, nodeHost, programFileOf, userId } from '../plan/components.ts';
+import { helloImages } from './hello-images.ts';
+import { machineProgramFiles } from './machine-program.driver.ts';
 
 type Files = ImageRecipe['files'];
 
-const root = join(import.meta.dirname, '../..');
+/** Orrery's own files for the images. */
+export interface Distribution {
+  /** A directory with the release bundles of the programs and `sbomFile`, such as the package's `dist`. */
+  readonly programs: string;
+  /** Paths. */
+  readonly licenses: readonly string[];
+}
+
+export const sbomFile = 'sbom.cdx.json';
+
+/** What the package has for importers, and its compile cache, which is the host's. */
+const notForServices = /^types\/|\/programs\/(compiled\/|product\.)/;
 const home = '/opt/orrery';
 
 const mounting = ['mount', 'umount', 'losetup', 'du', 'e2fsck', 'mkfs.ext4', 'resize2fs'];
@@ -40,15 +47,21 @@ const toolsByProgram: Readonly<Record<string, readonly string[]>> = {
 const networkPlugins = ['bridge', 'host-local', 'loopback', 'portmap', 'bandwidth'];
 
 /**
- * The image of each program, of the user's services in the folder `deployment`, and `orrery`, which is a whole cluster; or of `only` that one.
+ * The image of each program, of the user's services in the folder `deployment`, and `orrery`, which is a whole cluster; or of `only` those.
  * Throws where the machine lacks a program that goes into them.
  */
-export async function imageRecipes(only?: string, deployment?: string): Promise<ImageRecipe[]> {
+export async function imageRecipes(
+  { programs, licenses }: Distribution,
+  only?: readonly string[],
+  deployment?: string,
+): Promise<ImageRecipe[]> {
+  if (process.platform !== 'linux') throw new UsageError("images are made of this host's binaries: it must run Linux");
   const ofUser = userImagesIn(deployment);
-  const all = [...new Set([...components.flatMap(({ programs }) => programs), 'orrery', ...ofUser.keys()])];
-  if (only !== undefined && !all.includes(only)) throw new Error(`--service takes ${all.join(', ')}, not "${only}"`);
+  const all = [...new Set([...components.flatMap((component) => component.programs), 'orrery', ...ofUser.keys()])];
+  const unknown = only?.find((name) => !all.includes(name));
+  if (unknown !== undefined) throw new UsageError(`--service takes ${all.join(', ')}, not "${unknown}"`);
   const base: Files = {
-    ...Object.fromEntries(licenseFiles.map((name) => [`${home}/${name}`, { content: readFileSync(join(root, name)) }])),
+    ...Object.fromEntries(licenses.map((path) => [`${home}/${basename(path)}`, { content: readFileSync(path) }])),
     '/etc/passwd': { content: `orrery:x:${userId}:${userId}::${dataFolder}:/bin/false\n` },
     // Docker gives a new volume the mode of this folder.
     [dataFolder]: { folderMode: 0o1777 },
@@ -57,7 +70,7 @@ export async function imageRecipes(only?: string, deployment?: string): Promise<
   // busybox' own shell would prefer its applets to the programs on the path.
   const shell = { ...busybox, ...(await toolFiles(['sh', 'nsenter', 'stat'])), ...base, ...script('on-node') };
   const node = [base, await machineProgramFiles(process.execPath)];
-  const service = [...node, await bundleFiles()];
+  const service = [...node, bundleFiles(programs)];
   const layersOf = async (program: string): Promise<Files[]> => {
     if (program === 'nats') return [base, await toolFiles(['nats-server'])];
     if (program === 'orrery') return [...service, shell];
@@ -72,7 +85,7 @@ export async function imageRecipes(only?: string, deployment?: string): Promise<
     return [...service, shell, { ...tools, ...(program === 'container-runtime' && pluginFiles()) }];
   };
   const recipes: ImageRecipe[] = [];
-  for (const program of only === undefined ? all : [only]) {
+  for (const program of only ?? all) {
     const own = ofUser.get(program);
     recipes.push({ ...recipeOf(program, own ? [...node, own.files] : await layersOf(program)), ...own });
   }
@@ -83,7 +96,7 @@ export async function imageRecipes(only?: string, deployment?: string): Promise<
 function userImagesIn(folder?: string): Map<string, Pick<ImageRecipe, 'reference' | 'files' | 'entrypoint'>> {
   if (folder === undefined) return new Map();
   const state = readState(folder);
-  if (state === undefined) throw new Error(`--deployment: ${folder} holds no deployment`);
+  if (state === undefined) throw new UsageError(`--deployment: ${folder} holds no deployment`);
   const main = `${home}/main.mjs`;
   return new Map(
     state.services?.map(({ name, tag }) => {
@@ -109,7 +122,9 @@ function recipeOf(program: string, layers: readonly Files[]): ImageRecipe {
 }
 
 function script(name: string): Files {
-  return { [`/bin/${name}`]: { content: readFileSync(join(import.meta.dirname, `${name}.sh`)), mode: 0o755 } };
+  return {
+    [`/bin/${name}`]: { content: readFileSync(new URL(`../../scripts/${name}.sh`, import.meta.url)), mode: 0o755 },
+  };
 }
 
 async function toolFiles(names: readonly string[]): Promise<Files> {
@@ -141,31 +156,14 @@ function find(
 ): string {
   const path = folders.map((folder) => join(folder, name)).find(existsSync);
   if (path === undefined)
-    throw new Error(`images are made of this machine's programs, and it lacks ${name}; npm run setup installs them`);
+    throw new UsageError(`images are made of this host's binaries, and it lacks ${name}; install it`);
   return path;
 }
 
 /** The bundles of all services, which have most of their parts in common. */
-async function bundleFiles(): Promise<Files> {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-images-'));
-  try {
-    await bundlePrograms(releaseIn(folder));
-    writeFileSync(join(folder, 'package.json'), '{"type":"module"}\n');
-    writeFileSync(join(folder, 'sbom.cdx.json'), billOfMaterials());
-    const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map(({ parentPath, name }) => join(parentPath, name));
-    return Object.fromEntries(
-      paths.map((path) => [join(home, relative(folder, path)), { content: readFileSync(path) }]),
-    );
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-/** The npm packages as CycloneDX, without the time, the serial number and the checkout's name, which would change the digest. */
-function billOfMaterials(): string {
-  const args = ['sbom', '--sbom-format=cyclonedx', '--omit=dev', '--package-lock-only'];
-  const bill = JSON.parse(execFileSync('npm', args, { cwd: root, encoding: 'utf8', maxBuffer: 1 << 26 })) as object;
-  return JSON.stringify({ ...bill, serialNumber: undefined, metadata: undefined, dependencies: undefined });
+function bundleFiles(folder: string): Files {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((path) => !notForServices.test(path) && statSync(join(folder, path)).isFile())
+    .sort();
+  return Object.fromEntries(paths.map((path) => [join(home, path), { content: readFileSync(join(folder, path)) }]));
 }

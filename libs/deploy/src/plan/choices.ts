@@ -1,14 +1,10 @@
-import { isAbsolute, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
+import { isAbsolute } from 'node:path';
+import { UsageError } from '@orrery/cluster/basics';
 import { type Choices, localRegistry, nodesFolder } from './components.ts';
 
-/** The flags of `npm run deployment` as they are typed; a folder keeps those of its last run. */
+/** The flags of a deployment as they are typed; a folder keeps those of its last run. */
 export type Flags = Readonly<Record<Exclude<keyof Choices, 'nodeFolder' | 'services'> | 'node-folder', string>>;
 
-export const usage =
-  'usage: npm run deployment -- FOLDER [--topology dev|ha] [--containers simulated|runc] [--nodes N]\n' +
-  '         [--namespace NAME] [--server URL] [--registry HOST[/PATH]] [--node-folder PATH]\n' +
-  '         [--service FILE]… [--reset service]';
 export const defaultFlags: Flags = {
   topology: 'dev',
   containers: 'simulated',
@@ -29,36 +25,25 @@ export interface Command {
   readonly serviceFiles: readonly string[] | undefined;
 }
 
-const serviceOptions = { service: { type: 'string', multiple: true }, reset: { type: 'string' } } as const;
-
-export function parseCommand(args: string[]): Command {
-  const options = Object.fromEntries(Object.keys(defaultFlags).map((name) => [name, { type: 'string' } as const]));
-  const {
-    positionals: [folder, ...more],
-    values: { service, reset, ...flags },
-  } = parseArgs({ args, options: { ...options, ...serviceOptions }, allowPositionals: true });
-  if (!folder || more.length > 0) throw new Error('name one folder');
-  if (reset !== undefined && reset !== 'service') throw new Error(`--reset takes service, not "${reset}"`);
-  return { folder, flags, serviceFiles: service?.map((file) => resolve(file)) ?? (reset && []) };
-}
-
 /** Throws an error that names the wrong flag. */
 export function choicesOf(flags: Flags, services: Choices['services'] = []): Choices {
   const { topology, containers, nodes, namespace, server } = flags;
   if (containers !== 'simulated' && containers !== 'runc')
-    throw new Error(`--containers is simulated or runc, not "${containers}"`);
-  if (topology !== 'dev' && topology !== 'ha') throw new Error(`--topology is dev or ha, not "${topology}"`);
-  if (!/^\d+$/.test(nodes) || Number(nodes) > nodesMax) throw new Error(`--nodes is 0 to ${nodesMax}, not "${nodes}"`);
+    throw new UsageError(`--containers is simulated or runc, not "${containers}"`);
+  if (topology !== 'dev' && topology !== 'ha') throw new UsageError(`--topology is dev or ha, not "${topology}"`);
+  if (!/^\d+$/.test(nodes) || Number(nodes) > nodesMax)
+    throw new UsageError(`--nodes is 0 to ${nodesMax}, not "${nodes}"`);
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace))
-    throw new Error(`--namespace takes up to 63 lower-case letters, digits and inner hyphens, not "${namespace}"`);
+    throw new UsageError(`--namespace takes up to 63 lower-case letters, digits and inner hyphens, not "${namespace}"`);
   const url = URL.parse(server);
-  if (url?.protocol !== 'https:') throw new Error(`--server is a URL like ${defaultFlags.server}, not "${server}"`);
+  if (url?.protocol !== 'https:')
+    throw new UsageError(`--server is a URL like ${defaultFlags.server}, not "${server}"`);
   if (containers === 'runc' && Number(nodes) === 0)
-    throw new Error('--nodes is at least 1 with --containers runc, not "0"');
+    throw new UsageError('--nodes is at least 1 with --containers runc, not "0"');
   const nodeFolder = flags['node-folder'] || `${nodesFolder}/${namespace}`;
   // Compose would read more into the others.
   if (!isAbsolute(nodeFolder) || /[:$]/.test(nodeFolder) || nodeFolder.split('/').includes('..'))
-    throw new Error(`--node-folder is an absolute path without "..", ":" and "$", not "${nodeFolder}"`);
+    throw new UsageError(`--node-folder is an absolute path without "..", ":" and "$", not "${nodeFolder}"`);
   const registry = registryOf('--registry', flags.registry);
   return { topology, containers, nodes: Number(nodes), namespace, server: url, registry, nodeFolder, services };
 }
@@ -69,5 +54,5 @@ export function registryOf(flag: string, text: string): string {
   // A first word without a dot or a port would be an account at Docker Hub.
   const isHost = /^([a-z0-9.-]+|\[[0-9a-f:]+\])(:\d+)?$/i.test(host) && /[.:]|^localhost$/.test(host);
   if (isHost && path.every((word) => /^[a-z0-9]+([._-]+[a-z0-9]+)*$/.test(word))) return [host, ...path].join('/');
-  throw new Error(`${flag} is a host and a lower-case path, like registry.example:5000/team, not "${text}"`);
+  throw new UsageError(`${flag} is a host and a lower-case path, like registry.example:5000/team, not "${text}"`);
 }

@@ -1,0 +1,50 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { UsageError } from '@orrery/cluster/basics';
+import {
+  choicesOf,
+  chosenComponents,
+  defaultFlags,
+  imageRecipes,
+  localRegistry,
+  readState,
+  sbomFile,
+  writeDeployment,
+  writeImages,
+} from '@orrery/deploy';
+import type { Call } from '../command-line/command.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import type { deploymentFlags } from './deployment-commands.ts';
+
+/** The package's `dist`, or the root of a checkout. */
+const programs = fileURLToPath(new URL('../../../..', import.meta.url));
+
+/** `orrery deployment write`. */
+export async function write({ operands: [folder = ''], given = {}, terminal }: Call<typeof deploymentFlags>) {
+  const flags = Object.fromEntries(Object.entries(given).filter(([name]) => name in defaultFlags));
+  await writeDeployment({ folder, flags, serviceFiles: undefined }, async (files) => {
+    if (files.length === 0 && !('service' in given)) return [];
+    throw new UsageError('a deployment with --service needs a bundler: use npm run deployment in a checkout of Orrery');
+  });
+  terminal.result({ directory: folder }, `written to ${folder}, with the cluster's keys`);
+}
+
+/** `orrery deployment images`. */
+export async function images(directory: string, pushes: boolean, terminal: Terminal): Promise<void> {
+  const state = readState(directory);
+  if (state === undefined) throw new UsageError(`${directory} holds no deployment; orrery deployment write makes one`);
+  const choices = choicesOf({ ...defaultFlags, ...state.flags });
+  if (pushes && choices.registry === localRegistry)
+    throw new UsageError('--push needs a registry: name it with orrery deployment write --registry');
+  if (!existsSync(join(programs, sbomFile)))
+    throw new UsageError('images are built from the installed package; in a checkout, use npm run images');
+  const names = new Set(chosenComponents(choices).flatMap((component) => component.programs));
+  for (const { name } of state.services ?? []) names.add(name);
+  const licenses = ['LICENSE', 'NOTICE'].map((name) => join(programs, '..', name));
+  const recipes = await imageRecipes({ programs, licenses }, [...names], directory);
+  const target = join(directory, 'images.tar');
+  const lines: string[] = [];
+  writeImages(recipes, { target, registry: pushes ? choices.registry : undefined }, (text) => lines.push(text));
+  terminal.result({ archive: target, images: recipes.map(({ reference }) => reference) }, lines.join('\n'));
+}

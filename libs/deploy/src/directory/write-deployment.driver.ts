@@ -1,0 +1,93 @@
+import { randomBytes } from 'node:crypto';
+import { chmodSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { apiServerNames, ensureClusterCertificates, kubeconfig, UsageError } from '@orrery/cluster';
+import { FileDisk, invariant } from '@orrery/runtime';
+import { chartFiles, chartValues } from '../manifests/chart.ts';
+import { composeFile } from '../manifests/compose.ts';
+import { baseFiles, overlayFiles } from '../manifests/kustomizations.ts';
+import { yamlOf } from '../manifests/yaml-of.ts';
+import { type Command, choicesOf, defaultFlags } from '../plan/choices.ts';
+import { brokerHostsOf, type Choices, componentsOf, replicasOf } from '../plan/components.ts';
+import { apiServiceIp, chaosFiles, partsOf, type Secrets } from '../plan/configuration.ts';
+import { bundleFileOf, readState, writeState } from './deployment-state.driver.ts';
+import { writeFiles } from './write-files.driver.ts';
+
+/** Bundles the files of `--service`. */
+export type ServiceBundler = (files: readonly string[]) => Promise<Choices['services']>;
+
+/**
+ * Writes a directory from which a cluster is deployed: its secrets, a Kustomize overlay for each component, a Helm chart, a Compose file and a kubeconfig.
+ * A second run keeps the secrets. Throws `UsageError`.
+ */
+export async function writeDeployment(command: Command, deployedServices: ServiceBundler): Promise<Choices> {
+  const { folder } = command;
+  const { choices, passwordKey } = await claimFolder(command, deployedServices);
+  writeParts(folder, choices, { passwordKey, ...(await certificatesIn(folder, choices)) });
+  return choices;
+}
+
+async function claimFolder(
+  { folder, flags: given, serviceFiles }: Command,
+  deployedServices: ServiceBundler,
+): Promise<{ choices: Choices; passwordKey: string }> {
+  const last = readState(folder);
+  if (!last && existsSync(folder) && readdirSync(folder).length > 0)
+    throw new UsageError(`${folder} is not empty and holds no deployment`);
+  const flags = { ...defaultFlags, ...last?.flags, ...given };
+  const files = serviceFiles ?? last?.services?.map(({ file }) => file) ?? [];
+  const choices = choicesOf(flags, await deployedServices(files));
+  if (last && last.flags.topology !== flags.topology)
+    throw new UsageError(
+      `${folder} has the topology ${last.flags.topology}, and storage keeps its members: take a new folder`,
+    );
+  const lastContainers = last && (last.flags.containers ?? defaultFlags.containers);
+  if (lastContainers && lastContainers !== flags.containers)
+    throw new UsageError(
+      `${folder} has --containers ${lastContainers}, and a cluster keeps its addresses: take a new folder`,
+    );
+  const passwordKey = last?.passwordKey ?? randomBytes(32).toString('hex');
+  mkdirSync(folder, { recursive: true });
+  chmodSync(folder, 0o700);
+  const services = choices.services.map(({ definition: { name, file }, component: { tag } }) => ({ name, file, tag }));
+  writeState(folder, { flags, passwordKey, services });
+  return { choices, passwordKey };
+}
+
+async function certificatesIn(folder: string, choices: Choices): Promise<Omit<Secrets, 'passwordKey'>> {
+  const host = choices.server.hostname.replace(/^\[|\]$/g, '');
+  const isReal = choices.containers === 'runc';
+  const names = ['apiserver', `apiserver.${choices.namespace}.svc`, host, ...(isReal ? [apiServiceIp] : [])];
+  const certificates = await ensureClusterCertificates(new FileDisk(folder), {
+    apiserver: [...new Set([...apiServerNames(), ...names])],
+    hasMetricsServer: isReal,
+    nodes: Object.fromEntries(replicasOf('node', choices).map((node) => [node, []])),
+    broker: [...brokerHostsOf(choices), '127.0.0.1'],
+  });
+  invariant(certificates.broker, 'a broker with a name has certificates');
+  return { certificates, broker: certificates.broker };
+}
+
+function writeParts(folder: string, choices: Choices, secrets: Secrets): void {
+  const { authority, admin } = secrets.certificates;
+  const parts = partsOf(choices, secrets);
+  // A copy, so that the folder works without the checkout.
+  writeFiles(join(folder, 'bases'), baseFiles(componentsOf(choices)));
+  writeFiles(join(folder, 'chart'), chartFiles(componentsOf(choices)));
+  writeFiles(folder, {
+    '.gitignore': '*\n',
+    ...overlayFiles(parts, choices),
+    ...Object.fromEntries(choices.services.map(({ definition, bundle }) => [bundleFileOf(definition.name), bundle])),
+    ...chaosFiles(resolve(folder), choices, secrets),
+    'values.yaml': yamlOf(chartValues(parts, choices)),
+    'compose.yaml': yamlOf(composeFile(parts, choices)),
+  });
+  const access = {
+    cluster: 'orrery-deployed',
+    server: choices.server.origin,
+    certificateAuthority: authority.certificate,
+  };
+  writeFileSync(join(folder, 'kubeconfig'), kubeconfig({ ...access, user: 'kubernetes-admin', ...admin }), {
+    mode: 0o600,
+  });
+}
