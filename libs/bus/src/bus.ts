@@ -100,6 +100,7 @@ export interface LogEntry {
   readonly data: Uint8Array;
 }
 
+/** The subjects and limits of a log. */
 export interface LogOptions {
   /** Subjects of this log; an entry with another subject is refused. */
   readonly subjects: readonly string[];
@@ -134,24 +135,31 @@ export type MessageHandler = (message: Message) => void | Promise<void>;
 export type RequestHandler = (message: Message) => Uint8Array | Promise<Uint8Array>;
 export type StreamHandler = (message: Message, signal: AbortSignal) => AsyncIterable<Uint8Array>;
 
+/** Options of `bus.subscribe`. */
 export interface SubscribeOptions {
+  /** Each message goes to one member of this queue group. */
   readonly queue?: string;
   /** Messages that may wait for the handler; beyond it the oldest is dropped and logged. Default 65,536. */
   readonly pendingMax?: number;
 }
 
+/** Options of `bus.serve` and `serveMany`. */
 export interface ServeOptions {
+  /** Each request goes to one member of this queue group. */
   readonly queue?: string;
   /** Requests handled at once; more wait. Default 1,024. */
   readonly concurrencyMax?: number;
 }
 
+/** Options of `bus.request`. */
 export interface RequestOptions {
   /** Default 5,000. */
   readonly timeoutMs?: number;
+  /** Aborting it ends the wait. */
   readonly signal?: AbortSignal;
 }
 
+/** Options of `bus.requestMany`. */
 export interface StreamRequestOptions extends RequestOptions {
   /**
    * The reader needs the whole reply before it does anything: a short one then comes in one message instead of a stream, and the responder may

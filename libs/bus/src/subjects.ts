@@ -24,7 +24,10 @@ export interface RegistrySubject {
 
 /** The subjects of one cluster, as listed in docs/architecture. */
 export class Subjects {
-  constructor(readonly cluster: string) {}
+  constructor(
+    /** The first token of every subject. */
+    readonly cluster: string,
+  ) {}
 
   /** Raft messages to one storage member. */
   raft(member: string): string {
@@ -96,6 +99,7 @@ export class Subjects {
     return tokenName(subject.slice(subject.lastIndexOf('.') + 1));
   }
 
+  /** Of one object's entries in the registry log. */
   registry(subject: RegistrySubject): string {
     const { group, resource, route, namespace, name } = subject;
     const tokens = [group === '' ? 'core' : group, resource, route, namespace, name].map(subjectToken);
@@ -109,6 +113,7 @@ export class Subjects {
     return route === undefined ? `${head}.>` : `${head}.${subjectToken(route)}.>`;
   }
 
+  /** Matches all entries of the registry log. */
   registryOfAll(): string {
     return `${this.cluster}.registry.>`;
   }
@@ -128,6 +133,7 @@ export class Subjects {
     return `${this.cluster}.control.${subjectToken(service)}.${subjectToken(instance)}`;
   }
 
+  /** Where an instance takes injected faults. */
   chaos(service: string, instance: string): string {
     return `${this.cluster}.chaos.${subjectToken(service)}.${subjectToken(instance)}`;
   }

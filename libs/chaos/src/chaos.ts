@@ -20,9 +20,13 @@ export interface InjectOptions extends RoundListener {
 
 /** A fault that an instance has now. */
 export interface ActiveFault {
+  /** As `orrery status` names it. */
   readonly instance: string;
+  /** The fault as text. */
   readonly fault: string;
+  /** Until it expires. */
   readonly remaining: Milliseconds;
+  /** How often it has struck so far. */
   readonly strikes: number;
 }
 

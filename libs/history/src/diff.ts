@@ -10,19 +10,25 @@ import {
 } from './history.ts';
 import { isSecret, maskedData, objectOf } from './mask-secrets.ts';
 
+/** How one object differs between two revisions. */
 export interface ObjectDiff extends ObjectRef {
   /** `REPLACED`: deleted, and created again with the same name. */
   readonly type: Change['type'] | 'REPLACED';
   /** Its resourceVersions; absent where it did not exist. */
   readonly before?: number;
+  /** Its later resourceVersion; absent if it was deleted. */
   readonly after?: number;
   /** Empty for added, deleted and encrypted objects, and for a saved recording's Secret whose values were written. */
   readonly fields: readonly FieldChange[];
 }
 
+/** What changed between two revisions. */
 export interface Diff {
+  /** The revision that is compared from. */
   readonly from: number;
+  /** The revision that is compared to. */
   readonly to: number;
+  /** Those that differ. */
   readonly objects: readonly ObjectDiff[];
 }
 

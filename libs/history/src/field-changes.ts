@@ -7,7 +7,9 @@ import { maskSecrets } from './mask-secrets.ts';
 export interface FieldChange {
   /** `spec.containers[web].image`, `metadata.labels["app.kubernetes.io/name"]`. */
   readonly path: string;
+  /** Absent for an added field. */
   readonly before?: unknown;
+  /** Absent for a removed field. */
   readonly after?: unknown;
 }
 

@@ -4,9 +4,13 @@ import type { Operation } from './operation.ts';
 
 /** An object by its storage resource. `group` is empty for the core group, `namespace` for cluster-scoped objects. */
 export interface ObjectRef {
+  /** The API group; empty for the core group. */
   readonly group: string;
+  /** The plural, as in a URL: `deployments`. */
   readonly resource: string;
+  /** Empty for a cluster-scoped object. */
   readonly namespace: string;
+  /** The object's `metadata.name`. */
   readonly name: string;
 }
 
@@ -21,6 +25,7 @@ export interface ObjectVersion extends ObjectRef {
   readonly object: Uint8Array;
 }
 
+/** Who made a write, and which changes led to it. */
 export type Cause = registryv1.Cause;
 
 /** One write. For a deletion, `object` is the last state. */

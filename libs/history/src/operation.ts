@@ -15,7 +15,9 @@ export const operationKinds = [
 
 /** What a user did to the cluster as a whole. */
 export interface OperationDescription {
+  /** Which operation it is, such as an advance or a restore. */
   readonly kind: (typeof operationKinds)[number];
+  /** Who requested it. */
   readonly user: string;
   /** The duration of an advance, the snapshot of a restore, the origin of a fork or import, a fault as the command line has it, or an experiment's name. */
   readonly subject?: string | undefined;
@@ -29,6 +31,7 @@ export interface OperationDescription {
   readonly versions?: { readonly from: string; readonly to: string } | undefined;
   /** Of an experiment. */
   readonly question?: string | undefined;
+  /** Of an experiment that has ended. */
   readonly verdict?: string | undefined;
 }
 
@@ -36,6 +39,7 @@ export interface OperationDescription {
 export interface Operation extends OperationDescription {
   /** Operations sort by it in the order in which they began. */
   readonly id: string;
+  /** The revision and time at which it began. */
   readonly start: Moment;
   /** Absent while it runs, and for good if its process was killed. */
   readonly end?: Moment | undefined;

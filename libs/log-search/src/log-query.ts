@@ -13,17 +13,21 @@ export interface LogQuery {
   readonly regex?: string | undefined;
   /** Default: both, or the one that the other fields imply. */
   readonly origin?: 'pods' | 'services' | undefined;
+  /** Only pods in this namespace. */
   readonly namespace?: string | undefined;
   /** `app=web,tier!=db`, on the labels that the pod had when it logged. */
   readonly labelSelector?: string | undefined;
   /** A pod's name, or its start up to a hyphen: `web` matches `web-7d4b9-x2x5q`. */
   readonly pod?: string | undefined;
+  /** Only containers of this name. */
   readonly container?: string | undefined;
   /** One of Orrery's services, or an instance: `kubelet`, `kubelet-node-1`. */
   readonly service?: string | undefined;
+  /** Only pods on this node. */
   readonly node?: string | undefined;
   /** A duration ago (`10m`) or an RFC 3339 time; inclusive. */
   readonly since?: string | undefined;
+  /** The end of the time range, written as `since` is. */
   readonly until?: string | undefined;
   /** The newest so many matches. Default 1,000; at most 10,000. */
   readonly limit?: number | undefined;

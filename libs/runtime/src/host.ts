@@ -10,14 +10,19 @@ import type { SpanRecorder } from './trace/span-recorder.ts';
 
 /** Everything nondeterministic that a service may touch. One object a process, handed to every service in it. */
 export interface Host {
+  /** Use it in place of `Date`, so that tests can move time. */
   readonly clock: Clock;
+  /** Use them in place of `setTimeout`. */
   readonly timers: Timers;
   /** Real time, where `clock` can be advanced or paused: for credentials, and for what else is measured outside. */
   readonly real?: Pick<Host, 'clock' | 'timers'>;
   /** The other processes that follow `clock`, for a service that deals with clients. */
   readonly clockFollowers?: ClockFollowers;
+  /** Seeded in tests. */
   readonly random: Random;
+  /** Makes uids and name suffixes; seeded in tests. */
   readonly ids: Ids;
+  /** Writes to the service's log. */
   readonly logger: Logger;
   /** Left out: tracing is off. */
   readonly spans?: SpanRecorder;

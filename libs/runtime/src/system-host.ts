@@ -7,9 +7,11 @@ import { systemRandom } from './random/system-random.ts';
 import { SystemClock } from './time/system-clock.ts';
 import { SystemTimers } from './time/system-timers.ts';
 
+/** Options of `systemHost`. */
 export interface SystemHostOptions extends Partial<Omit<Host, 'disk' | 'logger'>> {
   /** The service's own folder; made when the first file is written. */
   readonly dataFolder: string;
+  /** Becomes the host's logger. */
   readonly logger: Logger;
 }
 

@@ -18,6 +18,7 @@ import { isServed } from './tested-controllers.ts';
 /** A path or `file:` URL of a file or directory; YAML or JSON text, as a string or bytes; an object; or an array of any of these. */
 export type Manifests = string | URL | Uint8Array | object | readonly Manifests[];
 
+/** Options of `cluster.apply`. */
 export interface ApplyOptions {
   /** For namespaced objects that name none. Default `default`. */
   readonly namespace?: string;

@@ -8,7 +8,9 @@ import type { TestClusterOptions } from './test-cluster-options.ts';
 export class ClusterSnapshot {
   /** `options`: the defaults of a cluster that starts from it. */
   constructor(
+    /** The saved objects and time. */
     readonly content: Snapshot,
+    /** The defaults of a cluster that starts from it. */
     readonly options: TestClusterOptions,
   ) {}
 
@@ -26,6 +28,7 @@ export class ClusterSnapshot {
     return new ClusterSnapshot(snapshot, { simulatedBackends: 'healthy', version, featureGates });
   }
 
+  /** The content of a snapshot file, without `options`. Secrets are in plain text. */
   toBytes(): Uint8Array {
     return encodeSnapshot(this.content);
   }

@@ -35,6 +35,7 @@ export * from './test-cluster.ts';
 export * from './test-cluster-options.ts';
 export type { TestClusterParts } from './test-cluster-parts.ts';
 export type { Dashboard, DashboardOptions } from './test-dashboard.ts';
+export type { TestLogQuery } from './test-log-search.ts';
 export type { ClusterDiffOptions, ClusterWhyOptions, PastCluster, Printable } from './test-past.ts';
 export * from './test-reconciler/reconciler-test.ts';
 export * from './test-reconciler/test-reconciler.ts';

@@ -4,15 +4,20 @@ import { rule, warnOfOptions } from '@orrery/runtime';
 
 /** As a client reads it. */
 export interface RawAnswer {
+  /** The HTTP status code. */
   readonly status: number;
+  /** The body's media type. */
   readonly contentType: string;
+  /** The texts of the `Warning` headers. */
   readonly warnings: readonly string[];
+  /** The body, unparsed. */
   readonly text: string;
   /** Parsed where the answer is JSON. */
   // biome-ignore lint/suspicious/noExplicitAny: tests look into answers of every kind
   readonly body: any;
 }
 
+/** Options of a request through `cluster.raw`. */
 export interface RawRequestOptions {
   /** Who asks. Default `system:admin`. */
   readonly user?: string;
@@ -36,10 +41,12 @@ export class RawApi {
     private readonly settle: Settle,
   ) {}
 
+  /** Sends a GET. An error status does not reject. */
   get(path: string, options?: RawRequestOptions): Promise<RawAnswer> {
     return this.request('GET', path, undefined, options);
   }
 
+  /** Sends a POST. An error status does not reject. */
   post(path: string, body: unknown, options?: RawRequestOptions): Promise<RawAnswer> {
     return this.request('POST', path, body, options);
   }

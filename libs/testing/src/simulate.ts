@@ -10,6 +10,7 @@ export type TestPodRule = WithMilliseconds<SimulatedPodRuleSpec, (typeof duratio
 
 /** A SimulatedPodRule that a test has created. */
 export interface SimulationRule {
+  /** The name of its SimulatedPodRule. */
   readonly name: string;
   /** Running containers go back to what their commands and the other rules say. Twice is fine. */
   remove(): Promise<void>;

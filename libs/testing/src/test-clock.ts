@@ -32,6 +32,7 @@ export class TestClock {
     return this.control.runTimers(duration, signal);
   }
 
+  /** Stops the clock. An advance still moves it. */
   pause(): Promise<void> {
     return this.control.setPaused(true);
   }

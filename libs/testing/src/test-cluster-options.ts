@@ -11,7 +11,7 @@ export type TestSettings = {
   readonly [Name in TestServiceName]?: Partial<Extract<ServicePlan, { readonly service: Name }>['settings']>;
 };
 
-/** How a cluster in a test is to be. Everything has a default: `startCluster()` is a whole cluster with one node. */
+/** The options of `startCluster`. Everything has a default: `startCluster()` is a whole cluster with one node. */
 export interface TestClusterOptions {
   /** The Kubernetes version, from `1.33` to `1.38`. Default: 1.36, with the fields of all its feature gates. */
   readonly version?: string;

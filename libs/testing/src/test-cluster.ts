@@ -68,10 +68,13 @@ export const testClusterName = 'test';
 
 /** A place in the cluster for a program of the test's own. */
 export interface TestConnection {
+  /** The clock, timers and logger to use. */
   readonly host: Host;
+  /** A connection to the cluster's bus. */
   readonly bus: Bus;
+  /** The cluster's NATS subjects. */
   readonly subjects: Subjects;
-  /** The API with all rights. */
+  /** The API, as an administrator. */
   readonly api: ApiWatcher;
 }
 
@@ -79,7 +82,7 @@ export interface TestConnection {
 export class TestCluster {
   /** The API with all rights. */
   readonly api: ApiWatcher;
-  /** The API's requests and answers as they are, statuses included. */
+  /** Raw API requests and responses, with their status codes. */
   readonly raw: RawApi;
   /** For other client libraries, in virtual time. */
   readonly fetch: ClusterFetch;
@@ -252,7 +255,7 @@ export class TestCluster {
     await this.settle(this.informers.start());
   }
 
-  /** Stops a service in good order; its disk stays. Rejects for a name that is not among `units`, as `start` and `crash` do. */
+  /** Stops a service gracefully; its disk stays. Rejects for a name that is not among `units`, as `start` and `crash` do. */
   stop(unit: string): Promise<void> {
     return this.launcher.stop(unit);
   }
@@ -274,6 +277,7 @@ export class TestCluster {
     return this.parts.broker.crash(options.lostEntriesMax ?? 0);
   }
 
+  /** Reconnects the services after `crashBroker`. */
   startBroker(): Promise<void> {
     return this.parts.broker.start();
   }

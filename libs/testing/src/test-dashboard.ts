@@ -6,6 +6,7 @@ import { SystemTimers } from '@orrery/runtime';
 import type { TestCluster, TestConnection } from './test-cluster.ts';
 import type { TestDiagnosis } from './test-diagnosis.ts';
 
+/** Options of `cluster.dashboard`. */
 export interface DashboardOptions {
   /** Whose RBAC permissions the browser gets. Default: an administrator's. */
   readonly user?: string;
@@ -13,6 +14,7 @@ export interface DashboardOptions {
   readonly path?: string;
 }
 
+/** Where a test cluster's dashboard is served. */
 export interface Dashboard {
   /** Signs in one browser, once. */
   readonly url: string;

@@ -16,6 +16,7 @@ const queryFields = Object.keys({
   ...{ container: true, service: true, node: true, since: true, until: true, limit: true },
 } satisfies Record<keyof LogQuery, true>);
 
+/** What `cluster.searchLogs` and `waitForLog` look for. */
 export type TestLogQuery = WithMilliseconds<LogQuery, 'since' | 'until'>;
 
 const logQueryOf = (query: TestLogQuery) => withDurationTexts(query, ['since', 'until']) as LogQuery;

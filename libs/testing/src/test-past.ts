@@ -19,6 +19,7 @@ import type { TestDiagnosis } from './test-diagnosis.ts';
 
 /** The cluster as it was at one revision. */
 export interface PastCluster {
+  /** The revision that it shows. */
   readonly revision: number;
   /** By the cluster's clock. */
   readonly timeMs: Milliseconds;
@@ -30,20 +31,27 @@ export interface PastCluster {
   close(): Promise<void>;
 }
 
+/** Which objects `cluster.diff` compares. */
 export interface ClusterDiffOptions {
+  /** Only objects of this resource. */
   readonly type?: ResourceType<ApiObject>;
+  /** Only objects in this namespace. Default: all. */
   readonly namespace?: string;
   /** Also Leases and Events, which are left out unless they are the `type`. */
   readonly all?: boolean;
 }
 
+/** Options of `cluster.why`. */
 export interface ClusterWhyOptions {
   /** Explain the object as it was at this moment. Default: now. */
   readonly at?: When;
 }
 
 /** `String(result)` is what the command line prints. */
-export type Printable<T> = T & { toString(): string };
+export type Printable<T> = T & {
+  /** The text that the command line prints. */
+  toString(): string;
+};
 
 interface PastParts {
   readonly recording: () => Promise<History>;

@@ -131,3 +131,4 @@ export {
   /** @deprecated Internal to Orrery. */
   WebhookReviews,
 } from '@orrery/operator';
+export type { LoggerOptions, SystemHostOptions } from '@orrery/runtime';

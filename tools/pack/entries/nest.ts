@@ -1,5 +1,13 @@
 /** Operators as Nest applications, and message patterns on the bus. A door of its own, so that other operators load none of it. */
 
+export type {
+  LogOptions,
+  NatsBusOptions,
+  RequestOptions,
+  ServeOptions,
+  StreamRequestOptions,
+  SubscribeOptions,
+} from '@orrery/bus';
 export { NatsBus, Subjects } from '@orrery/bus';
 export {
   BUS_TRANSPORT,

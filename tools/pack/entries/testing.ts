@@ -75,6 +75,7 @@ export {
 
 // Exported for programs that import them already.
 
+export type { TestLogQuery } from '@orrery/testing';
 export {
   /** @deprecated Internal to Orrery. */
   EtcdCluster,

@@ -44,6 +44,13 @@ it('has a current reference page (update it with `node tools/pack/surface/main.t
   expect(packageApiPage(exported)).toBe(read(pageFile));
 });
 
+it('describes every export, member and option in the reference', () => {
+  const page = packageApiPage(exported);
+  expect(page.match(/^.*\| +\|$|^### .*\n\n\n/gm) ?? []).toEqual([]);
+  expect(page).toContain('| `crash(unit: string): Promise<void>` | ');
+  expect(page).toContain('| `seed?: number` | Same seed, same history. Default 1. |');
+});
+
 it('exports every name of the last release, and its values as values', () => {
   const released = read(`test/releases/testdata/${lastRelease}/exports.txt`).trimEnd().split('\n');
   const present = new Set(

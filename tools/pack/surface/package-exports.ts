@@ -12,6 +12,17 @@ export interface PackageExport {
   readonly isGenerated: boolean;
   /** The doc comment of its declaration, without tags. */
   readonly comment: string;
+  /** Of a function, one for each overload. */
+  readonly signatures: readonly string[];
+  /** Left out for deprecated and generated exports. */
+  readonly members: readonly Member[];
+}
+
+/** A method, property or option. */
+export interface Member {
+  readonly name: string;
+  readonly signatures: readonly string[];
+  readonly comment: string;
 }
 
 /** The declaration of an export, or of a type that users reach through one. */

@@ -12,7 +12,7 @@ import { relativeSpecifier } from '../../bundle/relative-specifier.ts';
 import type { Declaration } from './package-exports.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const ourDeclarations = /\/(apps|libs)\/[^/]+\/dist\/(?!.*node_modules)/;
+export const ourDeclarations = /\/(apps|libs)\/[^/]+\/dist\/(?!.*node_modules)/;
 /** Where an identifier refers to another declaration, rather than naming a member or parameter. */
 const referringKinds = new Set([
   SyntaxKind.TypeReference,
@@ -67,7 +67,7 @@ function originOf(node: Node): string {
 }
 
 /** The compiler writes each member on a line of its own, and a private one without its type. */
-function publicText(node: Node): string {
+export function publicText(node: Node): string {
   return node
     .getSourceFile()
     .text.slice(node.pos, node.end)

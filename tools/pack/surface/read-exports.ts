@@ -3,6 +3,7 @@ import { isExportDeclaration, isNamedExports } from 'typescript/unstable/ast/is'
 import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
 import type { PackageExport, PackageSurface } from './package-exports.ts';
 import { reachableDeclarations } from './reachable-declarations.ts';
+import { membersOf, signaturesOf } from './read-members.ts';
 
 const kindNames = [
   [SymbolFlags.Class, 'class'],
@@ -39,13 +40,18 @@ function exportsOf({ program, checker }: Project, file: string): PackageExport[]
       const symbol = alias && checker.getAliasedSymbol(alias);
       if (symbol === undefined || checker.isUnknownSymbol(symbol))
         throw new Error(`${file} exports ${specifier.name.text}, which does not exist`);
+      const isDeprecated = source.text.slice(specifier.pos, specifier.end).includes('@deprecated');
+      const isGenerated = symbol.declarations.some(({ path }) => path.includes('/dist/generated/'));
       return {
         entry: `orrery/${basename(file, '.ts')}`,
         name: specifier.name.text,
         kinds: kindNames.filter(([flag]) => symbol.flags & flag).map(([, kind]) => kind),
         isValue: !statement.isTypeOnly && !specifier.isTypeOnly && (symbol.flags & SymbolFlags.Value) !== 0,
-        isDeprecated: source.text.slice(specifier.pos, specifier.end).includes('@deprecated'),
-        isGenerated: symbol.declarations.some(({ path }) => path.includes('/dist/generated/')),
+        isDeprecated,
+        isGenerated,
+        signatures: symbol.flags & SymbolFlags.Function ? signaturesOf(symbol) : [],
+        members: isDeprecated || isGenerated ? [] : membersOf(symbol, checker),
+
         comment: symbol.getDocumentationComment(checker),
       };
     });

@@ -5,6 +5,7 @@ export class ApiError extends Error {
   override readonly name = 'ApiError';
 
   constructor(
+    /** The response's body, with `code`, `reason` and `details`. */
     readonly status: Status,
     options?: ErrorOptions,
   ) {
@@ -22,14 +23,17 @@ export function codeOf(error: unknown): number {
   return error instanceof ApiError ? (error.status.code ?? 500) : 500;
 }
 
+/** Whether the object or its resource does not exist. */
 export function isNotFound(error: unknown): boolean {
   return reasonOf(error) === 'NotFound';
 }
 
+/** Whether a create failed because the name is taken. */
 export function isAlreadyExists(error: unknown): boolean {
   return reasonOf(error) === 'AlreadyExists';
 }
 
+/** Whether a write failed because the object had changed: read it again. */
 export function isConflict(error: unknown): boolean {
   return reasonOf(error) === 'Conflict';
 }
@@ -40,22 +44,27 @@ export function isStaleWrite(error: unknown): boolean {
   return isConflict(error) || (causes ?? []).some(({ field }) => field === 'metadata.uid');
 }
 
+/** Whether the object failed validation. */
 export function isInvalid(error: unknown): boolean {
   return reasonOf(error) === 'Invalid';
 }
 
+/** Whether the API server could not understand the request. */
 export function isBadRequest(error: unknown): boolean {
   return reasonOf(error) === 'BadRequest';
 }
 
+/** Whether authorization or admission denied the request. */
 export function isForbidden(error: unknown): boolean {
   return reasonOf(error) === 'Forbidden';
 }
 
+/** Whether the credentials were missing or invalid. */
 export function isUnauthorized(error: unknown): boolean {
   return reasonOf(error) === 'Unauthorized';
 }
 
+/** Whether the resource does not support the verb. */
 export function isMethodNotAllowed(error: unknown): boolean {
   return reasonOf(error) === 'MethodNotAllowed';
 }
@@ -65,18 +74,22 @@ export function isExpired(error: unknown): boolean {
   return reasonOf(error) === 'Expired' || reasonOf(error) === 'Gone';
 }
 
+/** Whether the API server reported an internal error. */
 export function isInternal(error: unknown): boolean {
   return reasonOf(error) === 'InternalError';
 }
 
+/** Whether the API server cannot serve the request for now. */
 export function isServiceUnavailable(error: unknown): boolean {
   return reasonOf(error) === 'ServiceUnavailable';
 }
 
+/** Whether the reason is `Timeout` or `ServerTimeout`. */
 export function isTimeout(error: unknown): boolean {
   return reasonOf(error) === 'Timeout' || reasonOf(error) === 'ServerTimeout';
 }
 
+/** Whether a rate limit or a PodDisruptionBudget rejected the request. */
 export function isTooManyRequests(error: unknown): boolean {
   return reasonOf(error) === 'TooManyRequests' || codeOf(error) === 429;
 }

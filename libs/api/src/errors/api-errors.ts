@@ -5,13 +5,17 @@ import { causeReason, type FieldError, fieldErrorBody, fieldErrorsText, shownErr
 
 /** The resource that an error speaks of. */
 export interface ErrorResource {
+  /** The API group; empty for the core group. */
   readonly group: string;
+  /** The plural, as in a URL: `deployments`. */
   readonly resource: string;
 }
 
 /** The kind that an error speaks of. */
 export interface ErrorKind {
+  /** The API group; empty for the core group. */
   readonly group: string;
+  /** As in a manifest: `Deployment`. */
   readonly kind: string;
 }
 
@@ -25,6 +29,7 @@ interface Failure {
   readonly details?: Details;
 }
 
+/** 404: the object does not exist. */
 export function notFound(resource: ErrorResource, name: string): ApiError {
   return failure({
     code: 404,
@@ -44,6 +49,7 @@ export function unknownResource(): ApiError {
   });
 }
 
+/** 409: the name is taken. */
 export function alreadyExists(resource: ErrorResource, name: string, isTerminating = false): ApiError {
   return failure({
     code: 409,
@@ -57,6 +63,7 @@ export function alreadyExists(resource: ErrorResource, name: string, isTerminati
 export const modifiedMeanwhile =
   'the object has been modified; please apply your changes to the latest version and try again';
 
+/** 409: the object has changed since it was read. */
 export function conflict(resource: ErrorResource, name: string, detail: string = modifiedMeanwhile): ApiError {
   return failure({
     code: 409,
@@ -98,6 +105,7 @@ export function invalid(kind: ErrorKind, name: string, errors: readonly FieldErr
   });
 }
 
+/** 400: the request cannot be understood. */
 export function badRequest(message: string): ApiError {
   return failure({ code: 400, reason: 'BadRequest', message });
 }
@@ -124,10 +132,12 @@ export function forbidden(resource: ErrorResource, name: string, detail: string)
   });
 }
 
+/** 401: credentials are missing or invalid. */
 export function unauthorized(message = 'Unauthorized'): ApiError {
   return failure({ code: 401, reason: 'Unauthorized', message });
 }
 
+/** 405: the resource does not support the verb. */
 export function methodNotAllowed(resource: ErrorResource, verb: string): ApiError {
   return failure({
     code: 405,
@@ -142,10 +152,12 @@ export function expired(message: string): ApiError {
   return failure({ code: 410, reason: 'Expired', message });
 }
 
+/** 410: what was requested is no longer available. */
 export function gone(message: string): ApiError {
   return failure({ code: 410, reason: 'Gone', message });
 }
 
+/** 500, with the message of `cause`. */
 export function internal(cause: unknown): ApiError {
   const message = errorMessage(cause);
   return failure(
@@ -183,10 +195,12 @@ export function notAcceptable(accepted: readonly string[]): ApiError {
   });
 }
 
+/** 503: the request may succeed later. */
 export function serviceUnavailable(message: string): ApiError {
   return failure({ code: 503, reason: 'ServiceUnavailable', message });
 }
 
+/** 504: the request may still take effect. */
 export function timeout(message: string, retryAfterSeconds = 0): ApiError {
   return failure({
     code: 504,

@@ -19,11 +19,15 @@ export type FieldErrorType =
 
 /** One finding of validation. `field` is a path like `spec.containers[0].name`. */
 export interface FieldError {
+  /** Which kind of rule the value breaks. */
   readonly type: FieldErrorType;
+  /** Its path: `spec.containers[0].name`. */
   readonly field: string;
   /** Shown for `invalid`, `typeInvalid`, `notSupported`, `notFound`, `duplicate`, `tooMany` and `tooFew`. */
   readonly badValue?: unknown;
+  /** The explanation that follows the value in the message. */
   readonly detail: string;
+  /** The allowed values, for `notSupported`. */
   readonly supported?: readonly string[];
   /** The text leaves the value out, where it would repeat half of the object. */
   readonly omitsValue?: true;
@@ -51,10 +55,12 @@ const typeTexts: Record<FieldErrorType, TypeText> = {
   typeInvalid: { text: 'Invalid value', reason: 'FieldValueTypeInvalid', showsValue: true },
 };
 
+/** A field error for a missing value. */
 export function required(field: string, detail = ''): FieldError {
   return { type: 'required', field, detail };
 }
 
+/** A field error for a malformed value. */
 export function invalidValue(field: string, badValue: unknown, detail: string): FieldError {
   return { type: 'invalid', field, badValue, detail };
 }
@@ -69,10 +75,12 @@ export function invalidField(field: string, detail: string): FieldError {
   return { type: 'invalid', field, detail, omitsValue: true };
 }
 
+/** A field error for a value that must be unique. */
 export function duplicateValue(field: string, badValue: unknown, detail = ''): FieldError {
   return { type: 'duplicate', field, badValue, detail };
 }
 
+/** A field error that lists the allowed values. */
 export function notSupported(field: string, badValue: unknown, supported: readonly string[]): FieldError {
   const values = supported.map((value) => JSON.stringify(value)).join(', ');
   return {
@@ -84,14 +92,17 @@ export function notSupported(field: string, badValue: unknown, supported: readon
   };
 }
 
+/** A field error for a field that may not be set here. */
 export function forbiddenField(field: string, detail: string): FieldError {
   return { type: 'forbidden', field, detail };
 }
 
+/** A field error for a value above its length limit. */
 export function tooLong(field: string, lengthMax: number): FieldError {
   return { type: 'tooLong', field, detail: `may not be more than ${lengthMax} ${lengthMax === 1 ? 'byte' : 'bytes'}` };
 }
 
+/** A field error for a list with too many items. */
 export function tooMany(field: string, actual: number, countMax: number): FieldError {
   return {
     type: 'tooMany',
@@ -101,6 +112,7 @@ export function tooMany(field: string, actual: number, countMax: number): FieldE
   };
 }
 
+/** A field error for a reference to something that does not exist. */
 export function valueNotFound(field: string, badValue: unknown, detail = ''): FieldError {
   return { type: 'notFound', field, badValue, detail };
 }
@@ -110,6 +122,7 @@ export function internalField(field: string, detail: string): FieldError {
   return { type: 'internal', field, detail };
 }
 
+/** A field error for a value of the wrong type. */
 export function typeInvalid(field: string, badValue: unknown, detail: string): FieldError {
   return { type: 'typeInvalid', field, badValue, detail };
 }

@@ -48,9 +48,11 @@ const knownTextMax = 16;
 export class Quantity {
   private constructor(
     private readonly nanos: bigint,
+    /** Which suffixes it is printed with. */
     readonly format: QuantityFormat,
   ) {}
 
+  /** The quantity `0`. */
   static readonly zero = new Quantity(0n, 'decimalSI');
 
   /** Throws `QuantityError` for a text that is no quantity. */
@@ -99,10 +101,12 @@ export class Quantity {
     return new Quantity(clamp(BigInt(units) * nanosPerUnit), format);
   }
 
+  /** From thousandths: 250 is `250m`. */
   static ofMilli(milli: number | bigint, format: QuantityFormat = 'decimalSI'): Quantity {
     return new Quantity(clamp(BigInt(milli) * 1_000_000n), format);
   }
 
+  /** Whether the amount is 0. */
   get isZero(): boolean {
     return this.nanos === 0n;
   }
@@ -117,6 +121,7 @@ export class Quantity {
     return this.nanos < other.nanos ? -1 : this.nanos > other.nanos ? 1 : 0;
   }
 
+  /** Compares amounts, whatever the formats. */
   equals(other: Quantity): boolean {
     return this.nanos === other.nanos;
   }
@@ -126,10 +131,12 @@ export class Quantity {
     return new Quantity(clamp(this.nanos + other.nanos), this.isZero ? other.format : this.format);
   }
 
+  /** The difference, as a new quantity. */
   sub(other: Quantity): Quantity {
     return new Quantity(clamp(this.nanos - other.nanos), this.isZero ? other.format : this.format);
   }
 
+  /** With the opposite sign, as a new quantity. */
   negate(): Quantity {
     return new Quantity(-this.nanos, this.format);
   }
@@ -168,6 +175,7 @@ export class Quantity {
     return this.decimalText(this.format === 'decimalExponent');
   }
 
+  /** The canonical text, as in a manifest. */
   toJSON(): string {
     return this.toString();
   }

@@ -1,6 +1,8 @@
 /** A group with one of its versions. */
 export interface GroupVersion {
+  /** The API group; empty for the core group. */
   readonly group: string;
+  /** Without the group: `v1`. */
   readonly version: string;
 }
 

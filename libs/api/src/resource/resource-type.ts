@@ -2,15 +2,21 @@ import type { ObjectMeta } from '../generated/kinds.ts';
 
 /** What every object of the API has. */
 export interface ApiObject {
+  /** Group and version: `apps/v1`. */
   apiVersion: string;
+  /** As in a manifest: `Deployment`. */
   kind: string;
+  /** Name, namespace, labels and what the API server sets. */
   metadata: ObjectMeta;
 }
 
 /** The plural path of a resource in one version: `/apis/<group>/<version>/…/<resource>`. The core group is `''`. */
 export interface GroupVersionResource {
+  /** The API group; empty for the core group. */
   readonly group: string;
+  /** Without the group: `v1`. */
   readonly version: string;
+  /** The plural, as in a URL: `deployments`. */
   readonly resource: string;
 }
 
@@ -25,7 +31,9 @@ export interface ResourceType<T extends ApiObject> extends GroupVersionResource 
 
 /** What a path does not tell of a resource. The types that `defineKind` and `orrery types` make carry it themselves. */
 export interface KindFacts {
+  /** As in a manifest: `Deployment`. */
   readonly kind: string;
+  /** False for a cluster-scoped kind. */
   readonly namespaced: boolean;
   /** Objects are stored in another version, so only an API server can tell them in this one. */
   readonly converted?: boolean;
@@ -43,13 +51,17 @@ export function resourceType<T extends ApiObject>(
 
 /** Namespace and name of an object; cluster-scoped objects have the namespace `''`. */
 export interface ObjectKey {
+  /** Empty for a cluster-scoped object. */
   readonly namespace: string;
+  /** The object's `metadata.name`. */
   readonly name: string;
 }
 
 /** What requests and caches take as a key: also `metadata.namespace` as it is, which is `undefined` for cluster-scoped objects. */
 export interface LookupKey {
+  /** Empty or `undefined` for a cluster-scoped object. */
   readonly namespace: string | undefined;
+  /** The object's `metadata.name`. */
   readonly name: string;
 }
 
@@ -65,24 +77,36 @@ export function keyText(key: LookupKey): string {
 
 /** An object as a client sends it to be created: the server fills in the rest. */
 export type Draft<T extends ApiObject> = Omit<T, 'apiVersion' | 'kind' | 'metadata' | 'status'> & {
+  /** Default: that of the resource type. */
   apiVersion?: string;
+  /** Default: that of the resource type. */
   kind?: string;
+  /** Needs `name` or `generateName`. */
   metadata: Partial<ObjectMeta>;
+  /** Most kinds ignore it on creation. */
   status?: unknown;
 };
 
 /** An object within another one, as a StatefulSet's claim templates: it is not stored by itself, so it has no uid or resourceVersion. */
 export type Embedded<T extends ApiObject> = Omit<T, 'apiVersion' | 'kind' | 'metadata' | 'status'> & {
+  /** May be left out. */
   apiVersion?: string;
+  /** May be left out. */
   kind?: string;
+  /** Needs only a name. */
   metadata: Partial<ObjectMeta> & { name: string };
+  /** May be left out. */
   status?: T extends { status?: infer Status } ? Status : never;
 };
 
 /** A list as the API serves it. */
 export interface ObjectList<T extends ApiObject> {
+  /** Group and version: `apps/v1`. */
   apiVersion: string;
+  /** The kind of the list: `PodList`. */
   kind: string;
+  /** The list's revision, and `continue` if more pages follow. */
   metadata: { resourceVersion: string; continue?: string; remainingItemCount?: number };
+  /** The objects of this page. */
   items: T[];
 }

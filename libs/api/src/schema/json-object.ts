@@ -2,7 +2,9 @@ import type { ApiObject } from '../resource/resource-type.ts';
 
 /** An object of any kind, when the generic registry has to touch a field of it. */
 export type JsonObject = ApiObject & {
+  /** The desired state, untyped. */
   spec?: Record<string, unknown>;
+  /** The observed state, untyped. */
   status?: Record<string, unknown>;
 };
 

@@ -3,8 +3,11 @@ import { boundedRequirements } from './selector-limits.ts';
 
 /** One condition of a field selector. */
 export interface FieldRequirement {
+  /** Its path: `spec.nodeName`. */
   readonly field: string;
+  /** `==` is read as `=`. */
   readonly operator: '=' | '!=';
+  /** Compared as text. */
   readonly value: string;
 }
 
@@ -12,10 +15,13 @@ export interface FieldRequirement {
 export interface FieldMatcher {
   /** `fields` as `fieldsOf` gives them; a field that is not there counts as empty. */
   matches(fields: Readonly<Record<string, string>>): boolean;
+  /** It has no requirement, and matches everything. */
   readonly empty: boolean;
+  /** All of them must hold. */
   readonly requirements: readonly FieldRequirement[];
   /** The value that `field` must have, where the selector demands one: lets a caller read one object instead of all. */
   exact(field: string): string | undefined;
+  /** The selector as text. */
   toString(): string;
 }
 

@@ -6,6 +6,7 @@ import { boundedRequirements } from './selector-limits.ts';
 
 /** Chooses objects by their labels. */
 export interface LabelMatcher {
+  /** Whether the labels meet all requirements. */
   matches(labels: Readonly<Record<string, string>> | undefined): boolean;
   /** True where it matches everything. */
   readonly empty: boolean;

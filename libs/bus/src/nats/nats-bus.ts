@@ -8,17 +8,25 @@ import { NatsLog } from './nats-log.ts';
 import type { NatsTls } from './nats-tls.driver.ts';
 import type { NatsWire } from './nats-wire.ts';
 
+/** How to connect to NATS. */
 export interface NatsBusOptions {
   /** `host:port` of each server, the nearest first; with `tls://` before it, only by TLS. */
   readonly servers: readonly string[];
+  /** The NATS user. */
   readonly user: string;
+  /** That user's password. */
   readonly password: string;
   /** Only by TLS, and how. Left out: as `servers` says, with the authorities that Node knows. */
   readonly tls?: NatsTls;
+  /** For timeouts and reconnects. */
   readonly timers: Timers;
+  /** The clock of those timers. */
   readonly clock: Clock;
+  /** Makes unique names. */
   readonly ids: Ids;
+  /** For the jitter of backoffs. */
   readonly random: Random;
+  /** Gets connection problems. */
   readonly logger: Logger;
   /** How long `connect` waits for a broker that is not up yet. Default 30,000. Once connected, it reconnects for ever. */
   readonly connectTimeoutMs?: number;

@@ -4,9 +4,11 @@ import type { Subjects } from '../subjects.ts';
 /** Tells our handlers from those of other transports in the same Nest application. The launcher and a user's package share it. */
 export const BUS_TRANSPORT = Symbol.for('orrery bus');
 
+/** Options of a handler of bus messages. */
 export interface BusPatternOptions {
   /** Members with the same queue share the load. */
   readonly queue?: string;
+  /** How many messages it handles at once. */
   readonly concurrencyMax?: number;
   /** Answers also before the application has started: for questions about how it gets on. Default false. */
   readonly whileStarting?: boolean;
@@ -14,7 +16,9 @@ export interface BusPatternOptions {
 
 /** What a method gets with `@Ctx()`; with `@Payload()`, or without any decorator, it gets the message's data. */
 export interface BusContext {
+  /** The subject that the message was sent to. */
   readonly subject: string;
+  /** The cluster's NATS subjects. */
   readonly subjects: Subjects;
   /** Streams only: aborts when the requester is gone. */
   readonly signal?: AbortSignal;

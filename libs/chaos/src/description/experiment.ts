@@ -46,6 +46,7 @@ const spec = {
 };
 const specField = field.object(spec);
 
+/** The faults of an experiment, and the probes that judge it. */
 export type ExperimentSpec = (typeof specField)['types']['written'];
 
 /** Of the whole cluster, as its faults are: no role of a namespace gives the right to make one. */

@@ -106,6 +106,7 @@ export const faultField = field.object({
   times: amount(100, 'Rounds; each chooses its targets anew. Default 1.'),
 });
 
+/** A fault to inject: its kind, targets and timing. */
 export type Fault = (typeof faultField)['types']['written'];
 
 /** The same for all names of a checked fault's kind. */

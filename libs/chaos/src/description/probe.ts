@@ -34,6 +34,7 @@ export const probeField = field.object({
   ),
 });
 
+/** One check of an experiment's steady state. */
 export type Probe = (typeof probeField)['types']['written'];
 
 /** For a probe that fits its schema. Throws `ChaosError`. */

@@ -6,9 +6,13 @@ export type Verdict = (typeof verdicts)[number];
 
 /** One round of a fault. Times are those of the clock of whoever injects it. */
 export interface FaultRound {
+  /** The fault as text. */
   readonly fault: string;
+  /** The instances or pods that it selected. */
   readonly targets: readonly string[];
+  /** When the round began. */
   readonly from: Milliseconds;
+  /** When it ended. */
   readonly to: Milliseconds;
   /** Messages, requests, writes, processes or pods that it has struck. */
   readonly strikes: number;
@@ -53,20 +57,30 @@ export interface Happening {
 
 /** All that a report shows; plain data. */
 export interface ExperimentResult {
+  /** The experiment's name. */
   readonly name: string;
+  /** From the experiment's spec. */
   readonly question: string;
+  /** From the experiment's spec. */
   readonly lesson: string;
+  /** The seed that chose the targets. */
   readonly seed: number;
+  /** `Passed`, `Failed`, `Inconclusive` or `Aborted`. */
   readonly verdict: Verdict;
+  /** One sentence that explains the verdict. */
   readonly reason: string;
   /** When the faults could begin, or the wait for that did. */
   readonly from: Milliseconds;
+  /** When the run ended. */
   readonly to: Milliseconds;
+  /** Each round of each fault. */
   readonly rounds: readonly FaultRound[];
   /** About faults that never struck, or whose strikes or resource are unknown. Left out: there are none. */
   readonly warnings?: readonly string[];
   /** Of a failed or inconclusive run: the sentences of `orrery why` at its first failure and at its end. Left out: there are none. */
   readonly problems?: readonly string[];
+  /** When each probe passed and failed. */
   readonly probes: readonly ProbeRecord[];
+  /** The other entries of the report's timeline. */
   readonly happenings: readonly Happening[];
 }

@@ -82,7 +82,9 @@ export async function wholeAnswer({ body, ...head }: ApiTransportStream): Promis
 export class ApiUnreachableError extends Error {
   override readonly name = 'ApiUnreachableError';
   constructor(
+    /** The request's path and query. */
     readonly path: string,
+    /** `unknown`: the request may have taken effect. */
     readonly carriedOut: 'no' | 'unknown',
     options?: ErrorOptions,
   ) {

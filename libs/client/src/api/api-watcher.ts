@@ -3,17 +3,27 @@ import type { ApiClient } from './api-client.ts';
 
 /** One line of a watch. */
 export type WatchEvent<T extends ApiObject> =
-  | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK'; readonly object: T }
+  | {
+      /** What happened. */
+      readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK';
+      /** The object's state, or a Status for an error. */
+      readonly object: T;
+    }
   | { readonly type: 'ERROR'; readonly object: Status };
 
+/** Which changes a watch gets. */
 export interface WatchOptions {
+  /** Only objects in this namespace. Default: all. */
   readonly namespace?: string;
+  /** As for kubectl: `app=web,tier!=db`. */
   readonly labelSelector?: string;
+  /** As for kubectl: `spec.nodeName=node-1`. */
   readonly fieldSelector?: string;
   /** What happened behind it is told. */
   readonly resourceVersion: string;
   /** After so long the server ends the watch. Default: when the server likes. */
   readonly timeoutSeconds?: number;
+  /** Aborting it ends the watch. */
   readonly signal: AbortSignal;
 }
 

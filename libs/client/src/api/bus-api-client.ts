@@ -36,7 +36,9 @@ import { RestApiClient, type RestApiClientOptions } from './rest-api-client.ts';
 import { backoffAttemptsMax } from './retries.ts';
 import type { SharedChunk } from './shared-chunk.ts';
 
+/** Options of a `BusApiClient`. */
 export interface BusApiClientOptions extends RestApiClientOptions {
+  /** For timeouts and the backoff of retries. */
   readonly timers: Timers;
   /** How long an API server may be silent. Default 10,000. */
   readonly timeoutMs?: Milliseconds;

@@ -1,9 +1,14 @@
 /** What authenticates a client. Certificates and keys are PEM texts. */
 export interface Credentials {
+  /** In PEM. */
   readonly clientCertificate?: string;
+  /** The key of `clientCertificate`, in PEM. */
   readonly clientKey?: string;
+  /** Sent in the `Authorization` header. */
   readonly bearerToken?: string;
+  /** For basic authentication. */
   readonly username?: string;
+  /** For basic authentication. */
   readonly password?: string;
 }
 
@@ -17,21 +22,31 @@ export interface CredentialSource {
 
 /** `as`, `as-uid`, `as-groups` and `as-user-extra` of a kubeconfig's user. */
 export interface Impersonation {
+  /** Sent as `Impersonate-User`. */
   readonly user: string;
+  /** Sent as `Impersonate-Uid`. */
   readonly uid?: string;
+  /** Each is sent as `Impersonate-Group`. */
   readonly groups?: readonly string[];
+  /** Sent as `Impersonate-Extra-KEY`. */
   readonly extra?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** `exec` of a kubeconfig's user. */
 export interface CredentialPlugin {
+  /** The version of the ExecCredential that it prints. */
   readonly apiVersion: string;
+  /** A path, or a binary on `PATH`. */
   readonly command: string;
+  /** The command's arguments. */
   readonly args?: readonly string[] | null;
+  /** Added to this process's environment. */
   readonly env?: readonly { readonly name: string; readonly value: string }[] | null;
+  /** Shown if the command is missing. */
   readonly installHint?: string;
   /** Whether it gets the terminal's input. Default: `IfAvailable`. */
   readonly interactiveMode?: 'Never' | 'IfAvailable' | 'Always';
+  /** Passes the cluster's address and CA in `KUBERNETES_EXEC_INFO`. */
   readonly provideClusterInfo?: boolean;
 }
 
@@ -41,7 +56,9 @@ export interface UserAccess extends Credentials {
   readonly currentToken?: () => Promise<string>;
   /** The program that a kubeconfig names for credentials. It runs only through the `credentialSource` that `readKubeconfigFile` adds. */
   readonly credentialPlugin?: CredentialPlugin;
+  /** For credentials that change while the client runs. */
   readonly credentialSource?: CredentialSource;
+  /** Sends each request as this user. */
   readonly impersonate?: Impersonation;
 }
 
@@ -53,6 +70,7 @@ export interface ClusterAccess extends UserAccess {
   readonly certificateAuthority?: string;
   /** The name that the server's certificate must have, where that is not the host of `server`. */
   readonly tlsServerName?: string;
+  /** Accepts any server certificate. */
   readonly insecureSkipTlsVerify?: boolean;
   /** `http://`, `https://` or `socks5://`; `false` for none. Default: as `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` say. */
   readonly proxyUrl?: string | false;

@@ -1,8 +1,12 @@
 import type { ApiGroupDiscovery, GroupVersionResource } from '@orrery/api/objects';
 
+/** A resource as discovery lists it. */
 export interface ServedResource extends GroupVersionResource {
+  /** As in a manifest: `Deployment`. */
   readonly kind: string;
+  /** False for a cluster-scoped kind. */
   readonly namespaced: boolean;
+  /** What the server supports for it, whatever the user may do. */
   readonly verbs: readonly string[];
 }
 

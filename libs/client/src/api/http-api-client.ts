@@ -3,6 +3,7 @@ import type { ClusterAccess } from './cluster-access.ts';
 import { HttpsTransport } from './https-transport.driver.ts';
 import { RestApiClient, type RestApiClientOptions } from './rest-api-client.ts';
 
+/** Options of an `HttpApiClient`. */
 export interface HttpApiClientOptions extends RestApiClientOptions {
   /** Where `HTTPS_PROXY`, `NO_PROXY`, `SSL_CERT_FILE` and their like are read. Default: `process.env`. */
   readonly environment?: NodeJS.ProcessEnv;
@@ -18,6 +19,7 @@ export class HttpApiClient extends RestApiClient {
     this.https = https;
   }
 
+  /** Closes its connections. */
   close(): void {
     this.https.close();
   }

@@ -47,10 +47,12 @@ export class Kubeconfig {
     return this.entries.context.get(contextName)?.text('namespace');
   }
 
+  /** The credentials of each user, by name. */
   users(): Record<string, UserAccess> {
     return Object.fromEntries([...this.entries.user].map(([name, user]) => [name, userAccess(user)]));
   }
 
+  /** The server and credentials of a context, by default the current one. */
   access(contextName = this.currentContext): ClusterAccess {
     const context = this.entries.context.get(contextName);
     if (context === undefined) throw new KubeconfigError(`context ${JSON.stringify(contextName)} does not exist`);

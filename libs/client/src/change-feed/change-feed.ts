@@ -10,7 +10,9 @@ export type ObjectChange<T extends ApiObject> =
 
 /** What of a resource is followed. */
 export interface ChangeSelection {
+  /** As for kubectl: `spec.nodeName=node-1`. */
   readonly fieldSelector?: string;
+  /** Only objects in this namespace. Default: all. */
   readonly namespace?: string;
   /** Only events with this route (pods: the node's name); goes with a `fieldSelector` that selects the same objects. */
   readonly route?: string;

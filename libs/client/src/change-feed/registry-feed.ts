@@ -26,9 +26,13 @@ import { type RegistryEvent, readRegistryEvent } from './registry-event.ts';
 import { WatchFeed } from './watch-feed.ts';
 
 export interface RegistryFeedContext {
+  /** The client that lists and watches. */
   readonly api: ApiWatcher;
+  /** A connection to the cluster's bus. */
   readonly bus: Bus;
+  /** The cluster's NATS subjects. */
   readonly subjects: Subjects;
+  /** The clock, timers and logger to use. */
   readonly host: Host;
   /** For readers that never change an object: they get the frozen ones that the whole process shares. Default: each informer has its own copies. */
   readonly sharesObjects?: boolean | undefined;

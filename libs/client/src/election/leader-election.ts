@@ -13,6 +13,7 @@ import type { ApiClient } from '../api/api-client.ts';
 /** On the Leases of the control plane, those in `kube-system`: the protocol version of the last holder. */
 const versionAnnotation = 'orrery.dev/protocol-version';
 
+/** The Lease, identity and timing of a candidate. */
 export interface LeaderElectionOptions {
   /** The Lease that candidates compete for: `kube-system/kube-controller-manager`. */
   readonly lease: ObjectKey;
@@ -63,6 +64,7 @@ export class LeaderElection {
     this.logger = host.logger.child({ lease: options.lease.name, identity: options.identity });
   }
 
+  /** Whether this candidate holds the Lease. */
   get leading(): boolean {
     return this.isLeading;
   }

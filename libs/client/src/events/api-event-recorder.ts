@@ -28,6 +28,7 @@ const batchMax = 16;
 /** Writes that wait for each other under the rate limit: a fifth of a second. */
 const pacedBatchMax = 10;
 
+/** Options of an `ApiEventRecorder`. */
 export interface EventRecorderOptions {
   /** Who reports: `deployment-controller`, `kubelet`. */
   readonly component: string;

@@ -1,5 +1,6 @@
 import type { ApiObject } from '@orrery/api/objects';
 
+/** `Normal` or `Warning`. */
 export type EventType = 'Normal' | 'Warning';
 
 /** Tells users what happened to an object. Never blocks and never fails: events are lost rather than work. */

@@ -5,6 +5,7 @@ import type { ChangeSelection } from '../change-feed/change-feed.ts';
 
 /** Reads from an informer's cache. All its readers get the same objects, and see a change to one until its next version arrives. */
 export interface Lister<T extends ApiObject> {
+  /** The cached object, or `undefined`. */
   get(key: LookupKey): T | undefined;
   /** In no particular order. */
   list(namespace?: string): T[];
@@ -19,7 +20,9 @@ export type ChangeHandler<T extends ApiObject> = (change: { previous: T | undefi
 
 /** Keeps a cache of one resource by listing it once and following its changes from there; lists again when these have expired. */
 export interface Informer<T extends ApiObject> {
+  /** The resource that it caches. */
   readonly type: ResourceType<T>;
+  /** Reads the cache. */
   readonly lister: Lister<T>;
   /** Handlers are called in the order of changes, after the cache holds the change. Existing objects are reported as new. */
   onChange(handler: ChangeHandler<T>): Subscription;
@@ -31,6 +34,7 @@ export interface Informer<T extends ApiObject> {
   caughtUp(resourceVersion: string, signal?: AbortSignal): Promise<void>;
 }
 
+/** Which objects an informer caches. */
 export interface InformerOptions<T extends ApiObject> extends ChangeSelection {
   /** Values under which an object is found, by index name. */
   readonly indexes?: Readonly<Record<string, (object: T) => string[]>>;
@@ -38,9 +42,11 @@ export interface InformerOptions<T extends ApiObject> extends ChangeSelection {
 
 /** One informer for each resource and set of options, shared by all who ask for it in this process. */
 export interface Informers {
+  /** The shared informer of a resource and options, created on first use. */
   for<T extends ApiObject>(type: ResourceType<T>, options?: InformerOptions<T>): Informer<T>;
   /** Starts those that are not running yet; resolves when all have synced. */
   start(): Promise<void>;
+  /** Stops all of them. */
   stop(): Promise<void>;
   /** Why one of the caches is not filled, or does not follow; `undefined` when all do. For a service's `health()`. */
   readonly problem: string | undefined;

@@ -13,7 +13,9 @@ import type { InformerContext } from './registry-informer.ts';
 
 /** What informers need from outside that watch an API server over HTTPS, of any Kubernetes: `api` is an `HttpApiClient`. */
 export interface WatchInformerContext {
+  /** The client that lists and watches. */
   readonly api: ApiWatcher;
+  /** The clock, timers and logger to use. */
   readonly host: Host;
   /** Built-in kinds that only some Kubernetes versions have count as empty where they are not served. Default: their informers fail. */
   readonly skipsUnserved?: boolean | undefined;

@@ -1,8 +1,11 @@
 import { backoffDelay, type Clock, type Milliseconds, type Timer, type Timers } from '@orrery/runtime';
 import type { WorkQueueObserver } from './work-queue-observer.ts';
 
+/** Options of a `WorkQueue`. */
 export interface WorkQueueOptions<K> {
+  /** For delayed items. */
   readonly timers: Timers;
+  /** The clock of those timers. */
   readonly clock: Clock;
   /** Two items with one identity are one item. */
   readonly identity: (item: K) => string;
@@ -10,6 +13,7 @@ export interface WorkQueueOptions<K> {
   readonly backoffBase?: Milliseconds;
   /** Default 1,000,000. */
   readonly backoffMax?: Milliseconds;
+  /** Gets the queue's metrics. */
   readonly observer?: WorkQueueObserver | undefined;
 }
 
@@ -39,6 +43,7 @@ export class WorkQueue<K> {
     return this.waiting.size === 0 && this.processing.size === 0 && this.dirty.size === 0;
   }
 
+  /** Queues the item, unless it is waiting already. */
   add(item: K): void {
     if (this.stopped) return;
     const id = this.options.identity(item);
@@ -98,6 +103,7 @@ export class WorkQueue<K> {
     return this.failureCounts.get(this.options.identity(item)) ?? 0;
   }
 
+  /** Resets the item's backoff. */
   forget(item: K): void {
     this.failureCounts.delete(this.options.identity(item));
   }
@@ -113,6 +119,7 @@ export class WorkQueue<K> {
     return Promise.resolve(item);
   }
 
+  /** Call it for each item from `next`; until then no other worker gets that item. */
   done(item: K): void {
     const id = this.options.identity(item);
     this.processing.delete(id);

@@ -40,7 +40,9 @@ import { nearestServed, sourceVersionOf } from './source-version.ts';
 import { steadyUsageRules } from './steady-usage.ts';
 import { dropMissingOwners, separateUids, uidFor } from './uids.ts';
 
+/** How a dump becomes a snapshot. */
 export interface ImportOptions extends ReleaseChoice {
+  /** Copies the values of Secrets. Default: placeholders. */
   readonly keepSecrets?: boolean | undefined;
   /** Also APIServices and conversion webhooks. */
   readonly keepWebhooks?: boolean | undefined;

@@ -2,11 +2,15 @@ import { formatTime, type Milliseconds } from '@orrery/runtime';
 
 /** What all conditions of all kinds have. */
 export interface StatusCondition {
+  /** Its name: `Ready`. */
   readonly type: string;
+  /** `True`, `False` or `Unknown`. */
   readonly status: string;
+  /** When `status` last changed, in RFC 3339. */
   readonly lastTransitionTime?: string;
 }
 
+/** The condition of this type, if there is one. */
 export function conditionOf<C extends StatusCondition>(
   conditions: readonly C[] | undefined,
   type: string,

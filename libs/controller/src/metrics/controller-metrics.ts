@@ -63,6 +63,7 @@ export class ControllerMetrics {
     this.queueMetrics = new QueueMetrics(registry);
   }
 
+  /** Counts a finished reconcile. */
   reconciled(controller: string, result: ReconcileResult, seconds: number): void {
     const isError = result === 'error' || result === 'terminal';
     this.totals.of(controller, isError ? 'error' : result).add();
@@ -71,6 +72,7 @@ export class ControllerMetrics {
     this.durations.of(controller).observe(seconds);
   }
 
+  /** Counts what controller-runtime reports as a panic. */
   panicked(controller: string): void {
     this.panics.of(controller).add();
   }

@@ -12,10 +12,12 @@ export function isPodActive(pod: Pod): boolean {
   return !isPodTerminal(pod) && pod.metadata.deletionTimestamp === undefined;
 }
 
+/** The pod's condition of this type, if it has one. */
 export function podCondition(pod: Pod, type: string): PodCondition | undefined {
   return conditionOf(pod.status.conditions, type);
 }
 
+/** Whether the pod's `Ready` condition is true. */
 export function isPodReady(pod: Pod): boolean {
   return podCondition(pod, 'Ready')?.status === 'True';
 }

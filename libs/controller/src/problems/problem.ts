@@ -18,11 +18,15 @@ export const advice = {
 
 /** Something that keeps a controller from its work. */
 export interface ControllerProblem {
+  /** Which kind of problem it is. */
   readonly kind: keyof typeof advice;
+  /** The controller's name. */
   readonly controller: string;
   /** The key of the object, or the name of a resource that cannot be followed. */
   readonly subject: string;
+  /** What happened, as text. */
   readonly detail: string;
+  /** What was thrown, if anything. */
   readonly error?: unknown;
 }
 

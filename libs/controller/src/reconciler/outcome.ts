@@ -2,7 +2,10 @@ import type { Milliseconds } from '@orrery/runtime';
 
 /** What a reconciler says when it has ended without an error. */
 export type Outcome =
-  | { readonly kind: 'done' }
+  | {
+      /** Whether the reconcile is done or runs again. */
+      readonly kind: 'done';
+    }
   | { readonly kind: 'requeue-after'; readonly delay: Milliseconds; readonly isRoutine?: true };
 
 /** The observed state is as desired, or the next change of it will bring us back. Forgets earlier failures. */

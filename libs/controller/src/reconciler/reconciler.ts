@@ -15,6 +15,7 @@ export interface ReconcileContext {
    * declares (`for`, `owns`, `watches`) have seen those writes. Write through this one.
    */
   readonly api: ApiClient;
+  /** Adds the `reconcileID` to each line. */
   readonly logger: Logger;
   /** Why this run happens. `api` declares it with each write; another client does after `withCause`. */
   readonly cause?: WriteCause;
@@ -39,11 +40,13 @@ export interface ReconcilerInstance {
 
 /** Changes of another resource that concern objects of ours. */
 export interface Watch {
+  /** The watched resource. */
   readonly type: ResourceType<ApiObject>;
   /** Keys to look at because of `object`; called with the state before and after each change. Reads caches only. */
   readonly keys: (object: ApiObject, informers: Informers) => readonly ObjectKey[];
 }
 
+/** What `@Reconciler` takes. */
 export interface ReconcilerOptions<T extends ApiObject> {
   /** The resource whose objects are reconciled. Left out by a reconciler whose keys all come from `start`. */
   readonly for?: ResourceType<T>;
@@ -51,6 +54,7 @@ export interface ReconcilerOptions<T extends ApiObject> {
   predicate?(object: T, informers: Informers): boolean;
   /** Resources whose objects are controlled by ours; their changes lead to the owner. */
   readonly owns?: readonly ResourceType<ApiObject>[];
+  /** Other objects whose changes start a reconcile, made with `watch`. */
   readonly watches?: readonly Watch[];
   /** For logs and `--controllers`. Default: the class name in kebab case without `Reconciler`. */
   readonly name?: string;
@@ -119,7 +123,10 @@ export function Reconciler<T extends ApiObject>(options: ReconcilerOptions<T>): 
 /** A class without `@Reconciler` was registered. */
 export class NotAReconcilerError extends Error {
   override readonly name = 'NotAReconcilerError';
-  constructor(readonly className: string) {
+  constructor(
+    /** The class that lacks the decorator. */
+    readonly className: string,
+  ) {
     super(`${className} has no @Reconciler() decorator`);
   }
 }

@@ -1,12 +1,15 @@
 import type { GroupVersionResource } from '@orrery/api/objects';
 
+/** An RBAC verb. */
 export type Verb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection';
 
 /** Something that a reconciler or webhook may ask of the API. */
 export interface Right {
+  /** The API group; empty for the core group. */
   readonly group: string;
   /** With its subresource: `pods/eviction`. */
   readonly resource: string;
+  /** What it allows. */
   readonly verbs: readonly Verb[];
 }
 

@@ -5,7 +5,10 @@ import type { Outcome } from './outcome.ts';
 import type { ReconcileContext } from './reconciler.ts';
 
 /** An owned object as it should be. Name and namespace are the owner's unless they are given. */
-export type Desired<T extends ApiObject> = Omit<Draft<T>, 'metadata' | 'status'> & { metadata?: Partial<ObjectMeta> };
+export type Desired<T extends ApiObject> = Omit<Draft<T>, 'metadata' | 'status'> & {
+  /** Name and namespace default to the owner's. */
+  metadata?: Partial<ObjectMeta>;
+};
 
 /** What `sync` and `finalize` get for one run. Its functions may be taken out of it. */
 export interface SyncContext<T extends ApiObject = ApiObject> extends ReconcileContext {

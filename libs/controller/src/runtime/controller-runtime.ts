@@ -15,6 +15,7 @@ import type { Tracer } from '../tracing/tracer.ts';
 import { Controller } from './controller.ts';
 import { UsedInformers } from './used-informers.ts';
 
+/** Options of a `ControllerRuntime`. */
 export interface ControllerRuntimeOptions {
   /** Where runs are counted and timed. Default: nowhere. */
   readonly metrics?: ControllerMetrics;

@@ -3,6 +3,7 @@ import { type ApiClient, resourceName } from '@orrery/client';
 
 /** As much of OpenTelemetry's tracer as is used: `trace.getTracer(name)` of `@opentelemetry/api` fits. */
 export interface Tracer {
+  /** Runs a function in a new span, as OpenTelemetry's tracer does. */
   startActiveSpan<F extends (span: Span) => unknown>(name: string, options: SpanOptions, work: F): ReturnType<F>;
 }
 

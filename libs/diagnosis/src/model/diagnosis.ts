@@ -50,7 +50,9 @@ export interface Origin {
 
 /** What is known about one object. It is plain JSON; its texts are single lines of bounded length, without control characters. */
 export interface Diagnosis {
+  /** Which object it is about. */
   readonly object: ObjectId;
+  /** `healthy`, `progressing`, `problem` or `unknown`. */
   readonly health: Health;
   /** Names the object, its symptom and the root cause. */
   readonly sentence: string;

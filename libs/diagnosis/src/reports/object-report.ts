@@ -18,6 +18,7 @@ import { diagnosisLines } from '../text/report-lines.ts';
 
 /** What is wrong with an object, and the chain of writes to its last change. */
 export interface ObjectReport extends Why {
+  /** What is wrong with the object, if anything. */
   readonly diagnosis: Diagnosis;
   /** Why `steps` is empty. */
   readonly notRecorded?: string;

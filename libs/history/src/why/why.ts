@@ -10,11 +10,15 @@ import { OperationCauses } from './operation-causes.ts';
 
 /** One write on the way. */
 export interface WhyStep extends ObjectRef {
+  /** The revision of the write. */
   readonly revision: number;
+  /** When it was committed, in the cluster's time. */
   readonly timeMs: Milliseconds;
+  /** Whether it added, modified or deleted the object. */
   readonly type: Change['type'];
   /** Empty where the object is encrypted. */
   readonly kind: string;
+  /** Who wrote it and why, if that was recorded. */
   readonly cause: Cause | undefined;
   /** The restore, fault, advance or other operation that led to this write. Only the first step that it led to has it. */
   readonly operation?: Operation;
@@ -26,8 +30,11 @@ export interface WhyStep extends ObjectRef {
   readonly triggeredBy: readonly WhyStep[];
 }
 
+/** The chain of writes that led to an object's last change. */
 export interface Why {
+  /** Which object it is about. */
   readonly object: ObjectRef;
+  /** The field whose last change is explained, if one was named. */
   readonly field?: string;
   /** Oldest first; each led to the next. The last is the write in question. */
   readonly steps: readonly WhyStep[];

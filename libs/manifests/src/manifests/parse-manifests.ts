@@ -19,6 +19,7 @@ export class ManifestError extends Error {
   override readonly name = 'ManifestError';
 
   constructor(
+    /** Where the input is wrong, such as a file and line. */
     readonly origin: string,
     problem: string,
     options?: ErrorOptions,

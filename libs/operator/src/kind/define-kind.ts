@@ -8,6 +8,7 @@ import { type conditions, type VersionOptions, versionEntry, versionOptionNames 
 type Versions = Readonly<Record<string, VersionOptions>>;
 type None = Record<never, never>;
 
+/** What `defineKind` takes. */
 export interface KindOptions<Spec extends Fields, Status extends Fields, Others extends Versions>
   extends VersionOptions<Spec, Status> {
   /** A domain of yours: `example.org`. */
@@ -18,6 +19,7 @@ export interface KindOptions<Spec extends Fields, Status extends Fields, Others 
   readonly version?: string;
   /** Default: by the regular rules of English. */
   readonly plural?: string;
+  /** Abbreviations for kubectl. */
   readonly shortNames?: readonly string[];
   /** Default true. */
   readonly namespaced?: boolean;
@@ -38,6 +40,7 @@ export interface Kind<T extends ApiObject = ApiObject, Spec = unknown> extends R
 /** The type of a kind's objects: `type Website = ObjectOf<typeof Website>`. */
 export type ObjectOf<K extends ResourceType<ApiObject>> = NonNullable<K['objectType']>;
 
+/** What `defineKind` returns: a `Kind` with the types of its fields. */
 export type DefinedKind<Spec extends Fields, Status> = Kind<
   ApiObject & {
     spec: ReadValues<Spec>;

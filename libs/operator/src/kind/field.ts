@@ -11,10 +11,13 @@ export class Field<Read = unknown, Written = Read, Is extends Presence = 'requir
   declare readonly types: { readonly read: Read; readonly written: Written };
 
   constructor(
+    /** Its OpenAPI schema in the CRD. */
     readonly schema: Schema,
+    /** Whether it is required, optional or defaulted. */
     readonly presence = 'required' as Is,
   ) {}
 
+  /** The same field, which may be left out. */
   optional(): Field<Read, Written, 'optional'> {
     return new Field(this.schema, 'optional');
   }
@@ -42,6 +45,7 @@ export class Field<Read = unknown, Written = Read, Is extends Presence = 'requir
 }
 
 export type AnyField = Pick<Field<unknown, unknown, Presence>, 'schema' | 'presence' | 'types'>;
+/** The fields of an object, by name. */
 export type Fields = Readonly<Record<string, AnyField>>;
 
 type Flat<T> = { [Name in keyof T]: T[Name] } & {};
@@ -60,12 +64,18 @@ interface Range {
 
 /** Makes the fields of a kind. Each is required unless it says `.optional()` or `.default(…)`. */
 export const field = {
+  /** A string, optionally with limits. */
   string: (limits?: { minLength?: number; maxLength?: number; pattern?: string; format?: string }) =>
     new Field<string>({ type: 'string', ...limits }),
+  /** A whole number, optionally within a range. */
   integer: (limits?: Range) => new Field<number>({ type: 'integer', ...limits }),
+  /** A number, optionally within a range. */
   number: (limits?: Range) => new Field<number>({ type: 'number', ...limits }),
+  /** True or false. */
   boolean: () => new Field<boolean>({ type: 'boolean' }),
+  /** One of these strings. */
   enum: <const Value extends string>(values: readonly Value[]) => new Field<Value>({ type: 'string', enum: values }),
+  /** A whole number or a string, such as a port or a percentage. */
   intOrString: () => new Field<number | string>({ 'x-kubernetes-int-or-string': true }),
   /** An object that is stored as it comes, unchecked: `field.json<PodSpec>()`. */
   json: <Value extends object = Record<string, unknown>>() =>
@@ -81,12 +91,14 @@ export const field = {
       ...limits,
       ...(keys && { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': keys }),
     }),
+  /** Any keys, with values of one type. */
   map: <Value extends AnyField>(value: Value, limits?: { maxProperties?: number }) =>
     new Field<Record<string, Value['types']['read']>, Record<string, Value['types']['written']>>({
       type: 'object',
       additionalProperties: schemaOf('the value of a map', value),
       ...limits,
     }),
+  /** An object with these fields. */
   object: <F extends Fields>(fields: F) => new Field<ReadValues<F>, WrittenValues<F>>(objectSchema(fields)),
 };
 

@@ -3,12 +3,15 @@ import type { ApiClient } from '@orrery/client';
 
 /** The objects of one kind in one namespace, by name. `ApiClient` takes the kind for all else. */
 export interface KindClient<T extends ApiObject, Spec> {
+  /** Creates an object with this spec. */
   create(name: string, spec: Spec): Promise<T>;
   /** `undefined` where it does not exist. */
   get(name: string): Promise<T | undefined>;
+  /** All objects in the client's namespace. */
   list(): Promise<T[]>;
   /** Merges `spec` into the stored one; `null` removes a field. */
   patch(name: string, spec: { [Name in keyof Spec]?: Spec[Name] | null }): Promise<T>;
+  /** Requests the deletion; finalizers may delay it. */
   delete(name: string): Promise<void>;
 }
 

@@ -4,6 +4,7 @@ import { type Fields, field, type Schema } from './field.ts';
 
 /** One version of a kind. */
 export interface VersionOptions<Spec extends Fields = Fields, Status extends Fields = Fields> {
+  /** The fields of `spec`, made with `field`. */
   readonly spec: Spec;
   /** All of them optional. `conditions` is always there. */
   readonly status?: Status;

@@ -3,7 +3,9 @@ import { kindFactsOf } from '@orrery/client';
 
 /** An object that installs a part of an operator, with the resource that it is sent to. */
 export interface Manifest {
+  /** The resource to create it in. */
   readonly type: ResourceType<ApiObject>;
+  /** The object to apply. */
   readonly object: Draft<ApiObject>;
 }
 

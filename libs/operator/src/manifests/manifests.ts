@@ -17,6 +17,7 @@ import { definitionOf, webhookManifests } from './webhook-manifests.ts';
 
 export type { Manifest };
 
+/** Options of `manifestsOf` and `manifestsYaml`. */
 export interface ManifestOptions {
   /** Left out: no Deployment, for an operator that runs outside of the cluster. */
   readonly image?: string;

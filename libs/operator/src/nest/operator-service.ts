@@ -9,6 +9,7 @@ import type { Operator } from '../operator/operator.ts';
 import type { RunOptions } from '../running/run-operator.driver.ts';
 import { type ModuleParts, operatorModule } from './operator.module.ts';
 
+/** The second argument of `operatorService`. */
 export interface OperatorServiceOptions
   extends ModuleParts,
     Omit<RunOptions, 'cluster' | 'kubeconfig' | 'logger' | 'webhookUrl'> {

@@ -9,8 +9,11 @@ export const OPERATOR = Symbol('OPERATOR');
 
 /** What reconcilers and webhooks inject, and controllers beside them. */
 export interface ModuleParts {
+  /** Nest modules whose exports can be injected. */
   readonly imports?: ModuleMetadata['imports'];
+  /** Further Nest providers. */
   readonly providers?: ModuleMetadata['providers'];
+  /** Nest controllers, such as handlers of bus messages. */
   readonly controllers?: ModuleMetadata['controllers'];
 }
 
@@ -20,6 +23,7 @@ export interface ModuleParts {
  */
 // biome-ignore lint/complexity/noStaticOnlyClass: the form of a dynamic Nest module
 export class OperatorModule {
+  /** A Nest module that runs the operator for as long as the application does. */
   static register(operator: Operator, options: RunOptions & ModuleParts = {}): DynamicModule {
     return operatorModule(operator, options);
   }

@@ -13,11 +13,13 @@ import { type AdmissionSettings, type ConversionSettings, webhookSettingsOf } fr
 /** A class with `@Reconciler`, whose constructor gets the informers (or, in Nest, what it injects); or a function that makes an instance. */
 export type ReconcilerSource = (new (...args: never[]) => AnyReconciler) | ((informers: Informers) => AnyReconciler);
 
+/** What `defineOperator` takes. */
 export interface OperatorOptions {
   /** Names its Deployment, service account, roles and Lease: `website-operator`. */
   readonly name: string;
   /** An existing namespace for those. Default: one of its own, named as it is. */
   readonly namespace?: string;
+  /** Classes with `@Reconciler`, or functions that make their instances. */
   readonly reconcilers?: readonly ReconcilerSource[];
   /** Classes with `@Webhook` or `@Conversion`, or instances of such. */
   readonly webhooks?: readonly object[];
@@ -36,14 +38,21 @@ export interface DeclaredReconciler {
 
 /** An operator as data: manifests, test clusters and `runOperator` all read it. */
 export interface Operator {
+  /** As given to `defineOperator`. */
   readonly name: string;
+  /** Where its ServiceAccount, Lease and Deployment are. */
   readonly namespace: string;
   /** Its service account, as the API names it. */
   readonly user: string;
+  /** The kinds whose CRDs it installs. */
   readonly kinds: readonly Kind[];
+  /** With what each has declared. */
   readonly reconcilers: readonly DeclaredReconciler[];
+  /** The instances of its webhook classes. */
   readonly webhooks: readonly object[];
+  /** What `@Webhook` has declared. */
   readonly admissions: readonly AdmissionSettings[];
+  /** What `@Conversion` has declared. */
   readonly conversions: readonly ConversionSettings[];
 }
 

@@ -15,6 +15,7 @@ import { listening } from './listening.driver.ts';
 import { monitoringServer } from './monitoring-server.driver.ts';
 import { OperatorError } from './operator-error.ts';
 
+/** Options of `runOperator`. */
 export interface RunOptions extends LeadingOptions {
   /** A path. Default: `$KUBECONFIG`, else the pod's service account, else `~/.kube/config`. */
   readonly kubeconfig?: string;
@@ -41,6 +42,7 @@ const optionNames = [
 
 /** One instance of an operator. */
 export interface RunningOperator {
+  /** Whether this instance runs the reconcilers. */
   readonly leading: boolean;
   /** What it has counted (`text()`); takes counters of your own, too. */
   readonly metrics: MetricsRegistry;

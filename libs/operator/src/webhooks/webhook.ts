@@ -7,9 +7,11 @@ export type Operation = 'CREATE' | 'UPDATE' | 'DELETE';
 
 /** What `mutate` and `validate` get beside the object. */
 export interface AdmissionRequest<T extends ApiObject = ApiObject> {
+  /** What the request does to the object. */
   readonly operation: Operation;
   /** The stored object, in an update or a deletion. */
   readonly old: T | undefined;
+  /** Who sent the request. */
   readonly user: { readonly username: string; readonly groups?: readonly string[] };
   /** For reading: a webhook has no side effects. */
   readonly api: Pick<ApiClient, 'get' | 'list'>;
@@ -24,12 +26,15 @@ export interface AdmissionHooks<T extends ApiObject = ApiObject> {
   validate?(object: T, request: AdmissionRequest<T>): void | Promise<void>;
 }
 
+/** What `@Webhook` takes. */
 export interface WebhookOptions<T extends ApiObject> {
+  /** The resource whose requests it sees. */
   readonly for: ResourceType<T>;
   /** Default: `CREATE` and `UPDATE`. */
   readonly operations?: readonly Operation[];
   /** What becomes of requests while the operator does not answer. Default `Fail`. */
   readonly failurePolicy?: 'Fail' | 'Ignore';
+  /** Only objects with these labels. */
   readonly objectSelector?: LabelSelector;
   /** Default: all for a kind from `defineKind`; for others all but `kube-system` and the operator's, so that it can always start. */
   readonly namespaceSelector?: LabelSelector;

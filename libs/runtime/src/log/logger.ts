@@ -6,9 +6,13 @@ export type LogFields = Readonly<Record<string, unknown>>;
 
 /** Log lines are events: `message` is a constant, data goes into `fields`. */
 export interface Logger {
+  /** Logs a detail for debugging. */
   debug(message: string, fields?: LogFields): void;
+  /** Logs a normal event. */
   info(message: string, fields?: LogFields): void;
+  /** Logs a problem that the service works around. */
   warn(message: string, fields?: LogFields): void;
+  /** Logs a failure. */
   error(message: string, fields?: LogFields): void;
   /** A logger that adds `fields` to each line. */
   child(fields: LogFields): Logger;

@@ -4,7 +4,9 @@ import { LogThreshold } from './log-threshold.ts';
 import type { LogFields, Logger, LogLevel } from './logger.ts';
 import { prettyLine } from './pretty-line.ts';
 
+/** Options of `createLogger`. */
 export interface LoggerOptions {
+  /** Lines below this level are dropped. */
   readonly level: LogLevel;
   /** Lines for people instead of JSON. */
   readonly pretty?: boolean;

@@ -1,7 +1,10 @@
 import type { FactoryProvider } from '@nestjs/common';
 
 /** An injection token for a value that has no class of its own: an interface, or a part that may be `undefined`. */
-export type Token<T> = symbol & { readonly provides?: (value: T) => T };
+export type Token<T> = symbol & {
+  /** Never set: it carries the injected type. */
+  readonly provides?: (value: T) => T;
+};
 
 type ClassToken<T> = abstract new (...parameters: never) => T;
 type AnyToken = symbol | ClassToken<unknown>;

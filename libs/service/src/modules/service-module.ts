@@ -7,7 +7,9 @@ import { token } from './providers.ts';
 
 /** Injection tokens of what every service gets. */
 export const HOST = token<Host>('HOST');
+/** Injects the service's connection to the bus. */
 export const BUS = token<Bus>('BUS');
+/** Injects the cluster's `Subjects`. */
 export const SUBJECTS = token<Subjects>('SUBJECTS');
 export const INSTANCE = token<string>('INSTANCE');
 export const METRICS = token<MetricsRegistry>('METRICS');

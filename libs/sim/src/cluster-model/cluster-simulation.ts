@@ -34,6 +34,7 @@ export interface ClusterSimulation {
 export interface SimulationStep {
   /** Milliseconds of virtual time since the cluster became ready. */
   readonly at: number;
+  /** The name of the action or fault. */
   readonly action: string;
   /** Decides the step's target, sizes and duration. */
   readonly seed: number;
@@ -43,6 +44,7 @@ export interface SimulationStep {
 export interface ActionContext {
   /** The API as an administrator, over the faulty network. */
   readonly api: ApiClient;
+  /** Reads the cluster's current objects. */
   readonly objects: ClusterObjects;
   /** One of the choices, by the step's seed. Without any, the step is skipped. */
   pick<T>(choices: readonly T[]): T;
@@ -54,6 +56,7 @@ export interface ActionContext {
 export interface ClusterObjects {
   /** Of all namespaces, unless one is given. */
   list<T extends ApiObject>(type: ResourceType<T>, namespace?: string): T[];
+  /** The current object, or `undefined`. */
   get<T extends ApiObject>(
     type: ResourceType<T>,
     key: { readonly namespace?: string; readonly name: string },
@@ -62,11 +65,15 @@ export interface ClusterObjects {
 
 /** One entry of the registry log. */
 export interface ObjectChange<T extends ApiObject = ApiObject> {
+  /** What the write did. */
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED';
+  /** The API group; empty for the core group. */
   readonly group: string;
+  /** The plural, as in a URL: `deployments`. */
   readonly resource: string;
   /** For a deletion, the last state. */
   readonly object: T;
+  /** The object before the write, if it existed. */
   readonly previous: T | undefined;
   /** Who made the request. */
   readonly user: string;
@@ -76,12 +83,17 @@ export interface ObjectChange<T extends ApiObject = ApiObject> {
 
 /** A seed that has passed. */
 export interface SimulatedRun {
+  /** Repeats this run. */
   readonly seed: number;
+  /** The steps that it took. */
   readonly plan: readonly SimulationStep[];
   /** Of the whole registry log: the same for each run of a seed. */
   readonly digest: string;
+  /** How many revisions the cluster wrote. */
   readonly revisions: number;
+  /** How many faults were injected. */
   readonly faults: number;
+  /** The virtual time that it took. */
   readonly simulatedMs: number;
   /** The steps and faults as text. */
   readonly timeline: string;

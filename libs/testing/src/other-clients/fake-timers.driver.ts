@@ -16,6 +16,7 @@ interface NodeTimers {
   reset(): unknown;
 }
 
+/** `jest`, `vi`, or `mock.timers` of `node:test`. */
 export type FakeTimers = RunnerTimers | NodeTimers;
 
 /** The fake clock is moved in such steps: no runner tells when its next timer is due. */

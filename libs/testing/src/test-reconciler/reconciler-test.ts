@@ -16,7 +16,9 @@ export interface Step {
   check?(api: ApiClient, cluster: TestCluster): unknown;
 }
 
+/** What `testReconciler` runs. */
 export interface ReconcilerTest {
+  /** Each trial runs them in this order. */
   readonly steps: readonly Step[];
   /** Has to hold after each write of the controller. */
   always?(api: ApiClient): unknown;
@@ -52,6 +54,7 @@ export interface ReconcilerTest {
 
 /** What a test that has passed has been through. */
 export interface ReconcilerReport {
+  /** The name of each trial that ran. */
   readonly trials: readonly string[];
   /** How often each fault has struck. */
   readonly faults: Readonly<Partial<Record<Fault, number>>>;

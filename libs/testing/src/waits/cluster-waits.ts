@@ -8,6 +8,7 @@ import { VirtualWaits } from './virtual-waits.ts';
 import { type WaitDiagnosis, waitDiagnosis } from './wait-diagnosis.ts';
 import { section, waitReport } from './wait-report.ts';
 
+/** Options of `waitFor`, `waitForAll` and `waitForLog`. */
 export interface WaitOptions {
   /** In the cluster's time, virtual or real: a duration such as `30s`, or milliseconds. Default: the cluster's `patience`; in real time, none. */
   readonly timeout?: string | Milliseconds;
