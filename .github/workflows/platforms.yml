@@ -20,16 +20,19 @@ defaults:
 
 jobs:
   test:
-    name: tests as ${{ matrix.user }}
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    name: tests as ${{ matrix.user }} on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
+        os: [ubuntu-24.04]
         user: [an unprivileged user, root]
+        include:
+          - { os: ubuntu-24.04-arm, user: an unprivileged user }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - if: matrix.user != 'root'
@@ -44,14 +47,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, macos-15, windows-2025]
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
         node: [20, 26]
         include:
           - { node: 20, npm: 10 }
           - { node: 26, npm: 12 }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
       - run: npm install --global npm@${{ matrix.npm }}
@@ -64,12 +67,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
       - run: npm run setup && npm run pack
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: package
           path: orrery-*.tgz
@@ -83,16 +86,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, macos-15, windows-2025]
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
         node: [20, 22, 24, 26]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           path: checkout
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: package
           path: project
@@ -102,3 +105,13 @@ jobs:
           echo '{ "private": true }' > package.json
           npm install --save-dev ./orrery-*.tgz
           node ../checkout/tools/pack/smoke.mjs
+      - name: orrery import, dashboard and explore
+        working-directory: project
+        run: |
+          orrery() { npx --no-install orrery "$@"; }
+          orrery import copy ../checkout/k8s-manifests/examples/hello.yaml
+          url=$(orrery dashboard --name copy --no-open | sed -n 1p)
+          curl --fail --silent --output /dev/null "$(echo "$url" | cut -d/ -f1-3)/assets/main.js"
+          orrery down copy --remove
+          cp ../checkout/test/explore/operators/{crd.yaml,note.yaml,keeper.mjs} .
+          orrery explore --manifests crd.yaml --manifests note.yaml --only delete-owned --strict -- node keeper.mjs
