@@ -1,4 +1,4 @@
-/** @needs linux, go, python3 */
+/** @needs linux, python3 */
 import { spawn } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,13 +22,6 @@ async function inShell(script: string): Promise<string> {
   };
   return succeeded(await new Running(spawn('sh', ['-ec', script], { cwd: user.home, env })).ended);
 }
-
-it('a controller-runtime operator on envtest is reset, advanced by a day, and given faults', async () => {
-  const output = await inShell(`
-    export KUBEBUILDER_ASSETS=$("$ORRERY" envtest "$PWD/assets")
-    go -C "$CHECKOUT/examples/controller-runtime" test -count=1 -vet=off -v ./test/control -ginkgo.no-color`);
-  expect(output).toContain('Ran 7 of 7 Specs');
-});
 
 const failingTest = `
 from kubernetes import client, config

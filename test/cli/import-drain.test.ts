@@ -45,7 +45,7 @@ spec:
 
 it('the documented dump has what blocks a drain: the PDB, and the node of a volume', async () => {
   const [recipe = '', args = ''] = /kubectl (get .*) \| orrery import/.exec(await user.orrery('help', 'import')) ?? [];
-  expect(readFileSync('docs/guides/control-api.md', 'utf8')).toContain(recipe);
+  expect(readFileSync('docs/guides/import.md', 'utf8')).toContain(recipe);
   await user.orrery(
     'up',
     'prod',

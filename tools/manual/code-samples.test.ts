@@ -8,11 +8,12 @@ it.each([
   'docs/guides/controllers.md',
   'docs/guides/own-service.md',
   'docs/guides/testing.md',
+  'docs/paths/go-operator.md',
   'docs/guides/cluster-simulator.md',
 ])('shows in %s only code that tests run, as it is', (page) => {
   const manual = read(page);
-  const shown = [...manual.matchAll(/^(From )?`([^`\n]+)`\n```[jt]s\n(.*?)^```$/gms)];
-  expect(shown.length).toBe(manual.match(/^```[jt]s$/gm)?.length);
+  const shown = [...manual.matchAll(/^(From )?`([^`\n]+)`\n```(?:[jt]s|go)\n(.*?)^```$/gms)];
+  expect(shown.length).toBe(manual.match(/^```(?:[jt]s|go)$/gm)?.length);
   for (const [, isExcerpt, path = '', code = ''] of shown) {
     if (isExcerpt) expect(read(path)).toContain(code);
     else expect(`${path}\n${code}`).toBe(`${path}\n${read(path)}`);

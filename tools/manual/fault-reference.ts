@@ -15,12 +15,18 @@ export function faultReference(): string {
 
 Generated from \`libs/chaos/src/catalogue/fault-catalogue.ts\`.
 
-| tool | injects a fault |
-|---|---|
-| [chaos](../guides/chaos.md): \`orrery chaos\`, Experiments, \`cluster.chaos\` and the [control API](../guides/control-api.md#faults) | where and when you say |
-| [testReconciler](../guides/controllers.md#finding-bugs) | at each request and step of a TypeScript controller |
-| [explore](../guides/explore.md) | at each write and step of any operator's binary |
-| [simulator](../guides/cluster-simulator.md) | at random, in a whole cluster |
+## Which tool
+
+| to test | use | which injects | and judges by |
+|---|---|---|---|
+| any operator's binary, without writing a test | [explore](../guides/explore.md) | at each write and step | a baseline without faults |
+| a TypeScript controller, in virtual time | [testReconciler](../guides/controllers.md#finding-bugs) | at each request and step | your checks |
+| one failure, inside your own test | a chaos fault: the [control API](../guides/control-api.md#faults), \`cluster.chaos\` or \`orrery chaos inject\` | where and when you say | your assertions |
+| a component or workload of a running cluster | a chaos [experiment](../guides/chaos.md#experiments) | on a schedule | your probes |
+| a pod that crashes, hangs or is slow | a [SimulatedPodRule](../guides/simulated-pods.md#rules) | until you delete it | your assertions |
+| many controllers together | the [simulator](../guides/cluster-simulator.md) | at random, from a seed | invariants |
+
+## Kinds
 
 A tool that has a fault accepts its name and all its aliases. "As" gives the alias that the tool uses in result fields, saved plans and metrics. \`drift\` means two faults.
 

@@ -1,5 +1,5 @@
 import { existsSync, globSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { MarkdownPage, repository } from './markdown-page.ts';
 
@@ -27,6 +27,14 @@ describe('links in Markdown files', () => {
 
   it('are labelled with titles, not file names', () => {
     expect(links.filter(({ from, label }) => !from.startsWith('docs/adr/') && label.endsWith('.md'))).toEqual([]);
+  });
+
+  it('list every decision record in their index, under its title', () => {
+    const { text } = new MarkdownPage('docs/adr/README.md');
+    const entries = pages
+      .filter(({ path }) => /^docs\/adr\/\d/.test(path))
+      .map((page) => `[${page.text.split('\n')[0]?.slice(2)}](${basename(page.path)})`);
+    expect(entries.filter((entry) => !text.includes(entry))).toEqual([]);
   });
 
   it('reach every page from the index', () => {

@@ -1,52 +1,44 @@
-/** @needs kubectl */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+/** @needs linux, kubectl */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { run, succeeded } from '../../test/support/orrery-command.ts';
-import { MarkdownPage, repository } from './markdown-page.ts';
-import { matchesOutput, parseTranscript } from './transcript.ts';
+import { MarkdownPage } from './markdown-page.ts';
+import { goEnvironment, pageTimeoutMs, Reader } from './reader.ts';
 
-jest.setTimeout(150_000);
+jest.setTimeout(2 * pageTimeoutMs);
 
-const separator = '\u001e';
-let project: string;
-
+let reader: Reader;
 beforeEach(() => {
-  project = mkdtempSync(join(tmpdir(), 'orrery-transcript-'));
-  mkdirSync(join(project, 'node_modules/.bin'), { recursive: true });
-  symlinkSync(join(repository, 'apps/orrery/bin/orrery.js'), join(project, 'node_modules/.bin/orrery'));
-  symlinkSync(join(repository, 'k8s-manifests'), join(project, 'k8s-manifests'));
+  reader = new Reader();
+});
+afterEach(() => reader.leave());
+
+it("the README prints what it shows, and its example and the package's run as written", async () => {
+  expect(await reader.follow('README.md')).toEqual([]);
+  for (const path of ['README.md', 'tools/pack/README.md']) {
+    const [example = ''] = new MarkdownPage(path).blocks('js');
+    expect(example).toContain('startCluster(');
+    writeFileSync(join(reader.directory, 'example.mjs'), example);
+    expect(await reader.shell('node example.mjs')).toMatchObject({ exitCode: 0, stderr: '' });
+  }
 });
 
-afterEach(async () => {
-  const outcome = await shell('node_modules/.bin/orrery down');
-  rmSync(project, { recursive: true });
-  succeeded(outcome);
+it('the tutorial prints what it shows', async () => {
+  expect(await reader.follow('docs/getting-started/tutorial.md')).toEqual([]);
 });
 
-function shell(script: string) {
-  const env = {
-    PATH: `${dirname(process.execPath)}:${process.env.PATH}`,
-    HOME: project,
-    KUBECONFIG: join(project, '.orrery/kubeconfig'),
-  };
-  return run('sh', ['-ec', `cd "$HOME"\n${script}`], { env });
-}
+it('the path for a chart prints what it shows [needs helm]', async () => {
+  expect(await reader.follow('docs/paths/chart.md')).toEqual([]);
+});
 
-/** Runs the page's `console` blocks in one shell. */
-async function expectShownOutput(path: string): Promise<void> {
-  const steps = new MarkdownPage(path).blocks('console').flatMap(parseTranscript);
-  const script = steps.map(({ command }) => `${command}\nprintf '${separator}'`).join('\n');
-  const outputs = succeeded(await shell(script)).split(separator);
-  const results = steps.map((step, index) => ({ ...step, actual: outputs[index] ?? '' }));
-  expect(results).not.toEqual([]);
-  expect(results.filter(({ output, actual }) => !matchesOutput(output, actual))).toEqual([]);
-}
+it('the path for a TypeScript controller prints what it shows', async () => {
+  expect(await reader.follow('docs/paths/typescript-controller.md')).toEqual([]);
+});
 
-it('the tutorial prints the output that it shows', () => expectShownOutput('docs/getting-started/tutorial.md'));
+it('the path for a chaos test prints what it shows [needs nats-server]', async () => {
+  expect(await reader.follow('docs/paths/chaos.md')).toEqual([]);
+});
 
-it('the README prints the output that it shows', async () => {
-  succeeded(await shell('node_modules/.bin/orrery up --nodes 2 --bus memory --port 0'));
-  await expectShownOutput('README.md');
+it('the path for a Go operator prints what it shows [needs go]', async () => {
+  expect(await reader.follow('docs/paths/go-operator.md', goEnvironment())).toEqual([]);
 });

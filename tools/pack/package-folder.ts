@@ -15,7 +15,7 @@ import { helperFiles, licenseFiles, manualFolder, writeManual } from './package-
 const root = join(import.meta.dirname, '../..');
 /** The oldest versions of Node that `require` ES modules. */
 const oldestNode = '^20.19 || >=22.12';
-/** The checkout's `package.json` names this file too, as `orrery-cli`, for installations from git (docs/adr/0030). */
+/** The checkout's `package.json` names this file too, as `orrery-cli`, for installations from git (docs/adr/0025). */
 const command = 'bin/orrery.mjs';
 /** Files of the checkout that modules or users look for, in the same places. */
 const files = [
