@@ -18,7 +18,6 @@ async function inShell(script: string): Promise<string> {
     TMPDIR: user.home,
     XDG_STATE_HOME: user.home,
     ORRERY: orreryScript,
-    CHECKOUT: repository,
   };
   return succeeded(await new Running(spawn('sh', ['-ec', script], { cwd: user.home, env })).ended);
 }
