@@ -71,7 +71,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: npm run setup && npm run pack
+      - run: npm run pack
       - uses: actions/upload-artifact@v7
         with:
           name: package

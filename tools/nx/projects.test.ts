@@ -15,6 +15,7 @@ it('tests a changed service and its dependants, and no other package', () => {
   const projects = testedAfter('apps/dns/src/index.ts');
   expect(projects.filter((name) => name.startsWith('@orrery/')).sort()).toEqual([
     '@orrery/cluster',
+    '@orrery/deploy',
     '@orrery/dns',
     '@orrery/explore',
     '@orrery/orrery',

@@ -8,6 +8,7 @@ export const kindCommands: readonly Command[] = [
     summary: 'write a kind executable that creates Orrery clusters, and print its directory',
     examples: ['PATH=$(orrery kind bin/orrery --run controller:latest=bin/manager):$PATH make test-e2e'],
     flags: kindFlags,
+    flagGroups: { 'Common options': ['run', 'run-env', 'run-mode', 'run-strict', 'kubernetes-version'] },
     run: async (call) => (await import('./write-kind.driver.ts')).writeKind(call),
   }),
   command({

@@ -2,7 +2,7 @@ import type { ObjectMeta } from '../generated/kinds.ts';
 
 /** What every object of the API has. */
 export interface ApiObject {
-  /** Group and version: `apps/v1`. */
+  /** Group and version: `batch/v1`. */
   apiVersion: string;
   /** As in a manifest: `Deployment`. */
   kind: string;
@@ -101,7 +101,7 @@ export type Embedded<T extends ApiObject> = Omit<T, 'apiVersion' | 'kind' | 'met
 
 /** A list as the API serves it. */
 export interface ObjectList<T extends ApiObject> {
-  /** Group and version: `apps/v1`. */
+  /** Group and version: `batch/v1`. */
   apiVersion: string;
   /** The kind of the list: `PodList`. */
   kind: string;

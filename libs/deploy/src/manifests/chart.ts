@@ -13,7 +13,7 @@ const expressions = {
   FILES: '{{ range $name, $text := .files }}\n  {{ $name | quote }}: {{ $text | b64enc | quote }}\n  {{- end }}',
 };
 
-const defaults = `# Written by \`npm run deployment\`, whose values.yaml holds the components with their keys.
+const defaults = `# Written by \`orrery deployment write\`, whose values.yaml holds the components with their keys.
 ${yamlOf({ registry: baseVariables.registry, nodeFolder: baseVariables.nodeFolder })}# ServiceMonitors, for the Prometheus operator.
 serviceMonitors: false
 # By name, each with \`enabled\`, \`replicas\` and \`files\`.
@@ -23,7 +23,7 @@ components: {}
 /** A Helm chart of the same objects as the bases, by path. It holds no keys. */
 export function chartFiles(components: readonly Component[]): Record<string, string> {
   const about = 'Kubernetes, each service in a pod of its own';
-  const missing = 'no components: add --values FOLDER/values.yaml, which npm run deployment writes';
+  const missing = 'no components: add --values FOLDER/values.yaml, which is beside the chart';
   return {
     'Chart.yaml': yamlOf({
       apiVersion: 'v2',
