@@ -8,11 +8,11 @@ import { examplePod } from '../cluster/example-objects.ts';
 const { spec } = examplePod('');
 const subjects = {
   'built-in': {
-    path: '/api/v1/namespaces/default/podtemplates',
+    path: '/api/v1/namespaces/bench/podtemplates',
     object: { apiVersion: 'v1', kind: 'PodTemplate', template: { spec } },
   },
   custom: {
-    path: '/apis/bench.example/v1/namespaces/default/widgets',
+    path: '/apis/bench.example/v1/namespaces/bench/widgets',
     object: { apiVersion: 'bench.example/v1', kind: 'Widget', spec: { image: 'hello:1', ports: [{ port: 8080 }] } },
   },
 };
@@ -49,6 +49,8 @@ export class SequentialClient implements Disposable {
   }
 
   async prepare(subject: Subject): Promise<void> {
+    // kube-apiserver can be ready before it has created the namespace `default`.
+    await this.send('POST', '/api/v1/namespaces', { metadata: { name: 'bench' } });
     if (subject !== 'custom') return;
     await this.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', widgetDefinition);
     await sleep(newDefinitionMs);
