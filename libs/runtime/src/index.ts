@@ -33,6 +33,7 @@ export * from './log/memory-logger.ts';
 export * from './log/pino-logger.ts';
 export * from './machine/capabilities.ts';
 export * from './machine/compiler-tiers.ts';
+export * from './machine/heap-growth.ts';
 export * from './machine/idle-memory.ts';
 export * from './machine/interface-counters.ts';
 export * from './machine/network-namespace.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import type { ClusterLauncher, ClusterLayout, Readiness } from '@orrery/cluster';
-import { type Host, type Milliseconds, useCompilerTiers } from '@orrery/runtime';
+import { collectByHeapGrowth, type Host, type Milliseconds, useCompilerTiers } from '@orrery/runtime';
 import { serveAdmin } from '../admin/admin-socket.driver.ts';
 import { pausedClockNotice } from '../admin/paused-clock.ts';
 import type { FolderLock } from '../data-folder/folder-lock.driver.ts';
@@ -66,6 +66,7 @@ export async function serveUntilStopped(
     // Now, because a killed process does not leave the next one what it has compiled.
     flushCompileCache();
     useCompilerTiers();
+    collectByHeapGrowth();
   };
   ready.then(tellReady).then(endProgress, endProgress);
   await Promise.race([launched, stopRequested]);
