@@ -15,7 +15,7 @@ const largeHeap = [
 
 export const largestCluster: Benchmark = {
   name: 'largest-cluster',
-  about: "upstream's maximum of 5,000 nodes and 150,000 pods in one test cluster: peak memory. Takes up to an hour",
+  about: "upstream's maximum of 5,000 nodes and 150,000 pods in one test cluster: peak memory. Can take hours",
   async run() {
     const [nodes, pods] = [5_000, 150_000];
     // Longer than a node's grace period, so that one without heartbeats would not stay Ready.
