@@ -109,7 +109,9 @@ jobs:
         working-directory: project
         run: |
           orrery() { npx --no-install orrery "$@"; }
-          orrery import copy ../checkout/k8s-manifests/examples/hello.yaml
+          orrery up --bus memory --port 0
+          orrery import copy --kubeconfig .orrery/kubeconfig
+          orrery down
           url=$(orrery dashboard --name copy --no-open | sed -n 1p)
           curl --fail --silent --output /dev/null "$(echo "$url" | cut -d/ -f1-3)/assets/main.js"
           orrery down copy --remove
