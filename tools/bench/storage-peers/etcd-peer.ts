@@ -34,7 +34,7 @@ export async function startEtcdPeer(folder: string, members: number): Promise<Pe
     });
 
   let servers = start();
-  let leader = await leaderAmong(clientPorts);
+  let leader = await leaderAmong(servers, clientPorts);
   return {
     name: 'etcd',
     pids: () => servers.flatMap(({ child }) => child.pid ?? []),
@@ -42,7 +42,7 @@ export async function startEtcdPeer(folder: string, members: number): Promise<Pe
     kill: () => killAll(servers),
     restart: async () => {
       servers = start();
-      leader = await leaderAmong(clientPorts);
+      leader = await leaderAmong(servers, clientPorts);
     },
     [Symbol.asyncDispose]: () => killAll(servers),
   };

@@ -1,18 +1,19 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { etcdserverpb } from '@orrery/proto/etcd';
-import type { Server } from '../cluster/child-process.ts';
+import { ProgramFailedError, type Server } from '../cluster/child-process.ts';
 import { GrpcConnection } from './grpc-connection.ts';
 
 const { RangeRequest, StatusRequest, StatusResponse } = etcdserverpb;
 const startTimeoutMs = 120_000;
 const pauseMs = 20;
 
+const isRunning = ({ child }: Server): boolean => child.exitCode === null && child.signalCode === null;
+
 /** Kills the processes and waits for their end. */
 export async function killAll(servers: readonly Server[]): Promise<void> {
   await Promise.all(
-    servers.map(async ({ child }) => {
-      if (child.exitCode !== null || child.signalCode !== null) return;
+    servers.filter(isRunning).map(async ({ child }) => {
       const exited = once(child, 'exit');
       child.kill('SIGKILL');
       await exited;
@@ -20,14 +21,18 @@ export async function killAll(servers: readonly Server[]): Promise<void> {
   );
 }
 
-/** The client port of the member that leads, once it answers a linearizable read. */
-export async function leaderAmong(ports: readonly number[]): Promise<number> {
+/** The client port of the member that leads, once it answers a linearizable read. Kills the members if one exits or none leads. */
+export async function leaderAmong(servers: readonly Server[], ports: readonly number[]): Promise<number> {
   const deadline = performance.now() + startTimeoutMs;
-  for (;;) {
+  while (servers.every(isRunning) && performance.now() < deadline) {
     for (const port of ports) if (await leadsAndServes(port)) return port;
-    if (performance.now() > deadline) throw new Error('the storage cluster has elected no leader');
     await sleep(pauseMs);
   }
+  const exited = servers.find((server) => !isRunning(server))?.child;
+  await killAll(servers);
+  throw exited
+    ? new ProgramFailedError(`${exited.spawnargs.join(' ')} exited with ${exited.exitCode ?? exited.signalCode}`)
+    : new Error('the storage cluster has elected no leader');
 }
 
 async function leadsAndServes(port: number): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { NatsBus, NatsServer, Subjects, serviceUsers } from '@orrery/bus';
 import { createLogger, FileDisk, systemHost, systemProcesses } from '@orrery/runtime';
@@ -10,12 +10,12 @@ import { grpcClient } from './grpc-client.ts';
 import { killAll, leaderAmong } from './members.ts';
 import type { Peer } from './peer.ts';
 
-const main = join(dirname(fileURLToPath(import.meta.resolve('@orrery/storage'))), 'main.js');
+const main = fileURLToPath(new URL('../../../apps/orrery/dist/programs/storage.js', import.meta.url));
 const subjects = new Subjects('bench');
 
 /** Our storage as `orrery up --processes --storage-replicas 3` runs it: NATS, and each member a process. */
 export async function startOrreryPeer(folder: string, members: number): Promise<Peer> {
-  const stack = new AsyncDisposableStack();
+  await using stack = new AsyncDisposableStack();
   const host = systemHost({ dataFolder: folder, logger: createLogger({ level: 'silent' }) });
   const users = serviceUsers({ cluster: subjects.cluster, nodes: [], password: (user) => `bench-${user}` });
   const nats = new NatsServer({
@@ -36,7 +36,8 @@ export async function startOrreryPeer(folder: string, members: number): Promise<
 
   let servers = start();
   stack.defer(() => killAll(servers));
-  let leader = await leaderAmong(ports);
+  let leader = await leaderAmong(servers, ports);
+  const started = stack.move();
   return {
     name: 'orrery',
     pids: () => [
@@ -48,9 +49,9 @@ export async function startOrreryPeer(folder: string, members: number): Promise<
     kill: () => killAll(servers),
     restart: async () => {
       servers = start();
-      leader = await leaderAmong(ports);
+      leader = await leaderAmong(servers, ports);
     },
-    [Symbol.asyncDispose]: () => stack.disposeAsync(),
+    [Symbol.asyncDispose]: () => started.disposeAsync(),
   };
 }
 
