@@ -8,6 +8,7 @@ import { runProgram, Server } from './cluster/child-process.ts';
 import { freePorts } from './cluster/free-ports.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { describeLoad, load } from './http/api-load.ts';
+import type { LoopResult } from './http/closed-loop.ts';
 import { requestBytes } from './http/http-connection.ts';
 import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
@@ -22,6 +23,8 @@ const loop = {
   next: () => request,
   status: 200,
 };
+/** The proxies alternate: one short run measures the host's noise and V8's warm-up. */
+const rounds = 4;
 const key = { namespace: 'default', name: 'web' };
 
 export const ingress: Benchmark = {
@@ -56,8 +59,13 @@ export const ingress: Benchmark = {
         '--retry-all-errors',
         address,
       ]);
-    const ours = await profiledRun(name, cluster, bench, () => load({ host, port: 80 }, loop));
-    const theirs = await load({ port }, loop);
+    const ourRuns: LoopResult[] = [];
+    const theirRuns: LoopResult[] = [];
+    for (let round = 0; round < rounds; round++) {
+      ourRuns.push(await profiledRun(name, cluster, bench, () => load({ host, port: 80 }, loop)));
+      theirRuns.push(await load({ port }, loop));
+    }
+    const [ours, theirs] = [fastest(ourRuns), fastest(theirRuns)];
     return [
       { name, value: ours.perSecond, unit: 'requests/s', note: `${loop.clients} clients, 1 kB; ${describeLoad(ours)}` },
       {
@@ -69,6 +77,10 @@ export const ingress: Benchmark = {
     ];
   },
 };
+
+function fastest(runs: readonly LoopResult[]): LoopResult {
+  return runs.reduce((best, run) => (run.perSecond > best.perSecond ? run : best));
+}
 
 function haproxy(file: string, address: string, rules: string): Server {
   writeFileSync(file, `global\nnbthread 1\nmaxconn 400\nlisten web\nmode http\nbind ${address}\n${rules}\n`);
