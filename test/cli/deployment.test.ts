@@ -20,6 +20,14 @@ it('keeps the flags and keys of a directory that is written again', async () => 
   expect(state()).toMatchObject({ passwordKey, flags: { nodes: '2', namespace: 'lab' } });
 });
 
+it('keeps the keys when a second run cannot write', async () => {
+  const before = state();
+  const command = [orreryScript, 'deployment', 'write', 'inner'];
+  const { stderr } = await user.start('sh', '-c', 'ulimit -f 0; exec "$@"', 'sh', ...command).ended;
+  expect(stderr).toContain('EFBIG');
+  expect(state()).toEqual(before);
+});
+
 it.each([
   ['write .', '. is not empty and holds no deployment'],
   ['write inner --topology ha', 'inner has the topology dev'],

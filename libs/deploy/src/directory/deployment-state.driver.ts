@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { FileDisk } from '@orrery/runtime';
 import type { Flags } from '../plan/choices.ts';
 
 /** What a deployment's folder keeps for the next run and for `npm run images`, beside its certificates. */
@@ -17,8 +18,9 @@ export function readState(folder: string): State | undefined {
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
 }
 
-export function writeState(folder: string, state: State): void {
-  writeFileSync(join(folder, stateFile), JSON.stringify(state), { mode: 0o600 });
+/** Atomically: the passwords of the deployed services cannot be derived without it. */
+export function writeState(folder: string, state: State): Promise<void> {
+  return new FileDisk(folder).writeFile(stateFile, Buffer.from(JSON.stringify(state)));
 }
 
 /** Where the folder has the bundle of a user's service. */

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { chmodSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { apiServerNames, ensureClusterCertificates, kubeconfig, UsageError } from '@orrery/cluster';
 import { FileDisk, invariant } from '@orrery/runtime';
@@ -32,7 +32,7 @@ async function claimFolder(
   deployedServices: ServiceBundler,
 ): Promise<{ choices: Choices; passwordKey: string }> {
   const last = readState(folder);
-  if (!last && existsSync(folder) && readdirSync(folder).length > 0)
+  if (!last && (await new FileDisk(folder).list('.')).length > 0)
     throw new UsageError(`${folder} is not empty and holds no deployment`);
   const flags = { ...defaultFlags, ...last?.flags, ...given };
   const files = serviceFiles ?? last?.services?.map(({ file }) => file) ?? [];
@@ -50,7 +50,7 @@ async function claimFolder(
   mkdirSync(folder, { recursive: true });
   chmodSync(folder, 0o700);
   const services = choices.services.map(({ definition: { name, file }, component: { tag } }) => ({ name, file, tag }));
-  writeState(folder, { flags, passwordKey, services });
+  await writeState(folder, { flags, passwordKey, services });
   return { choices, passwordKey };
 }
 
