@@ -9,7 +9,7 @@ const labels = { app: 'web' };
 
 let cluster;
 before(async () => {
-  cluster = await startCluster({ nodes: 2 });
+  cluster = await startCluster({ nodes: 2, skipIdle: true });
   await cluster.run((informers) => new ServiceForDeploymentReconciler(informers));
 });
 after(() => cluster.close());

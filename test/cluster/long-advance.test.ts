@@ -42,9 +42,12 @@ function expectWithin(value: number | undefined, min: number, max: number): void
   expect(value).toBeLessThanOrEqual(max);
 }
 
-describe('a long advance in real time', () => {
+describe.each([
+  ['real time', { time: 'real' }],
+  ['virtual time with skipIdle', { skipIdle: true }],
+] as const)('a long advance in %s', (_, time) => {
   it('skips heartbeats and steady probes, and leaves the cluster as if it had not', async () => {
-    const cluster = await open(startCluster({ time: 'real', addOns: true, https: true }));
+    const cluster = await open(startCluster({ ...time, addOns: true, https: true }));
     const resources = { limits: { 'ephemeral-storage': '1Gi' } };
     const livenessProbe = { exec: { command: shell('pg_isready -U app') }, periodSeconds: 20 };
     await runPod(cluster, 'web', { readinessProbe: { httpGet: { port: 80 } }, livenessProbe, resources });
@@ -69,7 +72,7 @@ describe('a long advance in real time', () => {
   });
 
   it('finds a kubelet that crashes during it silent after the grace period', async () => {
-    const cluster = await open(startCluster({ time: 'real', nodes: 2 }));
+    const cluster = await open(startCluster({ ...time, nodes: 2 }));
     const { host } = await cluster.connect('power-cut');
     const crashAt = cluster.clock.now() + 5 * hour;
     host.timers.after(5 * hour, () => void cluster.crash('kubelet-node-2'));
@@ -84,7 +87,7 @@ describe('a long advance in real time', () => {
   });
 
   it('fails each probe at the time that its script says', async () => {
-    const cluster = await open(startCluster({ time: 'real' }));
+    const cluster = await open(startCluster({ ...time }));
     const probe = (script: string) => ({ exec: { command: shell(script) }, periodSeconds: 30, failureThreshold: 1 });
     const start = cluster.clock.now();
     const advanceTo = (time: number) => cluster.clock.advance(Math.round(start + time - cluster.clock.now()));
@@ -119,7 +122,7 @@ describe('a long advance in real time', () => {
   });
 
   it('lets a slow probe see a ConfigMap that has changed before it', async () => {
-    const cluster = await open(startCluster({ time: 'real' }));
+    const cluster = await open(startCluster({ ...time }));
     await cluster.api.create(ConfigMap, { metadata: key('flags'), data: { on: '' } });
     const readinessProbe = { exec: { command: ['cat', '/flags/on'] }, periodSeconds: 600, failureThreshold: 1 };
     const volumes = [{ name: 'flags', configMap: { name: 'flags' } }];
@@ -136,7 +139,7 @@ describe('a long advance in real time', () => {
   });
 
   it('skips the looks of an autoscaler, but not its stabilization window', async () => {
-    const cluster = await open(startCluster({ time: 'real' }));
+    const cluster = await open(startCluster({ ...time }));
     const labels = { app: 'web' };
     const containers = [{ name: 'web', image: 'web', resources: { requests: { cpu: '100m' } } }];
     const template = { metadata: { labels }, spec: { containers } };
@@ -160,7 +163,7 @@ describe('a long advance in real time', () => {
   });
 
   it('skips no heartbeat while a fault is active, or somebody watches them', async () => {
-    const cluster = await open(startCluster({ time: 'real', https: true }));
+    const cluster = await open(startCluster({ ...time, https: true }));
     const renewalsIn8Minutes = async (): Promise<number> => {
       const before = await renewalsOf(cluster, 'node-1');
       await cluster.clock.advance('8m');

@@ -46,7 +46,7 @@ export interface Service<Config, Settings = Config> extends BusService {
   module(config: Config, context: ServiceContext): DynamicModule | Promise<DynamicModule>;
   /** What its `user` may do in the API. Left out: what every user may. */
   readonly apiRights?: ApiRights;
-  /** It deals with clients or devices outside the cluster: its timers stay real when the cluster's clock is advanced or paused. */
+  /** It deals with clients or devices outside the cluster: its timers stay real when the cluster's clock is advanced or paused, and do not keep virtual time from skipping. */
   readonly hasRealTimers?: boolean;
   /** How many instances a cluster has, for a service that does not run on each node. Left out: one. */
   replicas?(cluster: PlannedCluster): number;

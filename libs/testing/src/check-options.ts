@@ -44,6 +44,7 @@ function clusterRules({
   return {
     seed: warn(rule.that('a number', Number.isFinite)),
     time: warn(rule.oneOf(['virtual', 'real'])),
+    skipIdle: rule.boolean,
     bus: warn(rule.oneOf(['memory', 'nats'])),
     nodes: rule.that('an integer, 0 or more', (nodes) => Number.isInteger(nodes) && Number(nodes) >= 0),
     storageReplicas: warn(rule.oneOf([1, 3, 5])),

@@ -26,6 +26,7 @@ import { freePort } from './free-port.driver.ts';
 import { checkRealTimers } from './other-clients/fake-timers.driver.ts';
 import { planTestCluster } from './plan-test-cluster.ts';
 import { silentClusterCertificates } from './silent-cluster-certificates.ts';
+import { hintAtSkipIdle } from './skip-idle-hint.driver.ts';
 import { memoryBroker, natsBroker } from './test-broker.driver.ts';
 import { TestCluster, testClusterName } from './test-cluster.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
@@ -63,13 +64,14 @@ export async function assembleCluster(
   const snapshot = options.from?.content;
   const start = snapshot?.timeMs ?? parseStartTime(options.startTime ?? '');
   const { seed = 1, time = 'virtual', bus = 'memory', disks = new Map() } = options;
-  const { patience = '5m' } = options;
+  const { patience = '5m', skipIdle } = options;
   const https = options.https || keep !== undefined || (options.run !== undefined && time === 'real');
   if (bus === 'nats' && time === 'virtual') throw new Error('a NATS server lives in real time: add time: "real"');
   const nodes = snapshot?.nodes ?? nodeNames(options.nodes ?? 1);
   const certificates = https || bus === 'nats' ? await certificatesFor(nodes, bus) : await silentClusterCertificates();
   const apiPorts = await portsOf(https, options.apiServers ?? 1);
-  const virtualTime = time === 'virtual' ? new VirtualTime(start) : undefined;
+  const onAdvance = skipIdle === undefined ? hintAtSkipIdle : undefined;
+  const virtualTime = time === 'virtual' ? new VirtualTime(start, { skipIdle, onAdvance }) : undefined;
   const timers = virtualTime ?? new SystemTimers();
   const etcd =
     (options.storage ?? testStorage()) === 'etcd'

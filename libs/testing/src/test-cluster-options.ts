@@ -24,6 +24,11 @@ export interface TestClusterOptions {
    * Default `virtual`.
    */
   readonly time?: 'virtual' | 'real';
+  /**
+   * An advance of virtual time skips the heartbeats, probes and Lease renewals of idle periods, as one in real time always does. The cluster ends in the
+   * same state, but `history()` lacks those writes. Default: every timer fires.
+   */
+  readonly skipIdle?: boolean;
   /** `nats`: a NATS server as a child process, with each service's own user; in real time only. Default `memory`. */
   readonly bus?: 'memory' | 'nats';
   /** Simulated nodes. Default 1; 0 for tests of controllers that need none. */

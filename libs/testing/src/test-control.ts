@@ -32,7 +32,7 @@ export function testControl(parts: Parts, time: VirtualTime | AdjustableTime, wa
       if (!isPaused)
         throw badRequest('virtual time passes only when it is advanced; start the cluster with time: "real"');
     },
-    advance: letTimePass,
+    advance: (duration, signal) => time.asAdvance(duration, () => letTimePass(duration, signal)),
     runTimers: letTimePass,
     during: (work) => waits.settle(work()),
   };

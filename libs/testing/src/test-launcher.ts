@@ -132,9 +132,9 @@ export class TestLauncher {
     // Each start has new ids: with those of its earlier life, a service would be taken for that one.
     const own = { seed: `${seed}/${unit}/${start}`, disk: this.diskFor(unit) };
     const logger = log.child({ unit });
-    if (!(time instanceof AdjustableTime)) return { ...virtualHost({ ...own, time }), logger };
-    const host = { ...virtualHost(own), logger };
+    const host = { ...virtualHost(time instanceof AdjustableTime ? own : { ...own, time }), logger };
     if (plan) return hostInTime(plan, host, time);
+    if (!(time instanceof AdjustableTime)) return host;
     return unit === 'test' || unit === 'test/chaos' ? realTimerHost(host, time) : adjustableHost(host, time);
   }
 

@@ -72,7 +72,7 @@ export class RequestActivity {
     this.last = { target, user };
     if (isWrite) this.writesInFlight += change;
     // A kubelet's writes are routine, or follow from a change that the clock knows of.
-    if (isWrite && this.host.real && !user.name.startsWith('system:node:')) noteChange(this.host.timers);
+    if (isWrite && !user.name.startsWith('system:node:')) noteChange(this.host.timers);
     if (this.writesInFlight > 0) return;
     this.drained?.resolve();
     this.drained = undefined;

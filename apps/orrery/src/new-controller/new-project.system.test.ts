@@ -44,7 +44,7 @@ it('passes its test', async () => {
 });
 
 it('shows why its test fails, on the oldest Node that it supports', async () => {
-  const oldest = (await installNodes(join(folder, 'nodes'), [20]))(20);
+  const oldest = (await installNodes([20]))(20);
   const test = readFileSync(join(project, 'src/reconciler.test.ts'), 'utf8');
   mkdirSync(join(project, 'src/failing'));
   writeFileSync(

@@ -143,8 +143,10 @@ export class LeaderElection {
   private async renewUntil(signal: AbortSignal, lost: AbortController): Promise<void> {
     const { clock, timers } = this.renewalTime;
     let renewedAt = clock.monotonic();
+    // In virtual time. Another candidate's attempts are no routine, so an advance skips renewals only while there is none.
+    const routine = this.host.real ? undefined : { period: this.retryPeriod };
     while (!signal.aborted) {
-      await timers.sleep(this.retryPeriod, signal).catch(ignoreAbort);
+      await timers.sleep(this.retryPeriod, signal, this.held ? routine : undefined).catch(ignoreAbort);
       if (signal.aborted) return;
       const deadline = timers.after(this.renewalTimeout(), () => this.giveUp(lost, 'timeout'));
       const outcome = await this.tryAcquire();

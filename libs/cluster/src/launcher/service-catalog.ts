@@ -24,6 +24,7 @@ import {
   invariant,
   MemoryDisk,
   realTimerHost,
+  VirtualTime,
 } from '@orrery/runtime';
 import { configured, type RunningService, type ServiceContext, type Startup, startService } from '@orrery/service';
 import type { AnyService, ServicePlan } from '../cluster-plan/service-plan.ts';
@@ -122,8 +123,10 @@ export class InProcessLinks {
 }
 
 /** The host of a planned service in a cluster whose clock is `time`. */
-export function hostInTime(plan: ServicePlan, host: Host, time: AdjustableTime): Host {
+export function hostInTime(plan: ServicePlan, host: Host, time: AdjustableTime | VirtualTime): Host {
   const service: AnyService = plan.definition ?? services[plan.service];
+  if (time instanceof VirtualTime)
+    return { ...host, clock: time, timers: service.hasRealTimers ? time.backgroundTimers() : time };
   return service.hasRealTimers ? realTimerHost(host, time) : adjustableHost(host, time);
 }
 
