@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { ClusterRole, ConfigMap, Pod } from '@orrery/api/objects';
-import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
+import { ClusterSnapshot, type TestCluster } from '@orrery/testing';
 import { printedFaultWarnings } from '../support/printed-fault-warnings.ts';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const printed = printedFaultWarnings();
 const opened: TestCluster[] = [];
@@ -41,7 +42,7 @@ describe('a snapshot of an earlier version', () => {
   it('restores into each later one', async () => {
     const snapshots: ClusterSnapshot[] = [];
     for (const version of ['1.33', '1.34', '1.35', '1.36', '1.37', '1.38']) {
-      const cluster = await open(startCluster({ version }));
+      const cluster = await open(startQuietCluster({ version }));
       await cluster.settle();
       const own = await cluster.snapshot();
       for (const snapshot of snapshots) {
@@ -53,7 +54,7 @@ describe('a snapshot of an earlier version', () => {
   });
 
   it('is forked into a later one', async () => {
-    const cluster = await open(startCluster());
+    const cluster = await open(startQuietCluster());
     await cluster.settle();
     await expectToRunPods(await open(cluster.fork({ version: '1.37' })));
   });
@@ -61,7 +62,7 @@ describe('a snapshot of an earlier version', () => {
 
 describe('a restore that cannot finish', () => {
   it('names the service that does not start, with its reason, and leaves the clock usable', async () => {
-    const cluster = await open(startCluster());
+    const cluster = await open(startQuietCluster());
     const role = (await cluster.api.get(ClusterRole, { namespace: '', name: 'system:kube-scheduler' })) as ClusterRole;
     const annotations = { 'rbac.authorization.kubernetes.io/autoupdate': 'false' };
     await cluster.api.update(ClusterRole, { ...role, metadata: { ...role.metadata, annotations }, rules: [] });
@@ -72,7 +73,7 @@ describe('a restore that cannot finish', () => {
   });
 
   it('changes nothing if it cannot record its intent', async () => {
-    const cluster = await open(startCluster());
+    const cluster = await open(startQuietCluster());
     await cluster.settle();
     const snapshot = await cluster.snapshot();
     await create(cluster, 'later');
@@ -83,7 +84,7 @@ describe('a restore that cannot finish', () => {
   });
 
   it('rejects writes and saves, and completes by itself when there is room', async () => {
-    const cluster = await open(startCluster());
+    const cluster = await open(startQuietCluster());
     await cluster.settle();
     await create(cluster, 'saved');
     const snapshot = await cluster.snapshot();
@@ -103,7 +104,7 @@ describe('a restore that cannot finish', () => {
 });
 
 it('a save that fails keeps the snapshot that it was to replace', async () => {
-  const cluster = await open(startCluster());
+  const cluster = await open(startQuietCluster());
   await create(cluster, 'first');
   await control(cluster, 'snapshots', {});
   await create(cluster, 'second');
@@ -116,7 +117,7 @@ it('a save that fails keeps the snapshot that it was to replace', async () => {
 });
 
 it('a restore warns of a Fault that it ends without a strike', async () => {
-  const cluster = await open(startCluster({ services: ['storage', 'apiserver'] }));
+  const cluster = await open(startQuietCluster({ services: ['storage', 'apiserver'] }));
   const snapshot = await cluster.snapshot();
   await control(cluster, 'faults', { kind: 'api-error', user: 'nobody' });
   await cluster.restore(snapshot);
@@ -130,7 +131,7 @@ describe('in real time', () => {
   };
 
   it('the clock stays real through settles, restores and forks, until somebody moves it', async () => {
-    const cluster = await open(startCluster({ time: 'real' }));
+    const cluster = await open(startQuietCluster({ time: 'real' }));
     const real = await cluster.snapshot();
     await cluster.settle();
     expect(isOnRealTime(cluster)).toBe(true);
@@ -155,7 +156,7 @@ describe('in real time', () => {
     ['advances', { duration: '1h' }, 'the advance timed out after 1s waiting for the controllers and nodes'],
     ['snapshots', {}, 'the save timed out after 1s waiting for storage to read the objects'],
   ])('%s end at their deadline while storage is down, and name it', async (resource, spec, expected) => {
-    const cluster = await open(startCluster({ time: 'real' }));
+    const cluster = await open(startQuietCluster({ time: 'real' }));
     await cluster.crash('storage-1');
     const { message } = await control(cluster, resource, { ...spec, timeout: '1s' });
     await cluster.start('storage-1');

@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ConfigMap, Event, Node, Pod, SimulatedPodRule } from '@orrery/api';
-import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
+import { ClusterSnapshot, type TestCluster } from '@orrery/testing';
 import { asList, foreignDeployments, foreignObject, type Json, nodeName } from '../support/foreign-dump.ts';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 jest.setTimeout(120_000);
 
@@ -117,7 +118,7 @@ beforeAll(async () => {
   writeFileSync(join(directory, 'all.json'), asList(brokenCluster()));
   const from = ClusterSnapshot.fromDump(directory);
   rmSync(directory, { recursive: true });
-  cluster = await startCluster({ from });
+  cluster = await startQuietCluster({ from });
   // As after an hour, when the imported Events have expired.
   for (const name of names) if (cases[name]?.event) await cluster.api.delete(Event, { namespace, name });
   await cluster.time.advance('4m');

@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Node, Pod, Secret, Service } from '@orrery/api';
-import { ClusterSnapshot, type ImportOptions, startCluster, type TestCluster } from '@orrery/testing';
+import { ClusterSnapshot, type ImportOptions, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { asList, foreignObject, foreignWorkloads, type Json, nodeName } from '../support/foreign-dump.ts';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 jest.setTimeout(120_000);
 
@@ -34,7 +35,7 @@ const inShop = { namespace: 'shop' };
 describe('an imported cluster', () => {
   it('moves and restarts no pod, and keeps the shapes of its nodes', async () => {
     const objects = foreignWorkloads();
-    cluster = await startCluster({ from: imported(objects) });
+    cluster = await startQuietCluster({ from: imported(objects) });
     await cluster.time.advance('15m');
 
     const pods = await shopPods();
@@ -52,7 +53,7 @@ describe('an imported cluster', () => {
     'keeps its pods and their owners without any %s',
     async (kinds) => {
       const objects = foreignWorkloads().filter(({ kind }) => !kinds.includes(kind));
-      cluster = await startCluster({ from: imported(objects) });
+      cluster = await startQuietCluster({ from: imported(objects) });
       await cluster.time.advance('2m');
       expect(factsOf(await shopPods())).toEqual(factsOf(podsIn(objects)));
       expect((await shopPods()).filter(({ metadata }) => !metadata.ownerReferences)).toEqual([]);
@@ -60,7 +61,7 @@ describe('an imported cluster', () => {
   );
 
   it('replaces the pods of a lost node, from placeholders for what the dump lacks', async () => {
-    cluster = await startCluster({ from: imported(foreignWorkloads()) });
+    cluster = await startQuietCluster({ from: imported(foreignWorkloads()) });
     await cluster.api.delete(Pod, { ...inShop, name: 'db-0' });
     await cluster.crash(`kubelet-${nodeName(2)}`);
     await cluster.time.advance('1m');
@@ -76,7 +77,7 @@ describe('an imported cluster', () => {
   });
 
   it('holds the node ports of its Services, and a restore frees those of others at once', async () => {
-    cluster = await startCluster({ from: imported(foreignWorkloads()) });
+    cluster = await startQuietCluster({ from: imported(foreignWorkloads()) });
     const create = (nodePort: number) =>
       cluster.api.create(Service, {
         metadata: { ...inShop, name: 'other' },
@@ -103,7 +104,7 @@ describe('an imported cluster', () => {
     expect(textOf(imported(objects))).not.toMatch(new RegExp(`hunter2|former|${data.token}|127.0.0.1:9`));
     expect(textOf(imported(objects, { keepSecrets: true }))).toContain(data.token);
     expect(textOf(imported(objects, { keepWebhooks: true }))).toContain('127.0.0.1:9/policy');
-    cluster = await startCluster({ from: imported(objects) });
+    cluster = await startQuietCluster({ from: imported(objects) });
     expect((await cluster.api.get(Secret, { ...inShop, name: 'login' }))?.data).toEqual({ token: btoa('placeholder') });
   });
 });
@@ -182,7 +183,7 @@ describe('the input of an import', () => {
       },
       status: { storedVersions: ['v1'] },
     });
-    cluster = await startCluster({ from: imported([{ ...widget, status: { size: 3 } }, definition]) });
+    cluster = await startQuietCluster({ from: imported([{ ...widget, status: { size: 3 } }, definition]) });
     await cluster.settle();
     const type = { group: 'example.com', version: 'v1', resource: 'widgets' };
     const found = await cluster.api.get(type, { namespace: '', name: 'one' });

@@ -11,8 +11,9 @@ import {
   Pod,
   StatefulSet,
 } from '@orrery/api/objects';
-import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
+import { ClusterSnapshot, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 jest.setTimeout(180_000);
 
@@ -65,7 +66,7 @@ function withoutReports(object: Node): object {
 
 describe('a restore', () => {
   it('brings deleted pods back with their uids, addresses and containers, and informers follow', async () => {
-    const cluster = await open(startCluster({ nodes: 2 }));
+    const cluster = await open(startQuietCluster({ nodes: 2 }));
     await cluster.api.create(Deployment, workload('web', 4));
     await cluster.settle();
     const [saved, snapshot] = [await objectsOf(cluster), await cluster.snapshot()];
@@ -109,7 +110,7 @@ describe('a restore', () => {
     });
 
     it('replaces only the pods that differ, again and again, and leaves nothing of the others', async () => {
-      const cluster = await open(startCluster());
+      const cluster = await open(startQuietCluster());
       await cluster.api.create(Deployment, workload('web', 3));
       await cluster.time.advance('15s');
       const [saved, snapshot] = [await podsOf(cluster), await cluster.snapshot()];
@@ -131,7 +132,7 @@ describe('a restore', () => {
     });
 
     it('gives a pod the saved ConfigMap, and its probes the saved time', async () => {
-      const cluster = await open(startCluster());
+      const cluster = await open(startQuietCluster());
       const config = (value: string) =>
         cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: key('config'), data: { value } });
       await config('saved');
@@ -164,7 +165,7 @@ describe('a restore', () => {
     });
 
     it('restores its pods although it crashes and starts again meanwhile', async () => {
-      const cluster = await open(startCluster());
+      const cluster = await open(startQuietCluster());
       await cluster.api.create(Deployment, workload('web', 2));
       await cluster.time.advance('15s');
       const [saved, snapshot] = [await podsOf(cluster), await cluster.snapshot()];
@@ -180,7 +181,7 @@ describe('a restore', () => {
     });
 
     it('restarts it for a pod that was not yet scheduled, and for a long way back', async () => {
-      const cluster = await open(startCluster());
+      const cluster = await open(startQuietCluster());
       await cluster.api.create(Pod, pod('gated', { schedulingGates: [{ name: 'wait' }] }));
       await cluster.settle();
       const [saved, snapshot] = [await podsOf(cluster), await cluster.snapshot()];
@@ -197,7 +198,7 @@ describe('a restore', () => {
   });
 
   it('reads only the objects that changed, and all of them from an API server that has restarted', async () => {
-    const cluster = await open(startCluster({ services: ['storage', 'apiserver'] }));
+    const cluster = await open(startQuietCluster({ services: ['storage', 'apiserver'] }));
     await cluster.api.create(ConfigMap, { metadata: key('saved') });
     const [saved, snapshot] = [await objectsOf(cluster), await cluster.snapshot()];
     const listsSoFar = () =>
@@ -218,7 +219,7 @@ describe('a restore', () => {
   });
 
   it('sets the clock back, so that a CronJob does not catch up', async () => {
-    const cluster = await open(startCluster());
+    const cluster = await open(startQuietCluster());
     await cluster.api.create(CronJob, {
       metadata: key('tick'),
       spec: { schedule: '*/5 * * * *', jobTemplate: { spec: job('true') } },
@@ -233,7 +234,7 @@ describe('a restore', () => {
   });
 
   it('frees the room of the volumes that it removes', async () => {
-    const cluster = await open(startCluster({ addOns: true }));
+    const cluster = await open(startQuietCluster({ addOns: true }));
     await cluster.settle();
     const snapshot = await cluster.snapshot();
     for (let round = 0; round < 2; round++) {
@@ -256,14 +257,14 @@ function database(storage: string) {
 
 describe('a fork', () => {
   it('keeps its rules for simulated pods when the test adds another', async () => {
-    const cluster = await open(startCluster());
+    const cluster = await open(startQuietCluster());
     const inherited = await cluster.simulate({ match: { image: 'web' }, usage: { cpu: '100m' } });
     const added = await (await open(cluster.fork())).simulate({ match: { image: 'web' }, usage: { memory: '1Mi' } });
     expect([inherited.name, added.name]).toEqual(['rule-000001', 'rule-000002']);
   });
 
   it('keeps running, crashed and finished pods as they are, and a script goes on where it was', async () => {
-    const source = await open(startCluster({ nodes: 2, addOns: true }));
+    const source = await open(startQuietCluster({ nodes: 2, addOns: true }));
     await source.simulate({ match: { image: 'flaky' }, crashes: 2 });
     await source.api.create(Deployment, workload('flaky', 1));
     await source.api.create(StatefulSet, database('1Gi'));
@@ -286,10 +287,10 @@ describe('a fork', () => {
   });
 
   it('starts from the bytes of a snapshot, and rejects damaged ones and those of a newer version', async () => {
-    const source = await open(startCluster({ nodes: 0, startTime: '2031-02-03T04:05:00Z' }));
+    const source = await open(startQuietCluster({ nodes: 0, startTime: '2031-02-03T04:05:00Z' }));
     const { metadata } = await source.api.create(ConfigMap, { metadata: key('kept') });
     const bytes = Buffer.from((await source.snapshot()).toBytes());
-    const copy = await open(startCluster({ from: ClusterSnapshot.fromBytes(bytes) }));
+    const copy = await open(startQuietCluster({ from: ClusterSnapshot.fromBytes(bytes) }));
     expect((await copy.api.get(ConfigMap, key('kept')))?.metadata.uid).toBe(metadata.uid);
     expect(new Date(copy.clock.now()).toISOString()).toMatch(/^2031-02-03T04:05/);
 
@@ -336,12 +337,12 @@ describe('with any changes', () => {
   it('two forks of one snapshot do not affect each other, and a restore gives back every object as it was saved', () =>
     fc.assert(
       fc.asyncProperty(changes, changes, changes, async (before, inOne, inOther) => {
-        const source = await open(startCluster({ nodes: 2 }));
+        const source = await open(startQuietCluster({ nodes: 2 }));
         await apply(source, [{ verb: 'scale', name: 'a', value: 2 }, ...before]);
         const [saved, snapshot] = [await objectsOf(source), await source.snapshot()];
         const [one, other] = [
-          await open(startCluster({ from: snapshot })),
-          await open(startCluster({ from: snapshot })),
+          await open(startQuietCluster({ from: snapshot })),
+          await open(startQuietCluster({ from: snapshot })),
         ];
         await apply(other, inOther);
         const ofOther = await objectsOf(other);
@@ -361,7 +362,7 @@ describe('with any changes', () => {
 });
 
 it("an advance renews the nodes' Leases, and not the leaders', which keep real time", async () => {
-  const cluster = await startCluster({ time: 'real' });
+  const cluster = await startQuietCluster({ time: 'real' });
   try {
     // Its heartbeats are not skipped while somebody watches them.
     await cluster.informer(Lease);

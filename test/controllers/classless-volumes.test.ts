@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { Event, PersistentVolume, PersistentVolumeClaim, StatefulSet, StorageClass } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const namespace = 'default';
 const accessModes = ['ReadWriteOnce'];
@@ -47,7 +48,7 @@ async function warningEvents(): Promise<unknown[]> {
 }
 
 beforeAll(async () => {
-  cluster = await startCluster({ addOns: true });
+  cluster = await startQuietCluster({ addOns: true });
 });
 afterEach(async () => {
   const deleteAll = (path: string) => cluster.raw.request('DELETE', `${path}?gracePeriodSeconds=0`);

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CronJob, type Draft, Event, Job, ServiceAccount } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const key = { namespace: 'default', name: 'report' };
 
@@ -18,7 +19,7 @@ function report(spec: Partial<CronJob['spec']>, runs: string): Draft<CronJob> {
 describe('cron jobs', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ patience: '90s' });
+    cluster = await startQuietCluster({ patience: '90s' });
     const account = { namespace: 'default', name: 'default' };
     await cluster.waitFor(ServiceAccount, account, (found) => found !== undefined);
   });

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ControllerRevision, DaemonSet, type Draft, Node, Pod, ServiceAccount } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const key = { namespace: 'default', name: 'agent' };
 const labels = { app: 'agent' };
@@ -14,7 +15,7 @@ function agent(template: object = {}, spec: Partial<DaemonSet['spec']> = {}): Dr
 describe('daemon sets', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ nodes: 3, patience: '30s' });
+    cluster = await startQuietCluster({ nodes: 3, patience: '30s' });
     const account = { namespace: 'default', name: 'default' };
     await cluster.waitFor(ServiceAccount, account, (found) => found !== undefined);
   });

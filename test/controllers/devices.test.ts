@@ -9,7 +9,8 @@ import {
   ResourceSlice,
   ServiceAccount,
 } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const namespace = 'default';
 const driver = 'gpu.example.com';
@@ -18,7 +19,7 @@ const requests = [{ name: 'gpu', exactly: { deviceClassName: 'gpu' } }];
 describe('pods with devices', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ nodes: 2, patience: '30s' });
+    cluster = await startQuietCluster({ nodes: 2, patience: '30s' });
     await cluster.waitFor(ServiceAccount, { namespace, name: 'default' }, (found) => found !== undefined);
     const selectors = [{ cel: { expression: `device.driver == "${driver}"` } }];
     await cluster.settle(cluster.api.create(DeviceClass, { metadata: { name: 'gpu' }, spec: { selectors } }));

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Draft, Event, Job, Pod, ServiceAccount } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const key = { namespace: 'default', name: 'sum' };
 
@@ -17,7 +18,7 @@ function job(spec: Partial<Job['spec']>, script: Record<string, string> = { 'exi
 describe('jobs', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ patience: '40s' });
+    cluster = await startQuietCluster({ patience: '40s' });
     const account = { namespace: 'default', name: 'default' };
     await cluster.waitFor(ServiceAccount, account, (found) => found !== undefined);
   });

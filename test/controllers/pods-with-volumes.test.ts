@@ -10,7 +10,8 @@ import {
   ServiceAccount,
   StorageClass,
 } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const namespace = 'default';
 const accessModes = ['ReadWriteOnce'];
@@ -22,7 +23,7 @@ const clusterWide = (name: string) => ({ namespace: '', name });
 describe('pods with volumes', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ nodes: 2, patience: '30s' });
+    cluster = await startQuietCluster({ nodes: 2, patience: '30s' });
     await cluster.waitFor(ServiceAccount, { namespace, name: 'default' }, (found) => found !== undefined);
     for (const name of ['node-1', 'node-2']) {
       const body = { metadata: { labels: { [zone]: name === 'node-1' ? 'west' : 'east' } } };

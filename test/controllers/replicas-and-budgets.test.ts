@@ -11,7 +11,8 @@ import {
   type ResourceType,
   ServiceAccount,
 } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const manager = 'controller-manager-1';
 const labels = { app: 'web' };
@@ -21,7 +22,7 @@ describe('controllers of replicas, budgets, quotas and protection', () => {
   let cluster: TestCluster;
   let namespaces = 0;
   beforeAll(async () => {
-    cluster = await startCluster({ settings: { apiserver: { advertiseAddress: '192.0.2.1' } } });
+    cluster = await startQuietCluster({ settings: { apiserver: { advertiseAddress: '192.0.2.1' } } });
   });
   afterAll(() => cluster.close());
 

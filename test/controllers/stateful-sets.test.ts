@@ -8,7 +8,8 @@ import {
   ServiceAccount,
   StatefulSet,
 } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const key = { namespace: 'default', name: 'web' };
 const labels = { app: 'web' };
@@ -33,7 +34,7 @@ function web(spec: Partial<StatefulSet['spec']> = {}, script: Record<string, str
 }
 
 it('deletes a PVC with its StatefulSet before the controller has seen the PVC', async () => {
-  const cluster = await startCluster({ volumeProvisioner: true });
+  const cluster = await startQuietCluster({ volumeProvisioner: true });
   try {
     await cluster.chaos.inject({
       kind: 'watch-lag',
@@ -65,7 +66,7 @@ it('deletes a PVC with its StatefulSet before the controller has seen the PVC', 
 describe('stateful sets', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ patience: '30s' });
+    cluster = await startQuietCluster({ patience: '30s' });
     const account = { namespace: 'default', name: 'default' };
     await cluster.waitFor(ServiceAccount, account, (found) => found !== undefined);
   });

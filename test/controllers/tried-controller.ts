@@ -3,7 +3,8 @@ import { ServiceAccount } from '@orrery/api';
 import { CertificateAuthority } from '@orrery/certificates';
 import { ControllerRuntime } from '@orrery/controller';
 import { controllers, ObjectGraph } from '@orrery/controller-manager';
-import { FaultyProcess, type FaultyProcessOptions, startCluster } from '@orrery/testing';
+import { FaultyProcess, type FaultyProcessOptions } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 import { type ControllerScenario, scenarios } from './controller-scenarios.ts';
 
 const alarms = ['reconcile does not return', 'reconcile writes in a circle'];
@@ -20,7 +21,11 @@ function scenarioOf(name: string): ControllerScenario {
 /** A cluster without the controller, with the scenario's objects. */
 export async function prepared(name: string) {
   const scenario = scenarioOf(name);
-  const cluster = await startCluster({ services: controlPlane, ...scenario.cluster, controllers: ['*', `-${name}`] });
+  const cluster = await startQuietCluster({
+    services: controlPlane,
+    ...scenario.cluster,
+    controllers: ['*', `-${name}`],
+  });
   const { api, certificates } = cluster;
   const config = {
     clusterCidr: '10.244.0.0/16',

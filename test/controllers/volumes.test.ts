@@ -11,7 +11,8 @@ import {
   StorageClass,
   VolumeAttachment,
 } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const key = { namespace: 'default', name: 'data' };
 const accessModes = ['ReadWriteOnce'];
@@ -37,7 +38,7 @@ function madeVolume({ metadata }: PersistentVolumeClaim, storageClassName: strin
 describe('volumes', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ patience: '30s' });
+    cluster = await startQuietCluster({ patience: '30s' });
     const account = { namespace: 'default', name: 'default' };
     await cluster.waitFor(ServiceAccount, account, (found) => found !== undefined);
   });

@@ -16,7 +16,8 @@ import {
   ServiceAccount,
 } from '@orrery/api/objects';
 import type { ListOptions } from '@orrery/client';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const key = { namespace: 'default', name: 'hello' };
 
@@ -37,7 +38,7 @@ function hello(replicas = 3, image = 'hello:1'): Draft<Deployment> {
 describe('workloads', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ patience: '20s' });
+    cluster = await startQuietCluster({ patience: '20s' });
     await cluster.waitFor(
       ServiceAccount,
       { namespace: 'default', name: 'default' },

@@ -1,7 +1,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { type ApiObject, DaemonSet, Deployment, Pod, StatefulSet } from '@orrery/api/objects';
 import { ClusterView, type DiagnosedCluster, diagnoseCluster, findProblems, idOf, objectId } from '@orrery/diagnosis';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 import { workloadCases } from './workload-cases.ts';
 import { cronJob, job, manifest, pod, podSpec, script, workload } from './workload-manifests.ts';
 
@@ -22,7 +23,7 @@ const containing = (text: string) => new RegExp(text.replace(/[().]/g, '\\$&').r
 describe('pods and workloads', () => {
   let found: DiagnosedCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ nodes: 2 });
+    cluster = await startQuietCluster({ nodes: 2 });
     for (const [namespace, , , ...objects] of workloadCases) {
       await cluster.apply(manifest('v1 Namespace', namespace));
       for (const object of objects) {
@@ -67,7 +68,7 @@ describe('as a cluster changes', () => {
   const only = (text: string) => [expect.stringMatching(containing(text))];
   const node = (name: string, spec: object) => manifest('v1 Node', name, { spec });
   beforeEach(async () => {
-    cluster = await startCluster({ nodes: 2 });
+    cluster = await startQuietCluster({ nodes: 2 });
   });
   afterEach(() => cluster.close());
 

@@ -15,9 +15,10 @@ import {
 import type { BusApiClient } from '@orrery/client';
 import { collectionPath } from '@orrery/client';
 import { SeededRandom } from '@orrery/runtime';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { cronTabDefinition } from '../support/cron-tab-definition.ts';
 import { deployment } from '../support/deployment.fixture.ts';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const CronTab: ResourceType<ApiObject> = { group: 'stable.example.com', version: 'v1', resource: 'crontabs' };
 const types = [Namespace, ConfigMap, Deployment, ReplicaSet, Pod, CustomResourceDefinition, CronTab] as const;
@@ -31,7 +32,7 @@ type Lists = Map<number, Map<ResourceType<ApiObject>, unknown[]>>;
 it.each(seeds)(
   'at each revision equals what the API server served, seed %i',
   async (seed) => {
-    const cluster = await startCluster({ seed, nodes: 2 });
+    const cluster = await startQuietCluster({ seed, nodes: 2 });
     try {
       const served: Lists = new Map();
       const workload = new RandomWorkload(cluster, new SeededRandom(seed));

@@ -4,14 +4,15 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { ConfigMap, Deployment, Job, Node, Pod } from '@orrery/api/objects';
 import { openRecording, resolveMoment } from '@orrery/history';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const web = { namespace: 'default', name: 'web' };
 const containers = [{ name: 'web', image: 'web:1' }];
 let cluster: TestCluster;
 
 beforeEach(async () => {
-  cluster = await startCluster({ nodes: 2 });
+  cluster = await startQuietCluster({ nodes: 2 });
   const template = { metadata: { labels: { app: 'web' } }, spec: { containers, nodeName: 'node-1' } };
   await cluster.api.create(Deployment, {
     metadata: web,

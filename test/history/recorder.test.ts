@@ -7,7 +7,8 @@ import { serviceUsers } from '@orrery/bus';
 import { busServices } from '@orrery/cluster';
 import { Reconciler } from '@orrery/controller';
 import { type History, objectOf, openRecording } from '@orrery/history';
-import { startCluster, type TestCluster, type TestClusterOptions, testReconciler } from '@orrery/testing';
+import { type TestCluster, type TestClusterOptions, testReconciler } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'orrery-recorder-'));
 const services = ['storage', 'apiserver'] as const;
@@ -21,7 +22,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 async function start(options: TestClusterOptions = {}): Promise<void> {
   await cluster?.close();
-  cluster = await startCluster({ services, storage: 'orrery', seed: ++seed, ...options });
+  cluster = await startQuietCluster({ services, storage: 'orrery', seed: ++seed, ...options });
 }
 
 async function create(...names: string[]): Promise<number> {

@@ -15,7 +15,7 @@ import {
   Service,
 } from '@orrery/api';
 import { CertificateAuthority } from '@orrery/certificates';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import {
   defineGatewayApi,
   Gateway,
@@ -27,13 +27,14 @@ import {
   ReferenceGrant,
   waysIn,
 } from '../support/ingress.fixture.ts';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 const host = '127.0.0.1';
 const shared = keyFor('orrery-ingress', 'kube-system');
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster(waysIn());
+  cluster = await startQuietCluster(waysIn());
 });
 afterAll(() => cluster.close());
 

@@ -1,6 +1,7 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { Event, Node } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 import { conditionOf, NodePods, nodeKey } from './node-pods.fixture.ts';
 
 const nodes = 11;
@@ -13,7 +14,7 @@ async function podCidrs(): Promise<Record<string, string | undefined>> {
 }
 
 it('registers the nodes of a large cluster Ready, and leaves later CIDRs to the controller', async () => {
-  cluster = await startCluster({ nodes });
+  cluster = await startQuietCluster({ nodes });
   await cluster.settle();
   const blocks = Array.from({ length: nodes }, (_, at) => [`node-${at + 1}`, `10.244.${at}.0/24`]);
   expect(await podCidrs()).toEqual(Object.fromEntries(blocks));
@@ -45,6 +46,6 @@ it('registers the nodes of a large cluster Ready, and leaves later CIDRs to the 
 });
 
 it('assigns no CIDR without the node-ipam controller', async () => {
-  cluster = await startCluster({ nodes, controllers: ['*', '-node-ipam-controller'] });
+  cluster = await startQuietCluster({ nodes, controllers: ['*', '-node-ipam-controller'] });
   expect(Object.values(await podCidrs())).toEqual(Array(nodes).fill(undefined));
 });

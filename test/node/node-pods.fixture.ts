@@ -8,11 +8,12 @@ import {
   type PodSpec,
   ServiceAccount,
 } from '@orrery/api/objects';
-import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
+import type { TestCluster, TestClusterOptions } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 /** A cluster whose node can run pods at once: it has addresses for them, and the namespace has what pods mount. */
 export async function startNode(options: TestClusterOptions = {}): Promise<TestCluster> {
-  const cluster = await startCluster(options);
+  const cluster = await startQuietCluster(options);
   const namespace = 'default';
   await cluster.waitFor(Node, { namespace: '', name: 'node-1' }, (node) => node?.spec.podCIDR !== undefined);
   await cluster.waitFor(ServiceAccount, { namespace, name: 'default' }, (account) => account !== undefined);

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CustomResourceDefinition, Job, Pod, type SimulatedPodRuleSpec } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 describe('SimulatedPodRules', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster();
+    cluster = await startQuietCluster();
   });
   afterEach(() => cluster.close());
 
@@ -28,7 +29,7 @@ describe('SimulatedPodRules', () => {
 
   it('have their CRD from the start in a cluster with add-ons, as in orrery up', async () => {
     await cluster.close();
-    cluster = await startCluster({ addOns: true });
+    cluster = await startQuietCluster({ addOns: true });
     await create('db');
     const spec = { match: { image: 'db' }, ready: false };
     await cluster.apply({

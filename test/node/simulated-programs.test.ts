@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Job, Pod } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 describe('programs that a simulated node does not know', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster();
+    cluster = await startQuietCluster();
   });
   afterAll(() => cluster.close());
 

@@ -2,7 +2,8 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { type ApiObject, ConfigMap, Deployment, resourceType, Secret } from '@orrery/api';
 import { Reconciler, type ReconcilerOptions, type SyncContext, type SyncResult } from '@orrery/controller';
 import { defineOperator } from '@orrery/operator';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../support/quiet-cluster.ts';
 import { Note } from './known-bugs.ts';
 import { keyNamed } from './shop.fixture.ts';
 
@@ -20,7 +21,7 @@ async function run(sync: (context: SyncContext<Note>) => SyncResult, options: Re
     }
   }
   const manager = options.owns?.includes(Deployment) ? (['controller-manager'] as const) : [];
-  cluster = await startCluster({ services: ['storage', 'apiserver', ...manager], patience: '10s' });
+  cluster = await startQuietCluster({ services: ['storage', 'apiserver', ...manager], patience: '10s' });
   await cluster.deploy(defineOperator({ name: 'bad', reconcilers: [BadReconciler] }));
   await Note.client(cluster.api).create('a', { text: 'one' });
 }

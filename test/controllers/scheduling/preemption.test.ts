@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { podTemplate, WorkloadRequests } from '../../support/workload-requests.ts';
@@ -11,7 +12,7 @@ describe('preemption', () => {
   let cluster: TestCluster;
   let nodes: ResourceRequests;
   beforeAll(async () => {
-    cluster = await startCluster({ nodes: 2 });
+    cluster = await startQuietCluster({ nodes: 2 });
     nodes = new ResourceRequests(cluster, '/api/v1/nodes');
     const classes = new ResourceRequests(cluster, '/apis/scheduling.k8s.io/v1/priorityclasses');
     for (const [name, value] of Object.entries({ batch: 20, standard: 300, interactive: 7000 })) {

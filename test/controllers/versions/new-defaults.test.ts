@@ -19,7 +19,8 @@ import {
   StorageVersionMigration,
 } from '@orrery/api/objects';
 import { conditionOf } from '@orrery/controller';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { driver, named, publishDevice } from './devices.fixture.ts';
 
 let cluster: TestCluster;
@@ -41,7 +42,7 @@ describe.each([
   ['1.38', true],
 ])('what 1.37 and 1.38 turn on, in %s: %s', (version, isOn) => {
   beforeAll(async () => {
-    cluster = await startCluster({ version, nodes: 2 });
+    cluster = await startQuietCluster({ version, nodes: 2 });
     await publishDevice(cluster);
   });
   afterAll(() => cluster.close());
@@ -144,7 +145,7 @@ describe.each([
 
 describe('1.37', () => {
   beforeAll(async () => {
-    cluster = await startCluster({ version: '1.37' });
+    cluster = await startQuietCluster({ version: '1.37' });
   });
   afterAll(() => cluster.close());
 

@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Pod, StatefulSet } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { named } from './devices.fixture.ts';
 import { restartWith } from './restart-with.ts';
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startCluster({ version: '1.38' });
+  cluster = await startQuietCluster({ version: '1.38' });
   await cluster.simulate({ match: { image: 'broken:1' }, ready: false });
 });
 afterAll(() => cluster.close());

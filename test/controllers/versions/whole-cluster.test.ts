@@ -10,7 +10,8 @@ import {
   ReplicaSet,
   StatefulSet,
 } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { recordWarnings } from './process-warnings.ts';
 
 const namespace = 'shop';
@@ -38,7 +39,7 @@ function workload(kind: string) {
 }
 
 async function startShop(version: string): Promise<void> {
-  cluster = await startCluster({ version, addOns: true });
+  cluster = await startQuietCluster({ version, addOns: true });
   await cluster.settle(cluster.api.create(Namespace, { metadata: { name: namespace } }));
   await cluster.apply(Object.keys(workloads).map(workload));
   await cluster.waitForAll(Pod, (all) => all.filter(({ status }) => status.phase === 'Running').length === 3);
@@ -80,7 +81,7 @@ it('rolls no workload on its way through all versions, also after an unrelated e
   for (const [index, version] of later.entries()) {
     const startTime = new Date(cluster.time.now()).toISOString();
     await cluster.close();
-    cluster = await startCluster({ version, addOns: true, disks: cluster.disks, seed: index + 2, startTime });
+    cluster = await startQuietCluster({ version, addOns: true, disks: cluster.disks, seed: index + 2, startTime });
     const edit = { type: 'merge', body: { spec: { minReadySeconds: index + 1 } } } as const;
     for (const [kind, type] of Object.entries(workloads)) {
       const key = { namespace, name: kind.toLowerCase() };

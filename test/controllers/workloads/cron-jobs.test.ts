@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { exerciseApiOperations, exerciseStatus } from '../../support/api-operations.ts';
 import { eventually } from '../../support/eventually.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { WorkloadRequests } from '../../support/workload-requests.ts';
 
@@ -18,7 +19,7 @@ function cronJob(concurrencyPolicy: string, spec: object = {}) {
 describe('cron jobs', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ https: true });
+    cluster = await startQuietCluster({ https: true });
   });
   afterAll(() => cluster.close());
 

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { exerciseStatusConditions } from '../../support/api-operations.ts';
 import { eventually } from '../../support/eventually.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { otherImage, podTemplate, WorkloadRequests, workloadImage } from '../../support/workload-requests.ts';
@@ -11,7 +12,7 @@ const name = 'log-shipper';
 describe('daemon sets', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ nodes: 2, https: true });
+    cluster = await startQuietCluster({ nodes: 2, https: true });
   });
   afterAll(() => cluster.close());
 

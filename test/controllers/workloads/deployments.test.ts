@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
 import type { WatchEvent } from '../../support/https-exchange.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { otherImage, podTemplate, WorkloadRequests, workload, workloadImage } from '../../support/workload-requests.ts';
@@ -10,7 +11,7 @@ import { otherImage, podTemplate, WorkloadRequests, workload, workloadImage } fr
 describe('deployments', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ nodes: 2, https: true });
+    cluster = await startQuietCluster({ nodes: 2, https: true });
   });
   afterAll(() => cluster.close());
 

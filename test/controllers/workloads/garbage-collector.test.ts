@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment, type ObjectKey, Pod, ReplicaSet, ReplicationController } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { TestNamespace } from '../../support/test-namespace.ts';
 import { workloadImage } from '../../support/workload-requests.ts';
 
@@ -12,7 +13,7 @@ const graceOfMistakes = '30s';
 describe('the garbage collector', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster();
+    cluster = await startQuietCluster();
   });
   afterAll(() => cluster.close());
 

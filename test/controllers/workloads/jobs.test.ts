@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
 import type { WatchEvent } from '../../support/https-exchange.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { marks, WorkloadRequests } from '../../support/workload-requests.ts';
@@ -37,7 +38,7 @@ function job(script: string, spec: object = {}, pod: object = {}, annotations: o
 describe('jobs', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ https: true });
+    cluster = await startQuietCluster({ https: true });
   });
   afterAll(() => cluster.close());
 

@@ -1,13 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Namespace, Pod } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { mergePatch, strategicMergePatch, succeeded, TestNamespace } from '../../support/test-namespace.ts';
 import { podWith } from '../../support/test-quota.ts';
 
 describe('a namespace', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster();
+    cluster = await startQuietCluster();
   });
   afterAll(() => cluster.close());
 

@@ -1,13 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import { TestNamespace } from '../../support/test-namespace.ts';
 
 describe('persistent volumes and their claims', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ nodes: 0 });
+    cluster = await startQuietCluster({ nodes: 0 });
   });
   afterAll(() => cluster.close());
 

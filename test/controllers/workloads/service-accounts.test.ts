@@ -1,9 +1,10 @@
 import { createPublicKey, type JsonWebKey, verify } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
 import { exchange } from '../../support/https-exchange.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 
@@ -12,7 +13,7 @@ const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 describe('service accounts', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ https: true });
+    cluster = await startQuietCluster({ https: true });
   });
   afterAll(() => cluster.close());
 

@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { exerciseStatusConditions } from '../../support/api-operations.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { WatchEvent } from '../../support/https-exchange.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import {
@@ -32,7 +33,7 @@ function statefulSet(replicas: number, spec: object = {}, own: object = labels) 
 describe('stateful sets', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ https: true });
+    cluster = await startQuietCluster({ https: true });
   });
   afterAll(() => cluster.close());
 

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { workloadImage as image, otherImage, WorkloadRequests } from '../../support/workload-requests.ts';
@@ -8,7 +9,7 @@ import { workloadImage as image, otherImage, WorkloadRequests } from '../../supp
 describe('pods', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ https: true });
+    cluster = await startQuietCluster({ https: true });
   });
   afterAll(() => cluster.close());
 

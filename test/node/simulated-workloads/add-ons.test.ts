@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { Ingress, Node, PersistentVolume, PersistentVolumeClaim, Pod, Service, StorageClass } from '@orrery/api';
-import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
+import type { TestCluster, TestClusterOptions } from '@orrery/testing';
 import { balanced, ingress, keyFor } from '../../support/ingress.fixture.ts';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { NodePods, startNode } from '../node-pods.fixture.ts';
 
 let cluster: TestCluster;
@@ -56,14 +57,14 @@ describe('the options of a test cluster', () => {
       false,
     ],
   ])('choose the add-ons: %j', async (options, services, hasPlaceholders) => {
-    cluster = await startCluster(options);
+    cluster = await startQuietCluster(options);
     expect(cluster.units.flatMap((unit) => /^(cloud|ingress|volume)/.exec(unit)?.[0] ?? [])).toEqual(services);
     expect(cluster.metrics('controller-manager-1').includes(secrets)).toBe(hasPlaceholders);
   });
 
   it('reject an unknown mode of simulatedBackends', async () => {
     const options = { simulatedBackends: 'strict' } as unknown as TestClusterOptions;
-    await expect(startCluster(options)).rejects.toThrow(
+    await expect(startQuietCluster(options)).rejects.toThrow(
       'simulatedBackends must be one of healthy, unreachable, not "strict"',
     );
   });

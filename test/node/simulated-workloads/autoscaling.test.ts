@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { APIService, CustomResourceDefinition, Deployment, HorizontalPodAutoscaler, Service } from '@orrery/api';
-import { ClusterSnapshot, startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
+import { ClusterSnapshot, type TestCluster, type TestClusterOptions } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 
 const key = { namespace: 'default', name: 'web' };
 const labels = { app: 'web' };
@@ -17,7 +18,7 @@ async function start(
   options: TestClusterOptions = {},
   requests: Record<string, string> = { cpu: '100m' },
 ): Promise<void> {
-  cluster = await startCluster(options);
+  cluster = await startQuietCluster(options);
   const containers = [{ name: 'main', image: 'web', resources: { requests, limits: { cpu: '400m' } } }];
   const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
   await cluster.settle(cluster.api.create(Deployment, { metadata: key, spec }));
@@ -70,7 +71,7 @@ it('an imported HPA keeps its replicas until a rule changes the usage, also wher
     for (const [at, path] of paths.entries())
       writeFileSync(join(directory, `${at}.json`), JSON.stringify((await cluster.raw.get(`/${path}`)).body));
     await cluster.close();
-    cluster = await startCluster({ from: ClusterSnapshot.fromDump(directory) });
+    cluster = await startQuietCluster({ from: ClusterSnapshot.fromDump(directory) });
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -3,11 +3,12 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api';
 import { readyExperiment } from '@orrery/chaos';
-import { type ChaosFault, startCluster, type TestCluster } from '@orrery/testing';
+import type { ChaosFault, TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {
-  cluster = await startCluster({ nodes: 2 });
+  cluster = await startQuietCluster({ nodes: 2 });
 });
 afterEach(() => cluster.close());
 

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type ContainerStatus, type Draft, Event, Pod } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 
 const key = { namespace: 'default', name: 'web' };
 
@@ -12,7 +13,7 @@ function pod(container: object): Draft<Pod> {
 describe('a pod that cannot run', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster();
+    cluster = await startQuietCluster();
   });
   afterEach(() => cluster.close());
 

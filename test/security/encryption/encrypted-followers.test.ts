@@ -12,7 +12,8 @@ import {
   resourceType,
   Secret,
 } from '@orrery/api/objects';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import type { TestCluster } from '@orrery/testing';
+import { startQuietCluster } from '../../support/quiet-cluster.ts';
 
 let folder: string;
 let cluster: TestCluster;
@@ -29,7 +30,7 @@ resources:
 - {resources: ['*.*'], providers: [{secretbox: {keys: [{name: a, secret: "${key}"}]}}]}
 `,
   );
-  cluster = await startCluster({ settings: { apiserver: { encryption: { path } } } });
+  cluster = await startQuietCluster({ settings: { apiserver: { encryption: { path } } } });
 });
 afterAll(async () => {
   await cluster?.close();
