@@ -13,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), 'orrery-languages-'));
 const project = new UserProject(folder);
 project.env.TMPDIR = folder;
 
-beforeAll(async () => project.install(await project.pack()));
+beforeAll(() => project.installOrrery());
 afterEach(async () => {
   const clusters = readdirSync(folder).filter((name) => name.startsWith('orrery-tmp-'));
   for (const name of clusters) await untilRemoved(join(folder, name));

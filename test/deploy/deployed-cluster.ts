@@ -1,6 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
+import { builtOnce, productInputs } from '../../tools/test/built-once.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { repository, run, succeeded } from '../support/orrery-command.ts';
 import type { TestMachine } from '../support/test-machine.ts';
@@ -26,7 +27,15 @@ export class DeployedCluster {
   }
 
   async buildImages(...flags: string[]): Promise<void> {
-    succeeded(await run(process.execPath, ['tools/deploy/images.ts', this.images, ...flags], { timeoutMs: 600_000 }));
+    const build = async (file: string) =>
+      succeeded(await run(process.execPath, ['tools/deploy/images.ts', file, ...flags], { timeoutMs: 600_000 }));
+    // With flags, they depend on this cluster's files.
+    if (flags.length > 0) return void (await build(this.images));
+    const recipe = { kind: 'images', inputs: [...productInputs, 'tools/deploy'] };
+    cpSync(
+      join(await builtOnce(recipe, (directory) => build(join(directory, 'images.tar'))), 'images.tar'),
+      this.images,
+    );
   }
 
   async prepare(...flags: string[]): Promise<void> {

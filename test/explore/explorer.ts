@@ -1,9 +1,9 @@
-import { spawn } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExploreReport } from '@orrery/explore';
-import { orreryScript, Running, User } from '../support/command-user.ts';
-import { repository, succeeded } from '../support/orrery-command.ts';
+import { orreryScript, type Running, User } from '../support/command-user.ts';
+import { goProgram } from '../support/go-program.ts';
+import { repository } from '../support/orrery-command.ts';
 
 export const operatorsDirectory = join(repository, 'test/explore/operators');
 export const note = { apiVersion: 'example.com/v1', kind: 'Note', metadata: { name: 'hello' } };
@@ -16,19 +16,9 @@ export class Explorer extends User {
     for (const file of ['crd.yaml', 'note.yaml']) cpSync(join(operatorsDirectory, file), join(this.home, file));
   }
 
-  /** With this process's environment, for Go's caches. */
+  /** Puts the program of a Go package into the home directory. */
   async build(directory: string, binary: string, ...flags: string[]): Promise<void> {
-    const args = [
-      '-C',
-      directory,
-      'build',
-      '-buildvcs=false',
-      '-ldflags=-s -w',
-      ...flags,
-      '-o',
-      join(this.home, binary),
-    ];
-    succeeded(await new Running(spawn('go', args)).ended);
+    cpSync(await goProgram(directory, 'build', ...flags), join(this.home, binary));
   }
 
   /** `file` overrides the fields of the steps file. None of these operators waits on a timer. */

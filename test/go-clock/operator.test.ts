@@ -1,7 +1,6 @@
 /** @needs go, kubectl */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -10,9 +9,9 @@ import { startCluster, type TestCluster } from '@orrery/testing';
 import { Explorer, operatorsDirectory } from '../explore/explorer.ts';
 import { runModes } from '../local-pods/local-cluster.ts';
 import { closingAfterEach } from '../support/closing-after-each.ts';
-import { orreryScript, Running } from '../support/command-user.ts';
+import { orreryScript, type Running } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
-import { succeeded } from '../support/orrery-command.ts';
+import { goProgram } from '../support/go-program.ts';
 
 const closing = closingAfterEach();
 const user = new Explorer();
@@ -22,8 +21,7 @@ const namespace = 'default';
 beforeAll(async () => {
   const [project, flag] = [join(operatorsDirectory, 'alarm'), (await user.orrery('go-clock')).trim()];
   await user.build(project, 'alarm', flag);
-  const args = ['test', flag, '-buildvcs=false', '-vet=off', '-ldflags=-s -w', '-c', '-o', suite];
-  succeeded(await new Running(spawn('go', args, { cwd: project })).ended);
+  cpSync(await goProgram(project, 'test', flag, '-vet=off', '-c'), suite);
 }, 1_200_000);
 afterAll(() => user.leave());
 

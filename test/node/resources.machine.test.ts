@@ -47,7 +47,9 @@ it('gives a pod and its class their weights and limits, and changes them in plac
   writeFileSync(file, JSON.stringify(pod));
   await machine.kubectl('replace', '--raw', path, '-f', file);
   await until('sized', 'resources.limits.memory', '128Mi');
-  const cgroups = (await machine.shell(`find /sys/fs/cgroup -name pod${pod.metadata.uid} || true`)).split('\n');
+  const cgroups = (await machine.shell(`find /sys/fs/cgroup -name pod${pod.metadata.uid} || true`))
+    .split('\n')
+    .map((path) => machine.hostPath(path));
   const textOf = (...names: string[]) =>
     readFileSync(
       cgroups.flatMap((cgroup) => names.map((name) => `${cgroup}/${name}`)).find(existsSync) ?? '',

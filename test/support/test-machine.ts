@@ -4,7 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kubectlPath } from './kubectl-versions.ts';
+import { MachineCgroups } from './machine-cgroups.ts';
 import { type Outcome, repository, run, succeeded } from './orrery-command.ts';
+
+const namespaces = ['--net', '--mount', '--cgroup'];
 
 /** Forwarding is off and forbidden, as on a machine with a firewall. `cat` holds the namespaces until the test's process closes its input. */
 const setUp = `ip link set lo up
@@ -19,20 +22,22 @@ exec cat`;
 export const closeInput = `iptables -P INPUT DROP; iptables -A INPUT -i lo -j ACCEPT
 iptables -A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`;
 
-/** A network and mount namespace without a way out, in which a test types commands as a user does on a machine. */
+/** A network, mount and cgroup namespace without a way out, in which a test types commands as a user does on a machine. */
 export class TestMachine {
   private readonly folder = mkdtempSync(join(tmpdir(), 'orrery-net-'));
   /** The cluster's data folder. */
   readonly data = join(this.folder, 'the data');
   readonly orreryCommand = [process.execPath, join(repository, 'apps/orrery/bin/orrery.js'), '--data', this.data];
+  private readonly cgroups = new MachineCgroups(this.folder.slice(-6));
   private holder: ChildProcess | undefined;
 
   async start(): Promise<void> {
     const resolvConf = join(this.folder, 'resolv.conf');
     writeFileSync(resolvConf, 'nameserver 127.0.0.1\n');
-    const holder = spawn('unshare', ['--net', '--mount', 'sh', '-ec', setUp, resolvConf], {
-      stdio: ['pipe', 'pipe', 'inherit'],
-    });
+    this.cgroups.create();
+    const script = `${this.cgroups.mountScript}\n${setUp}`;
+    const [program = '', ...args] = this.cgroups.around(['unshare', ...namespaces, 'sh', '-ec', script, resolvConf]);
+    const holder = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
     this.holder = holder;
     await once(holder.stdout, 'data');
   }
@@ -40,6 +45,8 @@ export class TestMachine {
   async remove(): Promise<void> {
     const outcome = await this.orrery('down');
     this.holder?.stdin?.end();
+    if (this.holder?.exitCode === null) await once(this.holder, 'exit');
+    this.cgroups.remove();
     succeeded(outcome);
     rmSync(this.folder, { recursive: true, force: true });
   }
@@ -54,8 +61,14 @@ export class TestMachine {
 
   run(command: readonly string[], input = '', timeoutMs?: number): Promise<Outcome> {
     const env = { PATH: process.env.PATH, KUBECONFIG: join(this.data, 'kubeconfig'), HOME: this.folder };
-    const namespaces = ['--target', String(this.holder?.pid), '--net', '--mount'];
-    return run('nsenter', [...namespaces, ...command], { env, input, timeoutMs });
+    const pid = this.holder?.exitCode === null ? this.holder.pid : undefined;
+    const [program = '', ...args] = this.cgroups.around(['nsenter', `--target=${pid}`, ...namespaces, ...command], pid);
+    return run(program, args, { env, input, timeoutMs });
+  }
+
+  /** The host's path of a file that the machine sees at `path`. */
+  hostPath(path: string): string {
+    return `/proc/${this.holder?.pid}/root${path}`;
   }
 
   /** The output of a script that must succeed. */

@@ -14,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), 'orrery-test-git-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 it("installs from git on the oldest Node, with the tarball's files and its own commit", async () => {
-  const nodeOf = await installNodes(join(folder, 'nodes'), [20]);
+  const nodeOf = await installNodes([20]);
   const project = new UserProject(join(folder, 'project'), nodeOf(20));
   const repository = join(folder, 'orrery.git');
   const commit = await commitWorkingTree(project, repository);

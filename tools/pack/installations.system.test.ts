@@ -17,7 +17,7 @@ const projectOn = (major: number) => new UserProject(join(folder, 'project'), no
 let nodeOf: NodeOf;
 
 beforeAll(async () => {
-  nodeOf = await installNodes(join(folder, 'nodes'), [20, 22]);
+  nodeOf = await installNodes([20, 22]);
   await projectOn(20).install(await packedOnce(), ...missingRunners());
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync
 import { basename, delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { npmCommand } from '../setup/npm-command.mjs';
+import { builtOnce } from '../test/built-once.ts';
 import { packedOnce } from './packed-once.ts';
 
 export const checkout = join(import.meta.dirname, '../..');
@@ -64,10 +65,15 @@ export class UserProject {
     return packedOnce();
   }
 
-  /** Installs the checkout's package, without a registry and without the user's npm cache. */
+  /** Copies an installation of the checkout's package, which npm has made once, without a registry and without the user's npm cache. */
   async installOrrery(): Promise<void> {
-    const cache = `--cache=${join(this.folder, '.npm')}`;
-    await this.run(...npmCommand(['install', '--offline', cache, ...quietly, await this.pack()]));
+    const tarball = await this.pack();
+    const installed = await builtOnce({ kind: 'installed', inputs: [], settings: [tarball] }, async (directory) => {
+      const cache = `--cache=${join(directory, '.npm')}`;
+      await new UserProject(directory).run(...npmCommand(['install', '--offline', cache, ...quietly, tarball]));
+    });
+    for (const name of ['node_modules', 'package-lock.json'])
+      cpSync(join(installed, name), join(this.folder, name), { recursive: true, verbatimSymlinks: true });
   }
 
   async install(...args: string[]): Promise<void> {

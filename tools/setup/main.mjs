@@ -2,7 +2,7 @@
  * Brings a fresh machine to where Orrery builds and runs: npm packages, and as root the Debian packages that are missing. Runs on the
  * machine's own Node (20 or later) and before anything is installed, so it is plain JavaScript without dependencies.
  *
- *   node tools/setup/main.mjs [--npm-only | --tests [--long]]
+ *   node tools/setup/main.mjs [--npm-only | --tests [--long] [--no-npm]]
  */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -27,7 +27,7 @@ const begin = performance.now();
 // Side by side: one waits for the network and the disk while the other computes.
 const outcomes = await returningFilesToCaller(root, () =>
   Promise.allSettled([
-    installNpmPackages(root).then(() => requirePinnedNode(root)),
+    process.argv.includes('--no-npm') || installNpmPackages(root).then(() => requirePinnedNode(root)),
     purposes.test ? provideForTests() : provideDebianPackages(),
   ]),
 );

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import type { FileCost } from './file-meter.ts';
 import { skipReason } from './needs.ts';
 
 /** What one run of Jest says about its tests. */
@@ -27,7 +28,7 @@ export interface SkippedTest {
   readonly reason: string;
 }
 
-export interface TestFile {
+export interface TestFile extends FileCost {
   readonly path: string;
   readonly seconds: number;
 }
@@ -48,13 +49,19 @@ interface JestJson {
 }
 
 /** A run that ended badly counts as one failure at least, also when it broke before it could write its report. */
-export function readJestReport(path: string, isGood: boolean, rerun: (path?: string) => string): TestReport {
+export function readJestReport(
+  path: string,
+  isGood: boolean,
+  rerun: (path?: string) => string,
+  costs: ReadonlyMap<string, FileCost> = new Map(),
+): TestReport {
   const broken = { subject: 'Jest', details: ['It failed outside of any test; see its output above.'], rerun: rerun() };
   const json = parse(path);
   if (json === undefined) return { passed: 0, failed: 1, failures: [broken], skipped: [], files: [] };
   const failed = json.numFailedTests + json.numRuntimeErrorTestSuites;
   const files = json.testResults.map(({ name, startTime, endTime, assertionResults }) => ({
     path: relative(process.cwd(), name),
+    ...(costs.get(relative(process.cwd(), name)) ?? { cpuSeconds: 0, rotatedCount: 0 }),
     seconds: Math.max(0, endTime - startTime) / 1000,
     skipped: assertionResults.filter(({ status }) => status === 'pending' || status === 'todo'),
   }));

@@ -1,6 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { RunMeter } from './file-meter.ts';
 import { memoryBytes, workersFor } from './host.ts';
 import { readJestReport } from './jest-report.ts';
 import { nodeOnlyEnvironment } from './node-only.ts';
@@ -25,6 +26,8 @@ export const jestNode = [
 ];
 
 export const workers = workersFor(availableParallelism(), memoryBytes());
+/** System tests wait for other processes and for real time, during which a core would be idle. */
+export const systemWorkers = workersFor(Math.ceil(1.5 * availableParallelism()), memoryBytes());
 
 /** Go's programs compile for much longer than they run, and share compiled packages only where their flags are the same. */
 const goFlags = "'-gcflags=all=-N -l -dwarf=false' '-ldflags=-s -w' -buildvcs=false";
@@ -34,8 +37,8 @@ const commands = { quick: 'npm test', system: 'npm run test:system', any: 'npm r
 /** One run of Jest. */
 export interface JestStep {
   readonly name: string;
-  /** Of `jest.config.mjs`. Only `parallel` has several workers. */
-  readonly project: 'parallel' | 'machine' | 'simulation';
+  /** Default: one for each core. */
+  readonly workers?: number;
   readonly files: readonly string[];
   /** Only this tier's tests of those files; default all. */
   readonly tier?: 'quick' | 'system';
@@ -44,7 +47,7 @@ export interface JestStep {
 }
 
 export async function runJest(step: JestStep, jestOptions: readonly string[]): Promise<StepOutcome> {
-  const { name, project, files, tier, variables } = step;
+  const { name, files, tier, variables } = step;
   const directory = mkdtempSync(join(tmpdir(), 'orrery-test-'));
   const reports = resolve(process.env.ORRERY_TEST_REPORTS ?? directory);
   const report = join(reports, `${name}.json`);
@@ -53,29 +56,31 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
   const hasWorkers = jestOptions.some((option) => /^(-i|-w|--runInBand|--maxWorkers)/.test(option));
   const isVerbose = jestOptions.includes('--verbose');
   const args = [
-    `--selectProjects=${project}`,
-    ...(hasWorkers && project === 'parallel'
-      ? []
-      : [project === 'parallel' ? `--maxWorkers=${workers}` : '--runInBand']),
+    ...(hasWorkers ? [] : [`--maxWorkers=${step.workers ?? workers}`]),
     ...(isVerbose ? [] : ['--reporters=./tools/test/progress-reporter.ts']),
     ...['--json', `--outputFile=${report}`, ...jestOptions, '--runTestsByPath', ...files],
   ];
+  const meter = new RunMeter(join(directory, 'costs'));
   const env = {
     ...process.env,
+    ...meter.variables,
     ORRERY_TEST_BUNDLED: '1',
     ORRERY_TEST_STEP: name,
     ORRERY_TEST_TIER: tier,
     GOFLAGS: `${goFlags} ${process.env.GOFLAGS ?? ''}`,
-    // These run nats-server for many minutes, whose heap would grow to five times what is live.
-    ...(project === 'machine' && { GOGC: '100' }),
     ...(tier === 'quick' && nodeOnlyEnvironment(directory)),
     ...variables,
   };
+  meter.start();
   try {
     return await runStep(name, [...jestNode, 'node_modules/jest/bin/jest.js', ...args], {
       env,
       live: isVerbose ? 'stderr' : 'stdout',
-      report: (isGood) => readJestReport(report, isGood, (path) => rerunCommand(step, path)),
+      report: (isGood) => {
+        const costs = meter.stop();
+        writeFileSync(join(reports, `${name}.costs.json`), JSON.stringify(Object.fromEntries(costs)));
+        return readJestReport(report, isGood, (path) => rerunCommand(step, path), costs);
+      },
     });
   } finally {
     rmSync(directory, { recursive: true, force: true });
@@ -84,7 +89,12 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
 
 /** Of a whole file, because its tests may share a cluster and build on each other. */
 export function rerunCommand({ tier, variables }: Pick<JestStep, 'tier' | 'variables'>, path?: string): string {
-  const assignments = Object.entries({ ORRERY_TEST_SEED: process.env.ORRERY_TEST_SEED, ...variables });
+  const { ORRERY_TEST_SEED, ORRERY_TEST_ROTATION } = process.env;
+  const assignments = Object.entries({
+    ORRERY_TEST_SEED,
+    ...(ORRERY_TEST_ROTATION && { ORRERY_TEST_ROTATION }),
+    ...variables,
+  });
   const words = [...assignments.map((pair) => pair.join('=')), commands[tier ?? 'any']];
   return [...words, ...(path === undefined ? [] : ['--', path])].join(' ');
 }

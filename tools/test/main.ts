@@ -14,15 +14,17 @@ import { returningFilesToCaller } from '../setup/sudo-caller.mjs';
 import { jestNode, runJest, workers } from './jest-step.ts';
 import { type Plan, planOfFiles, planOfTier } from './plans.ts';
 import { provideSeed } from './seed.ts';
+import { provideShortTmpdir } from './short-tmpdir.ts';
 import { runCheck, type StepOutcome } from './step.ts';
 import { summary, withSkipsAsFailures } from './summary.ts';
-import { testFiles, tiersOfFile } from './tiers.ts';
+import { isTooCostlyForQuick, testFiles, tiersOfFile } from './tiers.ts';
 
 // Fewer collections in the Go programs that end soon: the compiler, esbuild, kubectl.
 process.env.GOGC ??= '400';
 // Nx sets it, and tests compare what commands print.
 delete process.env.FORCE_COLOR;
 useCondaPackages(process.cwd());
+provideShortTmpdir();
 
 const words = process.argv.slice(2);
 const project = words[0] === '--project' ? words.splice(0, 2)[1] : undefined;
@@ -37,13 +39,17 @@ const outcomes = await returningFilesToCaller(process.cwd(), async () => {
   const done = project === undefined ? await build() : [];
   // Without the product there is nothing to test, and one cause would be reported a thousand times.
   if (done.some(({ failed }) => failed > 0)) return done;
-  for (const plan of plans) done.push(...(await Promise.all(plan.map(runRow))).flat());
+  for (const plan of plans) done.push(...(await Promise.all(plan.rows.map(runRow))).flat());
   return done;
 });
 const steps = process.env.ORRERY_TEST_SKIPS === 'fail' ? outcomes.map(withSkipsAsFailures) : outcomes;
 if (tier === 'quick')
-  process.stdout.write('\nNot run: what needs root or other binaries, and the campaigns. Use npm run test:system.\n');
-process.stdout.write(`\n${summary(steps)}\n`);
+  process.stdout.write('\nNot run: what needs root, other binaries or more CPU time. Use npm run test:system.\n');
+const notes = {
+  rotatedFiles: plans.flatMap((plan) => plan.rotatedFiles),
+  isTooCostly: tier === 'quick' ? isTooCostlyForQuick : undefined,
+};
+process.stdout.write(`\n${summary(steps, notes)}\n`);
 process.exitCode = steps.some(({ failed }) => failed > 0) ? 1 : 0;
 
 function chosenPlans(patterns: readonly string[]): Plan[] {
@@ -73,7 +79,7 @@ async function build(): Promise<StepOutcome[]> {
   return [built, await runCheck('bundle', [...jestNode, 'tools/test/bundle.ts'], 'npx node tools/test/bundle.ts')];
 }
 
-async function runRow(row: Plan[number]): Promise<StepOutcome[]> {
+async function runRow(row: Plan['rows'][number]): Promise<StepOutcome[]> {
   const done: StepOutcome[] = [];
   for (const step of row) {
     if (typeof step === 'string') done.push(await runScript(step));

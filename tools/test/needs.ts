@@ -19,9 +19,17 @@ export function needsOfFile(path: string, text = '', storage?: string): string[]
   ];
 }
 
+/** Machine tests take turns, unless they have a `TestMachine` with its own network, mounts and cgroups. */
+export function sharesHost(path: string, text: string): boolean {
+  return path.endsWith('.machine.test.ts') && !/new TestMachine\(/.test(text);
+}
+
 export function pragmaNeeds(text: string): string[] {
-  const [comment = ''] = /^\/\*\*.*?\*\//s.exec(text) ?? [];
-  return [...comment.matchAll(/@needs ([^*\n]+)/g)].flatMap(([, list = '']) => names(list));
+  return [...topComment(text).matchAll(/@needs ([^*\n]+)/g)].flatMap(([, list = '']) => names(list));
+}
+
+export function topComment(text: string): string {
+  return /^\/\*\*.*?\*\//s.exec(text)?.[0] ?? '';
 }
 
 export function needsOfTitle(title: string): string[] {

@@ -1,17 +1,23 @@
 import { readFileSync } from 'node:fs';
 import { enableCompileCache } from 'node:module';
+import { join } from 'node:path';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { acceptForeignErrors } from '../bundle/foreign-errors.cjs';
 import { loadEntry, loadWithOwnNest } from '../bundle/load-product.cjs';
 import { productBundle } from '../bundle/product-folder.ts';
 import { withSources } from '../bundle/product-sources.ts';
+import { meterFile } from './file-meter.ts';
 import { hostLack } from './host.ts';
-import { needsOfFile, skipUnmet } from './needs.ts';
+import { needsOfFile, sharesHost, skipUnmet } from './needs.ts';
+import { takeLock } from './process-lock.ts';
+import { rotateTests } from './rotation.ts';
 import { keepTier, tiersOfFile } from './tiers.ts';
 
 const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
   Promise, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap, WeakSet`;
+
+const hostLock = join(import.meta.dirname, '../../node_modules/.cache/orrery/host.lock');
 
 let isProcessPrepared = false;
 
@@ -21,14 +27,20 @@ let isProcessPrepared = false;
  */
 export default class ProductEnvironment extends TestEnvironment {
   constructor(config, context) {
+    const meter = meterFile(context.testPath);
     super(config, context);
+    this.meter = meter;
     const text = readFileSync(context.testPath, 'utf8');
     this.tiers = tiersOfFile(context.testPath, text);
     this.needs = needsOfFile(context.testPath, text, process.env.ORRERY_TEST_STORAGE);
+    this.sharesHost = sharesHost(context.testPath, text);
+    // These run nats-server for many minutes, whose heap would grow to five times what is live.
+    if (context.testPath.endsWith('.machine.test.ts')) this.global.process.env.GOGC = '100';
   }
 
   async setup() {
     await super.setup();
+    if (this.sharesHost) this.releaseHost = await takeLock(hostLock);
     // A function: Jest takes apart what it finds on the global object after the tests.
     this.global.productPackage = (specifier) => {
       prepareProcess();
@@ -39,10 +51,17 @@ export default class ProductEnvironment extends TestEnvironment {
     runInContext(`const { ${busyGlobals} } = globalThis;`, this.getVmContext());
   }
 
+  async teardown() {
+    this.releaseHost?.();
+    await super.teardown();
+    this.meter(this.rotatedCount ?? 0);
+  }
+
   handleTestEvent({ name, test }, state) {
     if (name === 'run_start') {
       const tier = process.env.ORRERY_TEST_TIER;
       if (tier !== undefined) keepTier(state.rootDescribeBlock, tier, this.tiers);
+      this.rotatedCount = rotateTests(state.rootDescribeBlock);
       skipUnmet(state.rootDescribeBlock, this.needs, hostLack);
     }
     if (name !== 'test_done') return;

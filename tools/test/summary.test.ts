@@ -59,19 +59,32 @@ describe('the summary of a test run', () => {
     ).toBe('1 passed, 4 failed');
   });
 
-  it('lists the ten slowest files of all steps, the slowest first', () => {
-    const files = Array.from({ length: 8 }, (_, index) => ({ path: `file-${index}`, seconds: index }));
-    const steps = ['one', 'two'].map((name) => ({
-      ...nothing,
-      name,
-      seconds: 1,
-      files: files.map(({ path, seconds }) => ({ path: `${name}/${path}`, seconds })),
-    }));
-    const listed = summary(steps)
-      .split('\n')
-      .filter((line) => line.includes('/file-'));
-    expect(listed).toHaveLength(10);
-    expect(listed[0]).toBe('     7.0  one/file-7');
-    expect(listed.at(-1)).toBe('     3.0  two/file-3');
+  const files = Array.from({ length: 12 }, (_, index) => ({ seconds: 12 - index, cpuSeconds: index, rotatedCount: 1 }));
+  const steps = ['one', 'two'].map((name) => ({
+    ...nothing,
+    name,
+    seconds: 1,
+    files: files.map((file, index) => ({ ...file, path: `${name}/file-${index}` })),
+  }));
+  const sectionOf = (text: string, title: string) =>
+    text
+      .split('\n\n')
+      .find((section) => section.startsWith(title))
+      ?.split('\n')
+      .slice(1);
+
+  it('lists the twenty files of all steps that cost most CPU time', () => {
+    const listed = sectionOf(summary(steps), 'Costliest');
+    expect(listed).toHaveLength(20);
+    expect([listed?.[0], listed?.at(-1)]).toEqual(['    11.0     1.0  one/file-11', '     2.0    10.0  two/file-2']);
+  });
+
+  it('names the files that are too costly for their tier, and what is left to other seeds', () => {
+    const text = summary(steps, { rotatedFiles: ['yarn.test.ts'], isTooCostly: ({ cpuSeconds }) => cpuSeconds > 10 });
+    expect(sectionOf(text, 'Too costly')?.map((line) => line.split(' ').at(-1))).toEqual([
+      'one/file-11',
+      'two/file-11',
+    ]);
+    expect(sectionOf(text, 'Left to other seeds')).toEqual(['  yarn.test.ts', '  24 tests of files that ran']);
   });
 });

@@ -1,16 +1,22 @@
-import type { Failure, SkippedTest } from './jest-report.ts';
+import type { Failure, SkippedTest, TestFile } from './jest-report.ts';
 import type { StepOutcome } from './step.ts';
 
-const slowestMax = 10;
+const costliestMax = 20;
 /** Of each failed test or check. All of its lines were printed when it failed. */
 const detailLinesMax = 12;
 
-/** How long everything took, what was skipped, what failed, and last the line that counts: `N passed, N failed`. */
-export function summary(steps: readonly StepOutcome[]): string {
-  const slowest = steps
-    .flatMap(({ files }) => files)
-    .toSorted((one, other) => other.seconds - one.seconds)
-    .slice(0, slowestMax);
+export interface SummaryNotes {
+  /** The files that were left to other seeds. */
+  readonly rotatedFiles?: readonly string[];
+  /** Those that cost more than their tier allows. */
+  readonly isTooCostly?: ((file: TestFile) => boolean) | undefined;
+}
+
+/** What everything cost, what did not run, what failed, and last the line that counts: `N passed, N failed`. */
+export function summary(steps: readonly StepOutcome[], { rotatedFiles = [], isTooCostly }: SummaryNotes = {}): string {
+  const files = steps.flatMap((step) => step.files).toSorted((one, other) => other.cpuSeconds - one.cpuSeconds);
+  const cost = ({ path, seconds, cpuSeconds }: TestFile) => timed(cpuSeconds, timed(seconds, path));
+  const rotatedCount = files.reduce((count, file) => count + file.rotatedCount, 0);
   const skipped = steps.flatMap((step) => step.skipped);
   const sum = (count: 'passed' | 'failed'): number => steps.reduce((total, step) => total + step[count], 0);
   return [
@@ -18,10 +24,15 @@ export function summary(steps: readonly StepOutcome[]): string {
       'Seconds of each step',
       steps.map(({ name, seconds, failed }) => timed(seconds, failed > 0 ? `${name} (failed)` : name)),
     ),
+    ...section('Costliest test files, in seconds of CPU and wall time', files.slice(0, costliestMax).map(cost)),
     ...section(
-      'Slowest test files',
-      slowest.map(({ path, seconds }) => timed(seconds, path)),
+      'Too costly for npm test; make them cheaper, or name them *.system.test.ts',
+      files.filter((file) => isTooCostly?.(file)).map(cost),
     ),
+    ...section('Left to other seeds; ORRERY_TEST_ROTATION=off runs them', [
+      ...rotatedFiles,
+      ...(rotatedCount > 0 ? [`${rotatedCount} tests of files that ran`] : []),
+    ]),
     ...section(`Skipped (${skipped.length})`, byReason(skipped)),
     ...section('Failures', steps.flatMap(({ failures }) => failures).flatMap(failureLines)),
     `${sum('passed')} passed, ${sum('failed')} failed`,

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { runFixtures } from './jest.fixture.ts';
 import { nodeOnlyEnvironment } from './node-only.ts';
-import { planOfTier } from './plans.ts';
+import { type Plan, planOfTier } from './plans.ts';
 import { seedOf } from './seed.ts';
 import { testFiles, tiersOfFile } from './tiers.ts';
 
@@ -26,16 +26,16 @@ describe('the tiers', () => {
     expect(tiersOfFile(path, text)).toEqual(tiers);
   });
 
-  it('of CI have every file but the long ones, and no step is empty', () => {
+  it('of CI run or rotate every file but the long ones, the long tier runs all, and no step is empty', () => {
     const all = testFiles();
-    const [quick = [], system = [], long = []] = (['quick', 'system', 'long'] as const).map((tier) =>
-      planOfTier(tier, all)
-        .flat()
-        .filter((step) => typeof step !== 'string'),
-    );
-    const inCi = new Set([...quick, ...system].flatMap(({ files }) => files));
+    const [quick, system, long] = [planOfTier('quick', all), planOfTier('system', all), planOfTier('long', all)];
+    const stepsOf = (...plans: Plan[]) =>
+      plans.flatMap(({ rows }) => rows.flat()).filter((step) => typeof step !== 'string');
+    const filesOf = (...plans: Plan[]) => stepsOf(...plans).flatMap(({ files }) => files);
+    const inCi = new Set([...filesOf(quick, system), ...quick.rotatedFiles, ...system.rotatedFiles]);
     expect([...inCi].sort()).toEqual(all.filter((path) => !path.includes('.long.')));
-    expect([...quick, ...system, ...long].filter(({ files }) => files.length === 0)).toEqual([]);
+    expect([...new Set(filesOf(long))].sort()).toEqual(all);
+    expect(stepsOf(quick, system, long).filter(({ files }) => files.length === 0)).toEqual([]);
   });
 
   it.each([
@@ -84,8 +84,11 @@ it.each([
   ['echo 5 passed, 0 failed; exit 1', '12 passed, 1 failed', 1],
   ['echo no count', '7 passed, 1 failed', 1],
 ])('.ci/run adds a second tier to "%s" [needs bash]', (first, total, status) => {
-  const npm = `#!/bin/sh\nif [ "$2" = test ]; then ${first}; else echo 7 passed, 0 failed; fi`;
+  const second = 'printf "Costliest files:\\n  slow.test.ts\\n\\n7 passed, 0 failed\\n"';
+  const npm = `#!/bin/sh\ncase $2 in test) ${first};; test:system) ${second};; esac`;
   writeFileSync(join(directory, 'npm'), npm, { mode: 0o755 });
   const outcome = spawnSync('.ci/run', { env: { PATH: directory + delimiter + process.env.PATH }, encoding: 'utf8' });
   expect([outcome.stdout.trimEnd().split('\n').at(-1), outcome.status]).toEqual([total, status]);
+  expect(outcome.stdout).toContain('npm run test:system: Costliest files:\n  slow.test.ts\n');
+  expect(outcome.stdout).toMatch(/test:system: 7 ok and 0 not, in \d+ s, with \d+ s of CPU time, \d+% idle\n/);
 });

@@ -39,3 +39,12 @@ export function keepTier(root: TestNode, tier: Tier, fileTiers: readonly Tier[])
   if (!stays(root) && tier === 'quick')
     throw new Error('every test here needs more than Node: put @needs at the top of the file');
 }
+
+/** A quick file may cost about three CPU-seconds. The rest is for the start of a worker, which its first file pays. */
+const quickCpuSecondsMax = 5;
+/** Worth their cost to a newcomer: a session with `orrery up`, and upstream's record. */
+const costlyQuickFiles: readonly string[] = [];
+
+export function isTooCostlyForQuick({ path, cpuSeconds }: { path: string; cpuSeconds: number }): boolean {
+  return cpuSeconds > quickCpuSecondsMax && !costlyQuickFiles.includes(path);
+}

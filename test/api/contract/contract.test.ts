@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
+import { share } from '../../../tools/test/rotation.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { Coverage } from './coverage.ts';
 import { ClientNodeFace } from './faces/client-node-face.ts';
@@ -41,8 +42,11 @@ const faceOf = (name: string): Face => faces.find((face) => face.name === name) 
 
 const title = ({ group, version, resource }: ResourceInfo): string => `${resource}.${version}.${group || 'core'}`;
 
+/** The second client takes a share of the resources. */
+const storedThrough = (faceName: string) => (faceName === 'raw' ? stored : share(stored, 8));
+
 describe.each(faceNames)('through %s', (faceName) => {
-  it.each(stored.map((info) => [title(info), info] as const))('%s lives its life', async (_, info) => {
+  it.each(storedThrough(faceName).map((info) => [title(info), info] as const))('%s lives its life', async (_, info) => {
     const face = faceOf(faceName);
     const number = 1 + stored.indexOf(info);
     const place = { name: `${faceName}-${number}`, namespace: faceName, number };
@@ -166,7 +170,7 @@ describe('coverage', () => {
   it('holds for each client, for all that it can do', () => {
     const missing: string[] = [];
     for (const face of faces) {
-      for (const info of stored) {
+      for (const info of storedThrough(face.name)) {
         const verbs = [...faceVerbs, ...face.patchTypes(info).map((type) => `patch ${type}`)];
         const left = verbs.filter((verb) => !coverage.has(face.name, info, verb));
         missing.push(...left.map((verb) => `${face.name} ${title(info)} ${verb}`));

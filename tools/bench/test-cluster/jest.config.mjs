@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import base from '../../../jest.config.mjs';
 
-const { projects } = await base();
-const [{ displayName: _, roots: __, testPathIgnorePatterns: ___, ...common }] = projects;
+const { testEnvironment, moduleNameMapper, extensionsToTreatAsEsm, transform, modulePathIgnorePatterns } = await base();
+const common = { testEnvironment, moduleNameMapper, extensionsToTreatAsEsm, transform, modulePathIgnorePatterns };
 const rootDir = fileURLToPath(new URL('../../..', import.meta.url));
 const project = (index) => ({
   ...common,

@@ -1,0 +1,21 @@
+import { join } from 'node:path';
+import { builtOnce } from '../../tools/test/built-once.ts';
+import { repository, run, succeeded } from './orrery-command.ts';
+
+/** A first build compiles Kubernetes' libraries. */
+const buildTimeoutMs = 1_200_000;
+
+/** The binary of `go build` or `go test -c` for a directory. It is built once for all test files, with this process's caches of Go. */
+export async function goProgram(directory: string, verb: 'build' | 'test', ...flags: string[]): Promise<string> {
+  const args = ['-C', directory, verb, '-buildvcs=false', '-ldflags=-s -w', ...flags];
+  const inputs = [directory, 'clients/go', 'test/explore/operators', 'apps/orrery/go-clock'];
+  const built = await builtOnce({ kind: 'go', inputs, settings: args }, async (output) =>
+    succeeded(await run('go', [...args, '-o', join(output, 'program')], { timeoutMs: buildTimeoutMs })),
+  );
+  return join(built, 'program');
+}
+
+/** Fills Go's cache with controller-runtime, for a test that calls `go` itself. Two builds at once would both compile it. */
+export async function compileControllerRuntime(): Promise<void> {
+  await goProgram(join(repository, 'test/explore/operators'), 'build');
+}

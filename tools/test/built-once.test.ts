@@ -1,0 +1,20 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { builtOnce } from './built-once.ts';
+
+it('callers share one build until an input changes, and a failed build is not kept', async () => {
+  const source = mkdtempSync(join(tmpdir(), 'orrery-built-'));
+  const recipe = { kind: basename(source), inputs: [source] };
+  let builds = 0;
+  const build = () => builtOnce(recipe, async (directory) => writeFileSync(join(directory, 'count'), String(++builds)));
+  const countIn = (directory: string) => readFileSync(join(directory, 'count'), 'utf8');
+
+  await expect(builtOnce(recipe, () => Promise.reject(new Error('no compiler')))).rejects.toThrow('no compiler');
+  const shared = await Promise.all([build(), build()]);
+  writeFileSync(join(source, 'main.go'), '');
+  const changed = await build();
+  expect([...shared, changed].map(countIn)).toEqual(['1', '1', '2']);
+  for (const path of [source, dirname(changed)]) rmSync(path, { recursive: true });
+});
