@@ -1,10 +1,12 @@
-import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** @rotates installers and toolchains */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
 import { MarkdownPage } from '../../tools/manual/markdown-page.ts';
 import { checkout, UserProject } from '../../tools/pack/user-project.ts';
 import { untilRemoved } from '../support/command-user.ts';
+import { compileControllerRuntime } from '../support/go-program.ts';
 
 jest.setTimeout(1_200_000);
 
@@ -24,6 +26,7 @@ const commandIn = (page: string, part: string): string =>
   new MarkdownPage(page).blocks('').find((block) => block.includes(part)) ?? 'false';
 
 it("the guide's line runs examples/controller-runtime through a Makefile that asks setup-envtest [needs go, make]", async () => {
+  await compileControllerRuntime();
   const tool = 'sigs.k8s.io/controller-runtime/tools/setup-envtest@v0.24.1';
   await project.run('env', [`GOBIN=${folder}`, 'go', 'install', tool]);
   const use = './setup-envtest use 1.31 --bin-dir bin -p path --installed-only';
@@ -40,10 +43,6 @@ it("the guide's line runs examples/controller-runtime through a Makefile that as
   const output = await project.run('sh', ['-c', `export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$PWD"; ${line}`]);
   expect(output).toMatch(/Ran ([1-9]\d*) of \1 Specs/);
   expect(output).toContain('orrery: make started 1 Orrery API server (Kubernetes 1.36)');
-});
-
-it('the package has no file that Go or controller-gen would load from node_modules', () => {
-  expect(globSync('node_modules/orrery/**/{*.go,go.mod}', { cwd: folder })).toEqual([]);
 });
 
 it('the Go helper compiles with controller-runtime 0.19, and changes no version [needs go]', async () => {

@@ -6,6 +6,7 @@ import { Node, Pod, Secret, Service } from '@orrery/api';
 import { ClusterSnapshot, type ImportOptions, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
+import { repetitions } from '../../tools/test/rotation.ts';
 import { asList, foreignObject, foreignWorkloads, type Json, nodeName } from '../support/foreign-dump.ts';
 import { startQuietCluster } from '../support/quiet-cluster.ts';
 
@@ -202,7 +203,7 @@ describe('the input of an import', () => {
           expect((error as Error).stack).toMatch(/^(Manifest|Import)Error/);
         }
       }),
-      { seed: 1, numRuns: 1000 },
+      { seed: 1, numRuns: repetitions(150, 1000) },
     );
   });
 });

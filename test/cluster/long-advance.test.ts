@@ -44,7 +44,7 @@ function expectWithin(value: number | undefined, min: number, max: number): void
 
 describe.each([
   ['real time', { time: 'real' }],
-  ['virtual time with skipIdle', { skipIdle: true }],
+  ['virtual time with skipIdle', { skipIdle: true, settings: { scheduler: { leaderElect: false } } }],
 ] as const)('a long advance in %s', (_, time) => {
   it('skips heartbeats and steady probes, and leaves the cluster as if it had not', async () => {
     const cluster = await open(startCluster({ ...time, addOns: true, https: true }));

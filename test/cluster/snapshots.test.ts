@@ -11,8 +11,9 @@ import {
   Pod,
   StatefulSet,
 } from '@orrery/api/objects';
-import { ClusterSnapshot, type TestCluster } from '@orrery/testing';
+import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
+import { repetitions } from '../../tools/test/rotation.ts';
 import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 jest.setTimeout(180_000);
@@ -357,12 +358,12 @@ describe('with any changes', () => {
         expect(await objectsOf(source)).toEqual(saved);
         for (const cluster of opened.splice(0)) await cluster.close();
       }),
-      { seed: 1, numRuns: 4, endOnFailure: true },
+      { seed: 1, numRuns: repetitions(1, 4), endOnFailure: true },
     ));
 });
 
 it("an advance renews the nodes' Leases, and not the leaders', which keep real time", async () => {
-  const cluster = await startQuietCluster({ time: 'real' });
+  const cluster = await startCluster({ time: 'real' });
   try {
     // Its heartbeats are not skipped while somebody watches them.
     await cluster.informer(Lease);

@@ -6,7 +6,7 @@ import { prepared } from './tried-controller.ts';
 const livesMax = 40;
 
 describe('a controller that is killed after each write ends its work, and then writes no more', () => {
-  it.each(Object.keys(controllers))('%s', async (name) => {
+  it.each(Object.keys(controllers))('%s [12 of controllers]', async (name) => {
     const { lifetime, live, checkOutcome } = await prepared(name);
     let lives = 0;
     for (let quiet = 0; quiet < 2; lives++) {

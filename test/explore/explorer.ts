@@ -1,5 +1,6 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { expect } from '@jest/globals';
 import type { ExploreReport } from '@orrery/explore';
 import { orreryScript, type Running, User } from '../support/command-user.ts';
 import { goProgram } from '../support/go-program.ts';
@@ -44,6 +45,15 @@ export class Explorer extends User {
     const { stdout, stderr, exitCode } = await this.explore(file, '--json', ...args).ended;
     if (stdout === '') throw new Error(stderr);
     return { ...JSON.parse(stdout), exitCode, stderr };
+  }
+
+  /** Returns what the run has printed on standard error. */
+  async expectPass(file: object, ...args: string[]): Promise<string> {
+    const { findings, trials, stderr } = await this.report(file, '--jobs', '3', ...args);
+    expect(findings).toEqual([]);
+    expect(trials.filter(({ status }) => status !== 'passed')).toEqual([]);
+    expect(trials.length).toBeGreaterThanOrEqual(3);
+    return stderr;
   }
 
   /** The user's processes and temporary directories. */

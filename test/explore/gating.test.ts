@@ -58,7 +58,7 @@ it('reports eight RBAC denials as one finding after one run, and does not pass w
   });
 });
 
-it('retries a race until it is confirmed, in the shard that has its trial', async () => {
+it('retries a race until it is confirmed, in the shard that has its trial [1 of confirmations]', async () => {
   const env = { DELETIONS: 'ignore,repair,ignore' };
   const report = await user.report({ steps, env }, '--only', 'delete-owned,downtime', '--shard', '1/3', ...keeper);
   expect(report).toMatchObject({
@@ -70,7 +70,7 @@ it('retries a race until it is confirmed, in the shard that has its trial', asyn
   expect(report.trials.at(-1)?.status).toBe('failed');
 });
 
-it('keeps a finding whose confirmation is abandoned, with the files of the run that has shown it', async () => {
+it('keeps a finding whose confirmation is abandoned, with the files of the run that has shown it [1 of confirmations]', async () => {
   writeFileSync(at('accepted.txt'), 'ConfigMap default/a is missing, after drift');
   const env = { COPIES: 'a,b,c', DELETIONS: 'ignore,ignore,hang' };
   const flags = ['--json', '--only', 'delete-owned', '--accepted', 'accepted.txt'];

@@ -16,21 +16,24 @@ const byOtherFaults: typeof knownBugs = [
   ['pod-once', 'Pod default/hello is missing', 'lost-node', { nodes: 2 }],
 ];
 
-it.each([...knownBugs, ...byOtherFaults])('finds the bug of %s: %s, by %s', async (name, headline, kind, file) => {
-  const { findings, trials, exitCode } = await user.report(
-    file,
-    '--only',
-    kind,
-    '--fail-fast',
-    '--',
-    './notes',
-    '-bug',
-    name,
-  );
-  expect(trials).toContainEqual(expect.objectContaining({ status: 'failed' }));
-  expect(findings.map((one) => one.headline)).toEqual([expect.stringContaining(headline)]);
-  expect(exitCode).toBe(1);
-});
+it.each([...knownBugs, ...byOtherFaults])(
+  'finds the bug of %s: %s, by %s [4 of bugs]',
+  async (name, headline, kind, file) => {
+    const { findings, trials, exitCode } = await user.report(
+      file,
+      '--only',
+      kind,
+      '--fail-fast',
+      '--',
+      './notes',
+      '-bug',
+      name,
+    );
+    expect(trials).toContainEqual(expect.objectContaining({ status: 'failed' }));
+    expect(findings.map((one) => one.headline)).toEqual([expect.stringContaining(headline)]);
+    expect(exitCode).toBe(1);
+  },
+);
 
 it('the operators pass gofmt', async () => {
   expect(await user.run('gofmt', '-l', operatorsDirectory)).toBe('');

@@ -1,4 +1,7 @@
-/** @needs go, kubectl */
+/**
+ * @needs go, kubectl
+ * @rotates installers and toolchains
+ */
 import { once } from 'node:events';
 import { cpSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -6,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ClusterRoleBinding, ConfigMap, Lease, Pod, Secret } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { Explorer, operatorsDirectory } from '../explore/explorer.ts';
+import { create, Explorer, note, operatorsDirectory } from '../explore/explorer.ts';
 import { runModes } from '../local-pods/local-cluster.ts';
 import { closingAfterEach } from '../support/closing-after-each.ts';
 import { orreryScript, type Running } from '../support/command-user.ts';
@@ -21,6 +24,7 @@ const namespace = 'default';
 beforeAll(async () => {
   const [project, flag] = [join(operatorsDirectory, 'alarm'), (await user.orrery('go-clock')).trim()];
   await user.build(project, 'alarm', flag);
+  await user.build(operatorsDirectory, 'notes', flag);
   cpSync(await goProgram(project, 'test', flag, '-vet=off', '-c'), suite);
 }, 1_200_000);
 afterAll(() => user.leave());
@@ -130,3 +134,27 @@ describe.each(runModes('[needs unshare, nsenter, ip, mount, hostname]'))('operat
     expect((await cluster.clock.followers())[0]?.nextTimerIn).toBeGreaterThan(10_000);
   });
 });
+
+const isCreated = '"ConfigMap default/hello" in objects';
+
+it.each([
+  ['delayed', isCreated, "The operator follows the cluster's clock"],
+  [
+    'every-minute',
+    'objects.filter(key, key.startsWith("ConfigMap default/hello-")).size() >= 2',
+    'its waits are skipped',
+  ],
+  ['uptime', isCreated, 'no longer compared: Note default/hello status.edition'],
+])(
+  'orrery explore skips the waits of the operator "%s"',
+  async (name, check, output) => {
+    const steps = [
+      { ...create, check },
+      { name: 'delete', delete: note },
+    ];
+    expect(await user.expectPass({ steps }, '--only', 'downtime', '--', './notes', '-delay=90s', name)).toContain(
+      output,
+    );
+  },
+  600_000,
+);

@@ -36,15 +36,6 @@ it('orrery explore skips its waits', async () => {
     { ...create, check: '"ConfigMap default/tick-3" in objects' },
     { name: 'delete', delete: note },
   ];
-  const { findings, trials, stderr } = await user.report(
-    { steps },
-    '--only',
-    'lost-node',
-    '--',
-    './ticker',
-    '-every=30s',
-  );
+  const stderr = await user.expectPass({ steps }, '--only', 'lost-node', '--', './ticker', '-every=30s');
   expect(stderr).toContain("The operator follows the cluster's clock");
-  expect(findings).toEqual([]);
-  expect(new Set(trials.map(({ status }) => status))).toEqual(new Set(['passed']));
 });

@@ -16,6 +16,7 @@ import type { BusApiClient } from '@orrery/client';
 import { collectionPath } from '@orrery/client';
 import { SeededRandom } from '@orrery/runtime';
 import type { TestCluster } from '@orrery/testing';
+import { repetitions } from '../../tools/test/rotation.ts';
 import { cronTabDefinition } from '../support/cron-tab-definition.ts';
 import { deployment } from '../support/deployment.fixture.ts';
 import { startQuietCluster } from '../support/quiet-cluster.ts';
@@ -23,7 +24,7 @@ import { startQuietCluster } from '../support/quiet-cluster.ts';
 const CronTab: ResourceType<ApiObject> = { group: 'stable.example.com', version: 'v1', resource: 'crontabs' };
 const types = [Namespace, ConfigMap, Deployment, ReplicaSet, Pod, CustomResourceDefinition, CronTab] as const;
 const isLong = process.env.ORRERY_TEST_LONG !== undefined;
-const seeds = Array.from({ length: isLong ? 20 : 2 }, (_, index) => index + 1);
+const seeds = Array.from({ length: isLong ? 20 : repetitions(1, 2) }, (_, index) => index + 1);
 const stepCount = isLong ? 60 : 16;
 
 /** The items of lists, by revision and type. */

@@ -48,7 +48,7 @@ afterAll(() => builder.leave());
 describe.each([
   ['namespaces', 'allows', []],
   ['plain', 'denies', denyingNamespaces],
-])('an operator in %s mode, where the host %s user namespaces', (mode, _, prefix) => {
+])('an operator in %s mode, where the host %s user namespaces [1 of modes]', (mode, _, prefix) => {
   let user: User;
   beforeAll(() => {
     user = new UnprivilegedUser(prefix);

@@ -85,7 +85,7 @@ describe('npm run lint', () => {
   });
 
   it.each(['apps/storage', 'libs/kv'])(
-    'fails on folders of %s that need each other, and names the imports',
+    'fails on folders of %s that need each other, and names the imports [1 of packages]',
     async (path) => {
       write(
         `${path}/src/wal/log.ts`,

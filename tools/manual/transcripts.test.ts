@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { compileControllerRuntime } from '../../test/support/go-program.ts';
 import { MarkdownPage } from './markdown-page.ts';
 import { goEnvironment, pageTimeoutMs, Reader } from './reader.ts';
 
@@ -27,18 +28,19 @@ it('the tutorial prints what it shows', async () => {
   expect(await reader.follow('docs/getting-started/tutorial.md')).toEqual([]);
 });
 
-it('the path for a chart prints what it shows [needs helm]', async () => {
+it('the path for a chart prints what it shows [1 of paths] [needs helm]', async () => {
   expect(await reader.follow('docs/paths/chart.md')).toEqual([]);
 });
 
-it('the path for a TypeScript controller prints what it shows', async () => {
+it('the path for a TypeScript controller prints what it shows [1 of paths]', async () => {
   expect(await reader.follow('docs/paths/typescript-controller.md')).toEqual([]);
 });
 
-it('the path for a chaos test prints what it shows [needs nats-server]', async () => {
+it('the path for a chaos test prints what it shows [1 of paths] [needs nats-server]', async () => {
   expect(await reader.follow('docs/paths/chaos.md')).toEqual([]);
 });
 
-it('the path for a Go operator prints what it shows [needs go]', async () => {
+it('the path for a Go operator prints what it shows [1 of paths] [needs go]', async () => {
+  await compileControllerRuntime();
   expect(await reader.follow('docs/paths/go-operator.md', goEnvironment())).toEqual([]);
 });

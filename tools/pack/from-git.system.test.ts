@@ -1,4 +1,7 @@
-/** @needs git, tar */
+/**
+ * @needs git, tar
+ * @rotates installers and toolchains
+ */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
@@ -29,6 +29,10 @@ describe('the installed package', () => {
       expect(readFileSync(join(folder, 'node_modules/orrery', file))).toEqual(readFileSync(join(checkout, file)));
     },
   );
+
+  it('has no file that Go or controller-gen would load from node_modules', () => {
+    expect(globSync('node_modules/orrery/**/{*.go,go.mod}', { cwd: folder })).toEqual([]);
+  });
 
   it('prints its version and commit', async () => {
     const build = { version: ORRERY_VERSION, commit: sourceCommit(checkout) };

@@ -219,7 +219,7 @@ describe('snapshots between members', () => {
 });
 
 describe('snapshots while everything breaks', () => {
-  it.each([1, 2, 3])('lose no acknowledged write (seed %d)', async (seed) => {
+  it.each([1, 2, 3])('lose no acknowledged write (seed %d) [1 of seeds]', async (seed) => {
     const random = new SeededRandom(seed);
     cluster = new StorageCluster(members, seed, { log: { ...log, snapshotAfterBytes: 12 * 1024, keptEntriesMax: 3 } });
     await cluster.start();

@@ -1,4 +1,7 @@
-/** @needs linux, go */
+/**
+ * @needs linux, go
+ * @rotates installers and toolchains
+ */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -51,24 +51,27 @@ function statusRequests(): string[] {
   return lines.filter((line) => /^apiserver_request_total(?=.*"status").*"(pods|deployments|\w+sets)"/.test(line));
 }
 
-it.each(kubernetesVersions)('%s runs and deletes workloads without warnings or needless writes', async (version) => {
-  const warnings = recordWarnings();
-  await startShop(version);
-  const [node] = await cluster.waitForAll(Node, () => true);
-  expect(node?.status.nodeInfo?.kubeletVersion).toBe(`v${version}.0-orrery`);
+it.each(kubernetesVersions)(
+  '%s runs and deletes workloads without warnings or needless writes [2 of versions]',
+  async (version) => {
+    const warnings = recordWarnings();
+    await startShop(version);
+    const [node] = await cluster.waitForAll(Node, () => true);
+    expect(node?.status.nodeInfo?.kubeletVersion).toBe(`v${version}.0-orrery`);
 
-  const before = statusRequests();
-  await cluster.stop('controller-manager-1');
-  await cluster.start('controller-manager-1');
-  await cluster.time.advance('70s');
-  expect(before).not.toEqual([]);
-  expect(statusRequests()).toEqual(before);
+    const before = statusRequests();
+    await cluster.stop('controller-manager-1');
+    await cluster.start('controller-manager-1');
+    await cluster.time.advance('70s');
+    expect(before).not.toEqual([]);
+    expect(statusRequests()).toEqual(before);
 
-  await cluster.settle(cluster.api.delete(Namespace, { namespace: '', name: namespace }));
-  await cluster.waitFor(Namespace, { namespace: '', name: namespace }, (found) => found === undefined);
-  expect(cluster.log.lines.filter(({ level }) => level === 'warn' || level === 'error')).toEqual([]);
-  expect(warnings.mock.calls.filter((call) => `${call}`.includes('UnknownField'))).toEqual([]);
-});
+    await cluster.settle(cluster.api.delete(Namespace, { namespace: '', name: namespace }));
+    await cluster.waitFor(Namespace, { namespace: '', name: namespace }, (found) => found === undefined);
+    expect(cluster.log.lines.filter(({ level }) => level === 'warn' || level === 'error')).toEqual([]);
+    expect(warnings.mock.calls.filter((call) => `${call}`.includes('UnknownField'))).toEqual([]);
+  },
+);
 
 it('rolls no workload on its way through all versions, also after an unrelated edit', async () => {
   const uids = async () => {

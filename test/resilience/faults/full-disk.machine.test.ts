@@ -16,7 +16,7 @@ const dispensable = ['logs', 'run', 'snapshots', 'services'];
 /** Each is a file system of its own, within that of the data directory. */
 const directories = [...dispensable, 'services/storage-1', 'nats'];
 
-describe.each(['--bus=memory', '--bus=nats', '--processes'])('a cluster with %s', (mode) => {
+describe.each(['--bus=memory', '--bus=nats', '--processes'])('a cluster with %s [1 of modes]', (mode) => {
   const cluster = new CommandLineCluster();
   const path = (...names: string[]) => join(cluster.data, ...names);
   const log = path('logs', mode === '--processes' ? 'controller-manager-1.log' : 'orrery.log');

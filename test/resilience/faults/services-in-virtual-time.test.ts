@@ -55,19 +55,22 @@ describe('a cluster in virtual time', () => {
     },
   );
 
-  it.each(units)('heals where %s crashes with the broker, and starts before the broker is back', async (unit) => {
-    const { api, time } = cluster;
-    await becomesReady('before');
-    const clients = new Writers({ api, now: () => time.monotonic(), sleep: (ms) => time.sleep(ms) });
-    await time.advance('500ms');
-    await cluster.crash(unit);
-    await cluster.crashBroker({ lostEntriesMax: 20 });
-    const back = time.sleep(longAwayMs).then(() => cluster.startBroker());
-    await cluster.start(unit);
-    await untilSettled(time, back);
-    await time.advance('1s');
-    await becomesReady('after');
-    await untilSettled(time, clients.stop());
-    expect(await untilSettled(time, lossesOf(api, clients.acknowledged))).toEqual(noLosses);
-  });
+  it.each(units)(
+    'heals where %s crashes with the broker, and starts before the broker is back [2 of services]',
+    async (unit) => {
+      const { api, time } = cluster;
+      await becomesReady('before');
+      const clients = new Writers({ api, now: () => time.monotonic(), sleep: (ms) => time.sleep(ms) });
+      await time.advance('500ms');
+      await cluster.crash(unit);
+      await cluster.crashBroker({ lostEntriesMax: 20 });
+      const back = time.sleep(longAwayMs).then(() => cluster.startBroker());
+      await cluster.start(unit);
+      await untilSettled(time, back);
+      await time.advance('1s');
+      await becomesReady('after');
+      await untilSettled(time, clients.stop());
+      expect(await untilSettled(time, lossesOf(api, clients.acknowledged))).toEqual(noLosses);
+    },
+  );
 });

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { share } from '../../../tools/test/rotation.ts';
 import { runCampaign } from './campaign/campaign.ts';
 import { type Fault, plannedByEnvironment } from './campaign/fault-plan.ts';
 import { HaCluster } from './campaign/ha-cluster.ts';
@@ -6,6 +7,7 @@ import { HaCluster } from './campaign/ha-cluster.ts';
 jest.setTimeout(600_000);
 
 const { seed, faults } = plannedByEnvironment({ seed: 1, count: 8 });
+const chosen = process.env.ORRERY_RUNS === undefined ? share(faults, 3) : faults;
 const downUp: Fault = { kind: 'down-up', service: 'cluster', target: 'all' };
 
 /** What once left a cluster stuck. */
@@ -28,11 +30,11 @@ describe('--topology ha recovers, loses nothing and reports its health truly', (
   beforeAll(() => cluster.create());
   afterAll(() => cluster.remove());
 
-  it(`under ${faults.length} real faults of seed ${seed}`, async () => {
-    expect(await runCampaign(cluster, faults)).toEqual([]);
+  it(`under ${chosen.length} of ${faults.length} real faults of seed ${seed}`, async () => {
+    expect(await runCampaign(cluster, chosen)).toEqual([]);
   });
 
-  it.each(regressions)('after %s', async (_, regression) => {
+  it.each(regressions)('after %s [1 of regressions]', async (_, regression) => {
     expect(await runCampaign(cluster, regression)).toEqual([]);
   });
 

@@ -1,6 +1,7 @@
 /** @needs nats-server */
 
+import { repetitions } from '../../../tools/test/rotation.ts';
 import { onTheCommandLine } from './random-sequences.ts';
 import { seeds } from './steps.ts';
 
-onTheCommandLine(seeds(3));
+onTheCommandLine(seeds(repetitions(1, 3)));

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { repetitions, share } from '../../../../tools/test/rotation.ts';
 import { clusterMutations } from '../mutations/cluster-mutations.ts';
 import type { ClusterCampaign } from './cluster-order.ts';
 import { findPlantedBugs } from './find-planted-bugs.ts';
@@ -6,7 +7,7 @@ import { runClusterSeeds } from './run-cluster-seeds.ts';
 
 /** Each commit takes other seeds, unless told which: `SIM_FROM=123 SIM_SEEDS=5`. */
 const from = Number(process.env.SIM_FROM ?? process.env.ORRERY_TEST_SEED);
-const count = Number(process.env.SIM_SEEDS ?? 5);
+const count = Number(process.env.SIM_SEEDS ?? repetitions(1, 5));
 const timeoutMs = 30 * 60_000;
 
 async function outputOf(run: (campaign: ClusterCampaign) => Promise<boolean>, seeds: { from: number; count: number }) {
@@ -29,11 +30,13 @@ describe('the cluster simulator', () => {
   it(
     'finds each planted bug with the check that is meant for it',
     async () => {
-      const { passed, text } = await outputOf((campaign) => findPlantedBugs(campaign, clusterMutations), {
+      const planted = share(clusterMutations, 3);
+      const { passed, text } = await outputOf((campaign) => findPlantedBugs(campaign, planted), {
         from: 1,
         count: 200,
       });
-      expect(text).toContain('30 of 30 planted bugs found');
+      expect(clusterMutations).toHaveLength(30);
+      expect(text).toContain(`${planted.length} of ${planted.length} planted bugs found`);
       expect(passed).toBe(true);
     },
     timeoutMs,

@@ -11,7 +11,7 @@ const sample = ['vote-twice', 'write-without-fsync', 'watch-begins-late'];
 const planted = process.env.ORRERY_TEST_LONG === undefined ? sample : ['all'];
 
 it.each(planted)(
-  `of ${MUTATIONS.length} planted bugs, finds %s within ${SEEDS_MAX} seeds`,
+  `of ${MUTATIONS.length} planted bugs, finds %s within ${SEEDS_MAX} seeds [1 of bugs]`,
   async (name) => {
     const said: string[] = [];
     const isEachFound = await simulateStorage({
