@@ -1,5 +1,5 @@
 /** @needs linux, go */
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, it, jest } from '@jest/globals';
 import { create, Explorer, note, operatorsDirectory } from './explorer.ts';
 
 jest.setTimeout(1_200_000);
