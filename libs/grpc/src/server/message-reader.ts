@@ -10,11 +10,6 @@ export class MessageReader {
 
   constructor(private readonly messageBytesMax: number) {}
 
-  /** Bytes of a message that is not complete. */
-  get pendingBytes(): number {
-    return this.#bytes;
-  }
-
   /** The messages that `data` completes. Throws `GrpcError`. */
   read(data: Buffer): Uint8Array[] {
     this.#parts.push(data);
