@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 
 import { type AddressInfo, createServer as createPlainServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type SecureContextOptions, Server as TlsServer } from 'node:tls';
 import type { Call } from './call.ts';
+import { ClientOpening } from './client-opening.ts';
 import { GrpcCode, GrpcError } from './grpc-error.ts';
 import type { GrpcServer, GrpcServerOptions, GrpcServerTls, HttpAnswer } from './grpc-handlers.ts';
 import { type Http2, openSession } from './http2-session.driver.ts';
@@ -19,8 +20,6 @@ const CONNECTIONS_MAX = 16_384;
 /** So long a server that stops waits for clients to take what was answered. */
 const FAREWELL_MS = 1_000;
 const TEXT = 'text/plain; charset=utf-8';
-/** What an HTTP/2 client sends first (RFC 9113, 3.4). */
-const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
 const ignore = (): void => undefined;
 
@@ -102,14 +101,12 @@ class Listener {
     this.#connections.set(socket, undefined);
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.#connections.delete(socket));
-    let first = Buffer.alloc(0);
+    const opening = new ClientOpening(socket);
     const look = (chunk: Buffer): void => {
-      first = Buffer.concat([first, chunk]);
-      const seen = Math.min(first.length, PREFACE.length);
-      const isHttp2 = first.subarray(0, seen).equals(PREFACE.subarray(0, seen));
-      if (isHttp2 && seen < PREFACE.length) return;
-      socket.off('data', look).pause().unshift(first);
-      if (isHttp2) this.#speakHttp2(socket);
+      const handover = opening.read(chunk);
+      if (handover === undefined) return;
+      socket.off('data', look).pause().unshift(handover.bytes);
+      if (handover.protocol === 'http2') this.#speakHttp2(socket);
       else this.#speakHttp1(socket);
     };
     socket.on('data', look);

@@ -12,7 +12,7 @@ import { serveGrpc } from './serve-grpc.driver.ts';
 /** For clients that write their own frames; the numbers are RFC 9113's. */
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const FrameType = { data: 0, headers: 1, settings: 4, pushPromise: 5, ping: 6, goAway: 7, windowUpdate: 8 };
-const Flag = { endStream: 1, endHeaders: 4 };
+const Flag = { endStream: 1, acknowledge: 1, endHeaders: 4 };
 const ErrorCode = { protocolError: 1, frameSizeError: 6, compressionError: 9, enhanceYourCalm: 11 };
 const INITIAL_WINDOW_SETTING = Buffer.from([0, 4]);
 const WINDOW_DEFAULT = 65_535;
@@ -163,6 +163,7 @@ function ping(session: http2.ClientHttp2Session): Promise<void> {
 async function connected(options?: http2.ClientSessionOptions): Promise<http2.ClientHttp2Session> {
   const session = http2.connect(`http://${server.address}`, options);
   await once(session, 'remoteSettings');
+  await ping(session);
   return session;
 }
 
@@ -383,6 +384,22 @@ describe('other clients on the same port', () => {
     session.close();
   });
 
+  it('may name a URL as the authority, as etcdctl 3.4 does', async () => {
+    const [host, port] = server.address.split(':');
+    const socket = connectSocket(Number(port), host);
+    socket.write(Buffer.concat([PREFACE, encodeFrame(FrameType.settings, 0, 0)]));
+    await once(socket, 'data');
+    const head = Buffer.concat([
+      Buffer.of(0x83, 0x86, 0x45, ...encodeText('/test.Service/Wait'), 0x41, ...encodeText(`http://${server.address}`)),
+      encodeHeaders({ 'content-type': 'application/grpc' }),
+    ]);
+    socket.write(encodeFrame(FrameType.settings, Flag.acknowledge, 0));
+    socket.write(encodeFrame(FrameType.headers, Flag.endHeaders, 1, head));
+    socket.write(encodeFrame(FrameType.data, Flag.endStream, 1, framed(Buffer.alloc(1))));
+    expect((await waiting).header(':path')).toBe('/test.Service/Wait');
+    socket.destroy();
+  });
+
   it('may use padding, priorities, continuations and every printable character', async () => {
     const session = http2.connect(`http://${server.address}`, {
       paddingStrategy: http2.constants.PADDING_STRATEGY_MAX,
@@ -522,10 +539,16 @@ function encodeFrame(type: number, flags: number, stream: number, payload: Buffe
   ]);
 }
 
-/** As literals that are not indexed (RFC 7541, 6.2.2); only for texts below 127 bytes. */
+/** Only for texts below 127 bytes. */
+function encodeText(text: string): number[] {
+  return [text.length, ...Buffer.from(text)];
+}
+
+/** As literals that are not indexed (RFC 7541, 6.2.2). */
 function encodeHeaders(headers: Record<string, string>): Buffer {
-  const text = (value: string): number[] => [value.length, ...Buffer.from(value)];
-  return Buffer.from(Object.entries(headers).flatMap(([name, value]) => [0, ...text(name), ...text(value)]));
+  return Buffer.from(
+    Object.entries(headers).flatMap(([name, value]) => [0, ...encodeText(name), ...encodeText(value)]),
+  );
 }
 
 /** Error code of the farewell among the frames. */
