@@ -5,6 +5,8 @@ import { encodeFrame, FrameKind } from './frames.ts';
 export const blockBytes = 256 * 1024;
 /** Above a full block plus the largest message of the bus. */
 const blockBytesMax = 16 * 1024 * 1024;
+/** A full block with the record that filled it, unless that is unusually large. */
+const chunkBytes = blockBytes + 16 * 1024;
 const lengthBytes = 4;
 
 /** Versions of objects resemble each other so much that a fast level is enough. Node 20 has no Zstandard. */
@@ -24,7 +26,9 @@ export function encodeBlock(records: readonly Uint8Array[]): Buffer {
 
 /** The records share one buffer. Throws where the payload is not a block. */
 export function decodeBlock(payload: Uint8Array): Buffer[] {
-  const plain = brotliDecompressSync(payload, { maxOutputLength: blockBytesMax, chunkSize: blockBytes + 64 * 1024 });
+  const output = brotliDecompressSync(payload, { maxOutputLength: blockBytesMax, chunkSize: chunkBytes });
+  // An idle cluster writes small blocks, and each would keep a whole chunk in memory.
+  const plain = output.length < blockBytes / 2 ? Buffer.from(output) : output;
   const records: Buffer[] = [];
   for (let at = 0; at < plain.length; ) {
     const start = at + lengthBytes;

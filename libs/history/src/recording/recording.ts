@@ -19,6 +19,8 @@ export interface Retention {
 export const segmentDirectory = 'history-v1';
 /** Retention removes at most this part of a recording at once. */
 const segmentsMin = 8;
+/** A block stays cached for at least this long after a query, unless the cache is full. */
+const blockIdleMs: Milliseconds = 10_000;
 
 export function isSegmentFile(name: string): boolean {
   return /^\d{10}\.segment$/.test(name);
@@ -31,6 +33,7 @@ export function isSegmentFile(name: string): boolean {
 export class Recording extends SegmentHistory {
   private active: { readonly writer: SegmentWriter; readonly file: DiskFile } | undefined;
   private fileNumber = 0;
+  private nextEvictionMs: Milliseconds = 0;
   private readonly disk: Disk;
   private readonly ages: SegmentAges;
 
@@ -90,9 +93,10 @@ export class Recording extends SegmentHistory {
     return writer.hasFullBlock || this.isComplete(writer);
   }
 
-  /** Writes what was added, without fsync, and applies retention. */
+  /** Writes what was added, without fsync, applies retention, and frees the cached blocks of past queries. */
   flush(): Promise<void> {
     return this.exclusively(async () => {
+      this.evictIdleBlocks();
       await this.applyRetention();
       await this.active?.writer.flush();
     });
@@ -157,6 +161,13 @@ export class Recording extends SegmentHistory {
     await previous?.file.close();
     await this.ages.noteNewest(this.segments);
     await this.applyRetention();
+  }
+
+  private evictIdleBlocks(): void {
+    const nowMs = this.host.clock.monotonic();
+    if (nowMs < this.nextEvictionMs) return;
+    this.nextEvictionMs = nowMs + blockIdleMs;
+    this.blockCache.evictUnused();
   }
 
   private async applyRetention(): Promise<void> {

@@ -14,6 +14,7 @@ import { checkedRevision } from '../moment.ts';
 import type { Operation } from '../operation.ts';
 import type { OperationSource } from '../operations/operation-files.ts';
 import { spanOf } from '../spans.ts';
+import { BlockCache } from './block-cache.ts';
 import { IndexCache } from './index-cache.ts';
 import { isCount, type Segment } from './segment.ts';
 import { SegmentReader } from './segment-reader.ts';
@@ -22,6 +23,7 @@ import { SegmentReader } from './segment-reader.ts';
 export class SegmentHistory implements History {
   private readonly turns = new Turns();
   private readonly indexCache = new IndexCache();
+  protected readonly blockCache = new BlockCache();
 
   /** Oldest first. They change only inside `exclusively`, except that the last one may gain pending records. */
   constructor(
@@ -115,7 +117,7 @@ export class SegmentHistory implements History {
   }
 
   private async read<T>(segment: Segment, query: (reader: SegmentReader) => Promise<T>): Promise<T> {
-    const reader = new SegmentReader(segment, this.indexCache);
+    const reader = new SegmentReader(segment, this.indexCache, this.blockCache);
     try {
       return await query(reader);
     } finally {

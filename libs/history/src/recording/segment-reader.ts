@@ -2,7 +2,8 @@ import { registryv1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
 import { changesObject, type Event, isSelected } from '../events.ts';
 import type { Selection } from '../history.ts';
-import { decodeBlock } from './blocks.ts';
+import type { BlockCache } from './block-cache.ts';
+import { blockBytes, decodeBlock } from './blocks.ts';
 import { damaged, FrameKind, readPayload } from './frames.ts';
 import { IndexCache } from './index-cache.ts';
 import { isCount, recordCount, type Segment } from './segment.ts';
@@ -22,6 +23,7 @@ export class SegmentReader {
   constructor(
     private readonly segment: Segment,
     private readonly indexCache = new IndexCache(),
+    private readonly blockCache?: BlockCache,
   ) {}
 
   /** The last write of each object that existed at the revision, in batches. */
@@ -104,13 +106,9 @@ export class SegmentReader {
   ): AsyncGenerator<Event[]> {
     const others = new OtherObjects(index);
     for await (const { first, stored } of this.batches(index, records, others)) {
-      // A copy, or each object would keep its whole block in memory. One for all, since each buffer adds to the next garbage collection.
-      const copy = Buffer.concat(stored);
       const events: Event[] = [];
-      let end = 0;
-      for (const [at, { length }] of stored.entries()) {
-        end += length;
-        const event = this.decode(copy.subarray(end - length, end));
+      for (const [at, record] of compacted(stored).entries()) {
+        const event = this.decode(record);
         if (isSelected(event, selection)) events.push(event);
         else others.add(records[first + at] as number);
       }
@@ -145,7 +143,15 @@ export class SegmentReader {
     return { firstRecord: block.firstRecord, stored: await this.block(block) };
   }
 
-  private async block({ offset, bytes }: BlockEntry): Promise<Uint8Array[]> {
+  private async block(entry: BlockEntry): Promise<readonly Uint8Array[]> {
+    const cached = this.blockCache?.get(entry);
+    if (cached) return cached;
+    const records = await this.readBlock(entry);
+    this.blockCache?.add(entry, records);
+    return records;
+  }
+
+  private async readBlock({ offset, bytes }: BlockEntry): Promise<Uint8Array[]> {
     const payload = await this.payload(FrameKind.block, offset, bytes);
     try {
       return decodeBlock(payload);
@@ -169,4 +175,15 @@ export class SegmentReader {
       throw damaged(this.segment.name, 'a record cannot be decoded', error);
     }
   }
+}
+
+/** Records keep their whole block in memory, so a small part of one is copied. Into one buffer, since each adds to the next garbage collection. */
+function compacted(records: readonly Uint8Array[]): readonly Uint8Array[] {
+  if (records.reduce((sum, { length }) => sum + length, 0) >= blockBytes / 4) return records;
+  const copy = Buffer.concat(records);
+  let end = 0;
+  return records.map(({ length }) => {
+    end += length;
+    return copy.subarray(end - length, end);
+  });
 }
