@@ -1,7 +1,8 @@
-import { encodeMessage, historyv1 } from '@orrery/proto';
+import { historyv1 } from '@orrery/proto';
 import { eventOf } from '../events.ts';
 import { type History, HistoryError, type Selection } from '../history.ts';
 import { rangesOf } from '../spans.ts';
+import { encodeResponse } from './encode-response.ts';
 import { changesPerResponseMax } from './remote-history.ts';
 
 const Method = historyv1.Query_Method;
@@ -19,7 +20,7 @@ export async function respondToQuery(
     if (!(error instanceof HistoryError)) throw error;
     Object.assign(response, { errorReason: error.reason, errorMessage: error.message });
   }
-  return encodeMessage(historyv1.QueryResponse, response);
+  return encodeResponse(response);
 }
 
 async function resultOf(query: historyv1.Query, history: History): Promise<Partial<historyv1.QueryResponse>> {
