@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import { type Mode, modes } from './cluster/modes.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
-import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { ratioFigure, standingTargets } from './report/standing-targets.ts';
+import { type Bench, type Benchmark, type Figure, ratioFigure } from './report/figure.ts';
 import { median } from './report/statistics.ts';
 import { missingPrograms, startUpstreamCluster } from './upstream/upstream-cluster.ts';
 
@@ -16,10 +15,7 @@ export const coldStart: Benchmark = {
     const figures = [upstream];
     for (const mode of modes()) {
       const ours = await measure(mode, bench);
-      figures.push(
-        ours,
-        ratioFigure(`${ours.name}, against upstream`, ours, upstream, standingTargets.coldStartShareOfUpstream),
-      );
+      figures.push(ours, ratioFigure(`${ours.name}, against upstream`, ours, upstream));
     }
     return figures;
   },

@@ -4,8 +4,7 @@ import { Deployment, Pod } from '@orrery/api/objects';
 import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
 import { asList, foreignDeployments } from '../../test/support/foreign-dump.ts';
 import { exampleDeployment } from './cluster/example-objects.ts';
-import type { Benchmark, Figure, Target } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
+import type { Benchmark, Figure } from './report/figure.ts';
 
 async function timed<T>(work: () => Promise<T>): Promise<[milliseconds: number, result: T]> {
   const begun = performance.now();
@@ -20,7 +19,7 @@ async function rollOut(cluster: TestCluster, ...deployment: Parameters<typeof ex
 }
 
 /** The restore undoes a rollout of ten more pods. The medians of three. */
-async function snapshotFigures(nodes: number, pods: number, target: Target): Promise<Figure[]> {
+async function snapshotFigures(nodes: number, pods: number): Promise<Figure[]> {
   const cluster = await startCluster({ nodes });
   await rollOut(cluster, 'web', pods);
   const from = await cluster.snapshot();
@@ -38,7 +37,6 @@ async function snapshotFigures(nodes: number, pods: number, target: Target): Pro
       name: `${what} with ${pods} pods on ${nodes} nodes`,
       value: all.sort((a, b) => a - b)[1],
       unit: 'ms',
-      target,
     };
   });
 }
@@ -46,10 +44,7 @@ async function snapshotFigures(nodes: number, pods: number, target: Target): Pro
 const snapshots: Benchmark = {
   name: 'control-snapshots',
   about: 'restore and fork of a test cluster',
-  run: async () => [
-    ...(await snapshotFigures(3, 100, standingTargets.forkSmallMs)),
-    ...(await snapshotFigures(50, 5_000, standingTargets.forkLargeMs)),
-  ],
+  run: async () => [...(await snapshotFigures(3, 100)), ...(await snapshotFigures(50, 5_000))],
 };
 
 const day: Benchmark = {
@@ -61,9 +56,7 @@ const day: Benchmark = {
     await rollOut(cluster, 'web', 30, { readinessProbe: probe, livenessProbe: probe });
     const [milliseconds] = await timed(() => cluster.clock.advance('24h'));
     await cluster.close();
-    return [
-      { name: 'a day of cluster time', value: milliseconds / 1000, unit: 's', target: standingTargets.daySeconds },
-    ];
+    return [{ name: 'a day of cluster time', value: milliseconds / 1000, unit: 's' }];
   },
 };
 

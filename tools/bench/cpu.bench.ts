@@ -1,8 +1,7 @@
-import { mkdtempSync } from 'node:fs';
-import { join } from 'node:path';
 import { checkout } from '../pack/user-project.ts';
 import type { Cost } from './compare/cost.ts';
-import { type Workload, workloads } from './compare/workloads.ts';
+import { alternatingRuns, type Workload } from './compare/runs.ts';
+import { workloads } from './compare/workloads.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
 import { median } from './report/statistics.ts';
 
@@ -18,22 +17,14 @@ export const cpuBenchmarks: readonly Benchmark[] = Object.entries(workloads).map
   run: (bench) => compare(workload, bench),
 }));
 
-/** A host's speed drifts, so the builds alternate, each goes first in turn, and ratios are taken within a pair. */
-async function compare({ about, run }: Workload, bench: Bench): Promise<Figure[]> {
-  const [ours, theirs]: [Cost[], Cost[]] = [[], []];
-  const builds = [{ directory: checkout, costs: ours }];
-  if (bench.against) builds.push({ directory: bench.against, costs: theirs });
-  for (let pair = 0; pair < bench.pairs; pair++) {
-    for (const { directory, costs } of builds.reverse()) {
-      const cost = await run(directory, { ...bench, folder: mkdtempSync(join(bench.folder, 'run-')) });
-      bench.progress(`${directory}: ${cost.cpuSeconds.toFixed(2)} s of CPU time`);
-      costs.push(cost);
-    }
-  }
+async function compare(workload: Workload, bench: Bench): Promise<Figure[]> {
+  const checkouts = bench.against ? [checkout, bench.against] : [checkout];
+  const [ours = [], theirs = []] = await alternatingRuns(workload, checkouts, bench.pairs, bench);
   return measures.map(({ key, title, unit }): Figure => {
-    const name = `${about}: ${title}`;
+    const name = `${workload.about}: ${title}`;
     const middle = (costs: readonly Cost[]) => Number(median(costs.map((cost) => cost[key])).toPrecision(3));
     if (!bench.against) return { name, value: middle(ours), unit };
+    // A host's speed drifts, so ratios are taken within a pair.
     const ratios = ours.map((cost, pair) => cost[key] / (theirs[pair] as Cost)[key]);
     const range = [Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(2)).join(' to ');
     return {

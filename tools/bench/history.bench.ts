@@ -1,7 +1,10 @@
 import { rolloutCosts } from './cluster/rollout-cost.ts';
+import { wallSeconds } from './compare/runs.ts';
+import { problems } from './compare/workloads.ts';
 import { lookupFigures } from './history/lookups.ts';
-import { problemFigures } from './history/problems.ts';
 import type { Benchmark } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
+import { median } from './report/statistics.ts';
 
 /** `ORRERY_HISTORY_SCALE=0.05` tries the benchmarks in seconds. */
 const scale = Number(process.env.ORRERY_HISTORY_SCALE ?? 1);
@@ -18,7 +21,11 @@ export const historyLookups: Benchmark = {
 export const historyProblems: Benchmark = {
   name: 'history-problems',
   about: `listing the problems of ${pods} pods`,
-  run: () => problemFigures(pods),
+  async run(bench) {
+    const value = median(await wallSeconds(problems(pods), 5, bench));
+    const figure = scale === 1 ? standingTargets.problems : { name: `the problems of ${pods} pods`, unit: 's' };
+    return [{ ...figure, value, note: 'a tenth of them broken' }];
+  },
 };
 
 export const historyCost: Benchmark = {

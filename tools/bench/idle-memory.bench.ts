@@ -4,7 +4,6 @@ import { type Mode, modes } from './cluster/modes.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { processTree, proportionalMegabytes } from './cluster/process-tree.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 import { missingPrograms, startUpstreamCluster } from './upstream/upstream-cluster.ts';
 
 const idleMs = 5_000;
@@ -32,12 +31,11 @@ async function measureUpstream({ folder }: Bench): Promise<Figure> {
 
 async function measure(mode: Mode, { folder, progress }: Bench): Promise<Figure> {
   const name = `idle memory: ${mode.name}`;
-  const target = mode.options.includes('--processes') ? undefined : standingTargets.idleOneProcessMb;
-  if (mode.obstacle) return { name, value: undefined, unit: 'MB', target, note: mode.obstacle };
+  if (mode.obstacle) return { name, value: undefined, unit: 'MB', note: mode.obstacle };
   await using cluster = await OrreryCluster.up(join(folder, 'idle'), mode.options);
   await sleep(idleMs);
   const sizes = processTree(cluster.launcherProcessId).map(proportionalMegabytes);
   const value = sizes.reduce((sum, size) => sum + size, 0);
   progress(`${mode.name}: ${sizes.map(Math.round).join(' + ')} MB`);
-  return { name, value, unit: 'MB', target, note: `${sizes.length} processes` };
+  return { name, value, unit: 'MB', note: `${sizes.length} processes` };
 }

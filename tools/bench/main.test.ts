@@ -12,3 +12,12 @@ it('says which benchmarks there are when there is none of that name', () => {
   expect(stderr).toContain('  cold-start ');
   expect(status).toBe(2);
 });
+
+it('prints the targets that no benchmark measures as not measured, and none of them as met', () => {
+  const { status, stdout } = spawnSync(process.execPath, [main, 'unmeasured'], { encoding: 'utf8' });
+
+  const rows = stdout.split('\n').filter((line) => line.endsWith('| npm run bench unmeasured |'));
+  expect(rows).toContain('| all of CI | not measured | min | ≤ 30 |  | npm run bench unmeasured |');
+  for (const row of rows) expect(row).toMatch(/\| not measured \| \S+ \| ≤ [\d.]+ \| {2}\|/);
+  expect(status).toBe(0);
+});

@@ -11,7 +11,6 @@ import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { RunningPods } from './cluster/pod-watch.ts';
 import { processorSeconds, processTree, proportionalMegabytes } from './cluster/process-tree.ts';
 import type { Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 import { percentile } from './report/statistics.ts';
 import type { NodesCost } from './test-cluster/many-nodes.ts';
 import { missingNodePrograms, startUpstreamNode } from './upstream/upstream-node.ts';
@@ -95,7 +94,6 @@ export const nodeSimulated: Benchmark = {
         name: `${manyNodes} simulated nodes: start, until a pod runs on the last`,
         value: many.seconds,
         unit: 's',
-        target: standingTargets.thousandNodesSeconds,
       },
       {
         name: `${manyNodes} simulated nodes: memory a node`,

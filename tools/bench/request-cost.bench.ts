@@ -27,8 +27,8 @@ export const requestCost: Benchmark = {
       const note = `${kiB} KiB, status ${status}, ${Math.round(cpuMs)} ms of CPU`;
       progress(`${title}: ${note}, block ${Math.round(blockMs)} ms, ${grownMiB} MiB`);
       figures.push(
-        { name: `${title}: longest block`, value: blockMs, unit: 'ms', target: { atMost: 250 }, note },
-        { name: `${title}: memory`, value: grownMiB, unit: 'MiB', target: { atMost: (20 * kiB) / 1024 } },
+        { name: `${title}: longest block`, value: blockMs, unit: 'ms', note },
+        { name: `${title}: memory`, value: grownMiB, unit: 'MiB' },
       );
     }
     return figures;

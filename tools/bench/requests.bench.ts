@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import type { ClusterAccess } from '@orrery/client';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { SequentialClient, type Subject } from './http/sequential-requests.ts';
-import type { Benchmark, Figure } from './report/figure.ts';
-import { ratioFigure, standingTargets } from './report/standing-targets.ts';
+import { type Benchmark, type Figure, ratioFigure } from './report/figure.ts';
 import { median } from './report/statistics.ts';
 import { missingPrograms } from './upstream/upstream-cluster.ts';
 import { UpstreamControlPlane } from './upstream/upstream-control-plane.ts';
@@ -34,7 +33,7 @@ async function compare(subject: Subject, folder: string): Promise<Figure[]> {
   });
   const [ours, upstream] = [figure('Orrery', rates.ours), figure('upstream', rates.upstream)];
   const name = `${ours.name}, against upstream`;
-  return [upstream, ours, ratioFigure(name, ours, upstream, standingTargets.requestRateTimesUpstream)];
+  return [upstream, ours, ratioFigure(name, ours, upstream)];
 }
 
 async function rateOn(

@@ -1,8 +1,11 @@
 import { fileURLToPath } from 'node:url';
 import { startCluster } from '@orrery/testing';
 import { runProgram } from './cluster/child-process.ts';
+import { wallSeconds } from './compare/runs.ts';
+import { idleHours } from './compare/workloads.ts';
 import type { Benchmark } from './report/figure.ts';
 import { standingTargets } from './report/standing-targets.ts';
+import { median } from './report/statistics.ts';
 import type { ClusterCost } from './test-cluster/largest-cluster.ts';
 
 const hourMs = 3_600_000;
@@ -27,7 +30,6 @@ export const largestCluster: Benchmark = {
         name: 'peak RSS of 5,000 nodes with 150,000 pods',
         value: isWhole ? cost.peakResidentBytes / 1e9 : undefined,
         unit: 'GB',
-        target: standingTargets.largestClusterGb,
         note,
       },
     ];
@@ -47,8 +49,8 @@ export const podMemory: Benchmark = {
 
 export const virtualTime: Benchmark = {
   name: 'virtual-time',
-  about: 'the second hour of a test cluster with three idle nodes',
-  async run() {
+  about: 'a test cluster with three idle nodes: its second hour, and a day with skipIdle',
+  async run(bench) {
     const cluster = await startCluster({ nodes: 3 });
     await cluster.time.advance(hourMs);
     const begun = performance.now();
@@ -61,6 +63,7 @@ export const virtualTime: Benchmark = {
         value,
         unit: '×',
       },
+      { ...standingTargets.idleDay, value: median(await wallSeconds(idleHours(24), 3, bench)) },
     ];
   },
 };

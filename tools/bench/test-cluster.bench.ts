@@ -4,7 +4,6 @@ import { fileURLToPath } from 'node:url';
 import { missingRunners, UserProject } from '../pack/user-project.ts';
 import { runProgram } from './cluster/child-process.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 import { median } from './report/statistics.ts';
 import { envtestFigures } from './test-cluster/envtest-way.ts';
 import { installedFigures } from './test-cluster/installed-package.ts';
@@ -51,7 +50,6 @@ async function measure(where: string, starter: Starter, { folder, progress }: Be
       name: `the same with loading the modules`,
       value: withImport,
       unit: 'ms',
-      target: standingTargets.firstTestClusterMs,
     },
     {
       name: `startCluster() to Ready in ${where}, slowest of ${atOnce} at once`,

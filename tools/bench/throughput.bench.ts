@@ -10,8 +10,7 @@ import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { RunningPods } from './cluster/pod-watch.ts';
 import { processorSeconds, processTree } from './cluster/process-tree.ts';
 import { profiledRun } from './profile/profiled-run.ts';
-import type { Bench, Benchmark, Figure, Target } from './report/figure.ts';
-import { ratioFigure, standingTargets } from './report/standing-targets.ts';
+import { type Bench, type Benchmark, type Figure, ratioFigure } from './report/figure.ts';
 import { missingPrograms, startUpstreamCluster } from './upstream/upstream-cluster.ts';
 
 const nodes = 100;
@@ -19,16 +18,13 @@ const few = 1_000;
 const many = 10_000;
 const limitMs = 300_000;
 
-const { podRateTimesUpstream } = standingTargets;
-
 interface Rollout extends Mode {
-  readonly target?: Target;
   readonly nodes: number;
 }
 
 const modes: readonly Rollout[] = [
-  { name: 'one process, memory bus', options: ['--bus', 'memory'], target: podRateTimesUpstream, nodes },
-  { name: 'one process, nats bus', options: ['--bus', 'nats'], target: podRateTimesUpstream, nodes },
+  { name: 'one process, memory bus', options: ['--bus', 'memory'], nodes },
+  { name: 'one process, nats bus', options: ['--bus', 'nats'], nodes },
   // Each node has four processes here: a hundred nodes do not fit on a laptop.
   { name: '--processes, 10 nodes only', options: ['--processes'], nodes: 10 },
 ];
@@ -45,7 +41,7 @@ export const throughput: Benchmark = {
       for (const mode of modes) {
         if (pods > mode.nodes * podsOfNodeMax) continue;
         const own = await ours(mode, pods, bench);
-        figures.push(own, ratioFigure(`${own.name}, against upstream`, own, upstream, mode.target));
+        figures.push(own, ratioFigure(`${own.name}, against upstream`, own, upstream));
       }
     }
     return figures;

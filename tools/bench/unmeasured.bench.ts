@@ -1,17 +1,11 @@
-import type { Benchmark, Figure } from './report/figure.ts';
+import type { Benchmark } from './report/figure.ts';
 import { standingTargets } from './report/standing-targets.ts';
 
-const figures: readonly Omit<Figure, 'value'>[] = [
-  {
-    name: 'failover',
-    unit: 's',
-    target: standingTargets.failoverSeconds,
-    note: 'see docs/high-availability.md for its test',
-  },
-];
+const { chartReady, chartRestore, explorePlan, npmTest, ci } = standingTargets;
 
 export const unmeasured: Benchmark = {
   name: 'unmeasured',
   about: 'the targets that no benchmark measures',
-  run: () => Promise.resolve(figures.map((figure) => ({ ...figure, value: undefined }))),
+  run: async () =>
+    [chartReady, chartRestore, explorePlan, npmTest, ci].map((figure) => ({ ...figure, value: undefined })),
 };

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
 const running = new Set<ChildProcess>();
@@ -56,6 +56,32 @@ export class Server implements AsyncDisposable {
   silence(): this {
     this.child.stdout?.resume();
     return this;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return stop(this.child);
+  }
+}
+
+/** A Node script that responds to each IPC message with one of its own, until it is disposed of. It shares this process's stderr. */
+export class Responder implements AsyncDisposable {
+  private readonly child: ChildProcess;
+
+  constructor(script: string, args: readonly string[]) {
+    this.child = tracked(fork(script, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] }));
+  }
+
+  /** Throws `ProgramFailedError` if the script exits first. */
+  request<Response>(message: string): Promise<Response> {
+    const { child } = this;
+    return new Promise((resolve, reject) => {
+      const fail = () => reject(new ProgramFailedError(`${child.spawnargs.join(' ')} exited without a response`));
+      child.once('exit', fail).once('message', (response) => {
+        child.off('exit', fail);
+        resolve(response as Response);
+      });
+      child.send(message, (error) => error && fail());
+    });
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -28,9 +28,9 @@ export function processorSeconds(processId: number): number {
   return userAndSystemSeconds(processId, 11);
 }
 
-/** CPU time of this process's children that have ended. */
-export function endedChildrenSeconds(): number {
-  return userAndSystemSeconds(process.pid, 13);
+/** CPU time of a process's children that have ended. */
+export function endedChildrenSeconds(processId: number): number {
+  return userAndSystemSeconds(processId, 13);
 }
 
 function userAndSystemSeconds(processId: number, field: number): number {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { processorSeconds, proportionalMegabytes } from '../cluster/process-tree.ts';
+import { endedChildrenSeconds, processorSeconds, proportionalMegabytes } from '../cluster/process-tree.ts';
 
 /** What one run of a workload took. CPU time is that of all threads and processes of the cluster. */
 export interface Cost {
@@ -13,7 +13,9 @@ const idleWindowMs = 300;
 const idleShareOfCore = 0.15;
 const idleWindowsMax = 20;
 
-export const cpuSecondsOf = (processIds: readonly number[]): number => sum(processIds.map(processorSeconds));
+/** With that of their children that have exited. */
+export const cpuSecondsOf = (processIds: readonly number[]): number =>
+  sum(processIds.map((processId) => processorSeconds(processId) + endedChildrenSeconds(processId)));
 
 export const megabytesOf = (processIds: readonly number[]): number => sum(processIds.map(proportionalMegabytes));
 

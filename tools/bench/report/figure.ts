@@ -1,16 +1,11 @@
-/** What a figure is held against; `undefined` fields do not bind. */
-export interface Target {
-  readonly atMost?: number;
-  readonly atLeast?: number;
-}
-
 /** One measured value. */
 export interface Figure {
   readonly name: string;
   /** `undefined`: could not be measured here; `note` says why. */
   readonly value: number | undefined;
   readonly unit: string;
-  readonly target?: Target;
+  /** The highest value that meets it. Only `standingTargets` have one. */
+  readonly target?: number;
   readonly note?: string;
 }
 
@@ -35,8 +30,13 @@ export interface Bench {
   progress(line: string): void;
 }
 
+/** `undefined` without a target, and for what was not measured. */
 export function isMet({ value, target }: Figure): boolean | undefined {
-  if (!target || value === undefined) return undefined;
-  const { atMost = Number.POSITIVE_INFINITY, atLeast = Number.NEGATIVE_INFINITY } = target;
-  return value <= atMost && value >= atLeast;
+  return target === undefined || value === undefined ? undefined : value <= target;
+}
+
+/** `ours` divided by `theirs`; not measured unless both are. */
+export function ratioFigure(name: string, ours: Figure, theirs: Figure): Figure {
+  const value = ours.value === undefined || theirs.value === undefined ? undefined : ours.value / theirs.value;
+  return { name, value, unit: '×' };
 }

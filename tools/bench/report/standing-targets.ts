@@ -1,23 +1,25 @@
-import type { Figure, Target } from './figure.ts';
+import type { Figure } from './figure.ts';
 
-/** The targets of docs/performance.md. Other benchmarks have none, and must not get worse. */
+/** What users wait for. Other figures have no target, and must not get worse. A ratio has both sides measured in one run. */
 export const standingTargets = {
-  coldStartShareOfUpstream: { atMost: 0.25 },
-  firstTestClusterMs: { atMost: 700 },
-  furtherTestClusterMs: { atMost: 100 },
-  requestRateTimesUpstream: { atLeast: 3 },
-  podRateTimesUpstream: { atLeast: 6 },
-  thousandNodesSeconds: { atMost: 3 },
-  forkSmallMs: { atMost: 200 },
-  forkLargeMs: { atMost: 1_000 },
-  daySeconds: { atMost: 10 },
-  idleOneProcessMb: { atMost: 100 },
-  largestClusterGb: { atMost: 4 },
-  failoverSeconds: { atMost: 3 },
-} satisfies Record<string, Target>;
-
-/** `ours` divided by `theirs`; not measured unless both are. */
-export function ratioFigure(name: string, ours: Figure, theirs: Figure, target?: Target): Figure {
-  const value = ours.value === undefined || theirs.value === undefined ? undefined : ours.value / theirs.value;
-  return { name, value, unit: '×', target };
-}
+  envtestStart: { name: 'start of orrery envtest, against upstream', unit: '×', target: 1 / 4 },
+  chartReady: {
+    name: 'from nothing to a chart with a real database Ready, images present, against upstream',
+    unit: '×',
+    target: 1 / 3,
+  },
+  chartRestore: {
+    name: 'back to that state by a restore with its data, against a reinstall',
+    unit: '×',
+    target: 1 / 3,
+  },
+  idleDay: { name: 'an idle day in a test cluster, in virtual time', unit: 's', target: 3 },
+  problems: { name: 'the problems of 5,000 pods', unit: 's', target: 2 },
+  explorePlan: {
+    name: 'the core plan of orrery explore, for an operator with 30 distinct writes',
+    unit: 'min',
+    target: 5,
+  },
+  npmTest: { name: 'npm test in a fresh clone', unit: 'min', target: 5 },
+  ci: { name: 'all of CI', unit: 'min', target: 30 },
+} satisfies Record<string, Omit<Figure, 'value'>>;

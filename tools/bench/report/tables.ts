@@ -1,4 +1,4 @@
-import { type Figure, isMet, type Target } from './figure.ts';
+import { type Figure, isMet } from './figure.ts';
 
 export interface Result {
   readonly benchmark: string;
@@ -33,15 +33,10 @@ function rowsOf({ benchmark, figures }: Result): string[][] {
     figure.note ? `${figure.name} (${figure.note})` : figure.name,
     figure.value === undefined ? 'not measured' : numberText(figure.value),
     figure.unit,
-    targetText(figure.target),
+    figure.target === undefined ? '' : `≤ ${numberText(figure.target)}`,
     { true: 'yes', false: 'no', undefined: '' }[`${isMet(figure)}`],
     `npm run bench ${benchmark}`,
   ]);
-}
-
-function targetText({ atMost, atLeast }: Target = {}): string {
-  if (atMost !== undefined) return `≤ ${numberText(atMost)}`;
-  return atLeast === undefined ? '' : `≥ ${numberText(atLeast)}`;
 }
 
 /** Three digits that count. */

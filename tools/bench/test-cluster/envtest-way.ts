@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConfigMap } from '@orrery/api/objects';
 import { CertificateAuthority, createSigningKey } from '@orrery/certificates';
-import { HttpApiClient } from '@orrery/client';
+import { type ClusterAccess, HttpApiClient } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
 import { freePort } from '@orrery/testing';
 import { checkout } from '../../pack/user-project.ts';
@@ -14,8 +14,8 @@ import { runProgram, Server } from '../cluster/child-process.ts';
 import { commandOf } from '../cluster/orrery-cluster.ts';
 import { processTree } from '../cluster/process-tree.ts';
 import { type Cost, cpuSecondsOf, megabytesOf, untilIdle } from '../compare/cost.ts';
-import type { Bench, Figure } from '../report/figure.ts';
-import { ratioFigure, standingTargets } from '../report/standing-targets.ts';
+import { type Bench, type Figure, ratioFigure } from '../report/figure.ts';
+import { standingTargets } from '../report/standing-targets.ts';
 import { median } from '../report/statistics.ts';
 
 const runs = 3;
@@ -24,38 +24,38 @@ const startLimitMs = 300_000;
 /** envtest's own. */
 const pollIntervalMs = 100;
 
+/** envtest's two servers, after the first write. */
+export interface Envtest {
+  readonly access: ClusterAccess;
+  /** Both executables and their descendants, whichever of them serves the API. */
+  readonly processIds: readonly number[];
+  readonly start: Cost;
+}
+
 /** Clusters started as envtest starts them, from upstream's programs and from ours. No test runner's time is in these figures. */
-export async function envtestFigures({ folder, progress }: Bench): Promise<Figure[]> {
-  const ours = await writeAssets(checkout, folder);
-  const figures: Figure[] = [];
-  const starts: Figure[] = [];
-  for (const [whose, assets] of Object.entries({ "upstream's kube-apiserver and etcd": '', 'orrery envtest': ours })) {
-    const name = `envtest's way, ${whose}`;
-    const missing = ['kube-apiserver', 'etcd'].filter(
-      (program) => spawnSync(join(assets, program), ['--version']).error,
-    );
-    if (missing.length > 0) {
-      figures.push({ name, value: undefined, unit: 'ms', note: `not on PATH: ${missing.join(', ')}` });
-      continue;
-    }
-    progress(name);
-    const alone: number[] = [];
-    for (let run = 0; run < runs; run++) alone.push(await timeToFirstWrite(assets, folder));
-    const crowd = Array.from({ length: atOnce }, () => timeToFirstWrite(assets, folder));
-    // All have stopped their servers before a failure ends the run.
-    await Promise.allSettled(crowd);
-    const start = { name: `${name}: each cluster`, value: median(alone), unit: 'ms' };
-    starts.push(start);
-    figures.push(start, {
-      name: `${name}: slowest of ${atOnce} side by side`,
-      value: Math.max(...(await Promise.all(crowd))),
-      unit: 'ms',
-    });
-  }
-  const [upstream, own] = starts;
-  if (upstream && own)
-    figures.push(ratioFigure(`${own.name}, against upstream`, own, upstream, standingTargets.coldStartShareOfUpstream));
-  return figures;
+export async function envtestFigures(bench: Bench): Promise<Figure[]> {
+  const upstream = await startFigures("upstream's kube-apiserver and etcd", '', bench);
+  const ours = await startFigures('orrery envtest', await writeAssets(checkout, bench.folder), bench);
+  const { name } = standingTargets.envtestStart;
+  return [...upstream, ...ours, { ...ratioFigure(name, ours[0], upstream[0]), ...standingTargets.envtestStart }];
+}
+
+/** The first is that of one cluster alone. */
+async function startFigures(whose: string, assets: string, bench: Bench): Promise<[Figure, ...Figure[]]> {
+  const { folder, progress } = bench;
+  const name = `envtest's way, ${whose}`;
+  const missing = ['kube-apiserver', 'etcd'].filter((program) => spawnSync(join(assets, program), ['--version']).error);
+  if (missing.length > 0) return [{ name, value: undefined, unit: 'ms', note: `not on PATH: ${missing.join(', ')}` }];
+  progress(name);
+  const alone: number[] = [];
+  for (let run = 0; run < runs; run++) alone.push(await timeToFirstWrite(assets, folder));
+  const crowd = Array.from({ length: atOnce }, () => timeToFirstWrite(assets, folder));
+  // All have stopped their servers before a failure ends the run.
+  await Promise.allSettled(crowd);
+  return [
+    { name: `${name}: each cluster`, value: median(alone), unit: 'ms' },
+    { name: `${name}: slowest of ${atOnce} side by side`, value: Math.max(...(await Promise.all(crowd))), unit: 'ms' },
+  ];
 }
 
 /** Returns the directory for `KUBEBUILDER_ASSETS`. */
@@ -65,12 +65,16 @@ export async function writeAssets(build: string, folder: string): Promise<string
   return assets;
 }
 
-async function timeToFirstWrite(assets: string, parent: string): Promise<number> {
-  return (await costOfFirstWrite(assets, parent)).seconds * 1000;
+function timeToFirstWrite(assets: string, parent: string): Promise<number> {
+  return withEnvtest(assets, parent, async ({ start }) => start.seconds * 1000);
 }
 
-/** Starts etcd and then the API server from the folder `assets`, or from PATH, with envtest's flags. */
-export async function costOfFirstWrite(assets: string, parent: string): Promise<Cost> {
+/** Starts etcd and then the API server from the folder `assets`, or from PATH, with envtest's flags, and stops them after `use`. */
+export async function withEnvtest<T>(
+  assets: string,
+  parent: string,
+  use: (envtest: Envtest) => Promise<T>,
+): Promise<T> {
   const folder = mkdtempSync(join(parent, 'envtest-'));
   const [port, etcdPort, peerPort] = await Promise.all([freePort(), freePort(), freePort()]);
   const [server, etcdUrl] = [`https://127.0.0.1:${port}`, `http://127.0.0.1:${etcdPort}`];
@@ -106,7 +110,8 @@ export async function costOfFirstWrite(assets: string, parent: string): Promise<
     'service-account-signing-key-file': join(folder, 'signing.key'),
   });
   await until(apiServer, () => isHealthy(server, credentials.certificateAuthority));
-  const api = new HttpApiClient({ server, ...credentials }, new SystemTimers());
+  const access = { server, ...credentials };
+  const api = new HttpApiClient(access, new SystemTimers());
   const metadata = { namespace: 'default', name: 'first' };
   await until(apiServer, () => api.create(ConfigMap, { metadata })).finally(() => api.close());
   const seconds = (performance.now() - begun) / 1000;
@@ -114,7 +119,7 @@ export async function costOfFirstWrite(assets: string, parent: string): Promise<
   const cost = { seconds, cpuSeconds: cpuSecondsOf(processIds), megabytes: megabytesOf(processIds) };
   // A suite outlasts the start. Stopped sooner, the servers would never write their code caches.
   await untilIdle(processIds);
-  return cost;
+  return await use({ access, processIds, start: cost });
 }
 
 async function writeCredentials(folder: string) {

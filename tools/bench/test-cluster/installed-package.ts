@@ -1,8 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UserProject } from '../../pack/user-project.ts';
-import type { Bench, Figure, Target } from '../report/figure.ts';
-import { standingTargets } from '../report/standing-targets.ts';
+import type { Bench, Figure } from '../report/figure.ts';
 import { median } from '../report/statistics.ts';
 
 const runs = 3;
@@ -40,19 +39,14 @@ export async function installedFigures(project: UserProject, { progress }: Bench
     const alone: Times[][] = [];
     for (let run = 0; run < runs; run++) alone.push(await timesOf(project, runner, 1, clustersOfFile));
     const crowd = await timesOf(project, runner, atOnce, 1);
-    const figure = (name: string, value: number, target?: Target): Figure => ({
+    const figure = (name: string, value: number): Figure => ({
       name: `package in ${runner.name}: ${name}`,
       value,
       unit: 'ms',
-      target,
     });
     figures.push(
       figure("first test green after the runner's start", median(alone.flatMap(([first]) => first?.sinceRunner ?? []))),
-      figure(
-        'each further cluster',
-        median(alone.flatMap((tests) => tests.slice(1).map(({ start }) => start))),
-        standingTargets.furtherTestClusterMs,
-      ),
+      figure('each further cluster', median(alone.flatMap((tests) => tests.slice(1).map(({ start }) => start)))),
       figure(`slowest of ${atOnce} files side by side`, Math.max(...crowd.map(({ sinceFile }) => sinceFile))),
     );
   }
