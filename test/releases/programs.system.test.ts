@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { passedTests } from '../../tools/pack/example-results.ts';
 import { checkout, UserProject } from '../../tools/pack/user-project.ts';
-import { programsOf, runProgram } from './released-programs.ts';
+import { needsOf, programsOf, runProgram } from './released-programs.ts';
 import { releases } from './releases.ts';
 
 const timeoutMs = 400_000;
@@ -18,11 +18,15 @@ beforeAll(async () => {
 }, timeoutMs);
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }));
 
-const programs = releases.flatMap((release) => programsOf(release).map((program) => ({ release, program })));
-it.each(programs)(
-  '$program of release $release passes',
-  async ({ release, program }) => {
-    expect(passedTests(await runProgram(project, release, program))).toBeGreaterThan(0);
-  },
-  timeoutMs,
-);
+for (const release of releases) {
+  for (const program of programsOf(release)) {
+    const needs = needsOf(release, program);
+    it(
+      `${program} of release ${release} passes${needs.length > 0 ? ` [needs ${needs.join(', ')}]` : ''}`,
+      async () => {
+        expect(passedTests(await runProgram(project, release, program))).toBeGreaterThan(0);
+      },
+      timeoutMs,
+    );
+  }
+}

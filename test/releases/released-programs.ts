@@ -1,10 +1,16 @@
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UserProject } from '../../tools/pack/user-project.ts';
+import { pragmaNeeds } from '../../tools/test/needs.ts';
 import { keptOf } from './releases.ts';
 
 export function programsOf(release: string): string[] {
   return readdirSync(keptOf(release, 'programs')).filter((name) => /\.(mjs|cjs|mts\.txt)$/.test(name));
+}
+
+/** A program declares them as a test file does, with `@needs` at its top. */
+export function needsOf(release: string, program: string): string[] {
+  return pragmaNeeds(readFileSync(keptOf(release, 'programs', program), 'utf8'));
 }
 
 /** Runs a program with the Orrery that `project` has installed. Throws with its output if it fails. */

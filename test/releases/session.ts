@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -16,18 +16,25 @@ export class Session {
   readonly directory = mkdtempSync(join(tmpdir(), 'orrery-session-'));
   /** The cluster that requests go to. */
   kubeconfig = join(this.directory, '.orrery/kubeconfig');
-  private readonly command: string;
+  /** The script that `orrery` runs. */
+  readonly command: string;
+  /** A TLS handshake costs more than most requests. */
+  private readonly agent = new Agent({ keepAlive: true });
 
   constructor(command = 'node_modules/.bin/orrery') {
     this.command = resolve(command);
   }
 
   /** Runs `orrery` with the words of `line`, then `rest` as they are. Resolves with standard output; a failure has the exit `code`. */
-  async orrery(line: string, ...rest: string[]): Promise<string> {
-    const cwd = this.directory;
-    const env = { ...process.env, HOME: cwd, XDG_STATE_HOME: join(cwd, 'state') };
-    return (await promisify(execFile)(process.execPath, [this.command, ...line.split(' '), ...rest], { cwd, env }))
-      .stdout;
+  orrery(line: string, ...rest: string[]): Promise<string> {
+    return this.run(process.execPath, [this.command, ...line.split(' '), ...rest]);
+  }
+
+  /** As `orrery`, for any binary. Named clusters are stored in `state/orrery`. */
+  async run(binary: string, args: readonly string[], cwd = this.directory): Promise<string> {
+    const home = this.directory;
+    const env = { ...process.env, HOME: home, XDG_STATE_HOME: join(home, 'state'), KUBECONFIG: undefined };
+    return (await promisify(execFile)(binary, args, { cwd, env })).stdout;
   }
 
   async json<T>(line: string): Promise<T> {
@@ -42,7 +49,7 @@ export class Session {
       Buffer.from(field(`${name}-data`), 'base64'),
     );
     const headers = { 'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json' };
-    const sent = request(field('server') + path, { method, headers, ca, cert, key, agent: false });
+    const sent = request(field('server') + path, { method, headers, ca, cert, key, agent: this.agent });
     const [response] = await once(sent.end(body && JSON.stringify(body)), 'response');
     const content = await text(response);
     if (response.statusCode >= 300)
@@ -56,6 +63,7 @@ export class Session {
 
   /** Stops the cluster in `.orrery`, and deletes the directory. */
   async close(): Promise<void> {
+    this.agent.destroy();
     await this.orrery('down');
     rmSync(this.directory, { recursive: true });
   }

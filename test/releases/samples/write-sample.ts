@@ -1,3 +1,4 @@
+import { rejects } from 'node:assert/strict';
 import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { keptOf } from '../releases.ts';
@@ -7,21 +8,30 @@ import { core, deployments, storedObjects } from './stored-objects.ts';
 
 /** Not the process records, kubeconfig, log files and pods' directories, which name paths of this host. */
 const keptFiles = [
-  '.orrery/{orrery,cluster,certificates}.json',
-  '.orrery/services/{storage,recorder,log-collector}-*/**',
-  '.orrery/snapshots/*',
+  '{.orrery,state/orrery/*}/{orrery,cluster,certificates,clock,up-flags,local-binaries,kind}.json',
+  '{.orrery,state/orrery/*}/services/{storage,recorder,log-collector}-*/**',
+  '{.orrery,state/orrery/*}/{snapshots,loaded-images}/*',
   'backup/*',
   '{objects.json,revision.txt,storage.db,run.orrery}',
 ];
+
+/** Tests do not repeat it, so only a cluster that remembers it has its effect. */
+const rememberedFlag = '--disable-admission-plugins=DefaultTolerationSeconds';
 
 /** Has a release store a small cluster in each format that it has, and archives the files. */
 export async function writeSample(session: Session, release: string): Promise<void> {
   const help = await session.orrery('help');
   const has = (command: string) => help.includes(`\n  ${command} `);
-  const withoutDashboard = has('dashboard') ? ['--without=dashboard'] : [];
-  await session.orrery(`up --bus memory --containers simulated --port ${await freePort()}`, ...withoutDashboard);
+  // With that command came remembered options, image mappings, and operations in the history.
+  const hasKind = has('kind');
+  const flags = [...(has('dashboard') ? ['--without=dashboard'] : []), ...(hasKind ? [rememberedFlag] : [])];
+  await session.orrery(`up --bus memory --containers simulated --port ${await freePort()}`, ...flags);
   await createObjects(session);
   await rolledOut(session, 1);
+  if (hasKind) {
+    await mapImage(session);
+    await leaveOperations(session);
+  }
   if (has('snapshot save')) await leaveHistory(session);
   await session.send('PATCH', `${deployments}/crane`, { spec: { template: templateOf('crane:2') } });
   await rolledOut(session, 2);
@@ -29,6 +39,7 @@ export async function writeSample(session: Session, release: string): Promise<vo
   await session.orrery(has('backup') ? 'backup backup' : 'storage backup storage.db');
   if (has('recording save')) await session.orrery('recording save run.orrery');
   await session.orrery('down');
+  if (hasKind) await leaveKindCluster(session);
   writeFileSync(keptOf(release, 'sample.br'), archiveOf(filesOf(session)));
 }
 
@@ -74,15 +85,49 @@ function rolledOut(session: Session, tag: number): Promise<void> {
 
 /** A pod that afterwards exists only in a snapshot, the history and the collected logs. */
 async function leaveHistory(session: Session): Promise<void> {
-  const containers = [{ name: 'main', image: 'busybox', command: ['sh', '-c', 'echo pilot aboard; sleep 3600'] }];
-  const { metadata } = await session.send<{ metadata: { resourceVersion: string } }>('POST', `${core}/pods`, {
-    metadata: { name: 'pilot' },
-    spec: { containers },
-  });
-  writeFileSync(join(session.directory, 'revision.txt'), metadata.resourceVersion);
-  await until(async () => (await session.orrery('logs -n harbor --pod pilot')).includes('pilot aboard'));
+  writeFileSync(join(session.directory, 'revision.txt'), await runPod(session, 'pilot'));
   await session.orrery('snapshot save with-pilot');
   await session.send('DELETE', `${core}/pods/pilot?gracePeriodSeconds=0`);
+}
+
+/** Resolves with the revision of its creation, once its log line has been collected. */
+async function runPod(session: Session, name: string): Promise<string> {
+  const containers = [{ name: 'main', image: 'busybox', command: ['sh', '-c', `echo ${name} aboard; sleep 3600`] }];
+  const { metadata } = await session.send<{ metadata: { resourceVersion: string } }>('POST', `${core}/pods`, {
+    metadata: { name },
+    spec: { containers },
+  });
+  await until(async () => (await session.orrery(`logs -n harbor --pod ${name}`)).includes(`${name} aboard`));
+  return metadata.resourceVersion;
+}
+
+/** A mapping stores the directory in which it was typed. */
+async function mapImage(session: Session): Promise<void> {
+  const mapping = `example.org/lighthouse=/bin/sh -c 'echo "the lamp is $LAMP"'`;
+  const flags = ['--run-env=LAMP=green', '--run-mode=plain', `--data=${join(session.directory, '.orrery')}`];
+  await session.run(process.execPath, [session.command, 'image', 'map', mapping, ...flags], '/');
+}
+
+/** Leaves the clock an hour ahead, after a restore that has set it back and discarded a change and a pod's log line. */
+async function leaveOperations(session: Session): Promise<void> {
+  await session.orrery('snapshot save on-real-time');
+  await session.orrery('time advance 1h');
+  await session.orrery('snapshot save advanced');
+  await session.orrery('time advance 10m');
+  await session.send('PATCH', `${core}/configmaps/chart`, { data: { port: 'Bergen' } });
+  await runPod(session, 'tug');
+  await session.orrery('snapshot restore advanced');
+  await rolledOut(session, 1);
+  const invalid = { metadata: { name: 'manifest' }, data: { 'no spaces': '' } };
+  await rejects(session.send('POST', `${core}/configmaps`, invalid), { code: 422 });
+}
+
+/** Not its executable, which names paths of this host: a program has that. */
+async function leaveKindCluster(session: Session): Promise<void> {
+  await session.orrery('kind bin --bus memory --containers simulated --without dashboard,recorder,log-collector');
+  const kind = (line: string) => session.run(join(session.directory, 'bin/kind'), line.split(' '));
+  await kind('create cluster --name dock');
+  await kind('load docker-image barge:1 --name dock').finally(() => session.orrery('down kind-dock'));
 }
 
 function filesOf({ directory }: Session): Map<string, Buffer> {
