@@ -24,12 +24,13 @@ export class FileDiskFile implements DiskFile {
     private readonly path: string,
     private readonly handle: FileHandle,
     private end: number,
+    private readonly syncs: boolean,
   ) {}
 
-  static async open(path: string): Promise<FileDiskFile> {
+  static async open(path: string, syncs: boolean): Promise<FileDiskFile> {
     const handle = await openSyncable(path, constants.O_RDWR | constants.O_CREAT, 0o600);
     const { size } = await handle.stat();
-    return new FileDiskFile(path, handle, size);
+    return new FileDiskFile(path, handle, size, syncs);
   }
 
   get size(): number {
@@ -47,7 +48,8 @@ export class FileDiskFile implements DiskFile {
   }
 
   async writeDurably(offset: number, data: Uint8Array): Promise<void> {
-    const durable = this.needsDatasync ? undefined : (this.durable ?? (await this.openDurably()));
+    let durable = this.syncs ? this.durable : this.handle;
+    if (!this.needsDatasync) durable ??= await this.openDurably();
     try {
       await this.tracked(() =>
         durable ? this.writeAtItsPace(durable, offset, data) : this.writeAndSync(offset, data),
@@ -66,7 +68,7 @@ export class FileDiskFile implements DiskFile {
       for (let at = before; at < size; at += ZEROS.length) {
         await this.write(this.handle, at, ZEROS.subarray(0, size - at));
       }
-      await this.handle.datasync();
+      await this.sync();
     } catch (error) {
       const reason = this.fullOr(error);
       if (reason instanceof DiskFullError) await this.cutDurably(before);
@@ -93,8 +95,8 @@ export class FileDiskFile implements DiskFile {
     this.end = size;
   }
 
-  sync(): Promise<void> {
-    return this.handle.datasync();
+  async sync(): Promise<void> {
+    if (this.syncs) await this.handle.datasync();
   }
 
   async close(): Promise<void> {
@@ -117,7 +119,7 @@ export class FileDiskFile implements DiskFile {
 
   private async writeAndSync(offset: number, data: Uint8Array): Promise<void> {
     await writeAll(this.handle.fd, offset, data);
-    await this.handle.datasync();
+    await this.sync();
   }
 
   private write({ fd }: FileHandle, offset: number, data: Uint8Array): Promise<void> {
@@ -149,7 +151,7 @@ export class FileDiskFile implements DiskFile {
 
   private async cutDurably(size: number): Promise<void> {
     await this.handle.truncate(size);
-    await this.handle.datasync();
+    await this.sync();
     this.end = Math.min(this.end, size);
   }
 

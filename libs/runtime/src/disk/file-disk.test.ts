@@ -12,6 +12,11 @@ describeDisk('FileDisk', async () => {
   return { disk: new FileDisk(folder), destroy: () => rm(folder, { recursive: true }) };
 });
 
+describeDisk('FileDisk without syncs', async () => {
+  const folder = await makeFolder();
+  return { disk: new FileDisk(folder, { syncs: false }), destroy: () => rm(folder, { recursive: true }) };
+});
+
 describe('FileDisk', () => {
   it('keeps what it writes from other users, and hides what a crash left half written', async () => {
     const folder = await makeFolder();

@@ -15,20 +15,27 @@ const renameRetryMs = 20;
 /** A folder of the machine's file system. Files and folders that it makes are their owner's only. */
 export class FileDisk implements Disk {
   private temporaryCount = 0;
+  private readonly syncs: boolean;
 
-  constructor(private readonly root: string) {}
+  /** With `syncs: false` nothing waits for the device: what was written survives the death of the process, but not a power cut. */
+  constructor(
+    private readonly root: string,
+    { syncs = true } = {},
+  ) {
+    this.syncs = syncs;
+  }
 
   async open(path: string): Promise<DiskFile> {
     const file = join(this.root, path);
     try {
-      return await FileDiskFile.open(file);
+      return await FileDiskFile.open(file, this.syncs);
     } catch (error) {
       if (!hasCode(error, 'ENOENT')) throw fullOr(error, path);
     }
     await this.makeFolder(dirname(file));
     try {
-      const made = await FileDiskFile.open(file);
-      await syncFolder(dirname(file));
+      const made = await FileDiskFile.open(file, this.syncs);
+      await this.syncFolder(dirname(file));
       return made;
     } catch (error) {
       throw fullOr(error, path);
@@ -50,9 +57,9 @@ export class FileDisk implements Disk {
     const temporary = `${file}.${this.temporaryCount}${TEMPORARY}`;
     await this.makeFolder(dirname(file));
     try {
-      await writeFile(temporary, data, { flush: true, mode: 0o600 });
+      await writeFile(temporary, data, { flush: this.syncs, mode: 0o600 });
       await rename(temporary, file);
-      await syncFolder(dirname(file));
+      await this.syncFolder(dirname(file));
     } catch (error) {
       await rm(temporary, { force: true });
       throw fullOr(error, path);
@@ -63,7 +70,7 @@ export class FileDisk implements Disk {
     const target = join(this.root, to);
     await this.makeFolder(dirname(target));
     await rename(join(this.root, from), target);
-    await syncFolder(dirname(target));
+    await this.syncFolder(dirname(target));
   }
 
   async list(path: string): Promise<string[]> {
@@ -85,17 +92,21 @@ export class FileDisk implements Disk {
     const target = join(this.root, path);
     await rm(target, { recursive: true, force: true });
     try {
-      await syncFolder(dirname(target));
+      await this.syncFolder(dirname(target));
     } catch (error) {
       if (!hasCode(error, 'ENOENT')) throw error;
     }
+  }
+
+  private async syncFolder(folder: string): Promise<void> {
+    if (this.syncs) await syncFolder(folder);
   }
 
   /** A new folder survives a power cut only after its parent has been synced. */
   private async makeFolder(folder: string): Promise<void> {
     try {
       const first = await mkdir(folder, { recursive: true, mode: 0o700 });
-      if (first !== undefined) await syncFolder(dirname(first));
+      if (first !== undefined) await this.syncFolder(dirname(first));
     } catch (error) {
       throw fullOr(error, folder);
     }
