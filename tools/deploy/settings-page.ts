@@ -8,7 +8,7 @@ const marker = '<!-- `npm run manifests` writes the rest from the types of the s
 /** Deeper fields are those of upstream's configuration files, which other pages describe. */
 const depthMax = 2;
 /** Objects that only code can give. */
-const liveTypes = ['Cloud', 'LocalPodAccess', 'LocalWebhooks', 'PacketFilter', 'RequestInterceptor'];
+const liveTypes = ['Cloud', 'LocalEtcd', 'LocalPodAccess', 'LocalWebhooks', 'PacketFilter', 'RequestInterceptor'];
 
 export const settingsPagePath = join(root, 'docs/reference/settings.md');
 

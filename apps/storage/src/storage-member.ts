@@ -2,7 +2,7 @@ import type { Bus, Subjects } from '@orrery/bus';
 import type { Watching, WatchRequest, WatchSink } from '@orrery/kv';
 import type { raftv1 } from '@orrery/proto';
 import { decodeMessage, encodedEntry, encodeMessage, Raft, type RaftStatus, votersOnly } from '@orrery/raft';
-import type { Host } from '@orrery/runtime';
+import { type Host, invariant } from '@orrery/runtime';
 import {
   type CertificateHolder,
   type HealthCheck,
@@ -16,6 +16,7 @@ import { TAKEN_FOR_ANOTHER } from './consensus/mistaken-identity.ts';
 import { RaftNode } from './consensus/raft-node.ts';
 import { SnapshotKeeper } from './consensus/snapshot-keeper.ts';
 import { type DataFolder, openDataFolder } from './data-folder/open-data-folder.ts';
+import type { LocalEtcd } from './etcd-face/local-etcd.ts';
 import { MemberFaces } from './faces/member-faces.ts';
 import { LeaderDuties } from './leader-duties/leader-duties.ts';
 import { measuredApply, measuredLog } from './metrics/measured-log.ts';
@@ -208,6 +209,12 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
   /** A watch of this member's store from within its process; `undefined` while it does not run. Ends with `stop`. Throws `TooManyWatchersError`. */
   watch(request: WatchRequest, sink: WatchSink): Watching | undefined {
     return this.#running?.faces.watches.watch(request, sink);
+  }
+
+  /** etcd's API from within the process of a member that runs. Close it before `stop`. */
+  localEtcd(): LocalEtcd {
+    invariant(this.#running !== undefined, 'the member does not run');
+    return this.#running.faces.localEtcd();
   }
 
   /** A backup with all that was acknowledged before the call; `undefined` while the member does not run. Throws what `BackupService.stream` throws. */

@@ -46,6 +46,7 @@ export const settingNames = {
     'encryption',
     'proxyClient',
     'etcd',
+    'localEtcd',
     'componentRights',
     'certificateAuthority',
   ],

@@ -8,6 +8,7 @@ import type { AbacRule } from '../authorization/abac/abac-policy.ts';
 import type { RequestInterceptor } from '../client-faults/request-interceptor.ts';
 import type { EncryptionConfig } from '../encryption/encryption.ts';
 import type { EtcdConfig } from '../storage/etcd/etcd-config.ts';
+import type { LocalEtcd } from '../storage/etcd/local-etcd.ts';
 import type { LocalWebhooks } from '../webhooks/local-webhooks.ts';
 
 /** Configuration of one API server. All keys and certificates are PEM texts, never paths. */
@@ -68,6 +69,8 @@ export interface ApiServerConfig extends ReleaseChoice {
   readonly proxyClient?: ProxyClientConfig;
   /** A cluster of etcd v3 that keeps the objects; without it Orrery's own storage service does. */
   readonly etcd?: EtcdConfig;
+  /** Takes the requests to `etcd` while it is open; only envtest has one. */
+  readonly localEtcd?: LocalEtcd;
   /** What services may do that upstream does not have, by user. */
   readonly componentRights?: Readonly<Record<string, ApiRights>>;
   /** The cluster's certificate authority, handed to pods as `kube-root-ca.crt`. */

@@ -48,7 +48,7 @@ export const STORE = token<KeyValueStore>('STORE');
     provide(
       ETCD_STORAGE,
       [SERVER_CONFIG, StorageMetrics, HOST],
-      ({ etcd }, metrics, host) => etcd && new EtcdStorage(etcd, host.ids.uuid(), metrics, host),
+      ({ etcd, localEtcd }, metrics, host) => etcd && new EtcdStorage(etcd, host.ids.uuid(), metrics, host, localEtcd),
     ),
     provide(
       ENCRYPTION,

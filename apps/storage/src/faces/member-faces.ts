@@ -5,6 +5,8 @@ import type { MetricsRegistry } from '@orrery/service';
 import { BackupService } from '../backup/backup-service.ts';
 import { EtcdFace } from '../etcd-face/etcd-face.ts';
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from '../etcd-face/etcd-version.ts';
+import { LocalEtcd } from '../etcd-face/local-etcd.ts';
+import { MemberRequests } from '../etcd-face/member-requests.ts';
 import { identifierOf } from '../etcd-face/translation/identifiers.ts';
 import { MemberWatches } from '../etcd-face/watch/member-watches.ts';
 import { KeyValueService } from '../key-value-service/key-value-service.ts';
@@ -97,6 +99,18 @@ export class MemberFaces {
   /** Where etcd's clients are served; `undefined` where they are not. */
   get etcdAddress(): string | undefined {
     return this.#etcd?.address;
+  }
+
+  localEtcd(): LocalEtcd {
+    const { config, host, subjects } = this.parts;
+    const requests = new MemberRequests({
+      executor: this.#executor,
+      random: host.random,
+      cluster: subjects.cluster,
+      member: config.member,
+      countFailure: () => this.metrics.failedProposals.add(),
+    });
+    return new LocalEtcd(requests, this.watches);
   }
 
   /** Something was applied, or the leadership changed. */

@@ -3,6 +3,7 @@ import { keyBytes } from '@orrery/kv';
 import { registryv1, storagev1 } from '@orrery/proto';
 import type { RaftStatus } from '@orrery/raft';
 import { type MemoryDisk, type VirtualHost, VirtualTime, virtualHost } from '@orrery/runtime';
+import type { LocalEtcd } from '../etcd-face/local-etcd.ts';
 import type { StorageResult } from '../state-machine/storage-result.ts';
 import type { LogConfig, StorageConfig } from '../storage-config.ts';
 import { StorageMember } from '../storage-member.ts';
@@ -95,6 +96,12 @@ export class StorageCluster {
     const backup = this.#place(name).member?.backup();
     if (backup === undefined) throw new Error(`${name} does not run`);
     return backup;
+  }
+
+  localEtcd(name: string): LocalEtcd {
+    const local = this.#place(name).member?.localEtcd();
+    if (local === undefined) throw new Error(`${name} does not run`);
+    return local;
   }
 
   raftStatus(name: string): RaftStatus | undefined {

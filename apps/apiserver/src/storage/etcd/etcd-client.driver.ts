@@ -4,6 +4,7 @@ import { holdTime, type Timers } from '@orrery/runtime';
 import { proxyFromEnvironment } from '@orrery/runtime/http';
 import type { EtcdConfig } from './etcd-config.ts';
 import { type FailedCall, GrpcCode } from './etcd-failure.ts';
+import type { LocalEtcd } from './local-etcd.ts';
 
 /** A method of one of etcd's services, as the generated code describes it. */
 export interface UnaryMethod<Request, Answer> {
@@ -52,9 +53,11 @@ export class EtcdClient {
   private favourite = 0;
   private closed = false;
 
+  /** `local` takes all calls while it is open. */
   constructor(
     private readonly config: EtcdConfig,
     private readonly timers: Timers,
+    private readonly local?: LocalEtcd,
   ) {
     this.clients = config.endpoints.map(() => undefined);
   }
@@ -73,6 +76,11 @@ export class EtcdClient {
   call<Request, Answer>(method: UnaryMethod<Request, Answer>, request: Request, timeoutMs: number): Promise<Answer> {
     const { path, requestSerialize, responseDeserialize } = method;
     const { endpoint } = this;
+    if (this.local?.isOpen && !this.closed) {
+      return (this.local.call(path, request as object) as Promise<Answer>).catch((error: ServiceError) => {
+        throw callError(endpoint, error);
+      });
+    }
     const client = this.client();
     const answered = new Promise<Answer>((resolve, reject) => {
       const settings = { deadline: Date.now() + timeoutMs };
@@ -101,12 +109,14 @@ export class EtcdClient {
     signal: AbortSignal,
   ): AsyncGenerator<etcdserverpb.WatchResponse, void, void> {
     if (signal.aborted) return;
+    const request = etcdserverpb.WatchCreateRequest.fromPartial(create);
+    if (this.local?.isOpen && !this.closed)
+      return yield* this.local.watch(request, signal) as AsyncIterable<etcdserverpb.WatchResponse, void>;
     const { endpoint } = this;
     const { path, requestSerialize, responseDeserialize } = etcdserverpb.WatchService.watch;
     const stream = this.client().makeBidiStreamRequest(path, requestSerialize, responseDeserialize, new Metadata());
     const cancel = (): void => stream.cancel();
     signal.addEventListener('abort', cancel, { once: true });
-    const request = etcdserverpb.WatchCreateRequest.fromPartial(create);
     stream.write({ requestUnion: { $case: 'createRequest', value: request } });
     try {
       for await (const response of stream) yield response as etcdserverpb.WatchResponse;

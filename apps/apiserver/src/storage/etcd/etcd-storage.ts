@@ -5,6 +5,7 @@ import type { EtcdConfig } from './etcd-config.ts';
 import { EtcdConnection } from './etcd-connection.ts';
 import { EtcdKeyValueStore } from './etcd-key-value-store.ts';
 import { ExactlyOnceWriter } from './exactly-once-writer.ts';
+import type { LocalEtcd } from './local-etcd.ts';
 
 /** What an API server has of an etcd cluster. Connects at the first request. */
 export class EtcdStorage {
@@ -18,8 +19,9 @@ export class EtcdStorage {
     writer: string,
     metrics: StorageMetrics,
     host: { readonly clock: Clock; readonly timers: Timers },
+    local?: LocalEtcd,
   ) {
-    this.client = new EtcdClient(config, host.timers);
+    this.client = new EtcdClient(config, host.timers, local);
     this.connection = new EtcdConnection(this.client, host);
     const fenceKey = new TextEncoder().encode(`${config.prefix}/fences/${writer}`);
     const once = new ExactlyOnceWriter(this.connection, fenceKey, host.timers);

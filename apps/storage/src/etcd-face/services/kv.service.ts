@@ -8,7 +8,7 @@ import { deleteRange, put, rangeRequest, txn } from '../translation/requests.ts'
 import { type Methods, unary } from './method.ts';
 
 /** Bytes of a change: etcd's default. */
-const CHANGE_BYTES_MAX = 1.5 * 1024 * 1024;
+export const CHANGE_BYTES_MAX = 1.5 * 1024 * 1024;
 
 export function kvService(requests: MemberRequests): Methods {
   const service = new KvService(requests);
@@ -25,7 +25,7 @@ export function kvService(requests: MemberRequests): Methods {
   ];
 }
 
-class KvService {
+export class KvService {
   constructor(private readonly requests: MemberRequests) {}
 
   async range(request: etcdserverpb.RangeRequest): Promise<FoundRange> {

@@ -20,7 +20,7 @@ export function leaseService(requests: MemberRequests): Methods {
   ];
 }
 
-class LeaseService {
+export class LeaseService {
   constructor(private readonly requests: MemberRequests) {}
 
   async grant({ ID, TTL }: etcdserverpb.LeaseGrantRequest): Promise<etcdserverpb.LeaseGrantResponse> {

@@ -21,10 +21,14 @@ export function unary<Request, Response>(
   bytesMax = Number.POSITIVE_INFINITY,
 ): [string, GrpcHandler] {
   const handle = async (bytes: Uint8Array, call: GrpcCall): Promise<Uint8Array> => {
-    if (bytes.length > bytesMax) throw new GrpcError(GrpcCode.invalidArgument, 'etcdserver: request is too large');
+    if (bytes.length > bytesMax) throw requestTooLarge();
     return response.encode(await answer(decoded(request, bytes), call)).finish();
   };
   return [path, { kind: 'unary', handle }];
+}
+
+export function requestTooLarge(): GrpcError {
+  return new GrpcError(GrpcCode.invalidArgument, 'etcdserver: request is too large');
 }
 
 /** What a handler of a stream sees: messages instead of bytes. */

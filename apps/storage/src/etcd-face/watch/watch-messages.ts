@@ -18,7 +18,7 @@ export class WatchMessages {
   readonly #events = { plain: new WeakMap<Change, Uint8Array>(), withPrevious: new WeakMap<Change, Uint8Array>() };
 
   encode(head: WatchHead, changes: readonly Change[] = [], withPrevious = false): Uint8Array {
-    const start = etcdserverpb.WatchResponse.encode({ ...EMPTY, ...head }).finish();
+    const start = etcdserverpb.WatchResponse.encode({ ...EMPTY_RESPONSE, ...head }).finish();
     if (changes.length === 0) return start;
     return Buffer.concat([start, ...changes.map((change) => this.#event(change, withPrevious))]);
   }
@@ -35,7 +35,7 @@ export class WatchMessages {
 }
 
 /** A deletion has only its key and its revision. */
-function eventOf({ key, revision, current, previous }: Change, withPrevious: boolean): mvccpb.Event {
+export function eventOf({ key, revision, current, previous }: Change, withPrevious: boolean): mvccpb.Event {
   const prevKv = withPrevious ? previous : undefined;
   if (current !== undefined) return { type: mvccpb.Event_EventType.PUT, kv: current, prevKv };
   const kv = { key: keyBytes(key), createRevision: 0, modRevision: revision, version: 0, value: NO_VALUE, lease: '0' };
@@ -51,7 +51,7 @@ function lengthOf({ length }: Uint8Array): number[] {
   return bytes;
 }
 
-const EMPTY: etcdserverpb.WatchResponse = {
+export const EMPTY_RESPONSE: etcdserverpb.WatchResponse = {
   header: undefined,
   watchId: 0,
   created: false,
