@@ -1,6 +1,7 @@
+import { createHash } from 'node:crypto';
 import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { type ClusterLayout, clusterLayout } from '@orrery/cluster/basics';
 import { dataFolderDefault, type UpOptions, UsageError } from '../command-line/command-line.ts';
 import { sudoCaller, userHome } from '../host/sudo.driver.ts';
@@ -11,7 +12,7 @@ export interface Cluster extends ClusterLayout {
 }
 
 const validName = /^[a-z0-9][a-z0-9-]{0,31}$/;
-const temporaryPrefix = 'orrery-tmp-';
+const socketPathBytesMax = process.platform === 'linux' ? 107 : 103;
 
 /** The cluster that a command line means, by a name as `operand` or by its flags. Throws `UsageError`. */
 export function chosenCluster(flags: { readonly name?: string; readonly data?: string }, operand?: string): Cluster {
@@ -33,7 +34,7 @@ export function namedClusters(): Cluster[] {
 }
 
 export function newTemporaryCluster(): Cluster {
-  const root = mkdtempSync(resolve(tmpdir(), temporaryPrefix));
+  const root = mkdtempSync(temporaryPrefix());
   const caller = sudoCaller();
   if (caller) chownSync(root, caller.uid, caller.gid);
   return clusterLayout(root);
@@ -43,9 +44,10 @@ export function newTemporaryCluster(): Cluster {
 export function temporaryClusters(): Cluster[] {
   // On Windows each user has a folder of their own, and every file has the user id 0.
   const owners = [process.getuid?.() ?? 0, sudoCaller()?.uid];
-  return entriesOf(tmpdir())
-    .filter((entry) => entry.startsWith(temporaryPrefix))
-    .map((entry) => clusterLayout(resolve(tmpdir(), entry)))
+  const prefix = temporaryPrefix();
+  return entriesOf(dirname(prefix))
+    .filter((entry) => entry.startsWith(basename(prefix)))
+    .map((entry) => clusterLayout(join(dirname(prefix), entry)))
     .filter(({ root }) => owners.includes(statSync(root, { throwIfNoEntry: false })?.uid ?? -1));
 }
 
@@ -66,6 +68,13 @@ export function entriesOf(folder: string): string[] {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw error;
   }
+}
+
+/** In the temporary directory, unless the path of the admin socket would be too long: then in `/tmp`, with a name of that directory's own. */
+function temporaryPrefix(): string {
+  const prefix = resolve(tmpdir(), 'orrery-tmp-');
+  if (Buffer.byteLength(clusterLayout(`${prefix}XXXXXX`).adminSocket) <= socketPathBytesMax) return prefix;
+  return `/tmp/orrery-${createHash('sha256').update(prefix).digest('hex').slice(0, 8)}-`;
 }
 
 /** Under sudo it is in the caller's home, unless root has a cluster of that name. */
