@@ -7,11 +7,11 @@
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type BuildOptions, build } from 'esbuild';
+import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { packagesIn } from '../format/workspaces.ts';
 import { asciiScripts } from './ascii-source.ts';
+import { bundleLauncher } from './bundle-launcher.ts';
 import { bundlePage } from './bundle-page.ts';
-import { bundleServers, servers } from './bundle-servers.ts';
 import { commonOptions } from './common-options.ts';
 import { checkout, type Destination, programsFolder } from './destination.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
@@ -39,7 +39,8 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
     entryPoints: {
       ...mains,
       orrery: fileURLToPath(import.meta.resolve('./orrery-program.mjs')),
-      ...Object.fromEntries(servers.map((name) => [`${name}-main`, join(root, `apps/orrery/dist/${name}-main.js`)])),
+      'launcher-main': join(root, 'apps/orrery/dist/launcher-main.js'),
+      'etcd-storage': join(root, 'apps/orrery/dist/envtest/serve-storage.driver.js'),
       commands: join(root, 'apps/orrery/dist/main.js'),
     },
     outdir,
@@ -51,7 +52,22 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
   await bundlePage(destination);
   if (destination.isRelease) await bundleHelpers(destination, Object.keys(metafile.inputs));
   else removeOldParts(outdir, Object.keys(metafile.outputs));
-  await bundleServers(destination);
+  await Promise.all([bundleLauncher(destination), bundleEtcd(destination)]);
+}
+
+/** envtest's etcd shares no parts until it runs storage: they would double the time of its start. */
+async function bundleEtcd(destination: Destination): Promise<void> {
+  const storageOutside: Plugin = {
+    name: 'storage stays among the programs',
+    setup: ({ onResolve }) =>
+      onResolve({ filter: /\/serve-storage\.driver\.js$/ }, () => ({ path: './etcd-storage.js', external: true })),
+  };
+  await build({
+    ...moduleOptions(destination),
+    entryPoints: [join(root, 'apps/orrery/dist/etcd-main.js')],
+    outdir: join(destination.folder, programsFolder),
+    plugins: [storageOutside, ...plugins],
+  });
 }
 
 function moduleOptions(destination: Destination) {

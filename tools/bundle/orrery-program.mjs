@@ -1,25 +1,24 @@
-/* The entry of `orrery`. Servers run from a script with V8's code cache; the other commands load only the modules that they need. */
+/* The entry of `orrery`. The launcher runs from a script with V8's code cache; the other commands load only the modules that they need. */
 import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const serverOf = new Map([
-  ['run', 'launcher'],
-  ['as-kube-apiserver', 'launcher'],
-  ['as-etcd', 'etcd'],
-]);
+const launcherCommands = ['run', 'as-kube-apiserver'];
 
 const [command, ...args] = process.argv.slice(2);
 const flags = (args.includes('--') ? args.slice(0, args.indexOf('--')) : args).join(' ');
 // A script has neither the help nor a source map, and a launcher of processes would hold the services' code in vain.
-const server =
-  /(^| )(-h|--help|--processes)( |$)/.test(flags) || process.sourceMapsEnabled ? undefined : serverOf.get(command);
+const needsModules = /(^| )(-h|--help|--processes)( |$)/.test(flags) || process.sourceMapsEnabled;
+const beside = (name) => new URL(`./${name}.js`, import.meta.url);
 
-if (server) await runServer(fileURLToPath(new URL(`./${server}-script.js`, import.meta.url)));
-else await import(new URL('./commands.js', import.meta.url).href);
+if (command === 'as-etcd') await (await import(beside('etcd-main').href)).main(args.slice(args.indexOf('--') + 1));
+else if (launcherCommands.includes(command) && !needsModules)
+  await runLauncher(fileURLToPath(beside('launcher-script')));
+else await import(beside('commands').href);
 
 /** V8's flags are part of the cache's key: one that is set later than this makes each start write a cache that none can use. */
-async function runServer(bundle) {
+async function runLauncher(bundle) {
   const { CachedScript } = (await import('./cached-script.cjs')).default;
+  if (command === 'as-kube-apiserver') await delayOptimization();
   // The choices that decide which code runs in this process.
   const choices = flags.match(/(?<=--(bus|containers|preset)[ =])\w+/g) ?? [];
   const script = new CachedScript(bundle, ['', command, ...choices].join('-'));
@@ -30,4 +29,15 @@ async function runServer(bundle) {
     flushCompileCache: () => mayWrite && script.lacksCache && script.keepCache(),
   };
   await script.run(loader).main().main();
+}
+
+/** Little of what a start runs is worth compiling in the background. `useCompilerTiers` lowers the first threshold once the cluster is ready. */
+async function delayOptimization() {
+  // Another V8 may not know the flags.
+  if (!process.versions.v8.startsWith('13.')) return;
+  // First, because V8 rejects the code cache of Node's own modules under other flags.
+  const [{ setFlagsFromString }] = await Promise.all([import('node:v8'), import('node:http2'), import('node:https')]);
+  setFlagsFromString('--invocation-count-for-maglev=3000');
+  setFlagsFromString('--invocation-count-for-turbofan=30000');
+  setFlagsFromString('--no-maglev-inlining');
 }

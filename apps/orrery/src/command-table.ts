@@ -13,7 +13,6 @@ import { typesCommand } from './crd-types/types-command.ts';
 import { dashboardCommand } from './dashboard/dashboard-command.ts';
 import { deploymentCommands } from './deployment/deployment-commands.ts';
 import { envtestCommandFlags } from './envtest/envtest-flags.ts';
-import { etcdCommand } from './envtest/etcd-command.ts';
 import { exploreCommands } from './explore/explore-commands.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
@@ -291,7 +290,6 @@ export const commands: readonly Command[] = [
     run: ({ terminal }) => terminal.print(overview(commands, terminal.paint)),
   }),
   ...launcherCommands,
-  etcdCommand,
   command({
     name: 'run-node',
     summary: 'be the process of a joined machine; orrery join starts it',

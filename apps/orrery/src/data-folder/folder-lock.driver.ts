@@ -22,7 +22,7 @@ const checkIntervalMs = 1_000;
 const unverifiedAgeMaxMs = 60_000;
 
 /** Another process has the data directory. Nothing was changed. */
-class FolderLockedError extends Error {
+export class FolderLockedError extends Error {
   override readonly name = 'FolderLockedError';
   constructor(root: string, { processId }: Holder) {
     super(`a cluster is already running, starting or being upgraded in ${root}: process ${processId} has locked it`);

@@ -12,6 +12,7 @@ import { removeAtExit } from '../ephemeral/owner.driver.ts';
 import { runCluster } from '../launcher/run-cluster.driver.ts';
 import { type RunChoice, readRunChoice, writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
 import { textOf } from '../user-files/user-files.driver.ts';
+import { borrowStorage } from './borrow-storage.driver.ts';
 import type { asKubeApiServerFlags } from './envtest-flags.ts';
 import { checkMappings } from './envtest-mappings.ts';
 import { authorizationConfiguration, envtestOptions, localPodOptions } from './envtest-options.ts';
@@ -52,9 +53,10 @@ export async function asKubeApiServer({
   linkAuditLog(cluster, flags.text('audit-log-path'));
   const apiFiles = { ...options.apiFiles, 'authorization-config': authorizationFile(root, flags, components) };
   noteStart(options.kubernetesVersion ?? defaultKubernetesVersion);
+  const localEtcd = await borrowStorage(flags, cluster.logFile('storage-1'));
   await runCluster(root, { ...options, ...localPodOptions(flags, podPort), apiFiles }, undefined, (plans) => {
     if (credentials.serving) trustInKubeconfig(cluster, credentials.serving);
-    return envtestPlans(plans, flags, credentials, podPort);
+    return envtestPlans(plans, flags, credentials, podPort, localEtcd);
   });
 }
 

@@ -18,12 +18,15 @@ export function envtestPlans(
   flags: ApiServerFlags,
   credentials: Credentials,
   podPort: number | undefined,
+  localEtcd: ApiServerConfig['localEtcd'],
 ): ServicePlan[] {
   // No elections: after a restart on the same etcd they would wait for the former leases.
   return plans.map((plan): ServicePlan => {
     switch (plan.service) {
-      case 'apiserver':
-        return { ...plan, settings: apiServerSettings(plan.settings, flags, credentials, podPort) };
+      case 'apiserver': {
+        const settings = apiServerSettings(plan.settings, flags, credentials, podPort);
+        return { ...plan, settings: { ...settings, ...(localEtcd && { localEtcd }) } };
+      }
       case 'controller-manager': {
         const serviceAccountKey = credentials.signingKey ?? plan.settings.serviceAccountKey;
         // Suites wait for their namespaces to go, often with Gomega's default timeout of one second.

@@ -37,7 +37,7 @@ export const apiServerFlags = [
 ] as const;
 
 /** Flags of etcd that take effect. */
-export const etcdFlags = ['advertise-client-urls', 'data-dir', 'listen-client-urls'] as const;
+export const etcdFlags = ['advertise-client-urls', 'data-dir', 'listen-client-urls', 'unsafe-no-fsync'] as const;
 
 export type ApiServerFlags = UpstreamFlags<(typeof apiServerFlags)[number]>;
 

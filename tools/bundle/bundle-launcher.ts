@@ -4,17 +4,11 @@ import type { Plugin } from 'esbuild';
 import { bundleScript } from './bundle-script.ts';
 import { type Destination, programsFolder, releaseIn } from './destination.ts';
 
-/** Each has an entry `NAME-main` among the programs, which `orrery-program.mjs` runs from `NAME-script.js`. */
-export const servers = ['launcher', 'etcd'];
-
-/** Joins the parts of each server into a script for V8's code cache. Minified in a checkout too, because a process keeps its source in memory. */
-export async function bundleServers({ folder }: Destination): Promise<void> {
-  const scripts = servers.map((name) => {
-    const entry = { specifier: 'main', source: join(folder, programsFolder, `${name}-main.js`) };
-    const options = { packages: 'external' as const, alias: {}, plugins: [throughLoader] };
-    return bundleScript(releaseIn(folder), `${programsFolder}/${name}-script.js`, [entry], options);
-  });
-  await Promise.all(scripts);
+/** Joins the launcher's parts into a script for V8's code cache, which `orrery-program.mjs` runs. Minified in a checkout too, because a process keeps its source in memory. */
+export async function bundleLauncher({ folder }: Destination): Promise<void> {
+  const entry = { specifier: 'main', source: join(folder, programsFolder, 'launcher-main.js') };
+  const options = { packages: 'external' as const, alias: {}, plugins: [throughLoader] };
+  await bundleScript(releaseIn(folder), `${programsFolder}/launcher-script.js`, [entry], options);
 }
 
 /** A script cannot `import` users' modules, and Node's compile cache knows nothing of it: the program that runs it does both. */

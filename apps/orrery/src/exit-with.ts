@@ -1,0 +1,19 @@
+import { UsageError } from '@orrery/cluster/basics';
+import { plainLines } from '@orrery/runtime';
+
+/** Prints the error, and exits with 2 for a usage error and with 1 for any other. */
+export function exitWith(error: unknown): void {
+  try {
+    process.stderr.write(`orrery: ${plainLines(explain(error))}\n`);
+  } finally {
+    // A launcher's standard error is a file, and its disk may be full.
+    process.exit(error instanceof UsageError ? 2 : 1);
+  }
+}
+
+/** What a person can do something about is told in one line; anything else is a bug and shows where. */
+function explain(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const isBug = (error.name === 'Error' || error.name === 'TypeError') && !('syscall' in error);
+  return isBug ? (error.stack ?? error.message) : error.message;
+}
