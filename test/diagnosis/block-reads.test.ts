@@ -39,7 +39,7 @@ it('reads each block of the recording once for a diagnosis with origins', async 
 
   const problems = await (await diagnoseCluster({ history })).problems();
 
-  expect(problems.map(({ diagnosis }) => diagnosis.origin?.object.name).sort()).toEqual(['cart', 'web']);
+  expect(problems.map(({ diagnosis }) => diagnosis.origin?.object?.name).sort()).toEqual(['cart', 'web']);
   expect(disk.reads.length).toBeGreaterThanOrEqual(3);
   expect(disk.reads).toEqual([...new Set(disk.reads)]);
 });

@@ -5,7 +5,7 @@ import { rotatedFiles, rotateTests, share } from './rotation.ts';
 
 const seeded = (seed: number) => ({ ORRERY_TEST_SEED: String(seed) });
 const range = (length: number) => Array.from({ length }, (_, index) => index);
-const wholeRuns = [{ ORRERY_TEST_LONG: '1' }, { ORRERY_TEST_ROTATION: 'off' }];
+const wholeRuns: Record<string, string>[] = [{ ORRERY_TEST_LONG: '1' }, { ORRERY_TEST_ROTATION: 'off' }];
 
 describe('a share', () => {
   it('has as many items as asked for, and consecutive seeds choose every item', () => {
