@@ -40,12 +40,19 @@ function workerSeconds(): number {
   return (user + system) / 1e6 + (statOf('self')?.childSeconds ?? 0);
 }
 
+/** A process whose parent has exited, with the CPU time of all of its descendants. */
+interface Daemon {
+  readonly pid: string;
+  readonly path: string;
+  seconds: number;
+}
+
 /** In the runner, for one run of Jest. */
 export class RunMeter {
   /** Jest's environment must have them. */
   readonly variables: Readonly<Record<string, string>>;
   private readonly log: string;
-  private readonly daemons = new Map<string, { readonly path: string; readonly seconds: number }>();
+  private readonly daemons = new Map<string, Daemon>();
   /** Empty for a process that no test file has started. */
   private fileOfProcess = new Map<string, string>();
   private timer: NodeJS.Timeout | undefined;
@@ -79,15 +86,22 @@ export class RunMeter {
     // Parents come first, unless process IDs have wrapped around.
     const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
     const known = this.fileOfProcess;
+    const daemonOf = new Map<string, Daemon>();
     this.fileOfProcess = new Map();
     for (const pid of pids.sort((one, other) => Number(one) - Number(other))) {
       const stat = known.get(pid) === '' ? undefined : statOf(pid);
       const parent = stat?.parent ?? '';
       const path = known.get(pid) ?? startedBy(parent);
       this.fileOfProcess.set(pid, path);
-      if (stat && path !== '' && adoptsOrphans(parent))
-        this.daemons.set(pid, { path, seconds: stat.ownSeconds + stat.childSeconds });
+      if (stat === undefined || path === '') continue;
+      const daemon = adoptsOrphans(parent) ? { pid, path, seconds: 0 } : daemonOf.get(parent);
+      if (daemon === undefined) continue;
+      daemon.seconds += stat.ownSeconds + stat.childSeconds;
+      daemonOf.set(pid, daemon);
     }
+    // The largest sum: a daemon's children may exit without being counted as its own.
+    for (const daemon of daemonOf.values())
+      if (daemon.seconds > (this.daemons.get(daemon.pid)?.seconds ?? 0)) this.daemons.set(daemon.pid, daemon);
   }
 
   private entries(): LogEntry[] {
