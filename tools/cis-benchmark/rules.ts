@@ -251,7 +251,7 @@ export const rules: readonly Rule[] = [
     holds: 'yes',
     how: 'With upstream’s role for it: [RBAC permissions](rbac-permissions.md).',
     test: [
-      'tools/rights/rights.test.ts',
+      'tools/rights/rights.system.test.ts',
       'finds docs/reference/rbac-permissions.md as the audit log has it; `npm run rights` writes it anew',
     ],
   },

@@ -43,7 +43,7 @@ export function keepTier(root: TestNode, tier: Tier, fileTiers: readonly Tier[])
 /** A quick file may cost about three CPU-seconds. The rest is for the start of a worker, which its first file pays. */
 const quickCpuSecondsMax = 5;
 /** Worth their cost to a newcomer: a session with `orrery up`, and upstream's record. */
-const costlyQuickFiles: readonly string[] = [];
+const costlyQuickFiles: readonly string[] = ['test/cli/up-session.test.ts', 'tools/differential/record/replay.test.ts'];
 
 export function isTooCostlyForQuick({ path, cpuSeconds }: { path: string; cpuSeconds: number }): boolean {
   return cpuSeconds > quickCpuSecondsMax && !costlyQuickFiles.includes(path);

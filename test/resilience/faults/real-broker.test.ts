@@ -40,7 +40,7 @@ async function killAndStart(cluster: TestCluster, unit: string): Promise<void> {
   }
 }
 
-/** The campaign of `watch-continuity.test.ts` with a NATS server that is killed, over HTTPS to two API servers, in real time. */
+/** The campaign of `watch-continuity.system.test.ts` with a NATS server that is killed, over HTTPS to two API servers, in real time. */
 describe('clients that watch and write over HTTPS while NATS and services are killed', () => {
   it.each(seeds)('miss nothing, see nothing twice, and read what was written anywhere (seed %d)', async (seed) => {
     const cluster = await startCluster({

@@ -10,8 +10,7 @@ import {
   ReplicaSet,
   StatefulSet,
 } from '@orrery/api/objects';
-import type { TestCluster } from '@orrery/testing';
-import { startQuietCluster } from '../../support/quiet-cluster.ts';
+import { startCluster, type TestCluster } from '@orrery/testing';
 import { recordWarnings } from './process-warnings.ts';
 
 const namespace = 'shop';
@@ -39,7 +38,7 @@ function workload(kind: string) {
 }
 
 async function startShop(version: string): Promise<void> {
-  cluster = await startQuietCluster({ version, addOns: true });
+  cluster = await startCluster({ skipIdle: true, version, addOns: true });
   await cluster.settle(cluster.api.create(Namespace, { metadata: { name: namespace } }));
   await cluster.apply(Object.keys(workloads).map(workload));
   await cluster.waitForAll(Pod, (all) => all.filter(({ status }) => status.phase === 'Running').length === 3);
@@ -84,7 +83,7 @@ it('rolls no workload on its way through all versions, also after an unrelated e
   for (const [index, version] of later.entries()) {
     const startTime = new Date(cluster.time.now()).toISOString();
     await cluster.close();
-    cluster = await startQuietCluster({ version, addOns: true, disks: cluster.disks, seed: index + 2, startTime });
+    cluster = await startCluster({ skipIdle: true, version, addOns: true, disks: cluster.disks, seed: index + 2, startTime });
     const edit = { type: 'merge', body: { spec: { minReadySeconds: index + 1 } } } as const;
     for (const [kind, type] of Object.entries(workloads)) {
       const key = { namespace, name: kind.toLowerCase() };

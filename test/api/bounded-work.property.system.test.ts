@@ -30,7 +30,7 @@ const yamlItemStepsMax = 60;
 /** Copying as much as a request may hold. */
 const expansionStepsMax = 3_000_000;
 
-/** Their work is bounded by a budget and not by their size, and too much to count on each run: request-limits.test.ts has those. */
+/** Their work is bounded by a budget and not by their size, and too much to count on each run: request-limits.system.test.ts has those. */
 const budgeted = /anyOf|use up the budget|large pattern|a pattern on/;
 /** 17 copies just pass the limit. Without the limit they are still served, with far too many steps; 20 would only time out. */
 const doubling = /copies that double/;

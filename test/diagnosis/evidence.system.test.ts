@@ -15,8 +15,7 @@ import { BusApiClient, HttpApiClient, readKubeconfig } from '@orrery/client';
 import { diagnoseCluster, type ObjectId, objectId } from '@orrery/diagnosis';
 import { fetchRequestLogs, openRecording } from '@orrery/history';
 import { SystemTimers } from '@orrery/runtime';
-import type { TestCluster } from '@orrery/testing';
-import { startQuietCluster } from '../support/quiet-cluster.ts';
+import { startCluster, type TestCluster } from '@orrery/testing';
 
 const namespace = 'default';
 let cluster: TestCluster;
@@ -24,7 +23,7 @@ let directory: string;
 const clients: HttpApiClient[] = [];
 
 beforeAll(async () => {
-  cluster = await startQuietCluster({ nodes: 1, https: true, time: 'virtual', recorder: true });
+  cluster = await startCluster({ skipIdle: true, nodes: 1, https: true, time: 'virtual', recorder: true });
   directory = await mkdtemp(join(tmpdir(), 'orrery-evidence-'));
   await cluster.time.advance('2s');
 });
