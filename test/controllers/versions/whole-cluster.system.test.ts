@@ -83,7 +83,14 @@ it('rolls no workload on its way through all versions, also after an unrelated e
   for (const [index, version] of later.entries()) {
     const startTime = new Date(cluster.time.now()).toISOString();
     await cluster.close();
-    cluster = await startCluster({ skipIdle: true, version, addOns: true, disks: cluster.disks, seed: index + 2, startTime });
+    cluster = await startCluster({
+      skipIdle: true,
+      version,
+      addOns: true,
+      disks: cluster.disks,
+      seed: index + 2,
+      startTime,
+    });
     const edit = { type: 'merge', body: { spec: { minReadySeconds: index + 1 } } } as const;
     for (const [kind, type] of Object.entries(workloads)) {
       const key = { namespace, name: kind.toLowerCase() };
