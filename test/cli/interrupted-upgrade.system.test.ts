@@ -28,16 +28,17 @@ beforeAll(async () => {
 });
 afterAll(() => user.leave());
 
-it('an upgrade goes on when its command is killed', async () => {
+async function goesOnWithoutItsCommand(): Promise<void> {
   const [old] = otherLaunchers(data);
   const command = upgradeTo('1.34');
   await command.prints(/stopping the old launcher/);
   await command.stop('SIGKILL');
   await eventually('the old launcher has exited', async () => !processFacts(old?.processId ?? process.pid));
   await eventually('all is healthy', async () => Boolean(await orrery('status --check')));
-});
+}
 
-it('up completes an upgrade whose launcher was killed, and a later upgrade keeps --owner', async () => {
+/** A later upgrade keeps `--owner`. */
+async function isCompletedByUp(): Promise<void> {
   writeFileSync(gate, '');
   const command = upgradeTo('1.38');
   await command.prints(/starting the new services/);
@@ -51,9 +52,11 @@ it('up completes an upgrade whose launcher was killed, and a later upgrade keeps
   await orrery('status');
   await owner.stop();
   await eventually('the cluster has stopped', async () => !processFacts(pid));
-});
+}
 
-it('the history has each upgrade once', async () => {
+it('an upgrade survives the death of its command and of its launcher, and is in the history once', async () => {
+  await goesOnWithoutItsCommand();
+  await isCompletedByUp();
   const history = await openRecording(join(data, 'services/recorder-1'));
   expect((await history.operations()).filter(({ kind }) => kind === 'upgrade')).toMatchObject([
     { versions: { from: '1.33', to: '1.34' } },

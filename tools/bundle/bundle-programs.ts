@@ -16,7 +16,7 @@ import { commonOptions } from './common-options.ts';
 import { checkout, type Destination, programsFolder } from './destination.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
 import { onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
-import { quickLoading } from './quick-loading.ts';
+import { quickLoading, requiredModules } from './quick-loading.ts';
 import { sourceCommit } from './source-commit.ts';
 
 const root = checkout.folder;
@@ -66,7 +66,7 @@ async function bundleEtcd(destination: Destination): Promise<void> {
     ...moduleOptions(destination),
     entryPoints: [join(root, 'apps/orrery/dist/etcd-main.js')],
     outdir: join(destination.folder, programsFolder),
-    plugins: [storageOutside, ...plugins],
+    plugins: [storageOutside, requiredModules(/^node:(crypto|fs|util)$/), ...plugins],
   });
 }
 

@@ -1,7 +1,7 @@
 /* The entry of `orrery`. The launcher runs from a script with V8's code cache; the other commands load only the modules that they need. */
-import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
+const { statSync } = process.getBuiltinModule('node:fs');
 const launcherCommands = ['run', 'as-kube-apiserver'];
 
 const [command, ...args] = process.argv.slice(2);
@@ -18,7 +18,7 @@ else await import(beside('commands').href);
 /** V8's flags are part of the cache's key: one that is set later than this makes each start write a cache that none can use. */
 async function runLauncher(bundle) {
   const { CachedScript } = (await import('./cached-script.cjs')).default;
-  if (command === 'as-kube-apiserver') await delayOptimization();
+  if (command === 'as-kube-apiserver') delayOptimization();
   // The choices that decide which code runs in this process.
   const choices = flags.match(/(?<=--(bus|containers|preset)[ =])\w+/g) ?? [];
   const script = new CachedScript(bundle, ['', command, ...choices].join('-'));
@@ -32,11 +32,13 @@ async function runLauncher(bundle) {
 }
 
 /** Little of what a start runs is worth compiling in the background. `useCompilerTiers` lowers the first threshold once the cluster is ready. */
-async function delayOptimization() {
+function delayOptimization() {
   // Another V8 may not know the flags.
   if (!process.versions.v8.startsWith('13.')) return;
   // First, because V8 rejects the code cache of Node's own modules under other flags.
-  const [{ setFlagsFromString }] = await Promise.all([import('node:v8'), import('node:http2'), import('node:https')]);
+  const used = 'cluster dns fs/promises http2 https perf_hooks readline timers/promises tty util worker_threads zlib';
+  for (const name of used.split(' ')) process.getBuiltinModule(`node:${name}`);
+  const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString('--invocation-count-for-maglev=3000');
   setFlagsFromString('--invocation-count-for-turbofan=30000');
   setFlagsFromString('--no-maglev-inlining');

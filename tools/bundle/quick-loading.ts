@@ -7,12 +7,10 @@ const rxjsModules = join(import.meta.dirname, '../../node_modules/rxjs/dist/esm'
 /** Keeps code out of each start that no program runs. */
 export const quickLoading: Plugin = {
   name: 'quick loading',
-  setup: ({ onResolve, onLoad }) => {
-    // To `import` http reads all its exports, and `WebSocket` loads Node's whole fetch client. `require` reads none.
-    onResolve({ filter: /^(node:)?http$/ }, ({ kind }) =>
-      kind === 'import-statement' ? { path: 'http', namespace: 'required' } : { path: 'node:http', external: true },
-    );
-    onLoad({ filter: /^/, namespace: 'required' }, () => ({ contents: "module.exports = require('node:http');" }));
+  setup: (build) => {
+    const { onResolve, onLoad } = build;
+    // `WebSocket` would load Node's whole fetch client.
+    requiredModules(/^(node:)?http$/).setup(build);
     // The first date format loads ICU's data. Nest's own loggers make one at once, and our services replace those loggers.
     onLoad({ filter: /@nestjs[\\/]common[\\/]services[\\/](console-)?logger\.service\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8').replace(
@@ -27,3 +25,21 @@ export const quickLoading: Plugin = {
     }));
   },
 };
+
+/** To `import` one of Node's modules reads all its exports, and loads those that are lazy. These get a `require` instead, which reads none. */
+export function requiredModules(filter: RegExp): Plugin {
+  return {
+    name: "Node's modules by require",
+    setup: ({ onResolve, onLoad }) => {
+      onResolve({ filter }, ({ path, kind }) => {
+        const name = path.replace(/^node:/, '');
+        return kind === 'import-statement'
+          ? { path: name, namespace: 'required' }
+          : { path: `node:${name}`, external: true };
+      });
+      onLoad({ filter: /^/, namespace: 'required' }, ({ path }) => ({
+        contents: `module.exports = require('node:${path}');`,
+      }));
+    },
+  };
+}

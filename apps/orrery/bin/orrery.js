@@ -1,10 +1,11 @@
 #!/usr/bin/env node
 /* Starts the command with the Node that the project pins, whatever Node the machine has. */
-import { spawnSync } from 'node:child_process';
-import { existsSync, statSync } from 'node:fs';
 import module from 'node:module';
 import { fileURLToPath } from 'node:url';
 
+// To `import` a module of Node's loads all that it exports lazily. `require` does not.
+const require = module.createRequire(import.meta.url);
+const { existsSync, statSync } = require('node:fs');
 const pathOf = (place) => fileURLToPath(new URL(place, import.meta.url));
 const pinned = pathOf(`../../../node_modules/node/bin/node${process.platform === 'win32' ? '.exe' : ''}`);
 const main = new URL('../dist/programs/orrery.js', import.meta.url);
@@ -16,6 +17,7 @@ if (Number(process.versions.node.split('.')[0]) >= 24 || !existsSync(pinned)) {
   if (usesCache) module.enableCompileCache?.();
   await import(main.href);
 } else {
+  const { spawnSync } = require('node:child_process');
   const { status, signal } = spawnSync(pinned, [fileURLToPath(main), ...process.argv.slice(2)], { stdio: 'inherit' });
   process.exit(signal ? 1 : (status ?? 1));
 }

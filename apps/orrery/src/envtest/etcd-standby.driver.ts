@@ -37,7 +37,8 @@ export class EtcdStandby {
 
   /** Rejects when the port cannot be bound. */
   async start(): Promise<void> {
-    await once(this.server.listen(hostAndPort(this.offer.listen)), 'listening');
+    // Without `exclusive`, Node would load its cluster module.
+    await once(this.server.listen({ ...hostAndPort(this.offer.listen), exclusive: true }), 'listening');
     this.isOffered = publishOffer(this.offer);
     process.once('exit', () => this.withdraw());
   }
