@@ -3,7 +3,6 @@ import { decodeProtobuf, encodeProtobuf } from '@orrery/api';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { type RawAnswer, startCluster, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
-import { repetitions } from '../../tools/test/rotation.ts';
 import { pathOf } from './contract/faces/face.ts';
 import { sampleOf } from './contract/samples.ts';
 import { Choices } from './every-kind/choices.ts';
@@ -13,9 +12,7 @@ import { type Mutation, mutated, mutations } from './every-kind/mutation.ts';
 
 /** Another history: `ORRERY_SEED=… ORRERY_RUNS=…`. A failure names the seed and the path that lead there again. */
 const seed = Number(process.env.ORRERY_SEED ?? 20_260_101);
-const numRuns = Number(
-  process.env.ORRERY_RUNS ?? (process.env.ORRERY_TEST_LONG === undefined ? repetitions(3, 12) : 40),
-);
+const numRuns = Number(process.env.ORRERY_RUNS ?? (process.env.ORRERY_TEST_LONG === undefined ? 12 : 40));
 
 /** How often a refused object is mended and sent again. */
 const roundsMax = 8;
