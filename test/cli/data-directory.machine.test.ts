@@ -1,3 +1,4 @@
+/** @rotates unusual hosts */
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { succeeded } from '../support/orrery-command.ts';
 import { TestMachine } from '../support/test-machine.ts';

@@ -1,4 +1,7 @@
-/** @needs dockerd, kubectl */
+/**
+ * @needs dockerd, kubectl
+ * @rotates deployments
+ */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { TestMachine } from '../support/test-machine.ts';
 import { DeployedCluster } from './deployed-cluster.ts';

@@ -1,4 +1,4 @@
-/** @rotates deployments on Orrery */
+/** @rotates deployments */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { repository, succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';

@@ -1,4 +1,7 @@
-/** @needs linux, kubectl, setsid */
+/**
+ * @needs linux, kubectl, setsid
+ * @rotates scenarios of explore
+ */
 import { execFileSync } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** @needs linux, go */
+/**
+ * @needs linux, go
+ * @rotates scenarios of explore
+ */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** @needs linux, go */
+/**
+ * @needs linux, go
+ * @rotates scenarios of explore
+ */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';

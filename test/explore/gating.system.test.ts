@@ -1,4 +1,7 @@
-/** @needs linux */
+/**
+ * @needs linux
+ * @rotates scenarios of explore
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, jest } from '@jest/globals';

@@ -1,4 +1,7 @@
-/** @needs linux, kubectl, unshare, nsenter, ip, mount, hostname */
+/**
+ * @needs linux, kubectl, unshare, nsenter, ip, mount, hostname
+ * @rotates scenarios of explore
+ */
 import { once } from 'node:events';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,4 +1,7 @@
-/** @needs linux, go */
+/**
+ * @needs linux, go
+ * @rotates scenarios of explore
+ */
 import { afterAll, beforeAll, it, jest } from '@jest/globals';
 import { create, Explorer, note, operatorsDirectory } from './explorer.ts';
 

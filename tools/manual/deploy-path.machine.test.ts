@@ -1,4 +1,4 @@
-/** @rotates deployments on Orrery */
+/** @rotates deployments */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { TestMachine } from '../../test/support/test-machine.ts';
 import { pageTimeoutMs, Reader } from './reader.ts';

@@ -1,3 +1,4 @@
+/** @rotates campaigns with real faults */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { repetitions } from '../../../tools/test/rotation.ts';

@@ -1,3 +1,4 @@
+/** @rotates campaigns with real faults */
 import { expect, it, jest } from '@jest/globals';
 import { CommandSubject } from './command-subject.ts';
 import { sequenceTimeoutMs } from './random-sequences.ts';

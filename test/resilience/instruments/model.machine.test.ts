@@ -1,4 +1,7 @@
-/** @needs nats-server */
+/**
+ * @needs nats-server
+ * @rotates campaigns with real faults
+ */
 
 import { repetitions } from '../../../tools/test/rotation.ts';
 import { onTheCommandLine } from './random-sequences.ts';

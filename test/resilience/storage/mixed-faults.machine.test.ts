@@ -1,4 +1,4 @@
-/** @rotates storage campaigns */
+/** @rotates campaigns with real faults */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { SeededRandom, SystemTimers } from '@orrery/runtime';
 import { campaignSeed, faultsCount } from './campaign-size.ts';

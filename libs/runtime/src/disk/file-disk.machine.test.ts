@@ -1,3 +1,4 @@
+/** @rotates unusual hosts */
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
