@@ -1,11 +1,13 @@
-import { asGrpcError, GrpcCode, GrpcError } from './grpc-error.ts';
+import type { Headers } from '../hpack/header-decoder.ts';
+import type { ServerStream } from '../http2/server-stream.ts';
+import { asGrpcError, GrpcCode } from './grpc-error.ts';
 import type { GrpcCall, GrpcHandler, GrpcObserver } from './grpc-handlers.ts';
 import { MessageReader } from './message-reader.ts';
-import type { ServerStream } from './server-stream.driver.ts';
 import { errorTrailers, OK_TRAILERS } from './status-headers.ts';
 
 export interface CallParts {
   readonly stream: ServerStream;
+  readonly headers: Headers;
   readonly path: string;
   readonly requestBytesMax: number;
   readonly observe: GrpcObserver;
@@ -16,6 +18,8 @@ export interface CallParts {
 /** What calls of both kinds have. */
 export abstract class Call implements GrpcCall {
   protected readonly reader: MessageReader;
+  /** The answer has begun, so that an error can only come behind it. */
+  protected begun = false;
   #abort: AbortController | undefined;
   #isOver = false;
 
@@ -26,25 +30,17 @@ export abstract class Call implements GrpcCall {
     this.reader = new MessageReader(parts.requestBytesMax);
   }
 
-  /** Begins to read the request. */
-  abstract start(): void;
-
   header(name: string): string | undefined {
-    return this.parts.stream.header(name);
+    return this.parts.headers.get(name);
   }
 
   /** Made only where a handler asks for it: most calls are over before anybody could give up. */
   get signal(): AbortSignal {
     if (this.#abort === undefined) {
       this.#abort = new AbortController();
-      if (this.#isOver) this.#abort.abort();
+      if (this.#isOver || this.parts.stream.isGone) this.#abort.abort();
     }
     return this.#abort.signal;
-  }
-
-  /** The server stops: the client is told to go elsewhere, the handler that the call is over. */
-  turnAway(): void {
-    this.endWith(new GrpcError(GrpcCode.unavailable, 'the server is stopping'));
   }
 
   protected get isOver(): boolean {
@@ -54,9 +50,9 @@ export abstract class Call implements GrpcCall {
   /** Ends the call for the client, well or with an error; later ends change nothing. */
   protected endWith(error?: unknown): void {
     if (this.#isOver) return;
-    const { stream } = this.parts;
     const failure = error === undefined ? undefined : asGrpcError(error);
-    stream.end(failure === undefined ? OK_TRAILERS : errorTrailers(failure, !stream.hasBegun));
+    const trailers = failure === undefined ? OK_TRAILERS : errorTrailers(failure, !this.begun);
+    this.parts.stream.sendTrailers(trailers);
     this.over(failure?.code ?? GrpcCode.ok);
   }
 

@@ -10,6 +10,11 @@ export class MessageReader {
 
   constructor(private readonly messageBytesMax: number) {}
 
+  /** Bytes of a message that is not complete. */
+  get pendingBytes(): number {
+    return this.#bytes;
+  }
+
   /** The messages that `data` completes. Throws `GrpcError`. */
   read(data: Buffer): Uint8Array[] {
     this.#parts.push(data);

@@ -1,31 +1,35 @@
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, createServer as createPlainServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type SecureContextOptions, Server as TlsServer } from 'node:tls';
-import type { Call } from './call.ts';
-import { ClientOpening } from './client-opening.ts';
+import type { Headers } from '../hpack/header-decoder.ts';
+import { encodeHeaders } from '../hpack/header-encoder.ts';
+import { PREFACE } from '../http2/frame.ts';
+import { ServerConnection } from '../http2/server-connection.ts';
+import type { ServerStream, StreamListener } from '../http2/server-stream.ts';
 import { GrpcCode, GrpcError } from './grpc-error.ts';
 import type { GrpcServer, GrpcServerOptions, GrpcServerTls, HttpAnswer } from './grpc-handlers.ts';
-import { type Http2, openSession } from './http2-session.driver.ts';
-import { ServerStream } from './server-stream.driver.ts';
 import { errorTrailers } from './status-headers.ts';
 import { StreamCall } from './stream-call.ts';
 import { UnaryCall } from './unary-call.ts';
 
 /** Calls whose handlers are at work, of all connections; more are refused. */
 const CALLS_MAX = 65_536;
+/** Bytes that wait for a socket; a client that lets more gather is cut off. */
+const SOCKET_BYTES_MAX = 64 * 1024 * 1024;
+/** What leaves at once and is not more is put into one piece. */
+const CONCATENATED_BYTES_MAX = 256 * 1024;
 const KEEP_ALIVE_MS = 30_000;
 /** Connections at once; more are closed as they come. */
 const CONNECTIONS_MAX = 16_384;
 /** So long a server that stops waits for clients to take what was answered. */
 const FAREWELL_MS = 1_000;
 const TEXT = 'text/plain; charset=utf-8';
-
-const ignore = (): void => undefined;
+/** For requests whose body is of no interest. */
+const DEAF: StreamListener = { data: () => {}, end: () => {}, reset: () => {}, sent: () => {} };
 
 /** Serves gRPC and plain HTTP on one port, as etcd does. Rejects when the port cannot be had. */
 export async function serveGrpc(options: GrpcServerOptions): Promise<GrpcServer> {
-  const server = new Listener(options, await import('node:http2'));
+  const server = new Listener(options);
   const address = await server.listen();
   return { address, renewCertificates: (tls) => server.renewCertificates(tls), stop: () => server.stop() };
 }
@@ -33,15 +37,13 @@ export async function serveGrpc(options: GrpcServerOptions): Promise<GrpcServer>
 class Listener {
   readonly #server: Server;
   readonly #http1 = createHttpServer((request, response) => void this.#answerHttp1(request, response));
-  /** A socket has no session as long as it speaks no HTTP/2. */
-  readonly #connections = new Map<Socket, ServerHttp2Session | undefined>();
-  readonly #calls = new Set<Call>();
+  /** A connection is `undefined` as long as it speaks no HTTP/2. */
+  readonly #connections = new Map<Socket, ServerConnection | undefined>();
+  readonly #streamCalls = new Set<StreamCall>();
+  #calls = 0;
   #stopped: Promise<void> | undefined;
 
-  constructor(
-    private readonly options: GrpcServerOptions,
-    private readonly http2: Http2,
-  ) {
+  constructor(private readonly options: GrpcServerOptions) {
     const { tls } = options;
     this.#server = tls === undefined ? createPlainServer((socket) => this.#meet(socket)) : this.#newTlsServer(tls);
     this.#server.maxConnections = CONNECTIONS_MAX;
@@ -79,13 +81,13 @@ class Listener {
     return this.#stopped;
   }
 
-  /** Calls are told at once; what was answered still leaves. */
+  /** Streams are told at once; what was answered still leaves. */
   async #stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const call of this.#calls) call.turnAway();
-    for (const [socket, session] of this.#connections) {
-      if (session === undefined) socket.destroy();
-      else session.close();
+    for (const call of this.#streamCalls) call.turnAway();
+    for (const [socket, connection] of this.#connections) {
+      if (connection === undefined) socket.destroy();
+      else connection.end();
     }
     const patience = setTimeout(() => {
       for (const socket of this.#connections.keys()) socket.destroy();
@@ -100,53 +102,74 @@ class Listener {
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     this.#connections.set(socket, undefined);
     socket.on('error', () => socket.destroy());
-    socket.on('close', () => this.#connections.delete(socket));
-    const opening = new ClientOpening(socket);
+    socket.on('close', () => {
+      this.#connections.get(socket)?.lost();
+      this.#connections.delete(socket);
+    });
+    let first = Buffer.alloc(0);
     const look = (chunk: Buffer): void => {
-      const handover = opening.read(chunk);
-      if (handover === undefined) return;
-      socket.off('data', look).pause().unshift(handover.bytes);
-      if (handover.protocol === 'http2') this.#speakHttp2(socket);
-      else this.#speakHttp1(socket);
+      first = Buffer.concat([first, chunk]);
+      const seen = Math.min(first.length, PREFACE.length);
+      const isHttp2 = first.subarray(0, seen).equals(PREFACE.subarray(0, seen));
+      if (isHttp2 && seen < PREFACE.length) return;
+      socket.off('data', look);
+      if (isHttp2) this.#speakHttp2(socket, first);
+      else this.#speakHttp1(socket, first);
     };
     socket.on('data', look);
   }
 
-  #speakHttp1(socket: Socket): void {
+  #speakHttp1(socket: Socket, first: Buffer): void {
+    socket.pause();
+    socket.unshift(first);
     this.#http1.emit('connection', socket);
     socket.resume();
   }
 
-  #speakHttp2(socket: Socket): void {
-    const session = openSession(this.http2, socket);
-    this.#connections.set(socket, session);
-    session.on('stream', (stream, headers) => this.#accept(stream, headers));
+  #speakHttp2(socket: Socket, first: Buffer): void {
+    const connection = new ServerConnection({
+      send: (parts) => {
+        writeTogether(socket, parts);
+        if (socket.writableLength > SOCKET_BYTES_MAX) socket.destroy();
+      },
+      close: () => socket.end(() => socket.destroy()),
+      accept: (stream, headers) => this.#accept(stream, headers),
+      defer: (work) => process.nextTick(work),
+    });
+    this.#connections.set(socket, connection);
+    socket.on('data', (chunk: Buffer) => connection.receive(chunk));
+    connection.receive(first);
   }
 
-  #accept(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
-    // A reset with an error code is an error to Node; a call learns of it as of any reset.
-    stream.on('error', ignore);
-    if (stream.closed) return;
-    const { ':method': method = 'GET', ':path': path = '' } = headers;
-    const isGrpc = method !== 'HEAD' && headers['content-type']?.startsWith('application/grpc');
-    if (isGrpc) this.#startCall(new ServerStream(stream, headers), path);
-    else void this.#answerHttp2(stream, method, path);
-  }
-
-  #startCall(stream: ServerStream, path: string): void {
-    const { handlers, requestBytesMax, observe } = this.options;
-    const handler = handlers.get(path);
-    if (handler === undefined) {
-      reject(stream, GrpcCode.unimplemented, this.#unknown(path));
-    } else if (this.#calls.size >= CALLS_MAX) {
-      reject(stream, GrpcCode.resourceExhausted, 'grpc: too many calls at once');
-    } else {
-      const parts = { stream, path, requestBytesMax, observe, onFinished: () => void this.#calls.delete(call) };
-      const call: Call =
-        handler.kind === 'unary' ? new UnaryCall(parts, handler.handle) : new StreamCall(parts, handler.handle);
-      this.#calls.add(call);
-      call.start();
+  #accept(stream: ServerStream, headers: Headers): StreamListener {
+    const path = headers.get(':path') ?? '';
+    if (!headers.get('content-type')?.startsWith('application/grpc')) {
+      void this.#answerHttp2(stream, headers.get(':method') ?? 'GET', path);
+      return DEAF;
     }
+    const handler = this.options.handlers.get(path);
+    if (handler === undefined) return refused(stream, new GrpcError(GrpcCode.unimplemented, this.#unknown(path)));
+    if (this.#calls >= CALLS_MAX) {
+      return refused(stream, new GrpcError(GrpcCode.resourceExhausted, 'grpc: too many calls at once'));
+    }
+    this.#calls++;
+    const { requestBytesMax, observe } = this.options;
+    const parts = { stream, headers, path, requestBytesMax, observe };
+    if (handler.kind === 'unary') {
+      return new UnaryCall({ ...parts, onFinished: () => this.#calls-- }, handler.handle);
+    }
+    const call: StreamCall = new StreamCall({
+      ...parts,
+      onFinished: () => {
+        this.#calls--;
+        this.#streamCalls.delete(call);
+      },
+    });
+    this.#streamCalls.add(call);
+    // Only then, because the handler may send at once.
+    stream.listener = call;
+    void call.run(handler.handle);
+    return call;
   }
 
   #unknown(path: string): string {
@@ -161,13 +184,18 @@ class Listener {
     response.writeHead(status, { 'content-type': contentType }).end(request.method === 'HEAD' ? '' : body);
   }
 
-  async #answerHttp2(stream: ServerHttp2Stream, method: string, path: string): Promise<void> {
-    stream.resume();
+  async #answerHttp2(stream: ServerStream, method: string, path: string): Promise<void> {
     const { status, contentType, body } = await this.#httpAnswer(method, path);
-    if (stream.closed) return;
-    stream.respond({ ':status': status, 'content-type': contentType });
-    // Node has ended a response that can have no body.
-    if (!stream.writableEnded) stream.end(body);
+    const head = [
+      [':status', String(status)],
+      ['content-type', contentType],
+    ] as const;
+    if (body === '' || method === 'HEAD') {
+      stream.sendTrailers(encodeHeaders(head));
+      return;
+    }
+    stream.sendHeaders(encodeHeaders(head));
+    stream.sendLastData(Buffer.from(body));
   }
 
   async #httpAnswer(method: string, url: string): Promise<HttpAnswer> {
@@ -184,6 +212,19 @@ function secureContext({ cert, key, clientCa }: GrpcServerTls): SecureContextOpt
   return { cert, key, ...(clientCa !== undefined && { ca: clientCa }) };
 }
 
-function reject(stream: ServerStream, code: GrpcCode, message: string): void {
-  stream.end(errorTrailers(new GrpcError(code, message), true));
+/** Small parts in one piece, large ones as they are: the system takes them from where they lie. */
+function writeTogether(socket: Socket, parts: readonly Uint8Array[]): void {
+  const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+  if (bytes <= CONCATENATED_BYTES_MAX) {
+    socket.write(parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts, bytes));
+    return;
+  }
+  socket.cork();
+  for (const part of parts) socket.write(part);
+  socket.uncork();
+}
+
+function refused(stream: ServerStream, error: GrpcError): StreamListener {
+  stream.sendTrailers(errorTrailers(error, true));
+  return DEAF;
 }

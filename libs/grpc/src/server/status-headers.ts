@@ -1,14 +1,23 @@
+import { encodeHeaders } from '../hpack/header-encoder.ts';
 import type { GrpcError } from './grpc-error.ts';
-import type { ResponseHeaders } from './server-stream.driver.ts';
 
-/** Headers that begin a response. */
-export const RESPONSE_HEAD: ResponseHeaders = { ':status': 200, 'content-type': 'application/grpc' };
+const HEAD = [
+  [':status', '200'],
+  ['content-type', 'application/grpc'],
+] as const;
+
+/** Header block that begins a response. */
+export const RESPONSE_HEAD = encodeHeaders(HEAD);
 /** Trailers of a call that went well. */
-export const OK_TRAILERS: ResponseHeaders = { 'grpc-status': '0' };
+export const OK_TRAILERS = encodeHeaders([['grpc-status', '0']]);
 
 /** Trailers of a failed call; with `alone` also what begins a response, where nothing has been sent before. */
-export function errorTrailers(error: GrpcError, alone: boolean): ResponseHeaders {
-  return { ...(alone && RESPONSE_HEAD), 'grpc-status': error.code, 'grpc-message': percentEncoded(error.message) };
+export function errorTrailers(error: GrpcError, alone: boolean): Buffer {
+  const status = [
+    ['grpc-status', String(error.code)],
+    ['grpc-message', percentEncoded(error.message)],
+  ] as const;
+  return encodeHeaders(alone ? [...HEAD, ...status] : status);
 }
 
 /** As the gRPC protocol wants texts: printable ASCII as it is, everything else (and `%`) as UTF-8 bytes in hexadecimal. */

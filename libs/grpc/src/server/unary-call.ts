@@ -1,8 +1,8 @@
+import type { StreamListener } from '../http2/server-stream.ts';
 import { Call, type CallParts } from './call.ts';
 import { GrpcCode, GrpcError } from './grpc-error.ts';
 import type { UnaryHandler } from './grpc-handlers.ts';
 import { frameMessage } from './message-reader.ts';
-import type { StreamListener } from './server-stream.driver.ts';
 import { RESPONSE_HEAD } from './status-headers.ts';
 
 /** Collects the one message of a call, has it handled and answers. */
@@ -17,10 +17,6 @@ export class UnaryCall extends Call implements StreamListener {
     super('unary', parts);
   }
 
-  start(): void {
-    this.parts.stream.listen(this);
-  }
-
   data(data: Buffer): void {
     if (this.isOver) return;
     try {
@@ -29,6 +25,8 @@ export class UnaryCall extends Call implements StreamListener {
           throw new GrpcError(GrpcCode.internal, 'grpc: a second message in a unary call');
         this.#request = message;
       }
+      // What fits into one window needs no more room.
+      if (this.reader.pendingBytes > 0) this.parts.stream.consumed(data.length);
     } catch (error) {
       this.#refuse(error);
     }
@@ -45,13 +43,16 @@ export class UnaryCall extends Call implements StreamListener {
     if (!this.#handling) this.parts.onFinished();
   }
 
+  sent(): void {}
+
   async #answer(request: Uint8Array): Promise<void> {
     const { stream, onFinished } = this.parts;
     this.#handling = true;
     try {
       const answer = await this.handle(request, this);
-      stream.begin(RESPONSE_HEAD);
-      for (const part of frameMessage(answer)) stream.send(part);
+      this.begun = true;
+      stream.sendHeaders(RESPONSE_HEAD);
+      for (const part of frameMessage(answer)) stream.sendData(part);
       this.endWith();
     } catch (error) {
       this.endWith(error);
