@@ -1,6 +1,6 @@
 import type { BlockEntry } from './segment-index.ts';
 
-/** A diagnosis of 5,000 pods reads about 150 MB. */
+/** Room for the blocks that a diagnosis of several thousand pods reads. */
 const defaultBytesMax = 256 * 1024 * 1024;
 
 interface CachedBlock {
