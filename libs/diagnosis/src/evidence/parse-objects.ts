@@ -1,7 +1,8 @@
 import type { ApiObject, Pod } from '@orrery/api/objects';
-import { type ObjectVersion, objectOf } from '@orrery/history';
+import type { ObjectVersion } from '@orrery/history';
 import { builtInKindOf, resourceText } from '../view/resource-kinds.ts';
 import type { Reading } from './cluster-source.ts';
+import { lazyObjectOf } from './lazy-object.ts';
 
 const normalType = Buffer.from('"type":"Normal"');
 const aboutPod = Buffer.from('"kind":"Pod"');
@@ -11,7 +12,7 @@ export function parseObjects(versions: readonly ObjectVersion[]): Omit<Reading, 
   const objects: ApiObject[] = [];
   const encrypted = new Map<string, ObjectVersion>();
   const add = (version: ObjectVersion): void => {
-    const object = objectOf(version);
+    const object = lazyObjectOf(version);
     if (object) objects.push(object);
     else encrypted.set(resourceText(version), version);
   };
