@@ -33,7 +33,12 @@ export const debianPackages = [
     why: 'the API tests run on a real etcd too, and storage is compared with it',
   },
   { name: 'etcd-client', program: 'etcdctl', for: 'test', why: "storage answers etcd's own command line" },
-  { name: 'chromium', program: 'chromium', for: 'test', why: 'the browser tests of the dashboard' },
+  {
+    name: 'chromium-headless-shell',
+    program: 'chromium-headless-shell',
+    for: 'test',
+    why: 'the browser tests of the dashboard',
+  },
   {
     name: 'prometheus',
     program: 'promtool',

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
+import { chromiumPath } from '../screenshot/chromium.ts';
 import { onPath } from '../setup/on-path.mjs';
 
 const capabilityBits = { NET_ADMIN: 12n, SYS_ADMIN: 21n };
@@ -16,7 +17,8 @@ function probe(need: string): string | undefined {
   if (need === 'linux') return existsSync('/proc/self/status') ? undefined : 'not Linux with /proc';
   if (need === 'root')
     return hostLack('linux') ?? rootLack(process.getuid?.(), readFileSync('/proc/self/status', 'utf8'));
-  return onPath(need) ? undefined : `${need} is not on PATH`;
+  const path = need === 'chromium' ? chromiumPath() : onPath(need);
+  return path ? undefined : `${need} is not on PATH`;
 }
 
 /** Root in an ordinary container has user 0, but may neither mount nor change the network. */
