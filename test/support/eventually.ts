@@ -5,6 +5,7 @@ type Condition = () => Promise<boolean>;
 
 const virtualSecondsMax = 180;
 const realTimeoutMs = 90_000;
+const backoffMaxMs = 900;
 const timers = new SystemTimers();
 
 /**
@@ -29,12 +30,14 @@ async function inRealTime(description: string, condition: Condition): Promise<vo
   const deadline = performance.now() + realTimeoutMs;
   for (;;) {
     let cause: unknown;
+    const start = performance.now();
     try {
       if (await condition()) return;
     } catch (error) {
       cause = error;
     }
     if (performance.now() > deadline) throw new Error(`not within ${realTimeoutMs} ms: ${description}`, { cause });
-    await timers.sleep(100);
+    // An attempt that starts a process would otherwise take the CPU from what it waits for.
+    await timers.sleep(100 + Math.min(2 * (performance.now() - start), backoffMaxMs));
   }
 }

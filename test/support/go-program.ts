@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { builtOnce } from '../../tools/test/built-once.ts';
 import { repository, run, succeeded } from './orrery-command.ts';
@@ -8,9 +9,17 @@ const buildTimeoutMs = 1_200_000;
 /** The binary of `go build` or `go test -c` for a directory. It is built once for all test files, with this process's caches of Go. */
 export async function goProgram(directory: string, verb: 'build' | 'test', ...flags: string[]): Promise<string> {
   const args = ['-C', directory, verb, '-buildvcs=false', '-ldflags=-s -w', ...flags];
-  const inputs = [directory, 'clients/go', 'test/explore/operators', 'apps/orrery/go-clock'];
+  const inputs = [
+    directory,
+    'clients/go',
+    'examples/controller-runtime',
+    'test/explore/operators',
+    'apps/orrery/go-clock',
+  ];
+  // One compiler for each core, with one thread each, takes less CPU time than compilers that compete for all cores.
+  const options = { env: { ...process.env, GOMAXPROCS: '1' }, timeoutMs: buildTimeoutMs };
   const built = await builtOnce({ kind: 'go', inputs, settings: args }, async (output) =>
-    succeeded(await run('go', [...args, '-o', join(output, 'program')], { timeoutMs: buildTimeoutMs })),
+    succeeded(await run('go', [...args, `-p=${availableParallelism()}`, '-o', join(output, 'program')], options)),
   );
   return join(built, 'program');
 }

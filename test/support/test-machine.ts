@@ -114,7 +114,7 @@ export class TestMachine {
 
 /** A script that repeats a command until it succeeds: nothing tells a client when a node has written its rules. */
 export function retried(command: string): string {
-  return `end=$(($(date +%s) + 40)); until ${command}; do [ $(date +%s) -lt $end ] || exit 1; sleep 0.1; done`;
+  return `end=$(($(date +%s) + 40)); until ${command}; do [ $(date +%s) -lt $end ] || exit 1; sleep 0.4; done`;
 }
 
 /** A command that succeeds where the packets for a page are dropped. */

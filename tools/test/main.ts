@@ -7,6 +7,7 @@
  *   node tools/test/main.ts --project DIRECTORY             what CI runs of that directory's tests, on the product as it is built: Nx's `test` target
  *
  * Tests that need more than this host has are skipped (`needs.ts`); with `ORRERY_TEST_SKIPS=fail`, as in CI, they count as failed.
+ * `ORRERY_TEST_BUILT=1` skips the build, which the run before has made of the same sources.
  */
 import { useCondaPackages } from '../setup/conda-packages.mjs';
 import { npmCommand } from '../setup/npm-command.mjs';
@@ -36,7 +37,7 @@ const jestOptions = firstOption < 0 ? [] : words.splice(firstOption);
 const plans = chosenPlans(words);
 process.stderr.write(`seed ${provideSeed()}, ${workers} workers\n`);
 const outcomes = await returningFilesToCaller(process.cwd(), async () => {
-  const done = project === undefined ? await build() : [];
+  const done = project === undefined && !process.env.ORRERY_TEST_BUILT ? await build() : [];
   // Without the product there is nothing to test, and one cause would be reported a thousand times.
   if (done.some(({ failed }) => failed > 0)) return done;
   for (const plan of plans) done.push(...(await Promise.all(plan.rows.map(runRow))).flat());
