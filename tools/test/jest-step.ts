@@ -87,12 +87,13 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
   }
 }
 
-/** Of a whole file, because its tests may share a cluster and build on each other. */
+/** Of a whole file, because its tests may be the steps of a scenario. */
 export function rerunCommand({ tier, variables }: Pick<JestStep, 'tier' | 'variables'>, path?: string): string {
-  const { ORRERY_TEST_SEED, ORRERY_TEST_ROTATION } = process.env;
+  const { ORRERY_TEST_SEED, ORRERY_TEST_ROTATION, ORRERY_TEST_ORDER } = process.env;
   const assignments = Object.entries({
     ORRERY_TEST_SEED,
     ...(ORRERY_TEST_ROTATION && { ORRERY_TEST_ROTATION }),
+    ...(ORRERY_TEST_ORDER && { ORRERY_TEST_ORDER }),
     ...variables,
   });
   const words = [...assignments.map((pair) => pair.join('=')), commands[tier ?? 'any']];

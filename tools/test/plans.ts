@@ -16,6 +16,7 @@ const deployments = /test\/controllers\/workloads\/deployments/;
 const campaigns = /test\/resilience\/storage\/(killed-members|mixed-faults|partitions)/;
 const overProtobuf = { ORRERY_TEST_OBJECTS: 'protobuf' };
 const onEtcd = { ORRERY_TEST_STORAGE: 'etcd' };
+const reversed = { ORRERY_TEST_ORDER: 'reverse' };
 const long = { ORRERY_TEST_LONG: '1' };
 
 /** All that a tier runs. The long tier runs every file, whole. */
@@ -24,6 +25,7 @@ export function planOfTier(tier: Tier, files: readonly string[]): Plan {
   if (tier === 'long') {
     const steps: JestStep[] = [
       { name: 'whole', files, variables: long },
+      { name: 'reversed', files: files.filter((path) => !tiersOfFile(path).includes('long')), variables: reversed },
       {
         name: 'on etcd',
         files: matching(/test\/api\//, /test\/security\/access\//).filter(isPlain),

@@ -12,6 +12,7 @@ import { hostLack } from './host.ts';
 import { needsOfFile, sharesHost, skipUnmet } from './needs.ts';
 import { takeLock } from './process-lock.ts';
 import { rotateTests } from './rotation.ts';
+import { orderTests } from './test-order.ts';
 import { keepTier, tiersOfFile } from './tiers.ts';
 
 const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
@@ -31,6 +32,7 @@ export default class ProductEnvironment extends TestEnvironment {
     super(config, context);
     this.meter = meter;
     const text = readFileSync(context.testPath, 'utf8');
+    this.text = text;
     this.tiers = tiersOfFile(context.testPath, text);
     this.needs = needsOfFile(context.testPath, text, process.env.ORRERY_TEST_STORAGE);
     this.sharesHost = sharesHost(context.testPath, text);
@@ -63,6 +65,7 @@ export default class ProductEnvironment extends TestEnvironment {
       if (tier !== undefined) keepTier(state.rootDescribeBlock, tier, this.tiers);
       this.rotatedCount = rotateTests(state.rootDescribeBlock);
       skipUnmet(state.rootDescribeBlock, this.needs, hostLack);
+      orderTests(state.rootDescribeBlock, this.text);
     }
     if (name !== 'test_done') return;
     for (const error of test.errors.flat())

@@ -56,6 +56,13 @@ describe('tagged tests', () => {
   });
 });
 
+it('a variation runs for one seed of its period, and in a whole run', () => {
+  const leftOut = (env: Record<string, string>) =>
+    rotateTests({ name: '', children: [{ name: 'always' }, { name: 'variation [1 in 3]' }] }, env);
+  expect([7, 8, 9].map((seed) => leftOut(seeded(seed))).sort()).toEqual([0, 1, 1]);
+  expect(wholeRuns.map(leftOut)).toEqual([0, 0]);
+});
+
 it('one of the files that rotate under a name runs, and every other file', () => {
   const texts = {
     a: '/** @rotates tools */',

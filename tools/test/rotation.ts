@@ -3,6 +3,7 @@
  * `ORRERY_TEST_ROTATION=off`. What is the only test of a feature never rotates.
  *
  *   tests or blocks   `[2 of NAME]` in their titles: two of the file's with that name run
+ *   one variation     `[1 in 4]` in the title of a test or block: it runs for one seed in four
  *   whole files       `@rotates NAME` in the comment at their very top: one of the files with that name runs
  *   a test's inputs   `share(items, 2)`, and `repetitions(2, 10)`
  */
@@ -27,6 +28,11 @@ export function share<Item>(items: readonly Item[], count: number, name = '', en
   return items.filter((_, index) => ((index + offset) * count) % length < count);
 }
 
+/** True for one seed in `period`. */
+export function hasTurn(name: string, period: number, env: Environment = process.env): boolean {
+  return share([...Array(period).keys()], 1, name, env).includes(0);
+}
+
 /** Removes the tests and blocks that are not this seed's. Returns how many tests those are. */
 export function rotateTests(root: TestNode, env: Environment = process.env): number {
   const tagOf = ({ name }: TestNode) => /\[(\d+) of ([^\]]+)\]/.exec(name);
@@ -38,7 +44,8 @@ export function rotateTests(root: TestNode, env: Environment = process.env): num
   for (const [name = '', nodes] of Map.groupBy(left, (node) => tagOf(node)?.[2]))
     for (const node of share(nodes, Number(nodes[0] && tagOf(nodes[0])?.[1]), name, env)) left.delete(node);
   const stays = (node: TestNode): boolean => {
-    if (left.has(node)) return false;
+    const [, period = 1] = /\[1 in (\d+)\]/.exec(node.name) ?? [];
+    if (left.has(node) || !hasTurn(node.name, Number(period), env)) return false;
     if (node.children === undefined || node.children.length === 0) return true;
     node.children = node.children.filter(stays);
     return node.children.length > 0;

@@ -44,7 +44,10 @@ describe('the tiers', () => {
   ] as const)('divide a file: %s runs its own tests, and says how to rerun them', (tier, command, words) => {
     const { failures, skipped, stdout } = runFixtures('two-tiers', tier);
     const subject = 'tools/test/testdata/two-tiers.fixture.ts';
-    const rerun = `ORRERY_TEST_SEED=${process.env.ORRERY_TEST_SEED} ${command} -- ${subject}`;
+    const variables = ['ORRERY_TEST_SEED', 'ORRERY_TEST_ROTATION', 'ORRERY_TEST_ORDER'].filter(
+      (name) => process.env[name],
+    );
+    const rerun = `${variables.map((name) => `${name}=${process.env[name]}`).join(' ')} ${command} -- ${subject}`;
     expect(failures).toEqual([
       { subject, rerun, details: words.map((word) => expect.stringContaining(`ran ${word}`)) },
     ]);
