@@ -42,7 +42,7 @@ beforeAll(async () => {
 });
 afterAll(() => user.leave());
 
-describe('the control commands', () => {
+describe('the control commands [ordered]', () => {
   it('advance the clock, as kubectl does, and a restore resets objects and time', async () => {
     await kubectl('create', 'cronjob', 'tick', '--image=tick', '--schedule=@every 5m');
     await kubectl('delete', 'deployment', 'web');
@@ -94,7 +94,7 @@ describe('the control commands', () => {
     expect(await kubectl(...pods)).toBe(savedPods);
   });
 
-  it('fork a saved snapshot, with the add-ons of the original', async () => {
+  it('fork a saved snapshot, with the add-ons of the original [1 in 3]', async () => {
     const inFork = `--kubeconfig=${JSON.parse(await dev('fork', 'saved', '--snapshot=base', '--json')).kubeconfig}`;
     await kubectl(inFork, 'create', 'service', 'loadbalancer', 'web', '--tcp=80');
     await user.orrery('settle', '--name=saved');
@@ -186,7 +186,7 @@ describe('the control commands', () => {
     expect(await dev('time', 'now')).toMatch(/^2031-01-01T00:1/);
   });
 
-  it('reset separate processes, and say why their clock cannot be changed [needs nats-server]', async () => {
+  it('reset separate processes, and say why their clock cannot be changed [needs nats-server] [1 in 3]', async () => {
     const inApart = `--kubeconfig=${JSON.parse(await user.orrery('up', 'apart', '--processes', '--containers=simulated', '--json')).kubeconfig}`;
     const apart = (...args: string[]) => user.orrery(...args, '--name=apart');
     expect(await failure('time', 'advance', '1h', '--name=apart')).toContain('its services are separate processes');

@@ -1,4 +1,4 @@
-/** @rotates installers and toolchains */
+/** @rotates installers and campaigns */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const commandIn = (page: string, part: string): string =>
   new MarkdownPage(page).blocks('').find((block) => block.includes(part)) ?? 'false';
 
-it("the guide's line runs examples/controller-runtime through a Makefile that asks setup-envtest [needs go, make]", async () => {
+it("the guide's line runs examples/controller-runtime through a Makefile that asks setup-envtest [needs go, make] [1 of toolchains]", async () => {
   await compileControllerRuntime();
   const tool = 'sigs.k8s.io/controller-runtime/tools/setup-envtest@v0.24.1';
   await project.run('env', [`GOBIN=${folder}`, 'go', 'install', tool]);
@@ -45,7 +45,7 @@ it("the guide's line runs examples/controller-runtime through a Makefile that as
   expect(output).toContain('orrery: make started 1 Orrery API server (Kubernetes 1.36)');
 });
 
-it('the Go helper compiles with controller-runtime 0.19, and changes no version [needs go]', async () => {
+it('the Go helper compiles with controller-runtime 0.19, and changes no version [needs go] [1 of toolchains]', async () => {
   const old = join(folder, 'old');
   const inOld = (script: string) => project.run('sh', ['-ec', script], 'old');
   const moduleFiles = () => ['go.mod', 'go.sum'].map((name) => readFileSync(join(old, name), 'utf8'));
@@ -72,7 +72,7 @@ it('the Go helper compiles with controller-runtime 0.19, and changes no version 
   ).toBe(before[0]?.trim());
 });
 
-it('the test of examples/fabric8 passes [needs mvn]', async () => {
+it('the test of examples/fabric8 passes [needs mvn] [1 of toolchains]', async () => {
   project.copyExample('fabric8');
   expect(await project.run('mvn', ['--batch-mode', '--no-transfer-progress', 'test'], 'fabric8')).toContain(
     'Tests run: 1, Failures: 0',

@@ -1,4 +1,7 @@
-/** @needs kubectl, nats-server */
+/**
+ * @needs kubectl, nats-server
+ * @ordered
+ */
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -130,7 +133,7 @@ describe("a user's services on the in-memory bus", () => {
   });
 });
 
-describe('remembered, as processes on NATS', () => {
+describe('remembered, as processes on NATS [1 in 3]', () => {
   beforeAll(async () => {
     await orrery('down');
     await up(
@@ -171,7 +174,7 @@ it.each([
     'export default { name: "mine", module() { throw new Error("no database"); } };',
     /mine-1 did not start: no database/,
   ],
-])('explains why %s does not run', async (file, source, message) => {
+])('explains why %s does not run [2 of mistakes]', async (file, source, message) => {
   write('older/node_modules/orrery/package.json', '{ "version": "0.1.0" }');
   write(file, source);
   await expect(up('--data=failing', '--bus=memory', `--service=${file}`)).rejects.toThrow(message);

@@ -53,7 +53,7 @@ class Session {
   }
 }
 
-describe('the services of orrery up as mirror pods', () => {
+describe('the services of orrery up as mirror pods [ordered]', () => {
   const session = new Session();
   const { user } = session;
 
@@ -147,7 +147,7 @@ describe('the services of orrery up as mirror pods', () => {
   });
 });
 
-describe('mirror pods of services that are processes [needs nats-server]', () => {
+describe('mirror pods of services that are processes [needs nats-server] [1 in 3]', () => {
   const session = new Session();
 
   beforeAll(() => session.up('--bus=nats', '--processes'));
@@ -156,15 +156,18 @@ describe('mirror pods of services that are processes [needs nats-server]', () =>
     await session.user.leave();
   });
 
-  it.each(['scheduler-1', 'apiserver-1', 'nats'])('counts a restart after orrery kill %s', async (name) => {
-    await session.orrery('kill', name);
-    while (!(await session.units()).every(({ healthy }) => healthy));
-    const container = '{.status.containerStatuses[0]';
-    await session.watch(
-      `${container}.restartCount} ${container}.lastState.terminated.exitCode} ${container}.ready}`,
-      new RegExp(`^${name} 1 137 true$`, 'm'),
-    );
-  });
+  it.each(['scheduler-1', 'apiserver-1', 'nats'])(
+    'counts a restart after orrery kill %s [1 of services]',
+    async (name) => {
+      await session.orrery('kill', name);
+      while (!(await session.units()).every(({ healthy }) => healthy));
+      const container = '{.status.containerStatuses[0]';
+      await session.watch(
+        `${container}.restartCount} ${container}.lastState.terminated.exitCode} ${container}.ready}`,
+        new RegExp(`^${name} 1 137 true$`, 'm'),
+      );
+    },
+  );
 
   it("serves the log from the service's own file", async () => {
     expect(await session.kubectl('logs', 'controller-manager-1')).toContain('controllers started');

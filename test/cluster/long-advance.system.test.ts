@@ -45,7 +45,7 @@ function expectWithin(value: number | undefined, min: number, max: number): void
 describe.each([
   ['real time', { time: 'real' }],
   ['virtual time with skipIdle', { skipIdle: true, settings: { scheduler: { leaderElect: false } } }],
-] as const)('a long advance in %s', (_, time) => {
+] as const)('a long advance in %s [1 of clocks]', (_, time) => {
   it('skips heartbeats and steady probes, and leaves the cluster as if it had not', async () => {
     const cluster = await open(startCluster({ ...time, addOns: true, https: true }));
     const resources = { limits: { 'ephemeral-storage': '1Gi' } };

@@ -1,3 +1,4 @@
+/** @rotates large clusters */
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { run, succeeded } from '../support/orrery-command.ts';
 

@@ -1,4 +1,7 @@
-/** @needs linux, go */
+/**
+ * @needs linux, go
+ * @rotates scenarios of explore
+ */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Explorer, operatorsDirectory } from './explorer.ts';
 import { knownBugs } from './known-bugs.ts';

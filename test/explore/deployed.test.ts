@@ -37,7 +37,7 @@ it('restarts the operator of a chart in parallel trials, and does not compare it
   expect(report.stderr).not.toContain('one at a time');
 });
 
-it("reports a crash in plain mode, where the user's flag replaces the pod's", async () => {
+it("reports a crash in plain mode, where the user's flag replaces the pod's [1 in 3]", async () => {
   writeFileSync(join(user.home, 'my values.yaml'), `port: ${await freePort()}`);
   const flags = [
     '--deploy',
@@ -63,7 +63,7 @@ it("reports a crash in plain mode, where the user's flag replaces the pod's", as
   expect(findings[0]?.story).toContain("--deploy chart --values 'my values.yaml' --run-mode plain");
 });
 
-it('runs config/default with a Certificate and a local operand, and outlasts the loss of its node [needs go, etcd]', async () => {
+it('runs config/default with a Certificate and a local operand, and outlasts the loss of its node [needs go, etcd] [1 in 3]', async () => {
   await user.build(join(operatorsDirectory, 'quorum'), 'quorum');
   const file = { ...stepsOf(quorum, 'objects["Quorum default/db"].status.health == "healthy"'), nodes: 2 };
   const report = await user.report(
@@ -117,7 +117,7 @@ it.each([
   ],
   [['--deploy', 'chart', '--set', 'secret='], /helm template chart fails: .*name the Secret/],
   [['--deploy', 'none', '--set', 'a=b'], 'takes no --set'],
-])('says why %j cannot be deployed', async (flags, message) => {
+])('says why %j cannot be deployed [1 of mistakes]', async (flags, message) => {
   const { stderr, exitCode } = await user.explore(memos, ...flags, '--', './manager.mjs').ended;
   expect(stderr).toMatch(message);
   expect(exitCode).toBe(2);

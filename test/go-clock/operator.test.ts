@@ -1,6 +1,6 @@
 /**
  * @needs go, kubectl
- * @rotates installers and toolchains
+ * @rotates installers and campaigns
  */
 import { once } from 'node:events';
 import { cpSync, writeFileSync } from 'node:fs';

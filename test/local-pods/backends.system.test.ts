@@ -32,7 +32,7 @@ const server = `
 
 const modes = runModes('[needs unshare, nsenter, ip, mount, hostname]');
 
-describe.each(modes)('the API server and local pods %s', (_, runMode) => {
+describe.each(modes)('the API server and local pods %s [1 of modes]', (_, runMode) => {
   let cluster: TestCluster;
   let caBundle: string;
   let [secure, plain] = [0, 0];

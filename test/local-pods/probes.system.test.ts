@@ -21,7 +21,7 @@ const serveOnSignal = (port: number) =>
 
 const modes = runModes('[needs unshare, nsenter, ip, mount, hostname]');
 
-describe.each(modes)('probes of local pods %s', (_, runMode) => {
+describe.each(modes)('probes of local pods %s [1 of modes]', (_, runMode) => {
   let cluster: TestCluster;
   let directory: string;
 

@@ -16,7 +16,7 @@ const emptyDir = { volumes: [{ name: 'data', emptyDir: {} }] };
 
 const modes = runModes('[needs unshare, nsenter, ip, mount, hostname]');
 
-describe.each(modes)('local containers %s', (_, runMode) => {
+describe.each(modes)('local containers %s [1 of modes]', (_, runMode) => {
   const pods = new ProcessPods(runMode);
 
   function kubeconfig(): KubeConfig {

@@ -8,7 +8,7 @@ import { idle, isAlive, key, ProcessPods } from './process-pods.ts';
 
 const modes = runModes('[needs unshare, nsenter, ip, mount, hostname]');
 
-describe.each(modes)('restarts of local containers %s', (_, runMode) => {
+describe.each(modes)('restarts of local containers %s [1 of modes]', (_, runMode) => {
   const pods = new ProcessPods(runMode);
   const map = (image: string, script: string) => pods.cluster.mapImage(image, [pods.build(image, script)]);
   const logged = (name: string, text: string) => untilLogged(pods.cluster, name, new RegExp(text));

@@ -8,7 +8,7 @@ jest.setTimeout(60_000);
 
 const modes = runModes('[needs unshare, nsenter, ip, mount, hostname]');
 
-describe.each(modes)('simulated clients of local pods that run %s', (_, runMode) => {
+describe.each(modes)('simulated clients of local pods that run %s [1 of modes]', (_, runMode) => {
   let cluster: TestCluster;
   let port = 0;
 

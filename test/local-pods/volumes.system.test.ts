@@ -19,7 +19,7 @@ const listFiles = 'console.log(fs.readdirSync(".").join())';
 
 const modes = runModes('[needs unshare, nsenter, ip, mount, hostname]');
 
-describe.each(modes)('volumes of local pods %s', (_, runMode) => {
+describe.each(modes)('volumes of local pods %s [1 of modes]', (_, runMode) => {
   let cluster: TestCluster;
   let outside: string;
 

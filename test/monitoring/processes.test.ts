@@ -1,4 +1,7 @@
-/** @needs nats-server, prometheus, kubectl */
+/**
+ * @needs nats-server, prometheus, kubectl
+ * @rotates large clusters
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';

@@ -1,3 +1,7 @@
+/**
+ * @ordered
+ * @rotates unusual hosts
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';

@@ -1,4 +1,7 @@
-/** @needs crun */
+/**
+ * @needs crun
+ * @rotates unusual hosts
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -47,7 +50,7 @@ beforeAll(async () => {
 
 afterAll(() => machine.remove());
 
-describe('crun', () => {
+describe('crun [ordered]', () => {
   it('runs the pods of its RuntimeClass, and as the default handler those without one', async () => {
     expect(await ociRuntimeOf('default')).toMatch(/crun$/);
     expect(await ociRuntimeOf('crun')).toMatch(/crun$/);

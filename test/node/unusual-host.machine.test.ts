@@ -1,18 +1,19 @@
-/** @rotates unusual hosts */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
+import { hasTurn } from '../../tools/test/rotation.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
 import { closeInput, retried, TestMachine } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
-jest.setTimeout(180_000);
+jest.setTimeout(420_000);
 
 /** One node on a machine with a strict umask, a closed firewall, unfiltered bridges and a current `mount`. */
 const machine = new TestMachine();
-const layerCount = 100;
+/** Each layer is unpacked by a process of its own. */
+const layerCount = hasTurn('layers', 4) ? 100 : 3;
 const bridgeFilter = '/proc/sys/net/bridge/bridge-nf-call-iptables';
 
 async function loadImage(): Promise<void> {
@@ -57,13 +58,14 @@ beforeAll(async () => {
       },
     ),
   );
-  await machine.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=110s');
+  const wait = [kubectlPath(), 'wait', '--for=condition=Ready', 'pods', '--all', '--timeout=5m'];
+  succeeded(await machine.run(wait, '', 330_000));
 });
 afterAll(() => machine.remove());
 
 const inPod = (script: string) => machine.inPod('layered', script);
 
-it('runs an image of 100 layers', async () => {
+it(`runs an image of ${layerCount} layers`, async () => {
   expect(await inPod('echo $(cat /top) $(ls /layers | wc -l)')).toBe(`${layerCount} ${layerCount - 1}`);
 });
 

@@ -22,7 +22,7 @@ for (const release of releases) {
   for (const program of programsOf(release)) {
     const needs = needsOf(release, program);
     it(
-      `${program} of release ${release} passes [4 of programs]${needs.length > 0 ? ` [needs ${needs.join(', ')}]` : ''}`,
+      `${program} of release ${release} passes [2 of programs]${needs.length > 0 ? ` [needs ${needs.join(', ')}]` : ''}`,
       async () => {
         expect(passedTests(await runProgram(project, release, program))).toBeGreaterThan(0);
       },

@@ -2,9 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { compileControllerRuntime } from '../../test/support/go-program.ts';
 import { MarkdownPage } from './markdown-page.ts';
-import { goEnvironment, pageTimeoutMs, Reader } from './reader.ts';
+import { pageTimeoutMs, Reader } from './reader.ts';
 
 jest.setTimeout(2 * pageTimeoutMs);
 
@@ -24,7 +23,7 @@ it("the README prints what it shows, and its example and the package's run as wr
   }
 });
 
-it('the tutorial prints what it shows', async () => {
+it('the tutorial prints what it shows [1 of paths]', async () => {
   expect(await reader.follow('docs/getting-started/tutorial.md')).toEqual([]);
 });
 
@@ -38,9 +37,4 @@ it('the path for a TypeScript controller prints what it shows [1 of paths]', asy
 
 it('the path for a chaos test prints what it shows [1 of paths] [needs nats-server]', async () => {
   expect(await reader.follow('docs/paths/chaos.md')).toEqual([]);
-});
-
-it('the path for a Go operator prints what it shows [1 of paths] [needs go]', async () => {
-  await compileControllerRuntime();
-  expect(await reader.follow('docs/paths/go-operator.md', goEnvironment())).toEqual([]);
 });

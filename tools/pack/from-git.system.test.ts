@@ -1,6 +1,6 @@
 /**
  * @needs git, tar
- * @rotates installers and toolchains
+ * @rotates installers and campaigns
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

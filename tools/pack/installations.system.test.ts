@@ -35,7 +35,7 @@ it('runs startCluster(), up and envtest on Node 20', async () => {
   expect(await projectOn(20).run('node', smoke)).toContain('# pass 3');
 });
 
-it("runs the README's example, and has the chaos guide's", async () => {
+it("runs the README's example, and has the chaos guide's [1 in 3]", async () => {
   const project = projectOn(20);
   const [example = ''] = new MarkdownPage('README.md').blocks('js');
   const experiment = 'node_modules/orrery/dist/k8s-manifests/experiments/dying-pods.yaml';
@@ -63,7 +63,7 @@ it('unpacks Zstandard on Node 20', async () => {
   );
 });
 
-it('runs a cluster and a controller in each of two versions, in one process', async () => {
+it('runs a cluster and a controller in each of two versions, in one process [1 in 3]', async () => {
   const project = projectOn(20);
   const next = join(project.folder, 'node_modules/orrery-next');
   cpSync(join(project.folder, 'node_modules/orrery'), next, { recursive: true });

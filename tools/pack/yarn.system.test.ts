@@ -1,4 +1,4 @@
-/** @rotates installers and toolchains */
+/** @rotates installers and campaigns */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';

@@ -49,7 +49,7 @@ describe('orrery up', () => {
       ['in one process', [], ''],
       ['each service its own process', ['--processes'], 'apiserver-1 did not start: '],
       ['without a broker', ['--bus', 'memory'], ''],
-    ])('names address, port and fix, and leaves nothing running: %s', async (_, options, who) => {
+    ])('names address, port and fix, and leaves nothing running: %s [1 of modes]', async (_, options, who) => {
       const { exitCode, stdout, stderr } = await orrery([
         'up',
         '--containers',
@@ -85,7 +85,7 @@ describe('orrery up', () => {
     it.each([
       ['in one process', [], ''],
       ['each service its own process', ['--processes'], 'storage-1 did not start: '],
-    ])('says the same of storage’s own data: %s', async (_, options, who) => {
+    ])('says the same of storage’s own data: %s [1 of layouts]', async (_, options, who) => {
       const storage = join(data, 'services/storage-1');
       mkdirSync(storage, { recursive: true });
       writeFileSync(join(storage, 'format.json'), '{"format":"orrery-storage","version":9}\n');

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { repetitions } from '../../../tools/test/rotation.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { type Exchange, exchange } from '../../support/https-exchange.ts';
 
@@ -32,8 +33,8 @@ const cases = readdirSync(folder)
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 /** Of the whole corpus, to see whether anything is kept. */
-const rounds = 4;
-const growthBytesMax = 48 * 1024 * 1024;
+const rounds = repetitions(1, 4);
+const growthBytesMax = rounds * 12 * 1024 * 1024;
 
 function bodyOf({ body, base64, pieces }: Case): string | Buffer | undefined {
   if (base64 !== undefined) return Buffer.from(base64, 'base64');

@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates installers and toolchains
+ * @rotates installers and campaigns
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

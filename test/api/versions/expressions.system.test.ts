@@ -46,7 +46,7 @@ async function send(cluster: TestCluster, path: string, body: object, method = '
   return response.status < 300 ? ['accepted', ...response.warnings].join(': ') : response.body.message;
 }
 
-describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
+describe.each([...kubernetesVersions])('Kubernetes %s [2 of versions]', (version) => {
   let cluster: TestCluster;
   const dryRun = (path: string, body: object) => send(cluster, `${path}?dryRun=All`, body);
   const accepted = /^accepted$/;
@@ -121,6 +121,8 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
     );
     expect((await thing({ count: 1.5 })).includes('Checked value')).toBe(!isBefore(version, '1.36'));
     expect(await thing({ never: 'x' })).toMatch(changes('1.35', /Invalid value: "string"/, /Invalid value: "x"/));
+    await cluster.raw.request('DELETE', `${crds}/things.example.com`);
+    await cluster.waitFor(CustomResourceDefinition, { namespace: '', name: 'things.example.com' }, (one) => !one);
   });
 
   it("bounds the cost of a URL's part by the URL from 1.38", async () => {
@@ -138,6 +140,7 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
       (one) => !!one?.status?.typeChecking,
     );
     expect(checked?.status.typeChecking?.expressionWarnings ?? []).toHaveLength(version === '1.33' ? 1 : 0);
+    await cluster.raw.request('DELETE', `${policies}/${metadata.name}`);
   });
 
   it('enforces its own Pod Security Standards as the latest', async () => {

@@ -75,7 +75,7 @@ describe('orrery chaos against processes', () => {
     expect(readFileSync(inData('report.html'), 'utf8')).toContain('apiserver-1: does not answer');
   });
 
-  it.each(['power-cut', 'api-errors'])('passes %s, through the launcher', async (name) => {
+  it.each(['power-cut', 'api-errors'])('passes %s, through the launcher [1 of experiments]', async (name) => {
     const { verdict, rounds } = JSON.parse(succeeded(await cluster.orrery('chaos', 'run', name, '--json')));
     expect([verdict, rounds[0].strikes > 0]).toEqual(['Passed', true]);
   });

@@ -1,4 +1,4 @@
-/** @rotates campaigns with real faults */
+/** @rotates installers and campaigns */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** @rotates campaigns with real faults */
+/** @rotates installers and campaigns */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { repetitions } from '../../../tools/test/rotation.ts';

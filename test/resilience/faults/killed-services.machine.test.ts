@@ -11,7 +11,7 @@ describe('a service that is killed while clients write', () => {
   afterAll(() => cluster.remove());
 
   it.each(processUnits)(
-    '%s comes back, catches up, and every acknowledged object is there once [2 of services]',
+    '%s comes back, catches up, and every acknowledged object is there once [1 of services]',
     async (unit) => {
       const before = await cluster.unit(unit);
       const acknowledged = await cluster.whileWriting(`${unit}-`, async (clients) => {

@@ -31,7 +31,7 @@ beforeAll(async () => {
 }, 90_000);
 afterAll(() => user.leave(), 60_000);
 
-describe('orrery backup and orrery restore', () => {
+describe('orrery backup and orrery restore [ordered]', () => {
   it('keep the backup from others, and never replace anything', async () => {
     expect(statSync(inHome('saved')).mode & 0o777).toBe(0o700);
     expect(await refusal('backup', 'saved', '--name=first')).toContain('exists already');
@@ -55,7 +55,7 @@ describe('orrery backup and orrery restore', () => {
     30_000,
   );
 
-  it('bring a lost cluster back on three machines, for the same clients and with its encrypted Secrets', async () => {
+  it('bring a lost cluster back on three machines, for the same clients and with its encrypted Secrets [1 in 3]', async () => {
     await user.orrery('down', 'first');
     expect(await refusal('up', 'first', '--topology=ha')).toContain('was made without --topology ha');
     await user.orrery('down', 'first', '--remove');

@@ -1,4 +1,4 @@
-/** @rotates campaigns with real faults */
+/** @rotates installers and campaigns */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { share } from '../../../tools/test/rotation.ts';
 import { runCampaign } from './campaign/campaign.ts';

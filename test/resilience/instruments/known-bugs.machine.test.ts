@@ -1,4 +1,4 @@
-/** @rotates campaigns with real faults */
+/** @rotates installers and campaigns */
 import { expect, it, jest } from '@jest/globals';
 import { CommandSubject } from './command-subject.ts';
 import { sequenceTimeoutMs } from './random-sequences.ts';

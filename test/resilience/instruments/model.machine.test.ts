@@ -1,6 +1,6 @@
 /**
  * @needs nats-server
- * @rotates campaigns with real faults
+ * @rotates installers and campaigns
  */
 
 import { repetitions } from '../../../tools/test/rotation.ts';

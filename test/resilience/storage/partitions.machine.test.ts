@@ -1,4 +1,4 @@
-/** @rotates campaigns with real faults */
+/** @rotates installers and campaigns */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { rangeOf } from '@orrery/sim';
 import { campaignSeed } from './campaign-size.ts';

@@ -84,7 +84,7 @@ if (ipvsObstacle)
   it('says what the mode ipvs lacks', () => expect(ipvsObstacle).toMatch(/module ip_vs|package ipvsadm/));
 
 describe.each(modes.flatMap((mode) => ipFamilies.map((family) => ({ mode, family }))))(
-  '$mode over $family',
+  '$mode over $family [1 of $mode]',
   ({ mode, family }) => {
     const ip = (net: number, host: number) => (family === 'IPv4' ? `10.0.${net}.${host}` : `fd00:${net}::${host}`);
     const range = (net: number) => `${ip(net, 0)}/${family === 'IPv4' ? 24 : 64}`;

@@ -1,4 +1,3 @@
-/** @rotates unusual hosts */
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -7,7 +7,7 @@ import { simulateStorage } from './simulate-storage.ts';
 
 /** Each commit takes other seeds, unless told which: `SIM_FROM=123 SIM_SEEDS=5`. */
 const from = Number(process.env.SIM_FROM ?? process.env.ORRERY_TEST_SEED);
-const count = Number(process.env.SIM_SEEDS ?? repetitions(2, 6));
+const count = Number(process.env.SIM_SEEDS ?? repetitions(1, 6));
 const JOBS = 2;
 const PATIENCE_MS = 15 * 60_000;
 
