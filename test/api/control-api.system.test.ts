@@ -122,6 +122,9 @@ describe('the control API', () => {
     expect((await post('settles', { quietPeriod: '50ms' })).status).toBe(201);
     expect((await operator.get(Deployment, key('web')))?.status.readyReplicas).toBe(5);
 
+    // No timer may send a later request.
+    await pause(true);
+    await post('settles', { quietPeriod: '50ms' });
     await post('faults', { kind: 'api-late', user: '*:operator', delay: '1h', duration: '1h' }, 'slow');
     const pending = operator.get(ConfigMap, key('shared'));
     const { body } = await post('settles', { quietPeriod: '300ms', timeout: '0s' });
@@ -130,6 +133,7 @@ describe('the control API', () => {
     );
     await cluster.raw.request('DELETE', `${base}/faults/slow`);
     await pending;
+    await pause(false);
   });
 
   it('saves, lists, restores and deletes snapshots, and an open watch gets the difference', async () => {

@@ -27,7 +27,7 @@ const stored = ResourceTable.builtIn()
   .all()
   .filter(({ verbs }) => verbs.includes('get') && verbs.includes('create'));
 
-describe(`objects of every kind, with anything in them (seed ${seed})`, () => {
+describe(`objects of every kind, with anything in them (seed ${seed}) [ordered]`, () => {
   let cluster: TestCluster;
   let number = 0;
   const counts = { sent: 0, accepted: 0 };

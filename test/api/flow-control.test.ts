@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 
 const base = '/apis/flowcontrol.apiserver.k8s.io/v1';
@@ -9,11 +9,11 @@ const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';
 /** The objects of API priority and fairness. In virtual time. */
 describe('flow control', () => {
   let cluster: TestCluster;
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startCluster({ services: ['storage', 'apiserver'] });
     await cluster.time.advance('2s');
   });
-  afterAll(() => cluster.close());
+  afterEach(() => cluster.close());
 
   const namesOf = async (path: string): Promise<string[]> =>
     (await cluster.raw.get(path)).body.items.map((item: { metadata: { name: string } }) => item.metadata.name);

@@ -17,7 +17,7 @@ function names({ items }: Listed): string[] {
 }
 
 /** Lists by upstream's rules for states and pages. In virtual time. */
-describe('a list', () => {
+describe('a list [ordered]', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await startCluster({ services: ['storage', 'apiserver'] });

@@ -91,10 +91,11 @@ describe('pods', () => {
   });
 
   it('are shown as a table', async () => {
+    await cluster.raw.post(pods, podOf('shown'));
     const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
-    const { body } = await cluster.raw.get(`${pods}/a`, { accept });
+    const { body } = await cluster.raw.get(`${pods}/shown`, { accept });
     expect(body.kind).toBe('Table');
-    expect(body.rows[0].cells.slice(0, 3)).toEqual(['a', '0/1', 'Pending']);
+    expect(body.rows[0].cells.slice(0, 3)).toEqual(['shown', '0/1', 'Pending']);
     expect((await cluster.raw.get(pods, { accept: 'application/cbor' })).status).toBe(406);
   });
 

@@ -356,6 +356,7 @@ describe('the request pipeline', () => {
   });
 
   it('measures itself under upstream’s names', async () => {
+    await exchange(cluster, configMaps, { method: 'POST', body: '{"metadata":{"name":"counted"}}' });
     const { text } = await get('/metrics');
     expect(text).toContain(
       'apiserver_request_total{verb="POST",dry_run="",group="",version="v1",resource="configmaps",subresource="",scope="resource",component="apiserver",code="201"}',

@@ -1,3 +1,4 @@
+/** @ordered */
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';

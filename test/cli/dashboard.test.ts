@@ -1,4 +1,7 @@
-/** @needs linux, nats-server */
+/**
+ * @needs linux, nats-server
+ * @ordered
+ */
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';

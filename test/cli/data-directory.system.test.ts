@@ -1,7 +1,7 @@
 /** @needs linux */
 import { cpSync, existsSync, globSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import { processFacts } from '@orrery/cluster/basics';
 import { orreryScript, User } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
@@ -34,46 +34,48 @@ function asReleased(data: string): void {
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"directory"', '"unknown"'));
 }
 
-it('of three orrery up at once, one starts the cluster and the others say so', async () => {
-  const line = 'up --data first --bus memory --port 0 --kubeconfig-merge --json';
-  const outcomes = await Promise.all([line, line, line].map(attempt));
-  const [winner, ...losers] = outcomes.toSorted((one, other) => one.exitCode - other.exitCode);
-  const rejected = { exitCode: 1, stderr: expect.stringMatching(/already running|running .* already/) };
-  expect(losers).toMatchObject([rejected, rejected]);
-  launcher = JSON.parse(winner?.stdout ?? '').pid;
-  await orrery('snapshot save early --data first');
-});
+describe('one data directory [ordered]', () => {
+  it('of three orrery up at once, one starts the cluster and the others say so', async () => {
+    const line = 'up --data first --bus memory --port 0 --kubeconfig-merge --json';
+    const outcomes = await Promise.all([line, line, line].map(attempt));
+    const [winner, ...losers] = outcomes.toSorted((one, other) => one.exitCode - other.exitCode);
+    const rejected = { exitCode: 1, stderr: expect.stringMatching(/already running|running .* already/) };
+    expect(losers).toMatchObject([rejected, rejected]);
+    launcher = JSON.parse(winner?.stdout ?? '').pid;
+    await orrery('snapshot save early --data first');
+  });
 
-it("up and down on a copy leave the original's process and context alone", async () => {
-  const context = readFileSync(inHome('.kube/config'), 'utf8');
-  copyFirst();
-  await up('--data copy');
-  await orrery('down --data copy');
-  copyFirst();
-  await orrery('down --data copy');
-  copyFirst();
-  asReleased('copy');
-  await orrery('down --data copy');
-  expect(processFacts(launcher)).toBeDefined();
-  expect(readFileSync(inHome('.kube/config'), 'utf8')).toBe(context);
-});
+  it("up and down on a copy leave the original's process and context alone", async () => {
+    const context = readFileSync(inHome('.kube/config'), 'utf8');
+    copyFirst();
+    await up('--data copy');
+    await orrery('down --data copy');
+    copyFirst();
+    await orrery('down --data copy');
+    copyFirst();
+    asReleased('copy');
+    await orrery('down --data copy');
+    expect(processFacts(launcher)).toBeDefined();
+    expect(readFileSync(inHome('.kube/config'), 'utf8')).toBe(context);
+  });
 
-it('a cluster whose directory is moved exits, writes nothing to the old path, and resumes at the new one', async () => {
-  renameSync(inHome('first'), inHome('moved'));
-  expect(await attempt('snapshot save late --data moved')).toMatchObject({ exitCode: 1 });
-  await exited(launcher);
-  expect(existsSync(inHome('first'))).toBe(false);
-  expect(await orrery('logs --data moved')).toContain('the data directory was moved or deleted');
-  launcher = await up('--data moved');
-  expect(await orrery('snapshot list --data moved')).toContain('early');
-});
+  it('a cluster whose directory is moved exits, writes nothing to the old path, and resumes at the new one', async () => {
+    renameSync(inHome('first'), inHome('moved'));
+    expect(await attempt('snapshot save late --data moved')).toMatchObject({ exitCode: 1 });
+    await exited(launcher);
+    expect(existsSync(inHome('first'))).toBe(false);
+    expect(await orrery('logs --data moved')).toContain('the data directory was moved or deleted');
+    launcher = await up('--data moved');
+    expect(await orrery('snapshot list --data moved')).toContain('early');
+  });
 
-it('down kills a frozen launcher by the records of an earlier release', async () => {
-  process.kill(launcher, 'SIGSTOP');
-  asReleased('moved');
-  for (const lock of globSync(inHome('moved/run/*.lock'))) rmSync(lock);
-  await orrery('down --data moved --timeout 1s');
-  expect(processFacts(launcher)).toBeUndefined();
+  it('down kills a frozen launcher by the records of an earlier release', async () => {
+    process.kill(launcher, 'SIGSTOP');
+    asReleased('moved');
+    for (const lock of globSync(inHome('moved/run/*.lock'))) rmSync(lock);
+    await orrery('down --data moved --timeout 1s');
+    expect(processFacts(launcher)).toBeUndefined();
+  });
 });
 
 it('a cluster whose directory is deleted exits, with its broker [needs nats-server]', async () => {

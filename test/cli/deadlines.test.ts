@@ -1,4 +1,7 @@
-/** @needs nats-server */
+/**
+ * @needs nats-server
+ * @ordered
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';

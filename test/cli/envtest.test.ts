@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 import { EnvtestControlPlane } from './envtest-control-plane.ts';
 
-describe("envtest's programs", () => {
+describe("envtest's programs [ordered]", () => {
   const user = new User();
   const folder = "it's $(here)";
   const plane = new EnvtestControlPlane(user, folder);

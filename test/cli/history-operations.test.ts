@@ -1,4 +1,7 @@
-/** @needs linux, kubectl */
+/**
+ * @needs linux, kubectl
+ * @ordered
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';

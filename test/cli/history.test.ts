@@ -1,4 +1,7 @@
-/** @needs linux, kubectl */
+/**
+ * @needs linux, kubectl
+ * @ordered
+ */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';

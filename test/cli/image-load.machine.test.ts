@@ -1,5 +1,5 @@
 /** @needs dockerd, docker, podman, setpriv */
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
@@ -66,6 +66,11 @@ describe('kind load with real containers', () => {
 });
 
 describe('orrery image load IMAGE', () => {
+  afterAll(async () => {
+    succeeded(await machine.orrery('down'));
+    rmSync(machine.data, { recursive: true, force: true });
+  });
+
   it('takes images from Docker and Podman, and pods run them', async () => {
     await machine.up();
     expect(succeeded(await load('in-docker', 'in-podman:1')).split('\n')).toEqual([

@@ -18,7 +18,7 @@ async function kubectl(cluster: string, line: string): Promise<string> {
 }
 const minorOf = async (cluster: string) => JSON.parse(await kubectl(cluster, 'get --raw /version')).minor;
 
-describe('a data directory', () => {
+describe('a data directory [ordered]', () => {
   const identities = () => kubectl('old', 'get deployments,replicasets,pods -o jsonpath={..metadata.uid}');
   let before: string;
 

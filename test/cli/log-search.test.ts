@@ -1,4 +1,7 @@
-/** @needs linux, kubectl, nats-server */
+/**
+ * @needs linux, kubectl, nats-server
+ * @ordered
+ */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 
-describe('a cluster with a name', () => {
+describe('a cluster with a name [ordered]', () => {
   const user = new User();
   const kubeconfig = join(user.home, '.kube/config');
   const own =

@@ -1,5 +1,5 @@
 /** @needs kubectl */
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { User } from '../support/command-user.ts';
@@ -35,4 +35,6 @@ it('simulated nodes have two families, their configuration, and no service that 
   await kubectl('rollout status deployment/web');
   expect(await kubectl('get pods -o jsonpath={..podIPs[*].ip}')).toBe('10.244.0.2 fd00:10:244::2');
   await expect(orrery('token create')).rejects.toThrow('--node-ip');
+  await orrery('down');
+  rmSync(join(user.home, '.orrery'), { recursive: true });
 });

@@ -23,7 +23,7 @@ async function up(): Promise<HttpApiClient> {
   return api;
 }
 
-describe('a session with orrery up, which needs only Node', () => {
+describe('a session with orrery up, which needs only Node [ordered]', () => {
   const key = { namespace: 'default', name: 'kiosk' };
   let api: HttpApiClient;
   const pods = async () => (await api.list(Pod, { namespace: 'default' })).items;

@@ -7,7 +7,7 @@ import https from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeEach, expect, it } from '@jest/globals';
 import {
   APIService,
   EndpointSlice,
@@ -69,7 +69,7 @@ async function publishedPort(key: ObjectKey): Promise<number | undefined> {
   return slice?.ports?.[0]?.port;
 }
 
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await startCluster({
     services: ['storage', 'apiserver', 'container-runtime', 'kubelet'],
     time: 'real',
@@ -81,10 +81,8 @@ afterEach(async () => {
   for (const { child } of stopped) child.kill();
   for (const { exit } of stopped) expect(await exit).toEqual([0, null]);
 });
-afterAll(async () => {
-  await cluster.close();
-  rmSync(folder, { recursive: true });
-});
+afterEach(() => cluster.close());
+afterAll(() => rmSync(folder, { recursive: true }));
 
 it('dns resolves the name of a Service', async () => {
   const spec = { clusterIP: '10.96.0.80', ports: [{ port: 80 }] };

@@ -66,7 +66,7 @@ it('a client with a certificate that it has asked for is its user', async () => 
   }
 });
 
-describe('the certificate controllers', () => {
+describe('the certificate controllers [ordered]', () => {
   const certificateControllers = ['signing', 'approving', 'cleaner'].map(
     (work) => `certificatesigningrequest-${work}-controller`,
   );

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type ApiObject, ConfigMap, CustomResourceDefinition, Namespace, resourceType } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { cronTabDefinition } from '../support/cron-tab-definition.ts';
@@ -14,7 +14,7 @@ const cronTab = {
 
 describe('controllers and custom resources', () => {
   let cluster: TestCluster;
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startCluster({
       services: ['storage', 'apiserver', 'controller-manager'],
       settings: { apiserver: { advertiseAddress: '192.0.2.1' } },
@@ -27,7 +27,7 @@ describe('controllers and custom resources', () => {
         Boolean(definition?.status.conditions?.some(({ type, status }) => type === 'Established' && status === 'True')),
     );
   });
-  afterAll(() => cluster.close());
+  afterEach(() => cluster.close());
 
   it('delete the custom resources of a namespace with it', async () => {
     await cluster.raw.post('/api/v1/namespaces', { metadata: { name: 'doomed' } });

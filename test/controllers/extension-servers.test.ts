@@ -1,6 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { APIService, type ApiObject, ConfigMap, Namespace, resourceType, Service } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
+import { eventually } from '../support/eventually.ts';
 import { SampleApiServer } from '../support/sample-api-server.ts';
 
 const Comet = resourceType<ApiObject>('sky.example.com', 'v1alpha1', 'comets');
@@ -15,7 +16,7 @@ describe('controllers and extension servers', () => {
   let cluster: TestCluster;
   let sample: SampleApiServer;
 
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startCluster({
       services: ['storage', 'apiserver', 'controller-manager'],
       time: 'real',
@@ -28,8 +29,13 @@ describe('controllers and extension servers', () => {
     const { caBundle } = sample;
     await cluster.api.create(APIService, apiService('sky.example.com', 'v1alpha1', service, { caBundle }));
     await available('v1alpha1.sky.example.com', 'True');
+    const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+    await eventually(
+      'its discovery has been fetched',
+      async () => !(await cluster.raw.get('/apis', { accept })).text.includes('"Stale"'),
+    );
   });
-  afterAll(async () => {
+  afterEach(async () => {
     await cluster.close();
     await sample.stop();
   });

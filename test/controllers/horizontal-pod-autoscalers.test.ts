@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { APIService, Deployment, Event, HorizontalPodAutoscaler, Pod, Service } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
@@ -27,7 +27,7 @@ describe('horizontal pod autoscalers', () => {
   let cluster: TestCluster;
   let server: MetricsApiServer;
 
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startCluster({ time: 'real', https: true });
     const { api, certificates } = cluster;
     server = await MetricsApiServer.start('metrics.default.svc', certificates.frontProxyAuthority.certificate);
@@ -45,11 +45,10 @@ describe('horizontal pod autoscalers', () => {
     }
     await runPods();
   });
-  afterAll(async () => {
+  afterEach(async () => {
     await cluster.close();
     await server.stop();
   });
-  afterEach(() => cluster.api.delete(HorizontalPodAutoscaler, key));
 
   /** Two pods, of which each uses 10m of the 100m of CPU that it requests. */
   const runPods = async () => {

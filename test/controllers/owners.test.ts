@@ -1,11 +1,11 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap, Event, Namespace, Node, PodTemplate, Secret } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
 
 describe('an owner reference', () => {
   let cluster: TestCluster;
   let uid: string;
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startCluster({ services: ['storage', 'apiserver', 'controller-manager'] });
     await cluster.settle(cluster.api.create(Namespace, { metadata: { name: 'elsewhere' }, spec: {} }));
     const parent = await cluster.settle(
@@ -13,7 +13,7 @@ describe('an owner reference', () => {
     );
     uid = parent.metadata.uid;
   });
-  afterAll(() => cluster.close());
+  afterEach(() => cluster.close());
 
   const secret = (namespace: string, name: string, kind: string, owner: string) => {
     const ownerReferences = [{ apiVersion: 'v1', kind, name: owner, uid }];

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 
 const merge = { contentType: 'application/merge-patch+json' };
@@ -7,10 +7,10 @@ const resourceApi = '/apis/resource.k8s.io/v1';
 let cluster: TestCluster;
 let namespace = '';
 let count = 0;
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await startCluster({ nodes: 0 });
 });
-afterAll(() => cluster.close());
+afterEach(() => cluster.close());
 
 const core = (resource: string) => `/api/v1/namespaces/${namespace}/${resource}`;
 const claims = () => `${resourceApi}/namespaces/${namespace}/resourceclaims`;

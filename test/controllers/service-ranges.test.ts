@@ -5,7 +5,7 @@ import { startCluster, type TestCluster } from '@orrery/testing';
 const range = { namespace: '', name: 'more' };
 const address = '203.0.113.3';
 
-describe('ranges of service addresses', () => {
+describe('ranges of service addresses [ordered]', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await startCluster({

@@ -1,4 +1,7 @@
-/** @needs chromium */
+/**
+ * @needs chromium
+ * @ordered
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /** @needs chromium */
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Node, Pod, PodDisruptionBudget } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
@@ -24,7 +24,7 @@ function binding(name: string, role: string) {
   return { ...rbac, kind: 'ClusterRoleBinding', metadata: { name }, roleRef, subjects };
 }
 
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await startCluster({ nodes: 1, time: 'real', https: true });
   await cluster.recording();
   const { replicas: _, ...agent } = deployment('agent', 1).spec;
@@ -41,7 +41,7 @@ beforeAll(async () => {
   await cluster.api.create(PodDisruptionBudget, { metadata: budget, spec });
   await cluster.settle();
 }, 120_000);
-afterAll(() => cluster.close());
+afterEach(() => cluster.close());
 
 it('pauses, advances, saves and resumes as the user', async () => {
   const page = await open('/timeline');

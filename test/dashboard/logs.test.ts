@@ -1,5 +1,5 @@
 /** @needs chromium */
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { checkScreen, useBrowser } from './browser.ts';
@@ -15,7 +15,7 @@ function run(name: string, script: string, nodeName = 'node-1') {
   return cluster.api.create(Pod, { metadata: { namespace: 'default', name }, spec });
 }
 
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await startCluster({ time: 'real', nodes: 2, logCollector: true });
   const logs = ['listening on :8080', hostile, '\u001b[31mupstream timeout\u001b[0m after 5s'];
   await cluster.simulate({ match: { image: 'web' }, logs });
@@ -26,7 +26,7 @@ beforeAll(async () => {
   await cluster.api.delete(Pod, key);
   await cluster.waitFor(Pod, key, (pod) => pod === undefined);
 });
-afterAll(() => cluster.close());
+afterEach(() => cluster.close());
 
 const open = async (path: string, user?: string) => browser.open((await cluster.dashboard({ path, user })).url);
 

@@ -1,5 +1,5 @@
 /** @needs chromium */
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { checkScreen, useBrowser } from './browser.ts';
@@ -11,12 +11,12 @@ const open = async (path: string, user?: string) => browser.open((await cluster.
 const namespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
 let beforePlanets: number;
 
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await startCluster();
   beforePlanets = await lastRevision(cluster);
   await cluster.apply([planets, ...['shop', 'many', 'past'].map(namespace)]);
 });
-afterAll(() => cluster.close());
+afterEach(() => cluster.close());
 
 it("lists pods with upstream's columns, and searches, filters and sorts them in the address", async () => {
   await cluster.simulate({ match: { image: 'worker:1' }, ready: false });

@@ -1,5 +1,5 @@
 /** @needs chromium */
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Deployment, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { checkScreen, useBrowser } from './browser.ts';
@@ -9,13 +9,13 @@ const browser = useBrowser();
 const hostile = '<img src=x onerror=alert(1)></span><script>alert(2)</script>';
 const web = '/objects/deployments.apps/default/web';
 let cluster: TestCluster;
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await startCluster({ time: 'real', https: true, recorder: true });
   const logs = ['listening on :8080', hostile, '\u001b[31mred\u001b[0m \u202eturned'];
   await cluster.simulate({ match: { image: 'web' }, logs, usage: { cpu: '120m', memory: '48Mi' } });
   await deployApp(cluster, 'web', 2, { resources: { requests: { cpu: '250m', memory: '64Mi' } } });
 }, 60_000);
-afterAll(() => cluster.close());
+afterEach(() => cluster.close());
 
 const open = async (path: string, user?: string) => browser.open((await cluster.dashboard({ path, user })).url);
 

@@ -66,6 +66,15 @@ const reject = (name: string) =>
     'is invalid',
   );
 
+const allowViewing = (name: string) =>
+  cluster.apply({
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'RoleBinding',
+    metadata: { name },
+    subjects: [{ kind: 'ServiceAccount', namespace, name }],
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' },
+  });
+
 describe('rejected requests', () => {
   it('explain a missing object from their revision on, until it is created', async () => {
     const before = await revision();
@@ -127,20 +136,15 @@ describe('rejected requests', () => {
     );
     expect((await explain(id(Pod, 'bystander'))).health).toBe('healthy');
 
-    await cluster.apply({
-      apiVersion: 'rbac.authorization.k8s.io/v1',
-      kind: 'RoleBinding',
-      metadata: { name: 'agent' },
-      subjects: [{ kind: 'ServiceAccount', namespace, name: 'agent' }],
-      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' },
-    });
+    await allowViewing('agent');
     expect(await explain(id(Pod, 'agent'))).toMatchObject({ health: 'healthy', notes: [] });
   });
 
   it('are known without a history, and what a client may not list is not called missing', async () => {
+    await allowViewing('viewer');
     await reject('listed');
     const { bus, subjects, host } = await cluster.connect('reader');
-    const api = new BusApiClient(bus, subjects, 'system:serviceaccount:default:agent', host);
+    const api = new BusApiClient(bus, subjects, 'system:serviceaccount:default:viewer', host);
     const requestLogs = await fetchRequestLogs(bus, subjects);
     const listed = await diagnoseCluster({ api, namespace, requestLogs, nowMs: cluster.time.now() });
 
@@ -151,7 +155,7 @@ describe('rejected requests', () => {
   });
 });
 
-describe('a custom resource', () => {
+describe('a custom resource [ordered]', () => {
   const Kiln: ResourceType<ApiObject> = { group: 'example.org', version: 'v1', resource: 'kilns' };
   const kiln = { group: 'example.org', kind: 'Kiln', namespace, name: 'big' };
 

@@ -138,6 +138,8 @@ describe('orrery why leads from a pod back to the kubectl request', () => {
     await apply('stranded', 1);
     const [lost] = await running('stranded', 1);
     await kubectl('uncordon node-1');
+    // So that the kubelet's last write is to its Lease.
+    await cluster.time.advance('30s');
     await cluster.crash('kubelet-node-2');
     const [replacement] = await running('stranded', 1, ({ spec }) => spec.nodeName === 'node-1');
     for (const pod of [lost, replacement]) {
@@ -152,6 +154,8 @@ describe('orrery why leads from a pod back to the kubectl request', () => {
       expect(story[0]).toMatchObject({ kind: 'Lease', name: 'node-2', cause: { user: 'system:node:node-2' } });
       expect(JSON.stringify(story.flatMap(({ fields }) => fields))).toContain('node.kubernetes.io/unreachable');
     }
+    await cluster.start('kubelet-node-2');
+    await cluster.time.advance('10s');
   });
 });
 

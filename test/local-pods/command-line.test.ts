@@ -1,4 +1,7 @@
-/** @needs kubectl, ps */
+/**
+ * @needs kubectl, ps
+ * @ordered
+ */
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';

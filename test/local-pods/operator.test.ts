@@ -1,4 +1,7 @@
-/** @needs root, go, etcd, kubectl, setpriv, unshare, nsenter, ip, mount, hostname */
+/**
+ * @needs root, go, etcd, kubectl, setpriv, unshare, nsenter, ip, mount, hostname
+ * @ordered
+ */
 import { chownSync, cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';

@@ -20,7 +20,7 @@ const readiness = (status: string) => ({ conditions: [{ type: 'Ready', status }]
 const register = (name: string, ready: string, spec: NodeSpec = {}) =>
   cluster.settle(cluster.api.create(Node, { metadata: { name }, spec, status: readiness(ready) }));
 
-describe('the machine as a cloud', () => {
+describe('the machine as a cloud [ordered]', () => {
   beforeAll(async () => {
     cluster = await startCluster(waysIn());
   });
@@ -60,7 +60,7 @@ describe('the machine as a cloud', () => {
   });
 });
 
-describe('a cloud behind HTTP', () => {
+describe('a cloud behind HTTP [ordered]', () => {
   const key = keyFor('rented', '');
   /** By method and path. */
   const [answers, asked] = [new Map<string, unknown>(), new Map<string, string>()];

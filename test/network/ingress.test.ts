@@ -1,3 +1,4 @@
+/** @ordered */
 import { once } from 'node:events';
 import http from 'node:http';
 import tls from 'node:tls';

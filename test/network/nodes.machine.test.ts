@@ -1,3 +1,4 @@
+/** @ordered */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';

@@ -21,7 +21,7 @@ function besideProxy(mode: string, script: string, before = ''): Promise<string>
   );
 }
 
-describe('kube-proxy as a program of its own', () => {
+describe('kube-proxy as a program of its own [ordered]', () => {
   const fetch = retried('curl -fs --max-time 1 10.96.0.81');
   const rules = async () => [
     ...new Set((await machine.shell('nft list tables; iptables-save')).match(/kube-proxy|KUBE/g)),

@@ -95,10 +95,16 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   if (registryProcess) process.kill(registryProcess);
-  await machine.remove();
+  try {
+    await machine.orrery('down');
+    // Whichever tests have run, nothing of them is left on the host.
+    expect(await machine.state()).toBe(untouched);
+  } finally {
+    await machine.remove();
+  }
 });
 
-describe('a real container', () => {
+describe('a real container [ordered]', () => {
   it('is confined by the seccomp profile that it names', async () => {
     const syscalls = [{ names: ['mkdir', 'mkdirat'], action: 'SCMP_ACT_ERRNO' }];
     write('the data/nodes/node-1/pods/seccomp/own.json', JSON.stringify({ defaultAction: 'SCMP_ACT_ALLOW', syscalls }));
@@ -252,9 +258,4 @@ describe('the metrics API', () => {
     await machine.kubectl('delete', 'apiservice', name, '--wait=false');
     await shows('node-1', 'top', 'nodes');
   });
-});
-
-it('leaves nothing on the machine', async () => {
-  await machine.orrery('down');
-  expect(await machine.state()).toBe(untouched);
 });

@@ -41,7 +41,7 @@ afterAll(async () => {
   await machine.remove();
 });
 
-describe('orrery up --container-runtime-endpoint', () => {
+describe('orrery up --container-runtime-endpoint [ordered]', () => {
   const addresses = () => machine.shell('ls "$1/nodes/node-1/addresses/orrery" | grep ^10', machine.data);
 
   it('says at once that no runtime is at a socket', async () => {

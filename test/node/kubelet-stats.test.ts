@@ -14,7 +14,7 @@ const proxy = '/api/v1/nodes/node-1/proxy';
 const mebibyte = 1024 * 1024;
 
 /** What monitoring programs read from each node, in upstream's words. Through the API server, as `kubectl get --raw` does. */
-describe('a node tells what its pods use', () => {
+describe('a node tells what its pods use [ordered]', () => {
   let cluster: TestCluster;
 
   beforeAll(async () => {

@@ -1,3 +1,4 @@
+/** @ordered */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';

@@ -11,10 +11,6 @@ const machine = new TestMachine();
 beforeAll(async () => {
   await machine.start();
   await machine.up();
-});
-afterAll(() => machine.remove());
-
-it("reports a real container's CPU throttling, page cache and packets", async () => {
   const script = 'dd if=/dev/zero of=/tmp/file bs=1M count=4; ping -c 1 10.244.0.1; while :; do :; done';
   const container = {
     name: 'busy',
@@ -24,6 +20,10 @@ it("reports a real container's CPU throttling, page cache and packets", async ()
   };
   const spec = { terminationGracePeriodSeconds: 0, containers: [container] };
   await machine.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'busy' }, spec });
+});
+afterAll(() => machine.remove());
+
+it("reports a real container's CPU throttling, page cache and packets", async () => {
   const metrics = '"$1" get --raw /api/v1/nodes/node-1/proxy/metrics/cadvisor';
   for (const name of ['cpu_cfs_throttled_periods_total', 'memory_cache', 'network_transmit_packets_total'])
     await machine.shell(retried(`${metrics} | grep '^container_${name}{.*pod="busy".*} [1-9]'`), kubectlPath());

@@ -8,7 +8,7 @@ const namespace = 'default';
 const webhooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
 
 /** Simulated pods have addresses like `10.244.0.5`, which on the machine's network are nobody's or another cluster's. */
-describe('the address of a simulated pod', () => {
+describe('the address of a simulated pod [ordered]', () => {
   let cluster: TestCluster;
   let connections: OutgoingConnections;
   let podIp: string;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { runInThisContext } from 'node:vm';
-import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { ConfigMap, Deployment, Pod, resourceType, Secret } from '@orrery/api';
 import { startCluster, type TestCluster, testReconciler } from '@orrery/testing';
 import { knownBugs } from './known-bugs.ts';
@@ -46,11 +46,11 @@ afterEach(() => {
 
 describe('a wait that fails in virtual time', () => {
   let cluster: TestCluster;
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startCluster({ patience: '10s' });
     await cluster.apply([deployment('web', 'absent'), deployment('other', 'unrelated')]);
   });
-  afterAll(() => cluster.close());
+  afterEach(() => cluster.close());
 
   it("names the test's line, the object, its state, what it owns and their warnings", async () => {
     const error = await failureOf(cluster.waitFor(Deployment, keyNamed('web'), (d) => d?.status.readyReplicas === 1));

@@ -1,3 +1,4 @@
+/** @ordered */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { share } from '../../../tools/test/rotation.ts';

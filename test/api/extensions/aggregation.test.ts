@@ -10,7 +10,7 @@ const comets = '/apis/sky.example.com/v1/namespaces/default/comets';
 const attemptsMax = 2_000;
 const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
 
-describe('API aggregation', () => {
+describe('API aggregation [ordered]', () => {
   let cluster: TestCluster;
   let extension: ExtensionServer;
 

@@ -10,7 +10,7 @@ metadata: {name: nightly}
 spec: {${spec}}
 `;
 
-describe('kubectl and custom resources', () => {
+describe('kubectl and custom resources [ordered]', () => {
   let cluster: HttpsCluster;
   beforeAll(async () => {
     cluster = await HttpsCluster.start();

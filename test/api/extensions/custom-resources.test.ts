@@ -7,7 +7,7 @@ const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const cronTabs = '/apis/stable.example.com/v1/namespaces/default/crontabs';
 const merge = { contentType: 'application/merge-patch+json' };
 
-describe('a custom resource', () => {
+describe('a custom resource [ordered]', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await startCluster({

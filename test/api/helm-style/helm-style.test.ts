@@ -7,7 +7,7 @@ import { Installer } from './installer.ts';
 const namespace = 'shops';
 const sizeMax = 10;
 
-describe('a bundle that is handled as Helm does', () => {
+describe('a bundle that is handled as Helm does [ordered]', () => {
   let cluster: HttpsCluster;
   let webhooks: WebhookServer;
   let installer: Installer;

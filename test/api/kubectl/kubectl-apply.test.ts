@@ -14,7 +14,7 @@ spec:
     spec: {containers: [{name: web, image: "${image}"}]}
 `;
 
-describe('kubectl apply', () => {
+describe('kubectl apply [ordered]', () => {
   let cluster: HttpsCluster;
   beforeAll(async () => {
     cluster = await HttpsCluster.start();

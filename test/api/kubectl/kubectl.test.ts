@@ -1,5 +1,5 @@
 /** @needs kubectl */
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 
 const deployment = `
@@ -21,10 +21,10 @@ spec: {selector: {app: hello}, ports: [{port: 80}]}
 
 describe('kubectl', () => {
   let cluster: HttpsCluster;
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await HttpsCluster.start();
   });
-  afterAll(() => cluster.stop());
+  afterEach(() => cluster.stop());
 
   const ok = (args: string, input?: string): Promise<string> => cluster.kubectlOk(args, input);
 

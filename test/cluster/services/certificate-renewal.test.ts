@@ -23,7 +23,7 @@ import { eventually } from '../../support/eventually.ts';
 const day = 86_400_000;
 
 /** Services in real time with real connections; only whoever looks after their certificates lives for years. */
-describe('the certificates of a cluster that runs for three years', () => {
+describe('the certificates of a cluster that runs for three years [ordered]', () => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-certificates-'));
   const time = new VirtualTime(Date.now());
   let keeper: CertificateKeeper;

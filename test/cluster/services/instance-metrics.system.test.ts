@@ -1,14 +1,14 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap, PersistentVolumeClaim, Pod, Service } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { metricValues } from './metric-values.ts';
 
 let cluster: TestCluster;
 
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await startCluster({ storageReplicas: 3, addOns: true, volumeProvisioner: true, recorder: true });
 });
-afterAll(() => cluster.close());
+afterEach(() => cluster.close());
 
 const key = (name: string) => ({ namespace: 'default', name });
 const unitOf = (service: string) => cluster.units.find((unit) => unit.startsWith(service)) ?? service;
@@ -167,7 +167,11 @@ describe('the bus', () => {
   });
 
   it('counts requests that time out, and reconnects', async () => {
-    const fault = await cluster.chaos.inject({ kind: 'cut', service: 'kubelet', duration: '40s' });
+    // Its exit gives the kubelet a status to report while it is cut off.
+    await cluster.simulate({ match: { image: 'pause' }, exitAfter: '5s' });
+    await createPod('exiting');
+    await cluster.waitFor(Pod, key('exiting'), isRunning);
+    const fault = await cluster.chaos.inject({ kind: 'cut', service: 'kubelet', duration: '90s' });
     await fault.over();
     expect(metricOf('kubelet', 'orrery_bus_requests_total{topic="api",result="timeout"}')).toBeGreaterThan(0);
     await cluster.crashBroker();

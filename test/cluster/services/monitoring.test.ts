@@ -86,6 +86,7 @@ describe.each(['scheduler', 'manager'] as const)('the port of the %s', (service)
     const configuration = await ask(ports[service], '/configz', { certificate });
     expect(configuration.text).toMatch(/^\{"kube\w+\.config\.k8s\.io":\{/);
     expect(configuration.text).not.toContain('PRIVATE KEY');
+    await ask(ports[service], '/readyz', { certificate });
     const health = metricValues((await ask(ports[service], '/metrics/slis', { certificate })).text);
     expect(health.get('kubernetes_healthcheck{name="ping",type="readyz"}')).toBe(1);
     expect((await ask(ports[service], '/debug/pprof/profile', { certificate })).status).toBe(404);

@@ -1,3 +1,4 @@
+/** @ordered */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CronJob, Deployment, Job, Node, Pod, PriorityClass } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
 import { startQuietCluster } from '../../support/quiet-cluster.ts';
@@ -11,7 +11,7 @@ const licences = 'shop.example/licences';
 describe('preemption', () => {
   let cluster: TestCluster;
   let nodes: ResourceRequests;
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startQuietCluster({ nodes: 2 });
     nodes = new ResourceRequests(cluster, '/api/v1/nodes');
     const classes = new ResourceRequests(cluster, '/apis/scheduling.k8s.io/v1/priorityclasses');
@@ -23,7 +23,7 @@ describe('preemption', () => {
       await nodes.strategicPatch(`${name}/status`, { status: resources });
     }
   });
-  afterAll(() => cluster.close());
+  afterEach(() => cluster.close());
 
   const asking = (count: string) => ({ requests: { [licences]: count }, limits: { [licences]: count } });
   const pod = (name: string, priorityClassName: string, count: string, spec: object = {}) => {

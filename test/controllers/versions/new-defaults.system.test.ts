@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   type ApiObject,
   ClusterTrustBundle,
@@ -144,10 +144,10 @@ describe.each([
 });
 
 describe('1.37', () => {
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startQuietCluster({ version: '1.37' });
   });
-  afterAll(() => cluster.close());
+  afterEach(() => cluster.close());
 
   it("publishes the API server's CA", async () => {
     const [bundle] = await cluster.waitForAll(ClusterTrustBundle, (all) => all.length > 0);

@@ -1,3 +1,4 @@
+/** @ordered */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Pod, StatefulSet } from '@orrery/api/objects';
 import type { TestCluster } from '@orrery/testing';

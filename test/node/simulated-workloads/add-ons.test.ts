@@ -6,7 +6,7 @@ import { startQuietCluster } from '../../support/quiet-cluster.ts';
 import { NodePods, startNode } from '../node-pods.fixture.ts';
 
 let cluster: TestCluster;
-afterEach(() => cluster.close());
+afterEach(() => cluster?.close());
 
 const addressOf = (object: Service | Ingress | undefined) => object?.status.loadBalancer?.ingress?.[0]?.ip;
 const listeningCount = () => process.getActiveResourcesInfo().filter((name) => name === 'TCPServerWrap').length;

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   APIService,
   CustomResourceDefinition,
@@ -255,12 +255,12 @@ describe('a simulated cert-manager, in a cluster whose clock is ahead', () => {
 });
 
 describe('a simulated cert-manager, in virtual time', () => {
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await startNode({ addOns: true });
     await defineCertManager(cluster);
     await createIssuer('self', { selfSigned: {} });
   });
-  afterAll(() => cluster.close());
+  afterEach(() => cluster.close());
 
   async function expectNoSecret(name: string): Promise<void> {
     await cluster.time.advance('10s');
@@ -285,6 +285,7 @@ describe('a simulated cert-manager, in virtual time', () => {
   });
 
   it('leaves a placeholder for another issuer, and replaces it once it can issue', async () => {
+    await cluster.settle(createCertManagerPod(cluster));
     await createIssuer('acme', { acme: {} });
     await request('public', { issuerRef: { name: 'acme' } });
     await cluster.settle(cluster.api.create(Pod, secretUser('server', 'public')));

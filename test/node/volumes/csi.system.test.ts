@@ -25,7 +25,7 @@ const { cluster, create, get, merge, remove, running, told } = volumeCluster({
 const onFirst = { nodeName: 'node-1' };
 const first = clusterWide('node-1');
 
-describe('a CSI driver', () => {
+describe('a CSI driver [ordered]', () => {
   const driver = new ForeignDriver('disks.example.com');
   const inline = { csi: { driver: driver.name, nodePublishSecretRef: { name: 'login' } } };
   const startDriver = () => driver.start(cluster().pluginSockets('node-1'));
@@ -138,7 +138,7 @@ describe('a CSI driver', () => {
   });
 });
 
-describe('the volume provisioner', () => {
+describe('the volume provisioner [ordered]', () => {
   const hasSize = (name: string, size: string) =>
     cluster().waitFor(PersistentVolumeClaim, named(name), (found) => found?.status.capacity?.storage === size);
   const hasRoom = (sizes: string) =>

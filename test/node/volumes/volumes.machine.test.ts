@@ -32,7 +32,7 @@ beforeAll(async () => {
 });
 afterAll(() => machine.remove());
 
-describe('volumes of real containers', () => {
+describe('volumes of real containers [ordered]', () => {
   it("belong to the pod's group", async () => {
     expect(await machine.inPod('diary-0', 'stat -c "%a %u:%g" /data /data/starts')).toBe('2777 0:2000\n644 1000:2000');
   });

@@ -33,7 +33,7 @@ beforeAll(async () => {
 });
 afterAll(() => machine.remove());
 
-describe('a fault of real pods', () => {
+describe('a fault of real pods [ordered]', () => {
   it('cut isolates a pod, but for loopback', async () => {
     await during({ kind: 'cut', pod: 'server' }, async () => {
       await machine.inPod('client', `${unanswered(addresses.server)} || exit 1; ${get(addresses.other)}`);

@@ -3,7 +3,7 @@ import { createPrivateKey, webcrypto } from 'node:crypto';
 import { Agent, createServer, request, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { VirtualTime, virtualHost } from '@orrery/runtime';
 import * as x509 from '@peculiar/x509';
 import type { AuthenticationConfig } from '../../../apps/apiserver/src/authentication/authentication-config.ts';
@@ -93,7 +93,7 @@ describe('client certificates', () => {
     tokenFile: { path: 'tokens.csv', content: 'secret,robot,' },
   });
 
-  beforeAll(async () => {
+  beforeEach(async () => {
     clients = await issue([{ CN: ['clients'] }], undefined, { isAuthority: true });
     proxies = await issue([{ CN: ['proxies'] }], undefined, { isAuthority: true });
     const { pem, key } = await issue([{ CN: ['server'] }], clients);
@@ -120,7 +120,7 @@ describe('client certificates', () => {
     time = new VirtualTime(Date.now());
     create(trusted());
   });
-  afterAll(async () => {
+  afterEach(async () => {
     passing.destroy();
     keeping.destroy();
     server.closeAllConnections();

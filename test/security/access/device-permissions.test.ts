@@ -42,7 +42,7 @@ it('keeps admin access to namespaces that are marked for it', async () => {
   expect((await create('admin', { adminAccess: true })).status).toBe(201);
 });
 
-describe('the status of a claim', () => {
+describe('the status of a claim [ordered]', () => {
   const device = { driver, pool: 'main', device: 'gpu-0' };
   const allocation = { devices: { results: [{ request: 'gpu', ...device }] } };
 

@@ -5,7 +5,7 @@ const home = '/api/v1/namespaces/default';
 const kubelet = { user: 'system:node:one' };
 
 /** What a stolen kubelet certificate reaches: what its node's pods need, and nothing else. */
-describe('the kubelet of a node', () => {
+describe('the kubelet of a node [ordered]', () => {
   let cluster: TestCluster;
   const create = (path: string, name: string, more: object = {}) =>
     cluster.raw.post(path, { metadata: { name }, ...more });

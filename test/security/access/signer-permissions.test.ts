@@ -39,7 +39,7 @@ afterAll(() => cluster.close());
 const patch = (path: string, body: object, user: string) =>
   cluster.raw.request('PATCH', path, body, { user, ...mergePatch });
 
-describe('who may write a certificate request', () => {
+describe('who may write a certificate request [ordered]', () => {
   const condition = (...types: string[]) => ({
     status: { conditions: types.map((type) => ({ type, status: 'True', reason: 'Test' })) },
   });

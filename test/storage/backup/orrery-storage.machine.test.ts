@@ -1,4 +1,7 @@
-/** @needs etcd, etcdctl */
+/**
+ * @needs etcd, etcdctl
+ * @ordered
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -10,7 +10,7 @@ import { etcdctl } from '../etcd/etcdctl.ts';
 import { StorageServers } from '../etcd/storage-servers.ts';
 
 /** Three members that go on from what an etcd has saved, asked by the same tool as the etcd itself. */
-describe('storage members begun from a snapshot of etcd', () => {
+describe('storage members begun from a snapshot of etcd [ordered]', () => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-test-from-etcd-'));
   const path = join(folder, 'theirs.db');
   let etcd: EtcdCluster;

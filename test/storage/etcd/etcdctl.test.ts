@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { etcdctl, startEtcdctl } from './etcdctl.ts';
 import { StorageServers } from './storage-servers.ts';
 
-describe('Debian’s etcdctl with a storage cluster of three', () => {
+describe('Debian’s etcdctl with a storage cluster of three [ordered]', () => {
   let servers: StorageServers;
   let folder: string;
 

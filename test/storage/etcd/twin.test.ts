@@ -187,7 +187,7 @@ const session: Record<string, readonly TwinCommand[]> = {
   ],
 };
 
-describe('the same session with Debian’s etcd and with storage', () => {
+describe('the same session with Debian’s etcd and with storage [ordered]', () => {
   let etcd: EtcdCluster;
   let storage: StorageServers;
   let theirs: TwinSide;

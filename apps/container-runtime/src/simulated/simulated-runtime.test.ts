@@ -16,10 +16,11 @@ describe('the simulated runtime', () => {
   let runtime: CriService;
   let logs: MemoryDisk;
   let volumes: MemoryDisk;
-  const network = new SimulatedNetwork();
+  let network: SimulatedNetwork;
 
   beforeEach(async () => {
     host = virtualHost({ seed: 1 });
+    network = new SimulatedNetwork();
     logs = new MemoryDisk();
     volumes = new MemoryDisk();
     driver = new SimulatedDriver(host, {
