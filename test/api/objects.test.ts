@@ -14,8 +14,8 @@ describe('objects over the bus', () => {
   afterAll(() => cluster.close());
 
   it('creates, reads, lists, updates and deletes', async () => {
-    await cluster.raw.post('/api/v1/namespaces', { metadata: { name: 'empty' } });
-    const configMaps = '/api/v1/namespaces/empty/configmaps';
+    // No other test writes to this namespace.
+    const configMaps = '/api/v1/namespaces/kube-node-lease/configmaps';
     const created = await cluster.raw.post(configMaps, { metadata: { name: 'a' }, data: { x: '1' } });
     expect(created).toMatchObject({ status: 201, body: { kind: 'ConfigMap', apiVersion: 'v1', data: { x: '1' } } });
     const { uid, resourceVersion } = created.body.metadata;
