@@ -1,6 +1,7 @@
 /**
  * @needs dockerd, kubectl
  * @rotates deployments
+ * @ordered
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { TestMachine } from '../support/test-machine.ts';

@@ -1,4 +1,7 @@
-/** @rotates installers and campaigns */
+/**
+ * @rotates installers and campaigns
+ * @ordered
+ */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** @rotates installers and campaigns */
+/**
+ * @rotates installers and campaigns
+ * @ordered
+ */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { share } from '../../../tools/test/rotation.ts';
 import { runCampaign } from './campaign/campaign.ts';

@@ -1,4 +1,7 @@
-/** @rotates installers and campaigns */
+/**
+ * @rotates installers and campaigns
+ * @ordered
+ */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { rangeOf } from '@orrery/sim';
 import { campaignSeed } from './campaign-size.ts';
