@@ -16,8 +16,7 @@ export interface LoadReport {
 const [kubeconfig = '', url = '', stopFile = ''] = process.argv.slice(2);
 const timers = new SystemTimers();
 const api = new HttpApiClient(readKubeconfig(readFileSync(kubeconfig, 'utf8')), timers, { attemptsMax: 1 });
-// Each write wakes the process of every service, so these writers are slower than usual.
-const writers = new Writers({ api, now: () => performance.now(), sleep: (ms) => timers.sleep(5 * ms) });
+const writers = new Writers({ api, now: () => performance.now(), sleep: (ms) => timers.sleep(ms) });
 const pages = { fetched: 0, failed: 0 };
 
 while (writers.acknowledged.length === 0) await timers.sleep(50);
