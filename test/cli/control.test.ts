@@ -121,7 +121,7 @@ describe('the control commands [ordered]', () => {
     await user.orrery('down', 'copy', '--remove');
   });
 
-  it('import a dump, which survives a restart and a fork, and reject a truncated one', async () => {
+  it('import a dump, which survives a restart and a fork, and reject a truncated one [1 in 3]', async () => {
     writeFileSync(join(user.home, 'dump.json'), asList(foreignWorkloads()));
     writeFileSync(join(user.home, 'cut.json'), asList(foreignWorkloads()).slice(0, 9000));
     expect(await failure('import', 'prod', 'cut.json')).toContain('cut.json, document 1: invalid or truncated JSON');

@@ -17,7 +17,7 @@ const byOtherFaults: typeof knownBugs = [
 ];
 
 it.each([...knownBugs, ...byOtherFaults])(
-  'finds the bug of %s: %s, by %s [2 of bugs]',
+  'finds the bug of %s: %s, by %s [1 of bugs]',
   async (name, headline, kind, file) => {
     const { findings, trials, exitCode } = await user.report(
       file,

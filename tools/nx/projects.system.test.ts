@@ -11,7 +11,7 @@ function nx(...words: string[]) {
 
 const testedAfter = (file: string): string[] => nx('show', 'projects', '--affected', `--files=${file}`, '-t', 'test');
 
-it('tests a changed service and its dependants, and no other package', () => {
+it('tests a changed service and its dependants, and no other package [1 of changes]', () => {
   const projects = testedAfter('apps/dns/src/index.ts');
   expect(projects.filter((name) => name.startsWith('@orrery/')).sort()).toEqual([
     '@orrery/cluster',
@@ -25,11 +25,11 @@ it('tests a changed service and its dependants, and no other package', () => {
   expect(projects).toContain('test-network');
 });
 
-it('tests the users of messages when a .proto file changes', () => {
+it('tests the users of messages when a .proto file changes [1 of changes]', () => {
   expect(testedAfter('proto/orrery/raft/v1/raft.proto')).toContain('@orrery/storage');
 });
 
-it('runs only the checks of the manual when a page changes', () => {
+it('runs only the checks of the manual when a page changes [1 of changes]', () => {
   expect(testedAfter('docs/performance.md')).toEqual(['tools']);
 });
 

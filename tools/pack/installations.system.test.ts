@@ -25,7 +25,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 it.each([
   ['jest-commonjs', 20],
   ['vitest-typescript', 22],
-])('passes examples/%s on Node %i [1 of runners]', async (example, major) => {
+])('passes examples/%s on Node %i [1 in 4]', async (example, major) => {
   expect(await projectOn(major).run('node', ['--version'])).toContain(`v${major}.`);
   expect(passedTests(await projectOn(major).testExample(example))).toBe(declaredTests(example));
 });

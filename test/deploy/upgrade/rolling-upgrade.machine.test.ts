@@ -1,4 +1,7 @@
-/** @needs kubectl */
+/**
+ * @needs kubectl
+ * @rotates large clusters
+ */
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { repository, succeeded } from '../../support/orrery-command.ts';

@@ -87,23 +87,25 @@ describe('volumes of real containers [ordered]', () => {
     expect(await machine.inPod('diary-0', 'cat /data/a/b/note')).toBe('part');
   });
 
-  it('leave the machine with their cluster, and return with it', async () => {
-    succeeded(await machine.orrery('down'));
-    expect(await machine.shell('grep -F "$HOME/" /proc/mounts || true')).toBe('');
-    expect(await loops()).toBe('');
-    await machine.up('--processes');
-    await machine.shell(retried('kubectl exec raw -- true && kubectl exec diary-0 -- true'));
-    expect(await machine.inPod('diary-0', 'wc -l < /data/starts')).toBe('2');
-    expect(await machine.inPod('raw', 'head -c 3 /dev/data')).toBe('raw');
-  });
+  describe('after a restart with --processes [1 in 3]', () => {
+    it('leave the machine with their cluster, and return with it', async () => {
+      succeeded(await machine.orrery('down'));
+      expect(await machine.shell('grep -F "$HOME/" /proc/mounts || true')).toBe('');
+      expect(await loops()).toBe('');
+      await machine.up('--processes');
+      await machine.shell(retried('kubectl exec raw -- true && kubectl exec diary-0 -- true'));
+      expect(await machine.inPod('diary-0', 'wc -l < /data/starts')).toBe('2');
+      expect(await machine.inPod('raw', 'head -c 3 /dev/data')).toBe('raw');
+    });
 
-  it('leave nothing when their claims and snapshots are deleted, also after kubelet and driver were killed', async () => {
-    for (const unit of ['kubelet-node-1', 'volume-provisioner-node-1']) succeeded(await machine.orrery('kill', unit));
-    await machine.kubectl('delete', 'statefulset,pods,volumesnapshots,pvc', '--all');
-    await machine.shell(
-      retried('[ -z "$(find "$1/nodes/node-1/pods/plugins" -path "*/volumes/*" -o -name globalmount -o -type f)" ]'),
-      machine.data,
-    );
-    expect(await loops()).toBe('');
+    it('leave nothing when their claims and snapshots are deleted, also after kubelet and driver were killed', async () => {
+      for (const unit of ['kubelet-node-1', 'volume-provisioner-node-1']) succeeded(await machine.orrery('kill', unit));
+      await machine.kubectl('delete', 'statefulset,pods,volumesnapshots,pvc', '--all');
+      await machine.shell(
+        retried('[ -z "$(find "$1/nodes/node-1/pods/plugins" -path "*/volumes/*" -o -name globalmount -o -type f)" ]'),
+        machine.data,
+      );
+      expect(await loops()).toBe('');
+    });
   });
 });

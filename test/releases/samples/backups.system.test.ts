@@ -30,8 +30,11 @@ it('restores a storage backup of the first release', async () => {
   await expectWholeCluster(session);
 });
 
-it.each(releases.slice(1))('restores a backup of release %s, with its signing keys', async (release) => {
-  await restore(release, 'restore backup');
-  await expectWholeCluster(session);
-  expect(signingKeysIn('.orrery')).toEqual(signingKeysIn('backup'));
-});
+it.each(releases.slice(1))(
+  'restores a backup of release %s, with its signing keys [1 of releases]',
+  async (release) => {
+    await restore(release, 'restore backup');
+    await expectWholeCluster(session);
+    expect(signingKeysIn('.orrery')).toEqual(signingKeysIn('backup'));
+  },
+);

@@ -19,7 +19,7 @@ async function lived(seeds: readonly number[], safetyMs: number): Promise<SeedRe
 
 describe('the simulated storage cluster', () => {
   it(
-    'lives the same history with the same seed, and another one with another',
+    'lives the same history with the same seed, and another one with another [1 in 3]',
     async () => {
       const [one, again, other] = [await lived([7], 60_000), await lived([7], 60_000), await lived([8], 60_000)];
       expect(one[0]?.violation).toBeUndefined();
