@@ -3,9 +3,9 @@ import { UnixSocketCriEndpoint } from '@orrery/cri';
 import { FileDisk, type Host, NodeRoot, type NodeRootSettings } from '@orrery/runtime';
 import { type PlannedCluster, plannedRunChecks } from '@orrery/service';
 import { defaultEvictionHard } from './configuration/eviction-policy.ts';
+import { SimulatedProbeNetwork } from './execution/simulated-probe-network.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { simulatedMachine } from './node/machine.ts';
-import { SimulatedProbeNetwork } from './probes/simulated-probe-network.ts';
 import { HostVolumes } from './volumes/host-volumes.driver.ts';
 
 /** The configuration as plain data. */

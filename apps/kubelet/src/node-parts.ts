@@ -11,6 +11,7 @@ import type { NodePolicy } from './configuration/node-policy.ts';
 import { PodRuntime } from './cri/pod-runtime.ts';
 import { type Equipment, startEquipment } from './devices/start-equipment.ts';
 import { PodEvents } from './events/pod-events.ts';
+import { chooseExecution } from './execution/choose-execution.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { importedShapeOf } from './node/imported-shape.ts';
 import { type Machine, type MachineFacts, simulatedMachine } from './node/machine.ts';
@@ -23,7 +24,6 @@ import type { NodeContext } from './pod-workers/node-context.ts';
 import { SyncCauses } from './pod-workers/pod-cause.ts';
 import type { SandboxSettings } from './pod-workers/sandbox-config.ts';
 import { StatusWriter } from './pod-workers/status-writer.ts';
-import { withLocalProbes } from './probes/local-probe-network.ts';
 import type { ProbeNetwork } from './probes/probe-network.ts';
 import { bytesOf } from './resources/resource-amount.ts';
 import { kubeletDurations } from './stats/kubelet-durations.ts';
@@ -109,9 +109,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     volumes,
     statuses,
     syncCauses: new SyncCauses(host, nodeName),
-    probeNetwork: config.localPods ? withLocalProbes(probeNetwork, config.localPods) : probeNetwork,
-    localPods: config.localPods,
-    runChecks: config.runChecks,
+    ...chooseExecution(runtimeVersion.name, config, probeNetwork),
     probeMetrics: new ProbeMetrics(),
     counters: new PodCounters(base.metrics),
     durations,

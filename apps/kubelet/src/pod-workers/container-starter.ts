@@ -1,23 +1,15 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import {
-  idleOperatorMessage,
-  notRunReason,
-  readRunCheck,
-  resumeKey,
-  runCheckKey,
-  simulatedRuntimeName,
-} from '@orrery/api/simulation';
 import { CriError, describeCriError } from '@orrery/cri';
 import { awaited, errorMessage, type Milliseconds, type RecordedSpan, runTask, type Task } from '@orrery/runtime';
 import { ContainerConfigError } from '../environment/container-config-error.ts';
 import { containerEnvironment } from '../environment/container-environment.ts';
+import type { PodExecution } from '../execution/pod-execution.ts';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import { podAddresses } from '../pod-lifecycle/pod-addresses.ts';
 import { ephemeralContainersOf, gracePeriodSeconds } from '../pod-lifecycle/pod-shape.ts';
 import type { ReportedRun } from '../pod-lifecycle/reported-runs.ts';
 import { currentRound } from '../pod-lifecycle/restart-rounds.ts';
 import { newestContainer, type RuntimePod, type RuntimeSandbox } from '../pod-lifecycle/runtime-pod.ts';
-import { scriptOf } from '../probes/scripted-probes.ts';
 import { nonRootProblem } from '../resources/security-context.ts';
 import { containerDevices, containerMounts } from '../volumes/container-mounts.ts';
 import { hostNetworkHostsFile, hostsFile } from '../volumes/hosts-file.ts';
@@ -27,7 +19,6 @@ import { containerConfig } from './container-config.ts';
 import type { ContainerKiller } from './container-killer.ts';
 import { runHook } from './lifecycle-hook.ts';
 import type { NodeContext } from './node-context.ts';
-import { runCheckOf } from './run-check.ts';
 import type { RunMarks } from './run-marks.ts';
 import { podDomain, podHostname, sandboxConfig } from './sandbox-config.ts';
 
@@ -61,6 +52,7 @@ export class ContainerStarter {
 
   constructor(
     private readonly context: NodeContext,
+    private readonly execution: PodExecution,
     private readonly killer: ContainerKiller,
     private readonly marks: RunMarks,
     private readonly wake: () => void,
@@ -69,11 +61,13 @@ export class ContainerStarter {
   *start(order: StartOrder): Task<StartOutcome> {
     const { pod, container, sandbox } = order;
     const { images, events, cri } = this.context;
-    const waiting = this.scriptedWaiting(order);
+    const waiting = this.execution.waiting?.(pod, container);
     if (waiting) return { kind: 'failed', waiting, retryAt: undefined };
     const config = sandboxConfig(pod, sandbox.attempt, this.context.sandbox);
     const image = yield* awaited(
-      prepareImages(container, order.volumes, (one) => images.prepare(pod, one, config, this.wake, order.syncSpan)),
+      prepareImages(container, order.volumes, (one) =>
+        images.prepare(pod, this.execution.forPull?.(one) ?? one, config, this.wake, order.syncSpan),
+      ),
     );
     if (image.kind === 'pulling') return { kind: 'pulling' };
     if (image.kind === 'failed') {
@@ -99,10 +93,7 @@ export class ContainerStarter {
       step = 'RunContainerError';
       yield* awaited(cri.startContainer({ containerId }));
       events.containerEvent(pod, container.name, 'Normal', 'Started', 'Container started');
-      const check = readRunCheck(containerConfiguration.annotations);
-      // The other failed checks are reported with the container's exit.
-      if (check?.operator && !check.isStrict)
-        events.containerEvent(pod, container.name, 'Warning', notRunReason, idleOperatorMessage(check));
+      this.execution.started?.(pod, container, containerConfiguration.annotations);
       yield* awaited(this.context.logLinks.add({ ...containerConfiguration, id: containerId }));
       this.runPostStart(order, containerId);
       return { kind: 'started', containerId };
@@ -113,15 +104,13 @@ export class ContainerStarter {
     }
   }
 
-  /** Has a simulated runtime recreate a run that a restored pod's status reports. No image is pulled, no hook runs and no event is recorded. */
-  *resume(
-    order: Omit<StartOrder, 'container' | 'restartCount'>,
-    { container, restartCount, ...run }: ReportedRun,
-  ): Task<void> {
+  /** Has the runtime recreate a run that a restored pod's status reports. No image is pulled, no hook runs and no event is recorded. */
+  *resume(order: Omit<StartOrder, 'container' | 'restartCount'>, run: ReportedRun): Task<void> {
     const { cri, memoryCapacity } = this.context;
     const { pod, sandbox } = order;
+    const { container, restartCount } = run;
     const imageRef = container.image ?? '';
-    const startsAnew = !run.exit && this.context.localPods?.isMapped(imageRef);
+    const startsAnew = !run.exit && this.execution.startsAnew?.(container);
     let config: ReturnType<typeof containerConfig>;
     try {
       config = yield* this.configure({ ...order, container, restartCount }, imageRef);
@@ -132,10 +121,7 @@ export class ContainerStarter {
       const nothing = { environment: new Map(), mounts: [], devices: [] };
       config = containerConfig({ pod, container, restartCount, imageRef, memoryCapacity, ...nothing });
     }
-    // Replayed without its image's files, the script of an imported container might fail.
-    if (!startsAnew && run.startedAt < (this.context.imported?.importedAt ?? 0))
-      config = { ...config, command: [], args: [] };
-    config.annotations[resumeKey] = JSON.stringify(run);
+    config = this.execution.resumed?.(config, run) ?? config;
     const request = { podSandboxId: sandbox.id, config, sandboxConfig: sandboxConfig(pod, 0, this.context.sandbox) };
     const { containerId } = yield* awaited(cri.createContainer(request));
     yield* awaited(cri.startContainer({ containerId }));
@@ -145,16 +131,6 @@ export class ContainerStarter {
   /** Gives up the postStart hooks that still run. */
   stop(): void {
     this.endOfHooks?.abort();
-  }
-
-  /** What a rule makes a simulated container wait for. Records the rule's event. */
-  private scriptedWaiting({ pod, container }: StartOrder): WaitingReason | undefined {
-    const { runtimeName, localPods, events } = this.context;
-    const scripted = runtimeName === simulatedRuntimeName && scriptOf(pod, container.name)?.waiting;
-    if (!scripted || localPods?.isMapped(container.image ?? '')) return undefined;
-    const { event, ...waiting } = scripted;
-    if (event) events.containerEvent(pod, container.name, 'Warning', event.reason, event.message ?? '');
-    return waiting;
   }
 
   private *prepareCgroup({ pod, isResizing }: StartOrder): Task<void> {
@@ -217,8 +193,7 @@ export class ContainerStarter {
       round: currentRound(pod, order.runtime),
       unified: cgroups.containerFiles,
     });
-    const check = runCheckOf(this.context, pod, container);
-    if (check) config.annotations[runCheckKey] = JSON.stringify(check);
+    this.execution.annotate?.(pod, container, config.annotations);
     config.CDIDevices = this.context.claimedDevices.cdiDevices(pod, container).map((name) => ({ name }));
     return yield* awaited(this.context.hardware.equip(uid, container.name, config));
   }

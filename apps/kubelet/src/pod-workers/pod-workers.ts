@@ -1,5 +1,4 @@
 import type { Node, Pod } from '@orrery/api/objects';
-import { simulatedRuntimeName } from '@orrery/api/simulation';
 import type { Informer, Lister } from '@orrery/client';
 import type { Milliseconds, Timer } from '@orrery/runtime';
 import { whenRestored } from '@orrery/service';
@@ -14,7 +13,6 @@ import { mirroredUid } from '../static-pods/mirror-pod.ts';
 import type { NodeContext } from './node-context.ts';
 import { PodSources } from './pod-sources.ts';
 import { PodWorker } from './pod-worker.ts';
-import { resumeSandboxes } from './resume-sandboxes.ts';
 import { RuntimeEvents } from './runtime-events.ts';
 
 const volumeRefreshInterval: Milliseconds = 60_000;
@@ -154,8 +152,9 @@ export class PodWorkers {
   private async adoptRuntime(): ReturnType<NodeContext['runtime']['podsByUid']> {
     const { context } = this;
     await whenRestored(context.host.disk, async () => {
-      if (context.runtimeName !== simulatedRuntimeName) return;
-      this.resuming = await resumeSandboxes(context, this.boundPods(), (uid) => this.workers.has(uid));
+      this.resuming = await context.execution.resumeSandboxes?.(context, this.boundPods(), (uid) =>
+        this.workers.has(uid),
+      );
     });
     return context.runtime.podsByUid();
   }
@@ -194,10 +193,10 @@ export class PodWorkers {
   }
 
   private watchBinaries(): void {
-    const { localPods, host } = this.context;
-    this.unwatchBinaries = localPods?.onChange(() => {
+    const { execution, host } = this.context;
+    this.unwatchBinaries = execution.onProgramsChanged?.(() => {
       if (host.death?.aborted) return this.unwatchBinaries?.();
-      for (const worker of this.workers.values()) worker.binariesChanged();
+      for (const worker of this.workers.values()) worker.programsChanged();
     });
   }
 

@@ -1,14 +1,12 @@
 import type { Container, Pod, Probe } from '@orrery/api/objects';
-import type { ContainerScript } from '@orrery/api/simulation';
 import type { Milliseconds, Routine, Timer } from '@orrery/runtime';
-import type { LocalProcess } from '@orrery/service';
+import type { ProbeKind, Probing } from '../execution/pod-execution.ts';
 import type { ProbeVerdicts } from '../pod-lifecycle/plan-pod.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { ProbeTitle } from '../stats/probe-metrics.ts';
 import type { ProbeContext } from './probe-context.ts';
 import { runProbe } from './probe-run.ts';
 import { counted, emptyTally, type ProbeTally } from './probe-tally.ts';
-import { importedSuccess, type ProbeKind, scriptedFailure, scriptOf } from './scripted-probes.ts';
 
 const titles: Record<ProbeKind, ProbeTitle> = { startup: 'Startup', liveness: 'Liveness', readiness: 'Readiness' };
 
@@ -21,6 +19,7 @@ export interface ProbeStart {
   readonly spec: Container;
   readonly container: RuntimeContainer;
   readonly podIp: string;
+  readonly probing: Probing;
   readonly verdicts: ProbeVerdicts;
 }
 
@@ -31,14 +30,9 @@ export class ContainerProbes {
   private readonly spec: Container;
   private readonly container: RuntimeContainer;
   private podIp: string;
-  /** Parsed from the pod's annotations by the first probe after an update. */
-  private script: ContainerScript | undefined;
   private readonly stopped = new Set<ProbeKind>();
   private readonly context: ProbeContext;
-  /** Undefined unless the container runs a local binary. */
-  private readonly local: LocalProcess | undefined;
-  /** On the clock of `context`. */
-  private readonly startedAt: Milliseconds;
+  private readonly probing: Probing;
 
   constructor(
     context: ProbeContext,
@@ -46,10 +40,9 @@ export class ContainerProbes {
     start: ProbeStart,
     private readonly changed: () => void,
   ) {
-    this.local = context.localPods?.processOf(start.container.id);
-    // A process starts no faster when the cluster's clock is advanced, and does not stop when it is paused.
-    this.context = this.local ? { ...context, ...context.real, isSimulated: false } : context;
-    this.startedAt = this.local ? this.context.clock.now() : start.container.startedAt;
+    const { clock, timers } = start.probing.time;
+    this.probing = start.probing;
+    this.context = timers === context.timers ? context : { ...context, clock, timers };
     this.spec = start.spec;
     this.container = start.container;
     this.podIp = start.podIp;
@@ -63,7 +56,6 @@ export class ContainerProbes {
 
   update(pod: Pod, podIp: string): void {
     this.pod = pod;
-    this.script = undefined;
     this.podIp = podIp;
   }
 
@@ -85,7 +77,7 @@ export class ContainerProbes {
   }
 
   private schedule(kind: ProbeKind, probe: Probe): void {
-    const earliest = this.startedAt + (probe.initialDelaySeconds ?? 0) * 1000;
+    const earliest = this.probing.startedAt + (probe.initialDelaySeconds ?? 0) * 1000;
     const delay = Math.max(0, earliest - this.context.clock.now());
     this.runAfter(delay, kind, probe);
   }
@@ -99,19 +91,14 @@ export class ContainerProbes {
   }
 
   private isHurried(kind: ProbeKind): boolean {
-    if (!this.local?.isRebuilt || kind === 'liveness' || this.tallies.get(kind)?.verdict !== 'unknown') return false;
-    return this.context.clock.now() - this.startedAt < hurryMax;
+    if (!this.probing.isRebuilt || kind === 'liveness' || this.tallies.get(kind)?.verdict !== 'unknown') return false;
+    return this.context.clock.now() - this.probing.startedAt < hurryMax;
   }
 
   private async run(kind: ProbeKind, probe: Probe, isHurried: boolean): Promise<void> {
     const startedAt = this.context.clock.monotonic();
-    if (this.context.isSimulated) this.script ??= scriptOf(this.pod, this.spec.name);
-    const scripted =
-      this.script && scriptedFailure(this.script, kind, probe, this.context.clock.now() - this.container.startedAt);
-    const isImported = this.context.isSimulated && this.container.startedAt < (this.context.importedAt ?? 0);
     const result =
-      scripted ??
-      (isImported ? importedSuccess(this.script, probe) : undefined) ??
+      this.probing.prescribed?.(this.pod, kind, probe) ??
       (await runProbe(this.context, probe, {
         pod: this.pod,
         container: this.spec,
@@ -120,7 +107,10 @@ export class ContainerProbes {
         timeoutMs: (probe.timeoutSeconds ?? 1) * 1000,
       }));
     const isInDebugger =
-      this.local && kind !== 'readiness' && result.kind !== 'success' && (await this.local.isSuspended());
+      this.probing.isInDebugger &&
+      kind !== 'readiness' &&
+      result.kind !== 'success' &&
+      (await this.probing.isInDebugger());
     if (this.stopped.has(kind)) return;
     if (isHurried && result.kind !== 'success') return this.schedule(kind, probe);
     const warn = (reason: string, text: string) =>
@@ -147,7 +137,7 @@ export class ContainerProbes {
     }
     const period = (probe.periodSeconds ?? 10) * 1000;
     const isSteady =
-      this.context.isSimulated &&
+      this.probing.isRepeatable &&
       result.kind === 'success' &&
       !result.warning &&
       this.tallies.get(kind)?.verdict === 'success';

@@ -1,11 +1,10 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { hasBegun } from '@orrery/api/simulation';
 import { SmallMap, type Timer } from '@orrery/runtime';
+import type { PodExecution } from '../execution/pod-execution.ts';
 import type { ProbeVerdicts } from '../pod-lifecycle/plan-pod.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import { ContainerProbes } from './container-probes.ts';
 import type { ProbeContext } from './probe-context.ts';
-import { scriptOf } from './scripted-probes.ts';
 
 const nothingKnown: ProbeVerdicts = { startup: 'unknown', liveness: 'unknown', readiness: 'unknown' };
 
@@ -38,12 +37,13 @@ export class PodProbes {
   private readonly containers = new SmallMap<string, ContainerProbes>();
   /** Only once a container has probes: it would keep an old version of every pod. */
   private probed: Pod | undefined;
-  /** Ids of simulated containers that a rule keeps unready, with the timer of when that ends. */
+  /** Ids of containers that are kept unready, with the timer of when that ends. */
   private readonly heldUnready = new SmallMap<string, Timer | undefined>();
 
   /** `changed` is called when a verdict changes. */
   constructor(
     private readonly context: ProbeContext,
+    private readonly execution: PodExecution,
     private readonly changed: () => void,
   ) {}
 
@@ -54,7 +54,7 @@ export class PodProbes {
     running: readonly RunningContainer[],
     adopted: ReadonlyMap<string, ProbeVerdicts>,
   ): void {
-    if (this.context.isSimulated) this.holdUnready(pod, running);
+    this.holdUnready(pod, running);
     const wanted = new Set(running.map(({ container }) => container.id));
     for (const [id, probes] of this.containers) {
       if (wanted.has(id)) continue;
@@ -67,7 +67,8 @@ export class PodProbes {
       const known = this.containers.get(container.id);
       if (known) known.update(pod, podIp);
       else {
-        const start = { spec, container, podIp, verdicts: adopted.get(container.id) ?? nothingKnown };
+        const probing = this.execution.probing(spec, container);
+        const start = { spec, container, podIp, probing, verdicts: adopted.get(container.id) ?? nothingKnown };
         this.containers.set(container.id, new ContainerProbes(this.context, pod, start, this.changed));
       }
     }
@@ -93,10 +94,9 @@ export class PodProbes {
   private holdUnready(pod: Pod, running: readonly RunningContainer[]): void {
     this.releaseUnready();
     for (const { spec, container } of running) {
-      const after = scriptOf(pod, spec.name)?.readinessAfter;
-      const ranFor = this.context.clock.now() - container.startedAt;
-      if (after === undefined || hasBegun(after, ranFor) || this.context.localPods?.processOf(container.id)) continue;
-      const timer = after === 'never' ? undefined : this.context.timers.after(after - ranFor, this.changed);
+      const left = this.execution.unreadyFor?.(pod, spec, container);
+      if (left === undefined) continue;
+      const timer = Number.isFinite(left) ? this.context.timers.after(left, this.changed) : undefined;
       this.heldUnready.set(container.id, timer);
     }
   }

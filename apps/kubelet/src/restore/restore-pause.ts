@@ -1,5 +1,4 @@
 import type { Pod } from '@orrery/api/objects';
-import { simulatedRuntimeName } from '@orrery/api/simulation';
 import type { controlv1 } from '@orrery/proto';
 import { OrderRefusedError } from '@orrery/service';
 import type { NodeRegistration } from '../node/node-registration.ts';
@@ -62,9 +61,9 @@ export class RestorePause {
   }
 
   private obstacle(discarded: readonly Pod[]): string | undefined {
-    const { runtimeName, policy, state, hardware, claimedDevices, statuses, images } = this.context;
+    const { execution, policy, state, hardware, claimedDevices, statuses, images } = this.context;
     if (this.isPaused || this.stopping.signal.aborted) return 'the kubelet is paused, or stops';
-    if (runtimeName !== simulatedRuntimeName) return 'containers are real';
+    if (!execution.resumeSandboxes) return 'containers are real';
     if (policy.staticPodPath) return 'the node may have static pods';
     if (policy.eviction.thresholds.length > 0 || state.isShuttingDown) return 'the node may end pods by itself';
     if (hardware.holders().length + claimedDevices.holders().length > 0) return 'pods hold CPUs or devices';

@@ -1,9 +1,30 @@
 import type { Pod, Probe } from '@orrery/api/objects';
 import { type ContainerScript, hasBegun, readContainerScript } from '@orrery/api/simulation';
 import type { Milliseconds } from '@orrery/runtime';
-import type { ProbeResult } from './probe-run.ts';
+import type { ProbeResult } from '../probes/probe-run.ts';
+import type { ProbeKind, Probing } from './pod-execution.ts';
 
-export type ProbeKind = 'startup' | 'liveness' | 'readiness';
+/** The probes of a simulated container. */
+export class ScriptedProbing implements Probing {
+  readonly isRepeatable = true;
+  private script: ContainerScript | undefined;
+  /** From which `script` was parsed. */
+  private annotations: object | undefined;
+
+  constructor(
+    readonly time: Probing['time'],
+    readonly startedAt: Milliseconds,
+    private readonly container: string,
+    private readonly isImported: boolean,
+  ) {}
+
+  prescribed(pod: Pod, kind: ProbeKind, probe: Probe): ProbeResult | undefined {
+    if (pod.metadata.annotations !== this.annotations) this.script = scriptOf(pod, this.container);
+    this.annotations = pod.metadata.annotations;
+    const failure = this.script && scriptedFailure(this.script, kind, probe, this.time.clock.now() - this.startedAt);
+    return failure ?? (this.isImported ? importedSuccess(this.script, probe) : undefined);
+  }
+}
 
 /** What rules and annotations say of a simulated container; `undefined` where the pod has no annotations. */
 export function scriptOf({ metadata: { annotations } }: Pod, container: string): ContainerScript | undefined {
@@ -11,7 +32,7 @@ export function scriptOf({ metadata: { annotations } }: Pod, container: string):
 }
 
 /** The failure that a simulated container's script prescribes for a probe; `undefined`: the probe is run. */
-export function scriptedFailure(
+function scriptedFailure(
   script: ContainerScript,
   kind: ProbeKind,
   probe: Probe,
@@ -27,7 +48,7 @@ export function scriptedFailure(
 }
 
 /** For a container that started in the original of an import. Its files, Secrets and other hosts stayed there, so probes of them pass, unless a rule responds. */
-export function importedSuccess(script: ContainerScript | undefined, probe: Probe): ProbeResult | undefined {
+function importedSuccess(script: ContainerScript | undefined, probe: Probe): ProbeResult | undefined {
   const passes = probe.exec ? !script?.exec.length : (probe.httpGet ?? probe.tcpSocket)?.host && !script?.http.length;
   return passes ? { kind: 'success', output: '' } : undefined;
 }

@@ -1,9 +1,10 @@
 import type { Pod } from '@orrery/api/objects';
 import { type ResumedSandbox, resumeKey } from '@orrery/api/simulation';
+import type { LocalPodAccess } from '@orrery/service';
 import { isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
 import { reportedRuns, runsAsReported } from '../pod-lifecycle/reported-runs.ts';
-import type { NodeContext } from './node-context.ts';
-import { sandboxConfig } from './sandbox-config.ts';
+import type { NodeContext } from '../pod-workers/node-context.ts';
+import { sandboxConfig } from '../pod-workers/sandbox-config.ts';
 
 /**
  * After a restore, gives a simulated runtime the sandboxes that the pods' statuses report, and no others. All of them exist before any worker starts, so
@@ -14,6 +15,7 @@ export async function resumeSandboxes(
   context: NodeContext,
   pods: readonly Pod[],
   hasWorker: (uid: string) => boolean,
+  localPods: LocalPodAccess | undefined,
 ): Promise<Set<string>> {
   const { cri, runtime } = context;
   const missing = new Map(pods.filter((pod) => !hasWorker(pod.metadata.uid)).map((pod) => [pod.metadata.uid, pod]));
@@ -21,7 +23,7 @@ export async function resumeSandboxes(
     if (hasWorker(uid)) continue;
     const [pod, present] = [missing.get(uid), await runtime.read(uid)];
     // A real process remembers what the restore has undone.
-    const isLocal = present.containers.some(({ id }) => context.localPods?.processOf(id));
+    const isLocal = present.containers.some(({ id }) => localPods?.processOf(id));
     if (pod && (isTerminalPhase(pod.status.phase) || (!isLocal && runsAsReported(pod, present)))) missing.delete(uid);
     else for (const { id } of present.sandboxes) await cri.removePodSandbox({ podSandboxId: id });
     runtime.forget(uid);

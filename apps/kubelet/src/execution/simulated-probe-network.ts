@@ -1,5 +1,5 @@
 import type { CriEndpoint } from '@orrery/cri';
-import type { HttpProbe, ProbeNetwork, TcpProbe } from './probe-network.ts';
+import type { HttpProbe, ProbeNetwork, TcpProbe } from '../probes/probe-network.ts';
 
 /** A command that every simulated container knows: succeeds while its pod answers. Given a port and a path, it prints the HTTP status. */
 const answersCommand = 'simulated-probe';

@@ -1,5 +1,5 @@
 import type { LocalPodAccess } from '@orrery/service';
-import type { ProbeNetwork, TcpProbe } from './probe-network.ts';
+import type { ProbeNetwork, TcpProbe } from '../probes/probe-network.ts';
 
 /** Real connections for containers that run a local binary, and `simulated` for all others. No probe reaches another address of the host. */
 export function withLocalProbes(simulated: ProbeNetwork, localPods: LocalPodAccess): ProbeNetwork {
@@ -8,7 +8,7 @@ export function withLocalProbes(simulated: ProbeNetwork, localPods: LocalPodAcce
     if (local === undefined) return send(simulated);
     const isOwn =
       target.hostNetworkIp !== undefined && [target.hostNetworkIp, 'localhost', '127.0.0.1', '::1'].includes(host);
-    return import('./host-probe-network.driver.ts').then(({ HostProbeNetwork, probeDialer }) =>
+    return import('../probes/host-probe-network.driver.ts').then(({ HostProbeNetwork, probeDialer }) =>
       send(
         new HostProbeNetwork(
           probeDialer((port, signal) => (isOwn ? local.connect(port, signal) : localPods.connect(host, port, signal))),

@@ -1,0 +1,32 @@
+import { simulatedRuntimeName } from '@orrery/api/simulation';
+import type { KubeletConfig } from '../kubelet-config.ts';
+import type { ProbeNetwork } from '../probes/probe-network.ts';
+import { ContainerExecution } from './container-execution.ts';
+import { LocalExecution } from './local-execution.ts';
+import { withLocalProbes } from './local-probe-network.ts';
+import type { NodeExecution } from './pod-execution.ts';
+import { resumeSandboxes } from './resume-sandboxes.ts';
+import { SimulatedExecution } from './simulated-execution.ts';
+
+/** The one place where the kubelet asks which runtime it has. */
+export function chooseExecution(
+  runtimeName: string,
+  { localPods, runChecks = 'off' }: Pick<KubeletConfig, 'localPods' | 'runChecks'>,
+  probeNetwork: ProbeNetwork,
+): { readonly execution: NodeExecution; readonly probeNetwork: ProbeNetwork } {
+  const onProgramsChanged = localPods && ((listener: () => void) => localPods.onChange(listener));
+  if (runtimeName !== simulatedRuntimeName)
+    return {
+      probeNetwork,
+      execution: { onProgramsChanged, forPod: ({ host }) => new ContainerExecution(host, localPods) },
+    };
+  return {
+    probeNetwork: localPods ? withLocalProbes(probeNetwork, localPods) : probeNetwork,
+    execution: {
+      onProgramsChanged,
+      forPod: (context) =>
+        localPods ? new LocalExecution(context, runChecks, localPods) : new SimulatedExecution(context, runChecks),
+      resumeSandboxes: (context, pods, hasWorker) => resumeSandboxes(context, pods, hasWorker, localPods),
+    },
+  };
+}

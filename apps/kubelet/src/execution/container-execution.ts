@@ -1,0 +1,36 @@
+import type { Container } from '@orrery/api/objects';
+import type { Host } from '@orrery/runtime';
+import type { LocalPodAccess } from '@orrery/service';
+import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
+import type { PodExecution, Probing } from './pod-execution.ts';
+
+/** A pod of real containers. In a mapped image, the runtime puts a local binary in place of the image's program. */
+export class ContainerExecution implements PodExecution {
+  readonly startsWithinCall = false;
+
+  constructor(
+    private readonly host: Host,
+    private readonly mappings: Pick<LocalPodAccess, 'isMapped' | 'isOutdated'> | undefined,
+  ) {}
+
+  /** A process starts no faster when the cluster's clock is advanced, and does not stop when it is paused. */
+  probing({ image = '' }: Container, { startedAt, restartCount }: RuntimeContainer): Probing {
+    const { real, clock } = this.host;
+    const isRebuilt = restartCount > 0 && this.mappings?.isMapped(image);
+    if (!real) return { time: this.host, startedAt, isRebuilt };
+    // Once the clock has been moved, a timestamp no longer says for how long the process has run.
+    const isMoved = Math.abs(clock.now() - real.clock.now()) > 1_000;
+    return { time: real, startedAt: isMoved ? real.clock.now() : Math.min(startedAt, real.clock.now()), isRebuilt };
+  }
+
+  /** A mapped image need not exist, and a rebuild must not wait for a registry. */
+  forPull(container: Container): Container {
+    return this.mappings?.isMapped(container.image ?? '')
+      ? { ...container, imagePullPolicy: 'IfNotPresent' }
+      : container;
+  }
+
+  isOutdated({ image = '' }: Container, { id }: RuntimeContainer): boolean {
+    return this.mappings?.isOutdated(id, image) === true;
+  }
+}

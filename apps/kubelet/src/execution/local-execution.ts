@@ -1,0 +1,57 @@
+import type { Container, Pod, PodStatus } from '@orrery/api/objects';
+import type { RunCheck } from '@orrery/api/simulation';
+import type { Milliseconds } from '@orrery/runtime';
+import type { LocalPodAccess, RunChecks } from '@orrery/service';
+import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
+import { hasMappedImage } from '../pod-lifecycle/pod-shape.ts';
+import { currentSandbox, type RuntimeContainer, type RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
+import type { NodeContext } from '../pod-workers/node-context.ts';
+import type { Probing } from './pod-execution.ts';
+import { SimulatedExecution } from './simulated-execution.ts';
+
+/** A simulated pod whose containers run a local binary for as long as their image is mapped. */
+export class LocalExecution extends SimulatedExecution {
+  constructor(
+    context: NodeContext,
+    runChecks: RunChecks,
+    private readonly localPods: LocalPodAccess,
+  ) {
+    super(context, runChecks);
+  }
+
+  override probing(spec: Container, run: RuntimeContainer): Probing {
+    const local = this.localPods.processOf(run.id);
+    if (!local) return super.probing(spec, run);
+    // A process starts no faster when the cluster's clock is advanced, and does not stop when it is paused.
+    const time = this.context.host.real ?? this.context.host;
+    return { time, startedAt: time.clock.now(), isRebuilt: local.isRebuilt, isInDebugger: () => local.isSuspended() };
+  }
+
+  override waiting(pod: Pod, container: Container): WaitingReason | undefined {
+    return this.localPods.isMapped(container.image ?? '') ? undefined : super.waiting(pod, container);
+  }
+
+  override unreadyFor(pod: Pod, spec: Container, run: RuntimeContainer): Milliseconds | undefined {
+    return this.localPods.processOf(run.id) ? undefined : super.unreadyFor(pod, spec, run);
+  }
+
+  override startsAnew({ image = '' }: Container): boolean {
+    return this.localPods.isMapped(image);
+  }
+
+  isOutdated({ image = '' }: Container, { id }: RuntimeContainer): boolean {
+    return this.localPods.isOutdated(id, image);
+  }
+
+  reported({ conditions }: PodStatus, runtime: RuntimePod, isEnding: boolean): void {
+    if (!this.localPods.hasMappings) return;
+    const isReady = conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+    this.localPods.reportReady(currentSandbox(runtime)?.ips[0] ?? '', isReady && !isEnding);
+  }
+
+  protected override runCheck(pod: Pod, container: Container): RunCheck | undefined {
+    const check = super.runCheck(pod, container);
+    // Which container is the operator is a guess, and the user's mapping knows better.
+    return check?.operator !== undefined && hasMappedImage(pod, this.localPods) ? undefined : check;
+  }
+}
