@@ -1,4 +1,3 @@
-/** @needs linux, go */
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { User } from '../support/command-user.ts';
@@ -8,9 +7,12 @@ import { repository } from '../support/orrery-command.ts';
 const user = new User();
 afterAll(() => user.leave());
 
-it('a controller-runtime suite under envtest controls its cluster through the Go helper', async () => {
-  const directory = join(repository, 'examples/controller-runtime/test/control');
-  const suite = await goProgram(directory, 'test', '-vet=off', '-c');
-  const output = await user.orrery('envtest', '--preset=full', '--', 'env', '-C', directory, suite);
-  expect(output).toMatch(/Ran ([1-9]\d*) of \1 Specs/);
+it('the Go helper advances the clock and restores a snapshot', async () => {
+  const program = await goProgram(
+    join(repository, 'examples/controller-runtime'),
+    'build',
+    join(repository, 'test/cli/testdata/go-helper.go'),
+  );
+  const { kubeconfig } = JSON.parse(await user.orrery('up', 'go', '--bus=memory', '--json'));
+  expect(await user.run(program, kubeconfig)).toBe('advanced by 2h0m0s\nrestored to 0s\n');
 }, 1_200_000);

@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates scenarios of explore
+ * @rotates installers and campaigns
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';

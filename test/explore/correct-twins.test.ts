@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates scenarios of explore
+ * @rotates installers and campaigns
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Explorer, operatorsDirectory } from './explorer.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, jest } from '@jest/globals';
 import { freePort } from '@orrery/testing';
 import { orreryScript } from '../support/command-user.ts';
-import { Explorer, operatorsDirectory } from './explorer.ts';
+import { Explorer, operatorsDirectory, quorum, stepsOf } from './explorer.ts';
 
 jest.setTimeout(600_000);
 
@@ -15,14 +15,6 @@ afterEach(() => expect(user.leftovers).toEqual([]));
 afterAll(() => user.leave());
 
 const memo = { apiVersion: 'example.com/v2', kind: 'Memo', metadata: { name: 'hello' }, spec: { body: 'converted' } };
-const quorum = { apiVersion: 'example.com/v1', kind: 'Quorum', metadata: { name: 'db' }, spec: { members: 1 } };
-const stepsOf = (object: object, check?: string) => ({
-  manifests: [],
-  steps: [
-    { name: 'create', apply: object, check },
-    { name: 'delete', delete: object },
-  ],
-});
 const data = JSON.stringify({ text: 'converted', goCache: join(user.home, '.cache/go-build') });
 const memos = stepsOf(
   memo,
@@ -61,28 +53,6 @@ it("reports a crash in plain mode, where the user's flag replaces the pod's [1 i
   expect(findings).toMatchObject([{ headline: 'the operator exits with status 1', faults: ['kill-after-write'] }]);
   expect(findings[0]?.story).toContain('hello exists already');
   expect(findings[0]?.story).toContain("--deploy chart --values 'my values.yaml' --run-mode plain");
-});
-
-it('runs config/default with a Certificate and a local operand, and outlasts the loss of its node [needs go, etcd] [1 in 3]', async () => {
-  await user.build(join(operatorsDirectory, 'quorum'), 'quorum');
-  const file = { ...stepsOf(quorum, 'objects["Quorum default/db"].status.health == "healthy"'), nodes: 2 };
-  const report = await user.report(
-    file,
-    '--run',
-    'example.com/etcd=etcd',
-    '--run',
-    'mistyped=etcd',
-    '--only',
-    'lost-node',
-    '--requeue-wait',
-    '1s',
-    '--jobs',
-    '3',
-    '--',
-    './quorum',
-  );
-  expect(report).toMatchObject({ findings: [], faults: { 'lost-node': 1 }, exitCode: 0 });
-  expect(report.stderr.match(/image of --run .*/g)).toEqual(['image of --run mistyped']);
 });
 
 it('chooses config/default, and tries the host if the operator does not start there', async () => {

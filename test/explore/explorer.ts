@@ -71,3 +71,12 @@ export class Explorer extends User {
     ];
   }
 }
+
+export const quorum = { apiVersion: 'example.com/v1', kind: 'Quorum', metadata: { name: 'db' }, spec: { members: 1 } };
+export const stepsOf = (object: object, check?: string) => ({
+  manifests: [],
+  steps: [
+    { name: 'create', apply: object, check },
+    { name: 'delete', delete: object },
+  ],
+});

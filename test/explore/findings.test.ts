@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates scenarios of explore
+ * @rotates installers and campaigns
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** @needs linux, go, gofmt */
+/**
+ * @needs linux, go, gofmt
+ * @rotates installers and campaigns
+ */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Explorer, operatorsDirectory } from './explorer.ts';
 import { knownBugs } from './known-bugs.ts';
@@ -17,7 +20,7 @@ const byOtherFaults: typeof knownBugs = [
 ];
 
 it.each([...knownBugs, ...byOtherFaults])(
-  'finds the bug of %s: %s, by %s [1 of bugs]',
+  'finds the bug of %s: %s, by %s [2 of bugs]',
   async (name, headline, kind, file) => {
     const { findings, trials, exitCode } = await user.report(
       file,

@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates scenarios of explore
+ * @rotates installers and campaigns
  */
 import { afterAll, beforeAll, it, jest } from '@jest/globals';
 import { create, Explorer, note, operatorsDirectory } from './explorer.ts';

@@ -1,5 +1,6 @@
 /**
  * @needs root, go, etcd, kubectl, setpriv, unshare, nsenter, ip, mount, hostname
+ * @rotates installers and campaigns
  * @ordered
  */
 import { chownSync, cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';

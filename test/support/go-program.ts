@@ -8,9 +8,10 @@ const buildTimeoutMs = 1_200_000;
 
 /** The binary of `go build` or `go test -c` for a directory. It is built once for all test files, with this process's caches of Go. */
 export async function goProgram(directory: string, verb: 'build' | 'test', ...flags: string[]): Promise<string> {
-  const args = ['-C', directory, verb, '-buildvcs=false', '-ldflags=-s -w', ...flags];
+  const args = ['-C', directory, verb, '-buildvcs=false', '-ldflags=-s -w'];
   const inputs = [
     directory,
+    ...flags.filter((flag) => flag.endsWith('.go')),
     'clients/go',
     'examples/controller-runtime',
     'test/explore/operators',
@@ -18,8 +19,10 @@ export async function goProgram(directory: string, verb: 'build' | 'test', ...fl
   ];
   // One compiler for each core, with one thread each, takes less CPU time than compilers that compete for all cores.
   const options = { env: { ...process.env, GOMAXPROCS: '1' }, timeoutMs: buildTimeoutMs };
-  const built = await builtOnce({ kind: 'go', inputs, settings: args }, async (output) =>
-    succeeded(await run('go', [...args, `-p=${availableParallelism()}`, '-o', join(output, 'program')], options)),
+  const built = await builtOnce({ kind: 'go', inputs, settings: [...args, ...flags] }, async (output) =>
+    succeeded(
+      await run('go', [...args, `-p=${availableParallelism()}`, '-o', join(output, 'program'), ...flags], options),
+    ),
   );
   return join(built, 'program');
 }
