@@ -24,7 +24,7 @@ iptables -A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`;
 
 /** A network, mount and cgroup namespace without a way out, in which a test types commands as a user does on a machine. */
 export class TestMachine {
-  private readonly folder = mkdtempSync(join(tmpdir(), 'orrery-net-'));
+  readonly folder = mkdtempSync(join(tmpdir(), 'orrery-net-'));
   /** The cluster's data folder. */
   readonly data = join(this.folder, 'the data');
   readonly orreryCommand = [process.execPath, join(repository, 'apps/orrery/bin/orrery.js'), '--data', this.data];
@@ -64,6 +64,10 @@ export class TestMachine {
     const pid = this.holder?.exitCode === null ? this.holder.pid : undefined;
     const [program = '', ...args] = this.cgroups.around(['nsenter', `--target=${pid}`, ...namespaces, ...command], pid);
     return run(program, args, { env, input, timeoutMs });
+  }
+
+  get networkNamespace(): string {
+    return `/proc/${this.holder?.pid}/ns/net`;
   }
 
   /** The host's path of a file that the machine sees at `path`. */

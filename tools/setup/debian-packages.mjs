@@ -63,6 +63,8 @@ export const debianPackages = [
   },
   { name: 'containerd', program: 'containerd', service: 'containerd', for: 'test', why: 'an external CRI runtime' },
   { name: 'podman', program: 'podman', for: 'test', why: 'orrery image load takes images from it' },
+  { name: 'uidmap', program: 'newuidmap', for: 'test', why: 'the subordinate IDs of rootless clusters' },
+  { name: 'slirp4netns', program: 'slirp4netns', for: 'test', why: 'the egress of rootless clusters' },
   { name: 'crun', program: 'crun', for: 'test', why: 'another OCI runtime' },
   {
     name: 'nfs-kernel-server',

@@ -18,6 +18,8 @@ export interface MachineCloudConfig {
   readonly cidr: string;
   /** Names of the machine's nodes. Left out: nodes are left alone. */
   readonly nodes?: readonly string[];
+  /** Precedes a node's name in its provider ID. Default `orrery://`. */
+  readonly providerIdPrefix?: string;
   /** Addresses of the nodes to which the machine routes, by name. Left out: no routes, because the machine is the node. */
   readonly nodeAddresses?: Readonly<Record<string, string>>;
 }

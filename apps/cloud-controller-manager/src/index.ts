@@ -20,13 +20,18 @@ export const cloudControllerManagerService: Service<CloudConfig> = {
     { group: '', resource: 'nodes' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  settings: ({ containers, cloudProvider: url, nodes, network: { loadBalancerCidr: cidr, hosts } }) => {
+  settings: ({ containers, cloudProvider: url, nodes, likeKind, network: { loadBalancerCidr: cidr, hosts } }) => {
     if (url !== undefined) return url === 'none' ? undefined : { url };
     if (cidr === undefined) return undefined;
     // Users choose the zones and provider IDs of simulated nodes.
     if (containers === 'simulated') return { cidr };
     const addresses = Object.entries(hosts ?? {}).map(([node, { address }]) => [node, address]);
-    return { cidr, nodes, ...(hosts && { nodeAddresses: Object.fromEntries(addresses) }) };
+    return {
+      cidr,
+      nodes,
+      ...(likeKind && { providerIdPrefix: `kind://docker/${likeKind}/` }),
+      ...(hosts && { nodeAddresses: Object.fromEntries(addresses) }),
+    };
   },
   module: serviceModule(
     async () => (await import('./cloud-controller-manager.module.ts')).CloudControllerManagerModule,

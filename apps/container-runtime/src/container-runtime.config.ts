@@ -32,7 +32,7 @@ export interface SimulatedDriverConfig {
   readonly localVolumes?: LocalVolumes;
 }
 
-/** Real containers: Linux and root. */
+/** Real containers: Linux, and root of the host or of a user namespace. */
 export interface RuncDriverConfig {
   readonly kind: 'runc';
   /** Absolute; images, root file systems and everything else that has to survive a restart. Not on overlayfs. */
@@ -62,6 +62,8 @@ export interface RuncDriverConfig {
   readonly cdiFolders?: readonly string[];
   /** JSON in which a user may set `registries`, `handlers`, `defaultHandler` and `cdiFolders`. It need not exist. */
   readonly optionsFile?: string;
+  /** With it, a local binary takes the place of the program of a mapped image. */
+  readonly localPods?: LocalPods;
 }
 
 export interface RegistriesConfig {

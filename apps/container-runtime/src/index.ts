@@ -52,3 +52,12 @@ export const containerRuntimeProcess: ServiceProcess<ContainerRuntimeSettings, C
 export async function namespacesProblem(): Promise<string | undefined> {
   return (await import('./local-network/namespaces-problem.driver.ts')).namespacesProblem();
 }
+
+/** Runs `work` while no process runs in the real containers of these runtime folders. */
+export async function whileContainersFrozen<T>(
+  runtimes: readonly string[],
+  signal: AbortSignal,
+  work: () => Promise<T>,
+): Promise<T> {
+  return (await import('./runc/freeze-containers.driver.ts')).whileFrozen(runtimes, signal, work);
+}

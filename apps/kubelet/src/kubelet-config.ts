@@ -40,7 +40,7 @@ export interface KubeletConfig extends ReleaseChoice {
   /** Absolute; holds the logs of Orrery's services, for `kubectl logs` of their mirror pods. */
   readonly serviceLogsFolder?: string;
   readonly volumes: VolumeDriver;
-  /** On a simulated node whose pods may run local binaries. */
+  /** On a node whose pods may run local binaries. */
   readonly localPods?: LocalPodAccess;
   readonly localVolumes?: LocalPodVolumes;
   /** Where the facts about the machine come from. Default: the machine that this runs on. */

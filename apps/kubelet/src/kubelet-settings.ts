@@ -1,7 +1,7 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
 import { UnixSocketCriEndpoint } from '@orrery/cri';
 import { FileDisk, type Host, NodeRoot, type NodeRootSettings } from '@orrery/runtime';
-import { type PlannedCluster, plannedRunChecks } from '@orrery/service';
+import { type NodeMount, type PlannedCluster, plannedRunChecks } from '@orrery/service';
 import { defaultEvictionHard } from './configuration/eviction-policy.ts';
 import { SimulatedProbeNetwork } from './execution/simulated-probe-network.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
@@ -44,6 +44,8 @@ export interface KubeletSettings
   readonly simulated: boolean;
   /** Where the node has hostPaths of its own. Default: all are the host's. */
   readonly nodeRoot?: NodeRootSettings;
+  /** Paths of the host that hostPath volumes find under other names. */
+  readonly nodeMounts?: readonly NodeMount[];
 }
 
 const port = 10_250;
@@ -76,6 +78,7 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
     ...(own && { networkNamespace: own.namespaces.network, cgroupRoot: `/orrery/${node}` }),
     // Another plugin's NetworkPolicies exempt the node, but not the host.
     ...(own?.root && { nodeRoot: own.root, probesFromNode: true }),
+    ...(cluster.nodeMounts && { nodeMounts: cluster.nodeMounts.filter((mount) => (mount.node ?? node) === node) }),
     criSocket: paths.criSocket,
     ...(cluster.runtimeSocket !== undefined && { isRuntimeExternal: true }),
     simulated: !real,
@@ -96,7 +99,7 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
 }
 
 export function configureKubelet(
-  { criSocket, isRuntimeExternal: _, simulated, nodeRoot, ...rest }: KubeletSettings,
+  { criSocket, isRuntimeExternal: _, simulated, nodeRoot, nodeMounts, ...rest }: KubeletSettings,
   { processes }: Host,
 ): KubeletConfig {
   return {
@@ -106,6 +109,7 @@ export function configureKubelet(
     volumes: new HostVolumes({
       folder: rest.folder,
       simulated,
+      mounts: nodeMounts,
       ...(processes && { processes }),
       ...(nodeRoot && { root: new NodeRoot(nodeRoot) }),
     }),

@@ -67,6 +67,7 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
       logger: host.logger,
       machine,
       facts,
+      lacksCgroups: machine.cgroups !== undefined && !context.cgroups.enforcesLimits,
       cgroupRoot: config.cgroupRoot,
       memoryCapacity: context.memoryCapacity,
       pods: () => kubeletApi.currentPods(),

@@ -8,6 +8,7 @@ import {
 
 export {
   driverName,
+  localPathName,
   type VolumeProvisionerConfig,
   type VolumeProvisionerSettings,
 } from './volume-provisioner-config.ts';
@@ -48,13 +49,17 @@ export const volumeProvisionerService: Service<VolumeProvisionerConfig, VolumePr
     may(['patch'], snapshotGroup, 'volumesnapshots/status', 'volumesnapshotcontents/status'),
   ],
   follows,
-  settings: ({ containers, layout, addOns, volumeProvisioner = containers === 'runc' || addOns }, { node, index }) =>
+  settings: (
+    { containers, layout, addOns, likeKind, volumeProvisioner = containers === 'runc' || addOns },
+    { node, index },
+  ) =>
     volumeProvisioner
       ? {
           nodeName: node,
           kubeletFolder: layout.node(node).pods,
           simulated: containers === 'simulated',
           installs: index === 0,
+          ...(likeKind && { servesLocalPath: true }),
           // Charts request production sizes, and simulated volumes use no disk.
           ...(containers === 'simulated' && addOns && { capacity: '1Pi' }),
         }

@@ -15,7 +15,12 @@ import { serveDriver } from './driver/serve-driver.ts';
 import { SnapshotReconciler } from './snapshots/snapshot.reconciler.ts';
 import { SnapshotContentReconciler } from './snapshots/snapshot-content.reconciler.ts';
 import { startWhen } from './start-when.ts';
-import { driverName, snapshotGroup, type VolumeProvisionerConfig } from './volume-provisioner-config.ts';
+import {
+  driverName,
+  provisionerNames,
+  snapshotGroup,
+  type VolumeProvisionerConfig,
+} from './volume-provisioner-config.ts';
 
 /** A copy that takes longer goes on, and the next call finds it. */
 const timeoutMs: Milliseconds = 120_000;
@@ -48,7 +53,7 @@ export async function startProvisioning(
   const definitions = informers.for(CustomResourceDefinition, {
     fieldSelector: `metadata.name=volumesnapshots.${snapshotGroup}`,
   });
-  runtime.register(new ProvisionReconciler(informers, driver, events));
+  runtime.register(new ProvisionReconciler(informers, driver, events, provisionerNames(config)));
   runtime.register(new ResizeReconciler(claims, volumes, driver, events, host.clock));
   runtime.register(new ReclaimReconciler(volumes, driver));
   runtime.register(new CapacityReconciler(informers, driver));

@@ -2,6 +2,8 @@ import type { PluginSockets } from '@orrery/grpc/plugins';
 
 export const volumeProvisionerUser = 'system:volume-provisioner';
 export const driverName = 'local.orrery.dev';
+/** The provisioner of kind's default class. */
+export const localPathName = 'rancher.io/local-path';
 /** Nodes have this label before the driver has started. */
 export const topologyKey = 'kubernetes.io/hostname';
 export const snapshotGroup = 'snapshot.storage.k8s.io';
@@ -16,6 +18,8 @@ export interface VolumeProvisionerSettings {
   readonly simulated: boolean;
   /** This instance keeps the CSIDriver and the default StorageClass. */
   readonly installs: boolean;
+  /** It also serves the classes of `rancher.io/local-path`, within the limits of that provisioner. */
+  readonly servesLocalPath?: boolean;
   /** What the sizes of volumes and snapshots may add up to, as a quantity. Default: the size of the file system; `100Gi` where simulated. */
   readonly capacity?: string;
   /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
@@ -33,4 +37,8 @@ export interface VolumeProvisionerConfig extends VolumeProvisionerSettings {
 export interface LocalVolumeData {
   copy(from: string, to: string): Promise<void>;
   remove(handle: string): Promise<void>;
+}
+
+export function provisionerNames({ servesLocalPath }: VolumeProvisionerSettings): string[] {
+  return servesLocalPath ? [driverName, localPathName] : [driverName];
 }

@@ -5,7 +5,7 @@ import { type Manager, whenRestored } from '@orrery/service';
 import { install, keepClasslessPreference, keepDefaultClass } from './classes/default-class.ts';
 import { adoptVolumes } from './driver/adopt-volumes.ts';
 import { startWhen } from './start-when.ts';
-import { driverName, recordsFolder, type VolumeProvisionerConfig } from './volume-provisioner-config.ts';
+import { provisionerNames, recordsFolder, type VolumeProvisionerConfig } from './volume-provisioner-config.ts';
 
 /** Keeps the default class, and starts driver and controllers with the first claim for them: a cluster without one does not pay for them. */
 export class VolumeProvisioner {
@@ -47,7 +47,7 @@ export class VolumeProvisioner {
     });
     const hasVolumes = (await host.disk.list(recordsFolder)).length > 0;
     const isAskedFor = ({ provisioner, metadata }: StorageClass) =>
-      provisioner === driverName && claims.lister.byIndex('class', metadata.name).length > 0;
+      provisionerNames(config).includes(provisioner) && claims.lister.byIndex('class', metadata.name).length > 0;
     this.waking = await startWhen(
       startup,
       host,

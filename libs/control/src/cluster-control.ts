@@ -13,6 +13,7 @@ import { interruptedRestore } from './snapshot/restore-intent.ts';
 import { Restorer } from './snapshot/restorer.ts';
 import type { Snapshot } from './snapshot/snapshot-file.ts';
 import { SnapshotStore } from './snapshot/snapshot-store.ts';
+import { removeUnusedVolumes, takeWithVolumes } from './snapshot/volume-snapshots.ts';
 
 export interface SettleOptions {
   /** The real time for which no client must have sent a request. */
@@ -116,10 +117,24 @@ export class ClusterControl {
     return this.operate('the save', {}, (operation) => this.take(operation));
   }
 
-  save(name: string, options: OperationOptions & { readonly replace?: boolean | undefined } = {}): Promise<Snapshot> {
-    return this.operate('the save', options, (operation) =>
-      this.snapshots.create(name, () => this.take(operation), options.replace),
-    );
+  save(
+    name: string,
+    options: OperationOptions & { readonly replace?: boolean | undefined; readonly volumes?: boolean | undefined } = {},
+  ): Promise<Snapshot> {
+    const { cluster, snapshots } = this;
+    return this.operate('the save', options, (operation) => {
+      const take = () => this.take(operation);
+      const takeAll = () => this.withRunningClock(() => takeWithVolumes(cluster, name, operation, take));
+      return snapshots
+        .create(name, options.volumes ? takeAll : take, options.replace)
+        .finally(() => removeUnusedVolumes(cluster, snapshots));
+    });
+  }
+
+  async deleteSnapshot(name: string): Promise<void> {
+    const { cluster, snapshots } = this;
+    await snapshots.delete(name);
+    if (cluster.volumes) await this.queue.inTurn(() => removeUnusedVolumes(cluster, snapshots));
   }
 
   /** Also ends the faults of the control API, and returns their warnings. `name` is for the history. */
@@ -133,7 +148,13 @@ export class ClusterControl {
     return this.queue.inTurn(async () => {
       const warnings = await (this.clock?.during(endFaults) ?? endFaults());
       await this.restorer.restore({ ...this.withClock(snapshot), origin }, options);
-      return warnings;
+      const { volumes } = this.cluster;
+      if (!volumes || !snapshot.volumes) return warnings;
+      const awaitPods = () =>
+        this.queue.run('the restore', { ...options, timeout: null }, (operation) =>
+          operation.wait('the pods to be Ready again', volumes.awaitPods(snapshot.objects, operation.signal)),
+        );
+      return [...warnings, ...(await this.withRunningClock(awaitPods))];
     });
   }
 
@@ -146,6 +167,7 @@ export class ClusterControl {
   /** Completes a restore that a crash has interrupted. Only storage and the API servers run yet. */
   async recover(): Promise<void> {
     await this.snapshots.removeLeftovers();
+    await removeUnusedVolumes(this.cluster, this.snapshots);
     const snapshot = await interruptedRestore(this.cluster.disk);
     if (snapshot) await this.restorer.load(snapshot, false);
   }
@@ -163,6 +185,12 @@ export class ClusterControl {
 
   private get clock(): ClusterClock | undefined {
     return typeof this.cluster.clock === 'string' ? undefined : this.cluster.clock;
+  }
+
+  /** Services wait for timers when they stop and start. A paused clock is put back afterwards. */
+  private async withRunningClock<T>(work: () => Promise<T>): Promise<T> {
+    const { clock, now } = this;
+    return clock?.isPaused ? clock.during(work).finally(() => clock.setNow(now)) : work();
   }
 
   private adjustableClock(): ClusterClock {

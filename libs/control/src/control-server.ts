@@ -25,6 +25,7 @@ interface ControlRequest {
     readonly namespace?: string;
     readonly paused?: boolean;
     readonly replace?: boolean;
+    readonly volumes?: boolean;
   } & SettleOptions;
   /** Aborts when the client is gone. */
   readonly signal: AbortSignal;
@@ -63,20 +64,22 @@ const handlers: Record<ControlResource, Handler> = {
     return { name, spec, status: { ...timeOf(control), ...(control.isPaused && { paused: true }) } };
   },
   async restores(control, { name, spec, options }) {
+    const snapshot = await control.snapshots.get(spec.snapshot);
     // Before the restore, which removes the volumes that the snapshot lacks.
-    const warnings = control.cluster.snapshotWarnings?.() ?? [];
-    warnings.push(...(await control.restore(await control.snapshots.get(spec.snapshot), options, spec.snapshot)));
+    const warnings = control.cluster.snapshotWarnings?.(snapshot) ?? [];
+    warnings.push(...(await control.restore(snapshot, options, spec.snapshot)));
     return { name, spec, status: { ...timeOf(control), ...(warnings.length > 0 && { warnings }) } };
   },
   async snapshots(control, { verb, name, spec, options }) {
     const { snapshots } = control;
     if (verb === 'create') {
-      const saved = described(name, await control.save(name, { ...options, replace: spec.replace }));
-      const warnings = control.cluster.snapshotWarnings?.() ?? [];
+      const snapshot = await control.save(name, { ...options, replace: spec.replace, volumes: spec.volumes });
+      const saved = described(name, snapshot);
+      const warnings = control.cluster.snapshotWarnings?.(snapshot) ?? [];
       return { ...saved, status: { ...saved.status, ...(warnings.length > 0 && { warnings }) } };
     }
     if (verb === 'get') return describeSaved(control, name);
-    if (verb === 'delete') return snapshots.delete(name).then(() => ({ name }));
+    if (verb === 'delete') return control.deleteSnapshot(name).then(() => ({ name }));
     const all: Result[] = [];
     for (const one of await snapshots.names()) all.push(await describeSaved(control, one));
     return all;
@@ -149,8 +152,16 @@ function timeOf({ now }: ClusterControl): { now: string } {
   return { now: formatTime(now) };
 }
 
-function described(name: string, { timeMs, objects, nodes }: Snapshot): Result {
-  return { name, status: { time: formatTime(timeMs), objects: objects.length, nodes: nodes.length } };
+function described(name: string, { timeMs, objects, nodes, volumes }: Snapshot): Result {
+  return {
+    name,
+    status: {
+      time: formatTime(timeMs),
+      objects: objects.length,
+      nodes: nodes.length,
+      ...(volumes && { volumes: true }),
+    },
+  };
 }
 
 /** One that cannot be read is shown with the reason, so that it can be found and deleted. */

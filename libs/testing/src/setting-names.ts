@@ -79,7 +79,7 @@ export const settingNames = {
     'monitoring',
   ],
   dns: ['clusterDomain', 'serviceIp', 'bindAddress', 'advertiseAddress', 'resolvConf', 'kubeconfig'],
-  'cloud-controller-manager': ['cidr', 'nodes', 'nodeAddresses', 'url', 'cloud', 'kubeconfig'],
+  'cloud-controller-manager': ['cidr', 'nodes', 'nodeAddresses', 'providerIdPrefix', 'url', 'cloud', 'kubeconfig'],
   'ingress-controller': ['bindAddress', 'advertiseAddress', 'ignoresNetworkPolicies', 'kubeconfig'],
   'metrics-server': [
     'kubernetesVersion',
@@ -149,6 +149,7 @@ export const settingNames = {
     'isRuntimeExternal',
     'simulated',
     'nodeRoot',
+    'nodeMounts',
   ],
   'kube-proxy': [
     'nodeName',
@@ -162,7 +163,15 @@ export const settingNames = {
     'metricsPort',
     'tunesConntrack',
   ],
-  'volume-provisioner': ['nodeName', 'kubeletFolder', 'simulated', 'installs', 'capacity', 'kubeconfig'],
+  'volume-provisioner': [
+    'nodeName',
+    'kubeletFolder',
+    'simulated',
+    'installs',
+    'servesLocalPath',
+    'capacity',
+    'kubeconfig',
+  ],
   'log-collector': [
     'elasticsearch',
     'otlp',

@@ -22,7 +22,7 @@ export class MachineCloud implements Cloud {
 
   async instance(node: { readonly name: string; readonly providerID?: string }): Promise<Instance | undefined> {
     if (this.config.nodes === undefined) return undefined;
-    const providerID = `orrery://${node.name}`;
+    const providerID = `${this.config.providerIdPrefix ?? 'orrery://'}${node.name}`;
     if (this.config.nodes.includes(node.name)) return { providerID, type: 'orrery', region: 'local', zone: 'local-a' };
     return node.providerID === providerID ? { state: 'gone' } : undefined;
   }

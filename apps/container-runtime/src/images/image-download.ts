@@ -6,6 +6,7 @@ import type { FoundImage } from './image-source.ts';
 
 /** containerd's `max_concurrent_downloads`. */
 const downloadsMax = 3;
+const nestedIndexesMax = 8;
 
 /** Brings the parts of one image into the blob store. What is there already is not requested. */
 export class ImageDownload {
@@ -15,12 +16,13 @@ export class ImageDownload {
   ) {}
 
   /** The manifest for this machine. `digest`: of that manifest or of its index. */
-  async manifest(digest = this.found.digest): Promise<{ digest: string; document: ImageManifest }> {
+  async manifest(digest = this.found.digest, depth = 0): Promise<{ digest: string; document: ImageManifest }> {
     const document = await this.document<ImageManifest | ImageIndex>(digest);
     if (!isIndex(document)) return { digest, document };
     const chosen = chooseManifest(document, process.arch === 'x64' ? 'amd64' : process.arch);
     if (!chosen) throw new CriError('notFound', 'no match for platform in manifest: not found');
-    return { digest: chosen.digest, document: await this.document<ImageManifest>(chosen.digest) };
+    if (depth === nestedIndexesMax) throw new CriError('unknown', `more than ${nestedIndexesMax} nested indexes`);
+    return this.manifest(chosen.digest, depth + 1);
   }
 
   async blob({ digest, size }: Descriptor): Promise<void> {

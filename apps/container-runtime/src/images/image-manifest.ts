@@ -3,7 +3,7 @@ export interface Descriptor {
   readonly mediaType: string;
   readonly digest: string;
   readonly size: number;
-  readonly platform?: { readonly os: string; readonly architecture: string };
+  readonly platform?: { readonly os: string; readonly architecture: string; readonly variant?: string };
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
@@ -56,8 +56,13 @@ export function isIndex(document: ImageManifest | ImageIndex): document is Image
 
 /** The manifest of an index for this machine: Linux on `architecture`; one without a platform will do. */
 export function chooseManifest(index: ImageIndex, architecture: string): Descriptor | undefined {
+  const fitting = index.manifests.filter(
+    ({ platform }) => platform?.os === 'linux' && platform.architecture === architecture,
+  );
+  // Every CPU runs the baseline variant.
   return (
-    index.manifests.find(({ platform }) => platform?.os === 'linux' && platform.architecture === architecture) ??
+    fitting.find(({ platform }) => ['', 'v1', 'v8'].includes(platform?.variant ?? '')) ??
+    fitting[0] ??
     index.manifests.find(({ platform }) => platform === undefined)
   );
 }

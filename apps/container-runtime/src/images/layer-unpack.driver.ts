@@ -10,6 +10,7 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
+  readFileSync,
   rmSync,
   type Stats,
   symlinkSync,
@@ -24,7 +25,7 @@ import { resolveInRoot } from './scoped-path.driver.ts';
 const whiteout = '.wh.';
 const opaque = '.wh..wh..opq';
 /** Attributes by which overlayfs itself remembers what a layer changes; an image has no say in them. */
-const overlayAttributes = 'trusted.overlay.';
+const overlayAttributes = /^(trusted|user)\.overlay\./;
 
 /**
  * Applies a layer (a tar archive) to the folder that shows the layers below it: members are written, whiteouts delete. In an overlay mount
@@ -39,6 +40,8 @@ export async function unpackLayer(tar: AsyncIterable<Uint8Array>, root: string):
 
 class LayerWriter {
   private readonly asRoot = process.geteuid?.() === 0;
+  /** Those that were left out, because no user namespace may create them. */
+  private readonly devices: string[] = [];
   private readonly written = new Set<string>();
   private readonly folders: { path: string; mtime: number }[] = [];
   private readonly attributes = new Map<string, ReadonlyMap<string, Uint8Array>>();
@@ -64,7 +67,7 @@ class LayerWriter {
     const problems = setAttributes([...this.attributes].filter(([path]) => statOf(path)));
     for (const { path, mtime } of this.folders.reverse())
       if (statOf(path)?.isDirectory()) utimesSync(path, mtime, mtime);
-    return problems;
+    return problems.concat(this.devices.length > 0 ? `devices were left out: ${this.devices.join(', ')}` : []);
   }
 
   private async parentOf(path: string): Promise<string> {
@@ -79,11 +82,12 @@ class LayerWriter {
   private async write(entry: TarEntry, path: string): Promise<void> {
     const before = statOf(path);
     if (before && !(before.isDirectory() && entry.type === 'directory') && path !== this.root) this.remove(path);
+    if (entry.type.endsWith('Device') && isInUserNamespace()) return void this.devices.push(entry.path);
     // A hard link may be one to a symbolic link.
     if (entry.type === 'symlink' || entry.type === 'hardlink') this.parents.clear();
     await this.make(entry, path, before);
     // A hard link has its owner and mode from the file that it is.
-    if (this.asRoot && entry.type !== 'hardlink') lchownSync(path, entry.uid, entry.gid);
+    if (this.asRoot && entry.type !== 'hardlink') setOwner(path, entry);
     // After the owner, because a change of owner clears the set-user-id bit.
     if (entry.type !== 'symlink' && entry.type !== 'hardlink') chmodSync(path, entry.mode);
     if (entry.type === 'directory') this.folders.push({ path, mtime: entry.mtime });
@@ -137,6 +141,24 @@ class LayerWriter {
   }
 }
 
+function isInUserNamespace(): boolean {
+  return (
+    statOf('/proc/self/uid_map') !== undefined && !readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295')
+  );
+}
+
+function setOwner(path: string, { path: name, uid, gid }: TarEntry): void {
+  try {
+    lchownSync(path, uid, gid);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== 'EINVAL') throw cause;
+    throw new Error(
+      `the owner of ${name}, ${uid}:${gid}, is outside the subordinate range of this rootless cluster: widen it in /etc/subuid and /etc/subgid`,
+      { cause },
+    );
+  }
+}
+
 async function writeFile({ content, sparse, size }: TarEntry, path: string): Promise<void> {
   const file = openSync(path, 'wx', 0o600);
   try {
@@ -176,7 +198,7 @@ function placesOf(parts: readonly SparsePart[]): (lengthMax: number) => SparsePa
 function setAttributes(files: readonly (readonly [string, ReadonlyMap<string, Uint8Array>])[]): string[] {
   const texts = files.map(([path, attributes]) => {
     const lines = [...attributes]
-      .filter(([name]) => !name.startsWith(overlayAttributes))
+      .filter(([name]) => !overlayAttributes.test(name))
       .map(([name, value]) => `${quoted(name)}=0s${Buffer.from(value).toString('base64')}\n`);
     return lines.length === 0 ? '' : `# file: ${quoted(path)}\n${lines.join('')}\n`;
   });

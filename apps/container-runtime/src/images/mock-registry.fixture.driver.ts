@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { type Milliseconds, SeededRandom } from '@orrery/runtime';
+import { listenAt, type Milliseconds, SeededRandom } from '@orrery/runtime';
 import { type Descriptor, mediaTypes } from './image-manifest.ts';
 import type { RetryHost } from './registry-http.driver.ts';
 
@@ -32,8 +31,8 @@ export class MockRegistry {
     return `127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  async start(): Promise<this> {
-    await once(this.server.listen(0, '127.0.0.1'), 'listening');
+  async start(networkNamespace?: string): Promise<this> {
+    await listenAt(this.server, { bindAddress: '127.0.0.1', port: 0, networkNamespace });
     return this;
   }
 
@@ -50,10 +49,14 @@ export class MockRegistry {
   }
 
   /** An index under `tag`, its manifest `TAG-manifest`, `TAG-config` and uncompressed layers `layer-N`. */
-  addImage(tag: string, tars: readonly Uint8Array[] = []): void {
+  addImage(tag: string, tars: readonly Uint8Array[] = [], process?: object): void {
     const layers = tars.map((tar, at) => this.add(`layer-${at}`, tar));
     const rootfs = { type: 'layers', diff_ids: layers.map(({ digest }) => digest) };
-    const config = this.add(`${tag}-config`, { rootfs, created: this.contents.size }, mediaTypes.ociConfig);
+    const config = this.add(
+      `${tag}-config`,
+      { config: process, rootfs, created: this.contents.size },
+      mediaTypes.ociConfig,
+    );
     const manifest = this.add(`${tag}-manifest`, { schemaVersion: 2, config, layers }, mediaTypes.ociManifest);
     this.add(tag, { schemaVersion: 2, manifests: [manifest] }, mediaTypes.ociIndex);
   }

@@ -13,12 +13,10 @@ export async function authorizationFor(http: RegistryHttp, login: Login): Promis
   const { challenge, repository, credentials, trustsLoopback } = login;
   if (credentials?.kind === 'bearer') return `Bearer ${credentials.token}`;
   const basic = credentials?.kind === 'basic' ? encodeBasic(credentials) : undefined;
-  if (/^basic/i.test(challenge)) return basic;
-  const parameters = new Map(
-    [...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = '', value = '']) => [key, value]),
-  );
-  const realm = parameters.get('realm');
-  if (!/^bearer/i.test(challenge) || realm === undefined) return undefined;
+  const challenges = parseChallenges(challenge);
+  const parameters = challenges.get('bearer');
+  const realm = parameters?.get('realm');
+  if (!parameters || realm === undefined) return challenges.has('basic') ? basic : undefined;
   const wanted = {
     service: parameters.get('service') ?? '',
     scope: parameters.get('scope') ?? `repository:${repository}:pull`,
@@ -35,6 +33,23 @@ export async function authorizationFor(http: RegistryHttp, login: Login): Promis
   } catch (cause) {
     throw new Error(`failed to authorize: failed to fetch oauth token: ${causeOf(cause)}`, { cause });
   }
+}
+
+/** The parameters of each scheme in a `WWW-Authenticate` header, with names in lower case (RFC 9110, 11.6.1). */
+function parseChallenges(header: string): Map<string, Map<string, string>> {
+  const challenges = new Map<string, Map<string, string>>();
+  let parameters = new Map<string, string>();
+  for (const [, name = '', quoted, token] of header.matchAll(
+    /([^\s,="]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,]*)))?/g,
+  )) {
+    const value = quoted?.replace(/\\(.)/g, '$1') ?? token;
+    if (value !== undefined) parameters.set(name.toLowerCase(), value);
+    else {
+      parameters = new Map();
+      challenges.set(name.toLowerCase(), parameters);
+    }
+  }
+  return challenges;
 }
 
 function refresh(realm: string, wanted: Record<string, string>, token: string): [URL, RegistryRequest] {

@@ -1,9 +1,8 @@
 import type { Duplex } from 'node:stream';
 import type { Fault } from '@orrery/proto/chaos';
-import { findProgram, systemProcesses } from '@orrery/runtime';
+import { findProgram, onLoopback, systemProcesses } from '@orrery/runtime';
 import { OrderRefusedError, type Revert } from '@orrery/service';
-import { injectIntoNetwork } from '../runc/pod-faults/fault-processes.driver.ts';
-import { onLoopback } from './dial.driver.ts';
+import { injectIntoNetwork } from '../pod-faults/fault-processes.driver.ts';
 import { namespaceTool, toolDirectories } from './namespace-tools.driver.ts';
 import { Namespaces } from './namespaces.driver.ts';
 import { agentIdleMax, type Router } from './router.driver.ts';

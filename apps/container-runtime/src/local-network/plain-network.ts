@@ -1,5 +1,5 @@
+import { dial, onLoopback } from '@orrery/runtime';
 import { OrderRefusedError } from '@orrery/service';
-import { dial, onLoopback } from './dial.driver.ts';
 import type { LocalNetwork } from './local-network.ts';
 
 /** Every pod has the host's network, and is reached on its loopback interface. */

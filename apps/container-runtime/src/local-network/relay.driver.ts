@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
-import { type Logger, systemRandom } from '@orrery/runtime';
+import { dial, type Logger, resetSocket, splice, systemRandom } from '@orrery/runtime';
 import { serveHttp } from '../simulated/simulated-http.ts';
 import type { SimulatedPod } from '../simulated/simulated-network.ts';
-import { dial } from './dial.driver.ts';
 import type { Address, Routes } from './routes.ts';
 import type { SocketAgent } from './socket-agent.driver.ts';
 import { relayedSource } from './topology.ts';
@@ -33,7 +32,7 @@ export class Relay {
     });
     this.carry(client, from, { host, port }, closed.signal).catch((error: unknown) => {
       this.logger.debug('connection of a local pod failed', { from, host, port, error });
-      reset(client);
+      resetSocket(client);
     });
   };
 
@@ -55,22 +54,8 @@ export class Relay {
     const server = await (destination.kind === 'local'
       ? this.router.connect({ host, port, localAddress: relayedSource(from) }, closed)
       : dial(host, port, closed));
-    server.allowHalfOpen = true;
-    forward(client, server);
-    forward(server, client);
+    splice(client, server);
   }
-}
-
-/** After an orderly close, `to` may still have data to write. */
-function forward(from: Socket, to: Socket): void {
-  if (from.destroyed) reset(to);
-  from.on('close', () => (from.readableEnded && from.writableFinished) || reset(to)).pipe(to);
-}
-
-/** Node cannot reset a socket whose shutdown has begun. */
-function reset(socket: Socket): void {
-  if (socket.destroyed || socket.writableEnded) socket.destroy();
-  else socket.resetAndDestroy();
 }
 
 async function respond(client: Socket, pod: SimulatedPod, port: number): Promise<void> {

@@ -5,6 +5,7 @@ import { errorMessage, invariant, Turns } from '@orrery/runtime';
 import type { ImageMapping, LocalPodAccess, LocalProcess, RunMode } from '@orrery/service';
 import type { NetworkedCluster } from '../local-network/local-network.ts';
 import type { BinaryWatch, Build } from '../local-process/binary-watch.driver.ts';
+import { BinariesInImages } from './binaries-in-images.ts';
 import { ImageMappingError, ImageMappings } from './image-mappings.ts';
 import type { LocalHost } from './local-host.driver.ts';
 
@@ -13,6 +14,8 @@ export interface LocalPodsOptions {
   readonly directory: string;
   /** Default `auto`: `namespaces` where the host allows them. */
   readonly mode?: RunMode | 'auto' | undefined;
+  /** The nodes have real containers, in which the binaries run. `mode` then means nothing. */
+  readonly hasImages?: boolean;
   /** For many short-lived clusters: the owner has checked that the host allows `mode`, and no binary is watched for rebuilds. */
   readonly isPrechecked?: boolean;
   /** Where the API server listens on this host. */
@@ -35,7 +38,7 @@ interface LocalContainerInfo {
 
 export interface LocalPodsListing {
   readonly mappings: readonly ImageMapping[];
-  /** Absent before the first mapping. */
+  /** Absent before the first mapping, and with real containers. */
   readonly mode?: RunMode | undefined;
   /** Why it is that mode. */
   readonly reason?: string | undefined;
@@ -45,6 +48,7 @@ export interface LocalPodsListing {
 
 /** A cluster's image mappings, and its pods that run a local binary. It starts nothing before the first mapping. */
 export class LocalPods implements LocalPodAccess {
+  readonly inImages = new BinariesInImages(() => this.options?.client?.());
   private readonly mappings = new ImageMappings<BinaryWatch>();
   private readonly listeners = new Set<() => void>();
   private readonly turns = new Turns();
@@ -92,7 +96,7 @@ export class LocalPods implements LocalPodAccess {
       try {
         if (this.options.isPrechecked) watch.pin();
         else await watch.start();
-        this.started ??= await LocalHost.start(this.options, this.cluster);
+        if (!this.options.hasImages) this.started ??= await LocalHost.start(this.options, this.cluster);
         this.mappings.set(mapping.image, watch);
       } catch (cause) {
         watch.stop();
@@ -114,8 +118,14 @@ export class LocalPods implements LocalPodAccess {
   }
 
   list(): LocalPodsListing {
+    const mappings = this.mappings.all.map(({ mapping }) => mapping);
+    if (this.options?.hasImages)
+      return {
+        mappings,
+        containers: this.inImages.running.map(({ build, ...names }) => ({ ...names, image: build.mapping.image })),
+      };
     return {
-      mappings: this.mappings.all.map(({ mapping }) => mapping),
+      mappings,
       mode: this.started?.mode,
       reason: this.started?.reason,
       containers: this.running.map(({ pid, parts: { sandbox, config, build } }) => ({
@@ -159,8 +169,9 @@ export class LocalPods implements LocalPodAccess {
   }
 
   isOutdated(containerId: string, image: string): boolean {
-    const [container, watch] = [this.started?.containers.get(containerId), this.mappings.find(image)];
-    return container ? container.parts.build !== watch?.build : watch !== undefined;
+    const build = this.started?.containers.get(containerId)?.parts.build ?? this.inImages.buildOf(containerId);
+    const watch = this.mappings.find(image);
+    return build ? build !== watch?.build : watch !== undefined;
   }
 
   onChange(listener: () => void): () => void {

@@ -2,6 +2,7 @@ import { readFile, realpath, stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { CriError } from '@orrery/cri';
 import type { Processes, RunResult } from '@orrery/runtime';
+import { rootlessHost } from '@orrery/runtime';
 
 /** What statfs says of overlayfs, on which no other can write. */
 const overlayFileSystem = 0x794c7630;
@@ -51,7 +52,9 @@ export function overlayOptions({ lower, upper, work, label }: OverlayMount): {
   readonly options: string;
 } {
   const names = lower.map((path) => basename(path)).reverse();
-  const options = `lowerdir=${names.join(':')},upperdir=${upper},workdir=${work}${label ? `,context="${label}"` : ''}`;
+  // Only the host's root may write the `trusted` attributes in which overlayfs notes deletions.
+  const attributes = rootlessHost() ? 'userxattr,' : '';
+  const options = `${attributes}lowerdir=${names.join(':')},upperdir=${upper},workdir=${work}${label ? `,context="${label}"` : ''}`;
   if (Buffer.byteLength(options) > optionBytesMax) {
     const advice = 'squash the image, or use a data folder with a shorter path';
     throw new CriError('unknown', `${lower.length} layers do not fit into the options of one overlay mount: ${advice}`);

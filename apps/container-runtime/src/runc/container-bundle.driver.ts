@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { CriError, mountPropagations } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Processes } from '@orrery/runtime';
+import { unmappedIdProblem } from '@orrery/runtime';
 import { type ContainerEdits, cdiEdits } from '../devices/cdi.driver.ts';
 import { deviceNodes } from '../devices/device-nodes.driver.ts';
 import { exists } from '../files/exists.driver.ts';
 import { resolveInRoot } from '../images/scoped-path.driver.ts';
+import { type BinaryOrder, layBinary } from '../mapped-images/lay-binary.driver.ts';
 import { stagedPath, stagedRoot, withMappedMounts } from '../mounts/mapped-mounts.ts';
 import {
   mountOverlay,
@@ -30,6 +32,7 @@ export interface BundleOrder extends Omit<SpecInput, 'rootfs' | 'user' | 'device
   /** The same for each mount of an image. */
   readonly mountedLayers: ReadonlyMap<cri.Mount, readonly string[]>;
   readonly runc: Runc;
+  readonly binary?: BinaryOrder | undefined;
   readonly cdiFolders: readonly string[] | undefined;
 }
 
@@ -63,6 +66,8 @@ export class ContainerBundle {
     const label = confinement.selinux?.files;
     const root = await this.mountLayers(this.folder, order.layers, label);
     const user = await resolveUser(root.target, image.config?.User ?? '', security);
+    const problem = unmappedIdProblem(user.uid, user.gid, ...user.supplementalGroups);
+    if (problem) throw new CriError('unknown', problem);
     const mounts: cri.Mount[] = [];
     for (const mount of config.mounts) {
       const layers = order.mountedLayers.get(mount);
@@ -86,7 +91,9 @@ export class ContainerBundle {
       confinement,
       edits,
     };
+    const process = order.binary && (await this.withBinary(order.binary, input, root.target));
     const { spec, wrapper } = ranges ? await this.mapped(input, root, ranges) : { spec: ociSpec(input), wrapper: [] };
+    Object.assign(spec.process, process);
     if (spec.process.args.length === 0) throw new CriError('unknown', 'failed to generate spec: no command specified');
     await Promise.all([
       writeFile(this.specPath, JSON.stringify(spec)),
@@ -119,6 +126,17 @@ export class ContainerBundle {
     const folders = [this.folder, ...(await readdir(images).catch(() => [])).map((name) => join(images, name))];
     await unmount(this.processes, ...folders.map(rootOf));
     await rm(this.folder, { recursive: true, force: true });
+  }
+
+  /** The container's log begins with what was replaced. */
+  private async withBinary(binary: BinaryOrder, input: SpecInput, root: string) {
+    const { Entrypoint, Cmd } = input.image.config ?? {};
+    const { process, notice } = await layBinary(root, binary, ociSpec(input).process, [
+      ...(Entrypoint ?? []),
+      ...(Cmd ?? []),
+    ]);
+    await writeFile(join(this.folder, 'stderr'), notice);
+    return process;
   }
 
   private async mountLayers(

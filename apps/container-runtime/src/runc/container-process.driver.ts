@@ -9,6 +9,7 @@ import type { ContainerExit } from '../cri-service/records.ts';
 import type { ProcessIo } from '../cri-service/runtime-driver.ts';
 import { exists } from '../files/exists.driver.ts';
 import { oomKills } from './cgroups.driver.ts';
+import { containerMembers, signalEach } from './container-members.driver.ts';
 import { lastRuncError, shimName, shimScript } from './container-shim.ts';
 import { signalNumber } from './signals.ts';
 import { resizeTerminal } from './terminal.driver.ts';
@@ -23,6 +24,8 @@ export interface ContainerProcessOptions {
   readonly stdinOnce: boolean;
   /** Its first process is not process 1 of a namespace, so the kernel does not end the others with it. */
   readonly sharesProcesses?: boolean;
+  /** runc then knows only its first process. */
+  readonly lacksCgroup?: boolean;
   /** The command that the shim is run by. */
   readonly wrapper?: readonly string[] | undefined;
 }
@@ -63,7 +66,7 @@ export class ContainerProcess {
   async start(): Promise<void> {
     const { folder, id, tty, stdin, wrapper = [] } = this.options;
     if (stdin || tty) await this.mustRun('mkfifo', [join(folder, 'stdin')]);
-    for (const name of ['stdout', 'stderr']) await writeFile(join(folder, name), '');
+    for (const name of ['stdout', 'stderr']) await writeFile(join(folder, name), '', { flag: 'a' });
     this.watchFolder();
     const script = shimScript({ tty, stdin, keep: !this.runc.forgetsEnded });
     const [program = '', ...args] = [
@@ -120,11 +123,14 @@ export class ContainerProcess {
     // A start that an earlier service began may still be under way; runc would not know the container.
     while (!this.closed && !(await this.exists('pid')) && (await this.shimLives()))
       await this.host.timers.sleep(startCheckInterval);
+    const { sharesProcesses, lacksCgroup, folder } = this.options;
+    const killsAll = name === 'SIGKILL' && sharesProcesses;
+    if (killsAll && lacksCgroup) signalEach(containerMembers([folder]), name);
     const { exitCode, stderr } = await this.processes.run(this.runc.path, [
       '--root',
       this.runc.stateFolder,
       'kill',
-      ...(name === 'SIGKILL' && this.options.sharesProcesses ? ['--all'] : []),
+      ...(killsAll && !lacksCgroup ? ['--all'] : []),
       this.options.id,
       // runc knows few names, and none of real-time signals.
       String(signalNumber(name)),
@@ -206,9 +212,11 @@ export class ContainerProcess {
   private async recordedExit(): Promise<ContainerExit> {
     const exitCode = Number(await this.read('exit'));
     const { mtimeMs } = await stat(join(this.options.folder, 'exit'));
-    const oomKilled = exitCode !== 0 && (await oomKills(await this.read('cgroup'))) > 0;
+    const oomKilled = exitCode !== 0 && !this.options.lacksCgroup && (await oomKills(await this.read('cgroup'))) > 0;
+    const { clock, real } = this.host;
+    const offset = real ? clock.now() - real.clock.now() : 0;
     return {
-      finishedAt: BigInt(Math.floor(mtimeMs)) * 1_000_000n,
+      finishedAt: BigInt(Math.floor(mtimeMs + offset)) * 1_000_000n,
       exitCode,
       reason: oomKilled ? 'OOMKilled' : exitCode === 0 ? 'Completed' : 'Error',
       message: '',

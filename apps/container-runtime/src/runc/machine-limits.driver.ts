@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { release } from 'node:os';
 import type { Logger, Processes } from '@orrery/runtime';
+import { rootlessHost } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 import { capabilities } from './capabilities.ts';
 
@@ -12,6 +13,8 @@ export interface MachineLimits {
   readonly capabilities: readonly string[];
   /** Whether a limit for memory and swap together can be set. */
   readonly countsSwap: boolean;
+  /** A rootless cluster has none unless they are delegated. */
+  readonly hasCgroups: boolean;
   readonly cgroupVersion: 1 | 2;
   readonly limitsHugePages: boolean;
   readonly recursiveReadOnlyMounts: boolean;
@@ -22,6 +25,7 @@ export const noLimits: MachineLimits = {
   oomScoreMin: -1000,
   capabilities,
   countsSwap: true,
+  hasCgroups: true,
   cgroupVersion: 2,
   limitsHugePages: true,
   recursiveReadOnlyMounts: true,
@@ -47,11 +51,12 @@ export async function findMachineLimits(processes: Processes, logger: Logger): P
     oomScoreMin: freedom === 'free' ? noLimits.oomScoreMin : Number(score),
     capabilities: capabilities.filter((_name, bit) => (allowed >> BigInt(bit)) & 1n),
     countsSwap: (await exists('/sys/fs/cgroup/memory')) ? await exists(swapLimitFile) : true,
+    hasCgroups: rootlessHost()?.hasCgroups ?? true,
     cgroupVersion: controllers === undefined ? 1 : 2,
     limitsHugePages: controllers?.includes('hugetlb') ?? (await exists('/sys/fs/cgroup/hugetlb')),
     recursiveReadOnlyMounts: hasKernel('5.12'),
     // From this kernel on tmpfs can be id-mapped, which every pod has.
-    userNamespaces: hasKernel('6.3') && userNamespacesMax > 0 && (await exists('/usr/bin/perl')),
+    userNamespaces: !rootlessHost() && hasKernel('6.3') && userNamespacesMax > 0 && (await exists('/usr/bin/perl')),
   };
   for (const [message, fields] of restrictions(limits)) logger.warn(message, fields);
   return limits;

@@ -119,7 +119,9 @@ export function ociSpec(input: SpecInput): OciSpec {
       seccomp: confinement?.seccomp,
       mountLabel: confinement?.selinux?.files,
       ...(ranges && { uidMappings: [toMapping(ranges.uids)], gidMappings: [toMapping(ranges.gids)] }),
-      resources: ociResources(config.linux?.resources, input.limits, privileged, input.devices),
+      resources: input.limits.hasCgroups
+        ? ociResources(config.linux?.resources, input.limits, privileged, input.devices)
+        : {},
       devices: input.devices.map(({ access: _, ...device }) => device),
       maskedPaths: privileged ? [] : (security?.maskedPaths ?? defaultMaskedPaths),
       readonlyPaths: privileged ? [] : (security?.readonlyPaths ?? defaultReadonlyPaths),

@@ -9,12 +9,14 @@ import {
   type InterfaceCounters,
   inNetwork,
   type Milliseconds,
+  rootlessHost,
   type StreamingProcesses,
   systemProcesses,
 } from '@orrery/runtime';
 import { OrderRefusedError, type Revert } from '@orrery/service';
 import { Cni } from '../cni/cni.driver.ts';
 import type { RuncDriverConfig } from '../container-runtime.config.ts';
+import type { Images } from '../cri-service/images.ts';
 import { allOrNone } from '../cri-service/pod-faults.ts';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
@@ -29,8 +31,10 @@ import type {
 } from '../cri-service/runtime-driver.ts';
 import { exists } from '../files/exists.driver.ts';
 import { ArchiveSource } from '../images/archive-source.driver.ts';
+import { CachedSource } from '../images/cached-source.driver.ts';
 import { ImageStore } from '../images/image-store.driver.ts';
 import { RegistrySource } from '../images/registry-source.driver.ts';
+import { MappedContainers } from '../mapped-images/mapped-containers.driver.ts';
 import { mustRun } from '../mounts/mounts.driver.ts';
 import { interfacesOf, removeEmptyCgroups } from './cgroups.driver.ts';
 import { writeCheckpoint } from './checkpoint.driver.ts';
@@ -66,7 +70,9 @@ export async function createRuncDriver(config: RuncDriverConfig, host: Host): Pr
 class RuncDriver implements RuntimeDriver {
   readonly runtimeName = 'orrery';
   readonly durable = true;
-  readonly images: ImageStore;
+  readonly images: Images;
+  private readonly store: ImageStore;
+  private readonly mapped: MappedContainers;
   private readonly runc: Runc;
   private readonly cni: Cni;
   private readonly namespaces: SandboxNamespaces;
@@ -87,7 +93,11 @@ class RuncDriver implements RuntimeDriver {
     const { folder } = config;
     const archives = new ArchiveSource(config.archivesFolder);
     const registry = new RegistrySource(config.registries ?? {}, process.env, config.nodeNamespaces?.network);
-    this.images = new ImageStore(join(folder, 'images'), archives, registry, host, processes);
+    const cache = rootlessHost()?.imageCache;
+    const source = cache ? new CachedSource(registry, cache, host.logger) : registry;
+    this.store = new ImageStore(join(folder, 'images'), archives, source, host, processes);
+    this.mapped = new MappedContainers(this.store, config.localPods);
+    this.images = this.mapped.images;
     this.runc = { path: config.runcPath, stateFolder: join(folder, 'runc') };
     this.cni = new Cni(
       { ...config.cni, stateFolder: join(folder, 'cni'), nodeNetwork: config.nodeNamespaces?.network },
@@ -108,8 +118,8 @@ class RuncDriver implements RuntimeDriver {
     this.runtimes = await findHandlers(this.runc, this.config, this.processes);
     for (const id of sandboxes.keys()) this.sandboxIds.add(id);
     for (const { id, imageId, mountedImageIds = [] } of containers.values())
-      this.images.hold(id, imageId, ...mountedImageIds);
-    await this.images.start();
+      this.store.hold(id, imageId, ...mountedImageIds);
+    await this.store.start();
     for (const id of await readdir(this.folderOf('')).catch(() => []))
       if (!containers.has(id) && !sandboxes.has(id)) await this.removeContainer({ id });
   }
@@ -162,18 +172,18 @@ class RuncDriver implements RuntimeDriver {
     this.sandboxIds.delete(sandbox.id);
     const cgroup = this.cgroupParent(sandbox);
     // Cgroups elsewhere are another kubelet's. Parents stay while a pod may be about to start below them.
-    if (cgroup.startsWith(`${this.config.cgroupParent}/`))
+    if (this.limits.hasCgroups && cgroup.startsWith(`${this.config.cgroupParent}/`))
       await removeEmptyCgroups(cgroup, this.limits.cgroupVersion, () => this.sandboxIds.size === 0);
   }
 
   async createContainer(plan: ContainerPlan, sandbox: SandboxRecord): Promise<CreatedContainer> {
     try {
-      const { image, config, layers } = await this.images.unpacked(plan.config.image?.image ?? '', plan.id);
+      const { image, config, layers, binary } = await this.mapped.contentOf(plan, sandbox, this.folderOf(plan.id));
       const mountedLayers = new Map<cri.Mount, readonly string[]>();
       const mountedImageIds: string[] = [];
       for (const mount of plan.config.mounts) {
         if (!mount.image?.image) continue;
-        const mounted = await this.images.unpacked(mount.image.image, plan.id);
+        const mounted = await this.store.unpacked(mount.image.image, plan.id);
         mountedLayers.set(mount, mounted.layers);
         mountedImageIds.push(mounted.image.id);
       }
@@ -182,7 +192,7 @@ class RuncDriver implements RuntimeDriver {
         imageRef: image.repoDigests[0] ?? image.id,
         mountedImageIds,
         stopSignal: config.config?.StopSignal || 'SIGTERM',
-        user: await this.createBundle(plan, sandbox, { image: config, layers, mountedLayers }),
+        user: await this.createBundle(plan, sandbox, { image: config, layers, mountedLayers, binary }),
       };
     } catch (error) {
       await this.removeContainer(plan);
@@ -208,6 +218,7 @@ class RuncDriver implements RuntimeDriver {
       return await running.wait();
     } finally {
       this.running.delete(container.id);
+      this.config.localPods?.inImages.noteExit(container.id);
     }
   }
 
@@ -224,13 +235,15 @@ class RuncDriver implements RuntimeDriver {
       await removeEmptyCgroups(await bundle.cgroup(), this.limits.cgroupVersion);
     }
     await bundle.remove();
-    await this.images.release(id);
+    this.config.localPods?.inImages.remove(id);
+    await this.store.release(id);
   }
 
   async updateContainerResources(
     { id, lifecycle }: ContainerRecord,
     resources: cri.LinuxContainerResources,
   ): Promise<void> {
+    if (!this.limits.hasCgroups) return;
     const { memory, cpu, unified } = ociResources(resources, this.limits);
     if (lifecycle.phase === 'created') return this.bundleOf(id).changeResources({ memory, cpu, unified });
     const path = join(this.folderOf(id), 'resources.json');
@@ -262,8 +275,9 @@ class RuncDriver implements RuntimeDriver {
   }
 
   async injectFault(fault: Fault, sandbox: SandboxRecord, containers: readonly ContainerRecord[]): Promise<Revert> {
-    const { injectIntoNetwork, stressContainer } = await import('./pod-faults/fault-processes.driver.ts');
+    const { injectIntoNetwork, stressContainer } = await import('../pod-faults/fault-processes.driver.ts');
     const stress = async ({ id }: ContainerRecord): Promise<Revert> => {
+      if (!this.limits.hasCgroups) throw new OrderRefusedError(`a ${fault.kind} fault needs a delegated cgroup v2`);
       const [cgroup, pid] = await Promise.all([this.bundleOf(id).cgroup(), this.running.get(id)?.pid()]);
       if (!pid) return () => undefined;
       return stressContainer(this.processes, fault, { cgroup, cgroupVersion: this.limits.cgroupVersion, pid });
@@ -296,7 +310,7 @@ class RuncDriver implements RuntimeDriver {
   private async createBundle(
     container: ContainerPlan,
     sandbox: SandboxRecord,
-    content: Pick<BundleOrder, 'image' | 'layers' | 'mountedLayers'>,
+    content: Pick<BundleOrder, 'image' | 'layers' | 'mountedLayers' | 'binary'>,
   ) {
     const runc = this.runtimes.get(sandbox.runtimeHandler);
     if (!runc) throw new CriError('unknown', `no runtime for "${sandbox.runtimeHandler}" is configured`);
@@ -309,7 +323,7 @@ class RuncDriver implements RuntimeDriver {
       nodeNamespaces: this.config.nodeNamespaces,
       nodeHostname: await this.hostnameOf(sandbox),
       podFiles: this.namespaces.podFiles(sandbox),
-      cgroupsPath: join(this.cgroupParent(sandbox), container.id),
+      cgroupsPath: this.limits.hasCgroups ? join(this.cgroupParent(sandbox), container.id) : '',
       cdiFolders: this.config.cdiFolders,
       limits: this.limits,
     });
@@ -354,6 +368,7 @@ class RuncDriver implements RuntimeDriver {
       stdin,
       stdinOnce,
       wrapper,
+      lacksCgroup: !this.limits.hasCgroups,
       sharesProcesses: pids !== namespaceModes.container,
     };
     return new ContainerProcess(options, runc, this.host, this.processes);

@@ -13,7 +13,7 @@ const namespaceFileSystem = 0x6e736673;
 /** What a pod's own network begins with. As with containerd, every user may listen on low ports and ping, where the machine lets us say so. */
 const nameAndLoopback = `[ -z "$1" ] || busybox hostname -- "$1"
 echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
-echo 0 2147483647 >/proc/sys/net/ipv4/ping_group_range
+echo 0 2147483647 >/proc/sys/net/ipv4/ping_group_range || echo 0 65535 >/proc/sys/net/ipv4/ping_group_range
 busybox ip link set lo up`;
 const shmBytes = 64 * 1024 * 1024;
 

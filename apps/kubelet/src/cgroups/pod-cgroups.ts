@@ -9,7 +9,7 @@ import { bytesOf, milliOf } from '../resources/resource-amount.ts';
 import { type CgroupLimits, type CgroupTree, slicePath } from './cgroup-files.ts';
 
 export interface PodCgroupsOptions {
-  /** Undefined on a simulated machine. */
+  /** Undefined on a machine without cgroups. */
   readonly tree: CgroupTree | undefined;
   readonly root: string | undefined;
   readonly driver: NodePolicy['cgroupDriver'];
@@ -34,6 +34,10 @@ export class PodCgroups {
   get containerFiles(): Record<string, string> {
     const { tree, policy } = this.options;
     return tree?.version === 2 && !policy.singleProcessOomKill ? { 'memory.oom.group': '1' } : {};
+  }
+
+  get enforcesLimits(): boolean {
+    return this.options.tree !== undefined;
   }
 
   memoryLimitOf(pod: Pod): bigint | undefined {

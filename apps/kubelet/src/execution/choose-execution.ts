@@ -18,7 +18,7 @@ export function chooseExecution(
   if (runtimeName !== simulatedRuntimeName)
     return {
       probeNetwork,
-      execution: { onProgramsChanged, forPod: ({ host }) => new ContainerExecution(host, localPods) },
+      execution: { onProgramsChanged, forPod: (context) => new ContainerExecution(context, localPods) },
     };
   return {
     probeNetwork: localPods ? withLocalProbes(probeNetwork, localPods) : probeNetwork,

@@ -27,6 +27,8 @@ export interface PodExecution {
   /** The runtime never finishes a start after its call has returned. */
   readonly startsWithinCall: boolean;
   probing(spec: Container, run: RuntimeContainer): Probing;
+  /** Given the worker's syncs when they begin. */
+  during?(syncs: Promise<void>): void;
   /** Precedes each sync. */
   update?(pod: Pod, running: readonly RuntimeContainer[]): Task<void>;
   /** Why the container must not start now. */

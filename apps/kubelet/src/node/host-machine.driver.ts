@@ -1,7 +1,7 @@
 import { readdir, statfs } from 'node:fs/promises';
 import { arch, availableParallelism, platform, release, totalmem, uptime } from 'node:os';
 import { Quantity } from '@orrery/api/objects';
-import { interfaceCounters } from '@orrery/runtime';
+import { interfaceCounters, rootlessHost } from '@orrery/runtime';
 import { HostCgroups } from '../cgroups/host-cgroups.driver.ts';
 import { folderUse, hostSupplies } from '../eviction/host-supplies.driver.ts';
 import type { Supplies } from '../eviction/pod-consumption.ts';
@@ -50,8 +50,8 @@ export class HostMachine implements Machine {
     return hostSupplies(this.folder, imageFolder);
   }
 
-  cgroups(): Promise<HostCgroups> {
-    return HostCgroups.open();
+  async cgroups(): Promise<HostCgroups | undefined> {
+    return rootlessHost()?.hasCgroups === false ? undefined : HostCgroups.open();
   }
 
   async usage(): Promise<MachineUsage> {

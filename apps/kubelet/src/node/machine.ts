@@ -10,7 +10,8 @@ export interface Machine {
   usage?(): Promise<MachineUsage>;
   /** The processes of kubelet and runtime; absent on a simulated machine. */
   readonly daemons?: { usage(): Promise<readonly DaemonUsage[]> };
-  cgroups?(): Promise<CgroupTree>;
+  /** `undefined` for a rootless node without delegation. */
+  cgroups?(): Promise<CgroupTree | undefined>;
   /** `imageFolder`: on the disk that holds images, where that may be another than the node's. */
   supplies?(imageFolder: string | undefined): Promise<Supplies>;
   folderUse?(path: string): Promise<FolderUse>;

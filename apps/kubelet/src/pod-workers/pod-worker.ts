@@ -122,6 +122,7 @@ export class PodWorker {
     if (this.running || this.state.stopped) return;
     // Not at once: a sync may wake its own worker, which has to count as running by then.
     this.running = Promise.resolve().then(() => runTask(this.run()));
+    this.state.execution.during?.(this.running);
   }
 
   async stop(): Promise<void> {

@@ -138,7 +138,7 @@ export class WorkerState {
     return ip;
   }
 
-  volumeFields() {
+  volumeFields(): Parameters<NodeContext['volumes']['refresh']>[0] {
     const { nodeIp, allocatable } = this.context;
     return { pod: this.pod, podIps: [], nodeIp, allocatable, fail: (failure: PodFailure) => this.fail(failure) };
   }

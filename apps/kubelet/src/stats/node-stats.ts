@@ -12,7 +12,11 @@ export class NodeStats {
   private readonly reader: UsageReader;
 
   constructor(
-    readonly source: UsageSource & { readonly facts: MachineFacts; readonly logger: Logger },
+    readonly source: UsageSource & {
+      readonly facts: MachineFacts;
+      readonly logger: Logger;
+      readonly lacksCgroups?: boolean;
+    },
     private readonly probeMetrics: ProbeMetrics,
   ) {
     this.reader = new UsageReader(source);
@@ -28,7 +32,9 @@ export class NodeStats {
 
   /** Says so itself where the runtime does not answer. */
   async resources(): Promise<string> {
-    return resourceMetrics(await this.reader.read().catch((error: unknown) => this.failed(error)));
+    const usage = await this.reader.read().catch((error: unknown) => this.failed(error));
+    // Zeros would pass for measurements.
+    return resourceMetrics(usage && this.source.lacksCgroups ? { ...usage, pods: [] } : usage);
   }
 
   async cadvisor(): Promise<string> {

@@ -1,18 +1,6 @@
-import {
-  chmod,
-  chown,
-  mkdir,
-  mkdtemp,
-  readdir,
-  readFile,
-  readlink,
-  rename,
-  rm,
-  symlink,
-  writeFile,
-} from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, readFile, readlink, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { isRoot, unlessMissing } from './machine-files.driver.ts';
+import { changeOwner, isRoot, unlessMissing } from './machine-files.driver.ts';
 import type { PayloadFile } from './volume-driver.ts';
 
 const current = '..data';
@@ -70,5 +58,5 @@ async function write(path: string, file: PayloadFile, group: number | undefined)
   await writeFile(path, file.data);
   await chmod(path, group === undefined ? file.mode : file.mode | 0o440);
   const isOwned = group !== undefined || file.owner !== undefined;
-  if (isOwned && isRoot()) await chown(path, file.owner ?? 0, group ?? 0);
+  if (isOwned && isRoot()) await changeOwner(path, file.owner ?? 0, group ?? 0);
 }

@@ -1,24 +1,13 @@
-import {
-  chmod,
-  chown,
-  lstat,
-  mkdir,
-  open,
-  readdir,
-  readlink,
-  realpath,
-  rm,
-  stat,
-  symlink,
-  writeFile,
-} from 'node:fs/promises';
+import { chmod, lstat, mkdir, open, readdir, readlink, realpath, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { unixPluginSockets } from '@orrery/grpc/plugins';
-import { type NodeRoot, type Processes, systemProcesses } from '@orrery/runtime';
+import { type NodeRoot, type Processes, rootlessHost, systemProcesses } from '@orrery/runtime';
+import type { NodeMount } from '@orrery/service';
 import { writeAtomically } from './atomic-payload.driver.ts';
 import { HostMounter } from './host-mounter.driver.ts';
-import { handleOnly, isMissing, isRoot, mayMount, pathOf, unlessMissing } from './machine-files.driver.ts';
+import { changeOwner, handleOnly, isMissing, isRoot, mayMount, pathOf, unlessMissing } from './machine-files.driver.ts';
 import type { Mounter } from './mounter.ts';
+import { cannotBeCreated, inNodeMount } from './node-paths.driver.ts';
 import type { FolderOptions, Links, PathKind, PayloadFile, VolumeDriver } from './volume-driver.ts';
 
 export interface HostVolumesOptions {
@@ -30,6 +19,7 @@ export interface HostVolumesOptions {
   readonly simulated?: boolean;
   /** Where the node has hostPaths of its own. */
   readonly root?: NodeRoot;
+  readonly mounts?: readonly NodeMount[] | undefined;
 }
 
 const hostLinks: Links = {
@@ -73,7 +63,7 @@ export class HostVolumes implements VolumeDriver {
     // Without root, the kubelet could neither read nor remove a directory that excludes its owner.
     await chmod(path, isRoot() ? mode : mode | 0o700);
     if (group !== undefined && isRoot()) {
-      await chown(path, 0, group);
+      await changeOwner(path, 0, group);
       await chmod(path, mode | 0o2770);
     }
   }
@@ -133,7 +123,13 @@ export class HostVolumes implements VolumeDriver {
   }
 
   async locate(hostPath: string): Promise<string> {
-    return (await this.options.root?.resolve(hostPath)) ?? hostPath;
+    const { root, folder } = this.options;
+    if (folder && rootlessHost() && (await cannotBeCreated(hostPath))) return join(folder, 'host-paths', hostPath);
+    return (await root?.resolve(hostPath)) ?? hostPath;
+  }
+
+  mounted(hostPath: string): { path: string; readOnly: boolean } | undefined {
+    return inNodeMount(hostPath, this.options.mounts ?? []);
   }
 
   async kindOf(path: string): Promise<PathKind> {

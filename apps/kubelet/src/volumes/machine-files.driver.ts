@@ -1,5 +1,5 @@
-import { constants, type FileHandle } from 'node:fs/promises';
-import { hasCapability } from '@orrery/runtime';
+import { chown, constants, type FileHandle } from 'node:fs/promises';
+import { hasCapability, unmappedIdProblem } from '@orrery/runtime';
 
 /** `O_PATH`: a handle of anything, also of a socket or a link, without opening it. */
 export const handleOnly = 0o10000000 | constants.O_NOFOLLOW;
@@ -26,4 +26,10 @@ export function isMissing(error: unknown): boolean {
 /** Undefined where `reading` finds no such file. */
 export function unlessMissing<T>(reading: Promise<T>): Promise<T | undefined> {
   return reading.catch((error: unknown) => (isMissing(error) ? undefined : Promise.reject(error)));
+}
+
+export async function changeOwner(path: string, uid: number, gid: number): Promise<void> {
+  const problem = unmappedIdProblem(uid, gid);
+  if (problem) throw new RangeError(problem);
+  await chown(path, uid, gid);
 }

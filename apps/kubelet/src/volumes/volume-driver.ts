@@ -57,6 +57,8 @@ export interface VolumeDriver {
   kindOf(path: string): Promise<PathKind>;
   /** Where a hostPath is stored, which differs for a node with a root directory of its own. */
   locate?(hostPath: string): Promise<string>;
+  /** Where the owner has mounted a path of the host into the node. */
+  mounted?(hostPath: string): { path: string; readOnly: boolean } | undefined;
   /** Where `path` below `folder` really is; undefined where symbolic links lead out of `folder`. */
   resolveInside(folder: string, path: string): Promise<string | undefined>;
   /** Names in a folder, sorted; empty where there is none. */

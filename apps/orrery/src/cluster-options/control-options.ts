@@ -30,10 +30,16 @@ export function controlArguments({ controlApi, startTime }: ControlOptions): str
 
 /** Why the cluster's clock is the host's; `undefined` where it can be adjusted. */
 export function fixedClockReason(
-  options: ControlOptions & { readonly containers: string; readonly processes: boolean },
+  options: ControlOptions & {
+    readonly containers: string;
+    readonly processes: boolean;
+    readonly runtimeSocket?: string;
+    readonly nodeIps?: readonly string[];
+  },
 ): string | undefined {
-  if (options.containers === 'runc')
-    return "real containers use the host's clock; start it with --containers simulated";
+  if (options.runtimeSocket || options.nodeIps) return 'an external runtime and other hosts use their own clock';
+  if (options.containers === 'runc' && !options.controlApi)
+    return "real containers use the host's clock by default; start it with --control-api on";
   if (options.processes) return 'its services are separate processes; start it without --processes and --topology ha';
   return options.controlApi === false ? 'it runs with --control-api off' : undefined;
 }

@@ -6,7 +6,7 @@ import { type HostCheck, obstaclesTo, problemAndFix } from '../host/host-checks.
 const realNodesByDefaultMax = 5;
 
 /** Failed optional checks that break ordinary pods, so `up` reports them too. */
-const seriousChecks = ['static-busybox', 'firewalld'];
+const seriousChecks = ['static-busybox', 'firewalld', 'cgroup-delegation'];
 
 /** `--bus auto` and `--containers auto`, resolved. */
 export interface Mode {
@@ -23,21 +23,28 @@ export type ModeOptions = Pick<
 
 /** The best that the host can run within the options. `last` is the data folder's last start. Throws `UsageError` where the host lacks what an option needs. */
 export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], last?: LastStart): Mode {
-  const isSimulated = options.bus === 'memory' || options.containers === 'simulated';
+  const isSimulated = (options.bus === 'memory' && options.containers !== 'runc') || options.containers === 'simulated';
   if (isSimulated && needsRealNetwork(options)) throw new UsageError('--node-ip and --cni none need real containers');
-  if (options.bus === 'memory') return { bus: 'memory', containers: 'simulated' };
+  if (options.bus === 'memory' && isSimulated) return { bus: 'memory', containers: 'simulated' };
   const obstacles = obstaclesTo('containers', checks).map(problemAndFix);
   const [noNats] = obstaclesTo('nats', checks).map(problemAndFix);
   if (options.containers === 'runc' || options.runtimeSocket || needsRealNetwork(options)) {
-    if (noNats) obstacles.push(`real containers need NATS, but ${noNats}`);
+    const needsNats = options.bus === 'nats' ? '--bus nats' : optionThatNeedsNats(options);
+    if (needsNats && options.bus === 'memory') throw new UsageError(`${needsNats} needs --bus nats`);
+    if (noNats && needsNats) obstacles.push(`${needsNats} needs NATS, but ${noNats}`);
     if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
-    return { bus: 'nats', containers: 'runc' };
+    return { bus: noNats || options.bus === 'memory' ? 'memory' : 'nats', containers: 'runc' };
   }
   if (noNats) return withoutNats(options, noNats);
   if (isSimulated) return { bus: 'nats', containers: 'simulated' };
   const reasons = obstacles.length > 0 ? obstacles : reasonsToSimulate(options.nodes, last);
   if (reasons.length === 0) return { bus: 'nats', containers: 'runc' };
   return { bus: 'nats', containers: 'simulated', note: ['pods will be simulated:', ...reasons].join('\n  ') };
+}
+
+/** Whether a user other than root gets a rootless cluster with these options. The others need the host's own network. */
+export function asksForRootless({ containers, runtimeSocket, nodeIps, cni }: ModeOptions): boolean {
+  return containers === 'runc' && !runtimeSocket && !nodeIps && !cni;
 }
 
 /** What will not work although real containers run, each with its fix. */
@@ -49,7 +56,6 @@ export function containerWarnings(checks: readonly HostCheck[]): string[] {
 export function optionThatNeedsNats(options: ModeOptions): string | undefined {
   if (options.topology) return '--topology ha';
   if (options.processes) return '--processes';
-  if (options.containers === 'runc') return '--containers runc';
   if (options.runtimeSocket) return '--container-runtime-endpoint';
   if (needsRealNetwork(options)) return options.cni ? '--cni none' : '--node-ip';
   return undefined;

@@ -1,5 +1,6 @@
 import { controlArguments } from './control-options.ts';
 import { recorderArguments } from './history-options.ts';
+import { hostArguments } from './host-options.ts';
 import { logArguments } from './log-options.ts';
 import { releaseArguments } from './release-options.ts';
 import { nodesMax, type UpOptions } from './up-options.ts';
@@ -23,6 +24,7 @@ export function argumentsOf(options: UpOptions): string[] {
       : ['--storage', options.storage]),
     ...(options.etcdPort === undefined ? [] : ['--etcd-port', String(options.etcdPort)]),
     ...releaseArguments(options),
+    ...hostArguments(options),
     ...controlArguments(options),
     ...recorderArguments(options.recorder),
     ...logArguments(options.logs),

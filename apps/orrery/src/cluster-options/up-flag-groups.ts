@@ -24,6 +24,9 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'scheduler-plugin',
   ],
   'Nodes and network': [
+    'publish',
+    'node-mount',
+    'like-kind',
     'node-names',
     'kubelet-config',
     'container-runtime-endpoint',

@@ -2,6 +2,7 @@ import type { Flags } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
 import { apiFileOptions } from './api-files.ts';
+import { hostFlags } from './host-options.ts';
 import { logFlags } from './log-options.ts';
 import { releaseFlags } from './release-flags.ts';
 
@@ -11,11 +12,15 @@ export const clusterFlags = {
   bus: {
     value: 'auto|nats|memory',
     default: 'auto',
-    about: 'auto: NATS where nats-server is installed\nmemory: one process, no broker, simulated pods',
+    about: 'auto: NATS where nats-server is installed\nmemory: one process, no broker, by default simulated pods',
   },
   processes: { about: 'run each service in its own process' },
   topology: { value: 'single|ha', about: 'ha: a control plane of three machines that tolerates one failure' },
-  containers: { value: 'auto|runc|simulated', default: 'auto', about: 'auto: real containers as root on Linux' },
+  containers: {
+    value: 'auto|runc|simulated',
+    default: 'auto',
+    about: 'auto: real containers as root on Linux\nrunc: real containers, also without root',
+  },
   'simulated-backends': {
     value: 'healthy|unreachable',
     about: 'webhooks and APIServices of simulated pods: allow everything, or fail (default healthy)',
@@ -59,6 +64,7 @@ export const clusterFlags = {
     default: '',
     about: 'DNS server addresses for pods, replacing the built-in cluster DNS',
   },
+  ...hostFlags,
   'dual-stack': { about: 'give nodes, pods and Services IPv6 addresses too' },
   'node-ip': { value: 'IPV4[,IPV6]', about: "this host's address, so that other hosts can join" },
   cni: { value: 'orrery|none', about: 'none: install your own CNI plugin' },

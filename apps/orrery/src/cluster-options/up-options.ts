@@ -7,6 +7,7 @@ import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
 import { type ApiFiles, apiFileFlags } from './api-files.ts';
 import { controlOptions } from './control-options.ts';
 import { type RecorderOptions, recorderOptions } from './history-options.ts';
+import { type HostOptions, hostOptions } from './host-options.ts';
 import { type LogOptions, logOptions } from './log-options.ts';
 import { nodeNameOptions } from './node-name-options.ts';
 import { releaseOptions } from './release-options.ts';
@@ -17,7 +18,7 @@ export const nodesMax = 250;
 type UpValues = Values<typeof clusterFlags>;
 
 /** How `orrery up` is to run a cluster. */
-export interface UpOptions extends ReleaseChoice {
+export interface UpOptions extends ReleaseChoice, HostOptions {
   /** `auto`: NATS where nats-server is installed, the in-memory bus elsewhere. */
   readonly bus: 'auto' | 'nats' | 'memory';
   /** Every service a process of its own instead of all in one. */
@@ -42,6 +43,8 @@ export interface UpOptions extends ReleaseChoice {
   readonly nodeNames?: readonly string[];
   /** Set by the launcher, for a cluster from `orrery import`. */
   readonly imported?: boolean;
+  /** Set by the launcher, for real containers in a user namespace. */
+  readonly rootless?: boolean;
   readonly storageReplicas: number;
   /** `etcd://…`: an etcd cluster keeps the objects, and no storage service runs. Default: our own storage. */
   readonly storage?: string;
@@ -109,9 +112,6 @@ function singleOptions(values: UpValues): UpOptions {
       '--bus memory and --processes exclude each other: an in-memory bus does not leave its process',
     );
   }
-  if (bus === 'memory' && containers === 'runc') {
-    throw new UsageError('--bus memory runs simulated pods only; leave out --containers runc');
-  }
   const storage = storageOption(values);
   const storageReplicas = wholeNumber('storage-replicas', values['storage-replicas'] ?? '1', 1, 5);
   if (storageReplicas % 2 === 0) {
@@ -142,6 +142,7 @@ function singleOptions(values: UpValues): UpOptions {
     ...monitoringOptions(values),
     ...clusterDnsOption(values['cluster-dns']),
     ...networkOptions(values),
+    ...hostOptions(values),
     ...cloudOption(values['cloud-provider']),
     ...nodeOptions(values),
     ...(values.service && { userServices: values.service.map((file) => resolve(file)) }),

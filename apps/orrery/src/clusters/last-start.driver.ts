@@ -8,6 +8,7 @@ export interface LastStart {
   readonly nodes: number;
   readonly nodeNames?: readonly string[];
   readonly imported?: boolean;
+  readonly rootless?: boolean;
   readonly topology?: 'ha';
   readonly storageReplicas?: number;
   readonly dualStack?: boolean;

@@ -57,7 +57,7 @@ export const controlCommands: readonly Command[] = [
   command({
     name: 'fork',
     operands: ['CLUSTER'],
-    summary: 'start an independent, simulated copy of a cluster under a new name',
+    summary: 'start an independent copy of a cluster, by default a simulated one',
     examples: ['orrery fork what-if', 'orrery fork before --name dev --at 10m'],
     flags: forkFlags,
     run: async (call) => (await import('./fork-command.driver.ts')).fork(call),

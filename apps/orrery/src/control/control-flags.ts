@@ -11,11 +11,16 @@ export const operationFlags = {
   timeout: { value: 'DURATION', about: 'fail after this time without progress (default 2m)' },
 } satisfies Flags;
 
-export const saveFlags = { force: { about: 'replace a snapshot of that name' }, ...operationFlags } satisfies Flags;
+export const saveFlags = {
+  force: { about: 'replace a snapshot of that name' },
+  volumes: { about: 'also save the files in the volumes of real containers' },
+  ...operationFlags,
+} satisfies Flags;
 
 export const forkFlags = {
   at: { value: 'WHEN', about: 'copy a past state: a revision, a duration ago or a time (default: now)' },
   snapshot: { value: 'NAME', about: 'copy a saved snapshot' },
+  volumes: { about: 'a fork with real containers and the files in their volumes; needs a rootless cluster' },
   author: { value: 'USER', about: "whom the fork's history names (default kubernetes-admin)" },
   ...timeoutFlag('15m'),
 } satisfies Flags;

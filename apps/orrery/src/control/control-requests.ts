@@ -39,7 +39,10 @@ export async function settle({ values, terminal }: Call<typeof settleFlags>): Pr
 export async function save({ values, operands: [name], terminal }: Call<typeof saveFlags>): Promise<void> {
   const cluster = chosenCluster(values);
   const create = (replace?: true) =>
-    runControl(terminal, cluster, 'POST', 'snapshots', { name, spec: { replace, timeout: values.timeout } });
+    runControl(terminal, cluster, 'POST', 'snapshots', {
+      name,
+      spec: { replace, volumes: values.volumes || undefined, timeout: values.timeout },
+    });
   const { status } = await create(values.force || undefined).catch(async (error: unknown) => {
     if (!values.force || codeOf(error) !== 400) throw error;
     // A launcher of an earlier release rejects `replace`. Any other bad request fails again here.
@@ -50,7 +53,10 @@ export async function save({ values, operands: [name], terminal }: Call<typeof s
     });
   });
   for (const warning of [status?.warnings ?? []].flat()) terminal.warn(String(warning));
-  terminal.result({ name, ...status }, `saved ${name}: ${status?.objects} objects at ${status?.time}`);
+  terminal.result(
+    { name, ...status },
+    `saved ${name}: ${status?.objects} objects${status?.volumes ? ' and the volumes' : ''} at ${status?.time}`,
+  );
 }
 
 export async function restore({ values, operands: [snapshot], terminal }: Call<typeof operationFlags>): Promise<void> {
@@ -64,7 +70,7 @@ export async function list({ values, terminal }: Call): Promise<void> {
   const { items = [] } = await sendControl(chosenCluster(values), 'GET', 'snapshots');
   const rows = items.map(({ metadata, status = {} }) => [
     metadata.name,
-    `${status.objects ?? ''}`,
+    `${status.objects ?? ''}${status.volumes ? ' + volumes' : ''}`,
     `${status.time ?? status.error}`,
   ]);
   const text =

@@ -13,6 +13,7 @@ import { withNodes } from '../launcher/imported-cluster.ts';
 import { localPodsDirectory, readRunChoice } from '../local-binaries/run-choice-file.driver.ts';
 import { runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
+import { awaitForkedPods, copyNodeData, realForkOptions, withoutRootCa } from './real-fork.driver.ts';
 import { newNamedCluster, startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of another. */
@@ -23,18 +24,33 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   if (values.at !== undefined && values.snapshot !== undefined)
     throw new UsageError('choose either --at or --snapshot');
   if (!sourceOptions) throw new UsageError(`there is no cluster in ${source.root}; orrery list shows the clusters`);
+  if (values.at !== undefined && values.volumes)
+    throw new UsageError('the history has no volumes: choose either --at or --volumes');
+  const real = values.volumes ? realForkOptions(sourceOptions) : undefined;
   const timeoutMs = timeoutOf(values);
   const target = newNamedCluster(operands[0]);
   const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;
-  const taken = await snapshotOf(call, source, sourceOptions);
+  const temporary = systemIds.suffix(8) + temporarySnapshotSuffix;
+  const taken = await snapshotOf(call, source, sourceOptions, temporary);
+  if (real && !taken.volumes) throw new UsageError(`the snapshot ${values.snapshot} was saved without --volumes`);
+  if (taken.volumes && !real)
+    terminal.warn('the fork is simulated, and has no files in its volumes; --volumes makes it real');
   const subject =
     values.snapshot === undefined
       ? `${cluster} at ${formatTime(taken.timeMs)}`
       : `snapshot ${values.snapshot} of ${cluster}`;
-  const snapshot = { ...taken, origin: { kind: 'fork', user: values.author ?? 'kubernetes-admin', subject } };
-  const kept = { ...forkOptions(sourceOptions), runChoice: readRunChoice(source.root) };
+  const snapshot = {
+    ...(real ? withoutRootCa(taken) : { ...taken, volumes: undefined }),
+    origin: { kind: 'fork', user: values.author ?? 'kubernetes-admin', subject },
+  };
+  const fill = (root: string) =>
+    copyNodeData(source, root, taken).finally(
+      () => values.snapshot ?? runControl(terminal, source, 'DELETE', 'snapshots', { name: temporary }),
+    );
+  const kept = { ...forkOptions(sourceOptions), ...(real && { ...real, fill }), runChoice: readRunChoice(source.root) };
   for (const warning of new VolumeDirectory(localPodsDirectory(source.root)).snapshotWarnings()) terminal.warn(warning);
   const { value, lines } = await startCopy(target, snapshot, kept, timeoutMs, terminal);
+  if (real) for (const warning of await awaitForkedPods(target, taken)) terminal.warn(warning);
   terminal.result(value, ...lines);
 }
 
@@ -60,8 +76,14 @@ function forkOptions(source: UpOptions): Partial<UpOptions> {
   };
 }
 
-async function snapshotOf(call: Call<typeof forkFlags>, source: Cluster, options: UpOptions): Promise<Snapshot> {
-  const { at, snapshot: saved } = call.values;
+/** The present state is saved under `name`. With volumes, the caller deletes that snapshot. */
+async function snapshotOf(
+  call: Call<typeof forkFlags>,
+  source: Cluster,
+  options: UpOptions,
+  name: string,
+): Promise<Snapshot> {
+  const { at, snapshot: saved, volumes } = call.values;
   const disk = new FileDisk(source.root);
   if (at !== undefined) {
     const { nodes } = await withNodes(disk, options);
@@ -69,9 +91,13 @@ async function snapshotOf(call: Call<typeof forkFlags>, source: Cluster, options
   }
   const store = new SnapshotStore(disk);
   if (saved !== undefined) return store.get(saved);
-  const name = systemIds.suffix(8) + temporarySnapshotSuffix;
-  await runControl(call.terminal, source, 'POST', 'snapshots', { name, spec: {} });
-  return store.get(name).finally(() => store.delete(name));
+  const { status } = await runControl(call.terminal, source, 'POST', 'snapshots', {
+    name,
+    spec: volumes ? { volumes } : {},
+  });
+  if (!volumes) return store.get(name).finally(() => store.delete(name));
+  for (const warning of [status?.warnings ?? []].flat()) call.terminal.warn(String(warning));
+  return store.get(name);
 }
 
 function pastState(call: Call, when: string): Promise<Omit<Snapshot, 'nodes'>> {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { encodeSnapshot, type Snapshot } from '@orrery/control';
@@ -15,10 +15,17 @@ import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { announceMappings } from '../local-binaries/mapping-texts.ts';
 import { type RunChoice, writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
+import { removeDataFolder } from '../rootless/user-namespace.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const signals = ['SIGINT', 'SIGTERM'] as const;
+
+interface CopyOptions extends Partial<UpOptions> {
+  readonly runChoice?: RunChoice;
+  /** Adds files to the new data directory. */
+  readonly fill?: (root: string) => Promise<void>;
+}
 
 /** Throws `UsageError` where a cluster has that name. */
 export function newNamedCluster(name: string | undefined): Cluster {
@@ -28,21 +35,26 @@ export function newNamedCluster(name: string | undefined): Cluster {
 }
 
 /**
- * Starts a simulated cluster in one process from a snapshot, and returns its result for the terminal. Nothing of it is left if that fails or is
+ * Starts a cluster in one process from a snapshot, and returns its result for the terminal. Nothing of it is left if that fails or is
  * interrupted; after a crash, `orrery up` completes it.
  */
 export async function startCopy(
   target: Cluster,
   snapshot: Snapshot,
-  { runChoice = { mappings: [] }, ...kept }: Partial<UpOptions> & { readonly runChoice?: RunChoice },
+  { runChoice = { mappings: [] }, fill, ...kept }: CopyOptions,
   timeoutMs: number,
   terminal: Terminal,
 ) {
   const { name, root, kubeconfig } = target;
   const port = await freeApiPort(undefined);
-  const mode = { bus: 'memory', containers: 'simulated', processes: false, storageReplicas: 1 } as const;
+  const mode = {
+    bus: 'memory',
+    containers: kept.containers === 'runc' ? 'runc' : 'simulated',
+    processes: false,
+    storageReplicas: 1,
+  } as const;
   const options = { nodes: snapshot.nodes.length, ...kept, ...mode, ...withoutFixedPorts, port };
-  await createDirectory(root, snapshot, options, runChoice);
+  await createDirectory(root, snapshot, options, runChoice, fill);
   const interrupted = new AbortController();
   const interrupt = () => interrupted.abort(new StartError(`interrupted; ${name} was not created`));
   for (const signal of signals) process.once(signal, interrupt);
@@ -59,7 +71,7 @@ export async function startCopy(
     };
   } catch (error) {
     await stopCluster(root, terminal);
-    rmSync(root, { recursive: true, force: true });
+    await removeDataFolder(root);
     throw error;
   } finally {
     for (const signal of signals) process.off(signal, interrupt);
@@ -72,10 +84,11 @@ async function createDirectory(
   snapshot: Snapshot,
   options: RunOptions,
   runChoice: RunChoice,
+  fill: CopyOptions['fill'],
 ): Promise<void> {
   const [parent, prefix] = [dirname(root), `.${basename(root)}.new-`];
-  const remove = (entry: string) => rmSync(join(parent, entry), { recursive: true, force: true });
-  for (const entry of entriesOf(parent)) if (entry.startsWith(prefix)) remove(entry);
+  const remove = (entry: string) => removeDataFolder(join(parent, entry));
+  for (const entry of entriesOf(parent)) if (entry.startsWith(prefix)) await remove(entry);
   const draft = join(parent, `${prefix}${process.pid}`);
   const disk = new FileDisk(draft);
   try {
@@ -86,10 +99,11 @@ async function createDirectory(
     await disk.writeFile(initialSnapshotFile, encodeSnapshot(snapshot));
     if (options.imported) await disk.writeFile(importedNodesFile, Buffer.from(`${snapshot.nodes.join('\n')}\n`));
     writeRunChoice(draft, runChoice);
+    await fill?.(draft);
     // Windows does not rename over an empty directory.
     if (existsSync(root)) rmdirSync(root);
     renameSync(draft, root);
   } finally {
-    remove(basename(draft));
+    await remove(basename(draft));
   }
 }

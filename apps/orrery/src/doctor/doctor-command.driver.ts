@@ -5,30 +5,34 @@ import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { type HostCheck, hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
+import { rootlessChecks } from '../host/rootless-checks.ts';
 import type { Paint } from '../terminal/terminal.ts';
 import { runModeCheck } from './run-mode-check.ts';
 
 const headings: Record<HostCheck['neededFor'], string> = {
-  nats: 'NATS, for --processes, --topology ha and real containers',
+  nats: 'NATS, for --processes and --topology ha',
   containers: 'Real containers',
   optional: 'Optional',
 };
 
 /** Prints what the host can do, what is missing and how to fix it. Changes nothing, and succeeds: the smallest cluster runs wherever this does. */
 export async function doctor({ values, terminal }: Call): Promise<void> {
-  const checks = hostChecks(hostFacts(chosenCluster(values).root));
+  const facts = hostFacts(chosenCluster(values).root);
+  const [checks, rootless] = [hostChecks(facts), rootlessChecks(facts)];
   const { bus, containers } = chooseMode({ bus: 'auto', containers: 'auto', nodes: 1, processes: false }, checks);
   const { platform, arch } = process;
   const { node } = process.versions;
   const pods = containers === 'runc' ? 'real containers' : 'simulated pods';
   const run = runModeCheck(platform, await namespacesProblem());
   terminal.result(
-    { platform, arch, node, up: { bus, containers }, run, checks },
+    { platform, arch, node, up: { bus, containers }, run, checks, rootless },
     `${platform} ${arch}, Node ${node}`,
     ...Object.entries(headings).flatMap(([feature, heading]) => [
       `\n${terminal.paint('bold', heading)}`,
       ...checks.filter(({ neededFor }) => neededFor === feature).map((check) => line(check, terminal.paint)),
     ]),
+    ...(rootless.length > 0 ? [`\n${terminal.paint('bold', 'In place of root, for --containers runc')}`] : []),
+    ...rootless.map((check) => line(check, terminal.paint)),
     `\n${terminal.paint('bold', 'Local binaries, for --run')}`,
     line({ ...run, name: 'namespaces', neededFor: 'optional', ok: run.mode === 'namespaces' }, terminal.paint),
     ...run.limits.map((limit) => `  limit    ${limit}`),

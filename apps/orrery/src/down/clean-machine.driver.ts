@@ -1,32 +1,21 @@
 import { join } from 'node:path';
-import { MemoryBroker, Subjects } from '@orrery/bus';
 import { type ClusterLayout, layoutIn, machineCniFolder, networkOf } from '@orrery/cluster';
-import {
-  type ContainerRuntimeSettings,
-  containerRuntimeService,
-  containerRuntimeSettings,
-  type RuncDriverConfig,
-} from '@orrery/container-runtime';
-import { InProcessCriEndpoint } from '@orrery/cri';
+import { containerRuntimeSettings } from '@orrery/container-runtime';
 import { removeServiceRules } from '@orrery/kube-proxy';
 import { HostVolumes } from '@orrery/kubelet';
 import { IptablesPacketFilter } from '@orrery/packet-filter';
 import { cleanupPodNetwork, cniFile, IpNodeNetwork, podNetworkSettings } from '@orrery/pod-network';
 import { createLogger, FileDisk, forEachBounded, type Host, systemHost, systemProcesses } from '@orrery/runtime';
-import { type ClusterNetwork, ORRERY_VERSION, startService } from '@orrery/service';
+import type { ClusterNetwork } from '@orrery/service';
 import { lastStart, nodesOf } from '../clusters/last-start.driver.ts';
 import { removeExternalPods } from '../external-runtime/external-runtime.driver.ts';
 import { isClaimedByOther, machineBridge } from '../host/machine-claim.driver.ts';
 import { ensureNamespaces, removeNamespaces } from '../launcher/machine-network/node-namespaces.driver.ts';
 import { closeUplink } from '../launcher/machine-network/node-uplink.ts';
 import { withOwnCgroup } from '../launcher/node-bootstrap/plan-node.ts';
+import { removeContainers } from '../launcher/remove-containers.ts';
 
-/** Pods that are removed at once: each mostly waits for programs of its own. */
-const removalsMax = 16;
 const nodesAtOnceMax = 4;
-/** A plugin from elsewhere may need the API server, which has stopped, to release a pod's address. */
-const foreignPluginTimeoutMs = 10_000;
-
 /** Containers, mounts and namespaces; then service rules and the network. The result says what may be left. */
 export async function cleanMachine(layout: ClusterLayout): Promise<string | undefined> {
   // Only the cluster with the bridge has containers. The runtime's state in a copy of its directory names those same containers.
@@ -89,36 +78,4 @@ async function cleanSingleNode(
     { ...settings, cniConfig: new FileDisk(cniConfigFolder) },
     { network: new IpNodeNetwork(systemProcesses), packetFilter, ipv6Filter, host },
   );
-}
-
-/** Asks a runtime, started for this only, to remove every pod sandbox with its containers. */
-async function removeContainers(
-  { nodeName: node, driver }: ContainerRuntimeSettings,
-  { cni }: ClusterNetwork,
-  host: Host,
-): Promise<void> {
-  const runc = driver as RuncDriverConfig;
-  const endpoint = new InProcessCriEndpoint();
-  const broker = new MemoryBroker({ timers: host.timers, logger: host.logger });
-  const bus = broker.connect();
-  const running = await startService(
-    containerRuntimeService,
-    {
-      nodeName: node,
-      endpoint,
-      streaming: undefined,
-      driver: cni ? { ...runc, cni: { ...runc.cni, abandonAfterMs: foreignPluginTimeoutMs } } : runc,
-    },
-    { host, bus, subjects: new Subjects('down'), instance: node },
-    { processId: process.pid, version: ORRERY_VERSION },
-  );
-  const cri = await endpoint.connect();
-  const { items } = await cri.listPodSandbox({ filter: undefined });
-  await forEachBounded(items, removalsMax, async ({ id }) => {
-    await cri.stopPodSandbox({ podSandboxId: id });
-    await cri.removePodSandbox({ podSandboxId: id });
-  });
-  cri.close();
-  await running.stop();
-  await bus.close();
 }

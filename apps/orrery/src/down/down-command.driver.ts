@@ -10,6 +10,7 @@ import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
+import { removeDataFolder } from '../rootless/user-namespace.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const exitTimeoutMs = 30_000;
@@ -34,7 +35,7 @@ export async function down(
   }
   // Removing a folder with mounts in it would empty what is mounted there.
   const removed = (ephemeral || remove) && !leftovers && existsSync(root);
-  if (removed) rmSync(root, { recursive: true, force: true, maxRetries: 5 });
+  if (removed) await removeDataFolder(root);
   else if (stopped) handOver(root);
   const kept = stopped ? `stopped; the data stays in ${root}` : `nothing runs from ${root}`;
   terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);
@@ -67,6 +68,8 @@ export async function stopCluster(
 /** Removes the containers, mounts and network of stopped nodes. Where this process cannot, the result says what may be left and how to remove it. */
 export async function removeNodes(layout: ClusterLayout, last: LastStart): Promise<string | undefined> {
   const { root } = layout;
+  // All that has gone with its namespaces.
+  if (last.rootless) return undefined;
   if (last.containers === 'runc') {
     const obstacle = hostChecks(hostFacts(root)).find(({ name, ok }) => !ok && neededToClean.includes(name));
     if (obstacle) {

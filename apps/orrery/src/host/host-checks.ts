@@ -70,7 +70,14 @@ function linuxChecks(facts: HostFacts): HostCheck[] {
 
 function privilegeChecks({ isRoot, missingCapabilities }: HostFacts): HostCheck[] {
   if (!isRoot)
-    return [failed('root', 'containers', 'real containers need root', 'run with sudo, or use --containers simulated')];
+    return [
+      failed(
+        'root',
+        'containers',
+        'real containers need root by default',
+        'run with sudo, or use --containers runc for rootless ones',
+      ),
+    ];
   const missing = missingCapabilities.map((name) => `CAP_${name}`).join(' and ');
   return [
     passed('root', 'containers', 'user 0'),
@@ -108,7 +115,12 @@ function firewallCheck({ firewalldFix }: HostFacts): HostCheck[] {
   ];
 }
 
-function programCheck(facts: HostFacts, program: Program, neededFor: HostCheck['neededFor'], loss?: string): HostCheck {
+export function programCheck(
+  facts: HostFacts,
+  program: Program,
+  neededFor: HostCheck['neededFor'],
+  loss?: string,
+): HostCheck {
   const path = facts.programs[program];
   if (path !== undefined) return passed(program, neededFor, path);
   const problem = program === 'cni-plugins' ? 'the CNI plugins were not found' : `${program} was not found`;
@@ -116,10 +128,10 @@ function programCheck(facts: HostFacts, program: Program, neededFor: HostCheck['
   return failed(program, neededFor, loss ? `${problem} (${loss})` : problem, fix);
 }
 
-function passed(name: string, neededFor: HostCheck['neededFor'], detail: string): HostCheck {
+export function passed(name: string, neededFor: HostCheck['neededFor'], detail: string): HostCheck {
   return { name, neededFor, ok: true, detail };
 }
 
-function failed(name: string, neededFor: HostCheck['neededFor'], detail: string, fix: string): HostCheck {
+export function failed(name: string, neededFor: HostCheck['neededFor'], detail: string, fix: string): HostCheck {
   return { name, neededFor, ok: false, detail, fix };
 }

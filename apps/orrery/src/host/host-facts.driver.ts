@@ -1,10 +1,10 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, readSync, statfsSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
-import { cniPluginFolders, findProgram, hasCapability } from '@orrery/runtime';
-import { needsDynamicLoader } from './elf.ts';
+import { cniPluginFolders, findProgram, hasCapability, needsDynamicLoader } from '@orrery/runtime';
 import { firewalldBlocksPods, firewalldFix } from './firewalld.driver.ts';
 import type { HostFacts } from './host-facts.ts';
 import { packageManagers, programs } from './packages.ts';
+import { rootlessFacts } from './rootless-facts.driver.ts';
 
 /** `OVERLAYFS_SUPER_MAGIC` of statfs(2). */
 const overlayType = 0x794c7630;
@@ -34,6 +34,7 @@ export function hostFacts(dataFolder: string): HostFacts {
     isBusyboxDynamic: found.busybox !== undefined && needsDynamicLoader(headOf(found.busybox)),
     firewalldFix: firewalldBlocksPods() ? firewalldFix : undefined,
     packageManager: packageManagers.find((name) => findProgram(name)),
+    rootless: process.platform === 'linux' && process.getuid?.() !== 0 ? rootlessFacts() : undefined,
   };
 }
 

@@ -1,5 +1,6 @@
 import type { Capability } from '@orrery/runtime';
 import type { PackageManager, Program } from './packages.ts';
+import type { IdRange } from './subordinate-ids.ts';
 
 /** What decides which clusters this process can run on this machine. */
 export interface HostFacts {
@@ -22,4 +23,24 @@ export interface HostFacts {
   /** Where firewalld runs and does not trust the pods' bridge: the command that changes that. */
   readonly firewalldFix?: string;
   readonly packageManager?: PackageManager;
+  /** For other users than root, on Linux. */
+  readonly rootless?: RootlessFacts | undefined;
+}
+
+/** What decides whether this user can run real containers in a user namespace. */
+export interface RootlessFacts {
+  readonly user: string;
+  /** The user's subordinate IDs. */
+  readonly uids: readonly IdRange[];
+  readonly gids: readonly IdRange[];
+  /** Above everybody's subordinate IDs. */
+  readonly firstFreeId: number;
+  /** The sysctl that turns user namespaces off. */
+  readonly disablingSysctl: string | undefined;
+  /** The path of this Node, where AppArmor denies it the capabilities of a user namespace. */
+  readonly restrictedBinary: string | undefined;
+  readonly hasTun: boolean;
+  readonly hasBridgeFilter: boolean;
+  /** Those of the user's systemd; `undefined` where that is not reachable. */
+  readonly delegatedControllers: readonly string[] | undefined;
 }

@@ -32,6 +32,8 @@ const packages = {
   mount: { linux: 'util-linux', 'apt-get': 'mount' },
   unshare: { linux: 'util-linux' },
   nsenter: { linux: 'util-linux' },
+  newuidmap: { linux: 'shadow', 'apt-get': 'uidmap', dnf: 'shadow-utils', apk: 'shadow-subids' },
+  slirp4netns: { linux: 'slirp4netns' },
   conntrack: { linux: 'conntrack-tools', 'apt-get': 'conntrack' },
   setfattr: { linux: 'attr' },
   'mkfs.ext4': { linux: 'e2fsprogs' },

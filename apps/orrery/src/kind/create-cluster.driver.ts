@@ -78,10 +78,10 @@ async function start(layout: Cluster, { flags }: KindPlan, terminal: Terminal): 
     terminal.warn('networking.kubeProxyMode is ignored: simulated nodes have no kube-proxy');
 }
 
-async function configure({ kubeconfig }: Cluster, { nodes }: KindPlan, terminal: Terminal): Promise<void> {
+async function configure({ kubeconfig }: Cluster, { nodes, flags }: KindPlan, terminal: Terminal): Promise<void> {
   const api = new HttpApiClient(readKubeconfigFile(kubeconfig), new SystemTimers());
   try {
-    await createStandardClass(api);
+    await createStandardClass(api, flags['like-kind'] !== undefined);
     terminal.note(' ✓ Installing StorageClass 💾');
     for (const node of nodes) await markNode(api, node);
     if (nodes.some(({ role }) => role === 'worker')) terminal.note(' ✓ Joining worker nodes 🚜');

@@ -26,6 +26,14 @@ const decodeNode = struct({
   kubeadmConfigPatchesJSON6902: unread,
 });
 
+/** Read only where they are honoured. */
+export const decodeMounts = listOf(
+  struct({ hostPath: text, containerPath: text, readOnly: boolean, selinuxRelabel: boolean, propagation: text }),
+);
+export const decodePortMappings = listOf(
+  struct({ containerPort: integer, hostPort: integer, listenAddress: text, protocol: text }),
+);
+
 const decodeCluster = struct({
   kind: text,
   apiVersion: text,

@@ -9,6 +9,7 @@ export const scriptFlags = {
   containers: clusterFlags.containers,
   'simulated-backends': clusterFlags['simulated-backends'],
   'run-strict': clusterFlags['run-strict'],
+  'control-api': clusterFlags['control-api'],
   controllers: clusterFlags.controllers,
   without: clusterFlags.without,
   'enable-admission-plugins': clusterFlags['enable-admission-plugins'],

@@ -10,12 +10,14 @@ export interface KindNode {
   readonly labels: Readonly<Record<string, string>>;
   /** With `NoSchedule` for the control plane role. */
   readonly isTainted: boolean;
+  readonly extraMounts?: unknown[] | undefined;
+  readonly extraPortMappings?: unknown[] | undefined;
 }
 
 /** The nodes as kind and kubeadm name, label and taint them. The control plane comes first, where Orrery shows its services. Throws `KindError`. */
 export function kindNodes(cluster: string, { nodes = [{}] }: KindConfig): KindNode[] {
   const counts = new Map<string, number>();
-  const all = nodes.map(({ role = 'control-plane', labels }, index) => {
+  const all = nodes.map(({ role = 'control-plane', labels, extraMounts, extraPortMappings }, index) => {
     const count = (counts.get(role) ?? 0) + 1;
     counts.set(role, count);
     const isTainted = role === 'control-plane' && nodes.length > 1;
@@ -23,6 +25,8 @@ export function kindNodes(cluster: string, { nodes = [{}] }: KindConfig): KindNo
       name: `${cluster}-${role}${count > 1 ? count : ''}`,
       role,
       isTainted,
+      extraMounts,
+      extraPortMappings,
       labels: {
         ...labels,
         ...(role === 'control-plane' && { [controlPlaneKey]: '' }),

@@ -1,6 +1,6 @@
 import { isConflict, Node, StorageClass } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import { driverName } from '@orrery/volume-provisioner';
+import { driverName, localPathName } from '@orrery/volume-provisioner';
 import { KindError } from './kind-error.ts';
 import { controlPlaneKey, type KindNode } from './kind-nodes.ts';
 
@@ -25,10 +25,10 @@ export async function markNode(api: ApiClient, { name, labels, isTainted }: Kind
 }
 
 /** kind's default class, on Orrery's provisioner. `orrery-local` then stops being the default by itself. */
-export async function createStandardClass(api: ApiClient): Promise<void> {
+export async function createStandardClass(api: ApiClient, servesLocalPath: boolean): Promise<void> {
   await api.create(StorageClass, {
     metadata: { name: 'standard', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
-    provisioner: driverName,
+    provisioner: servesLocalPath ? localPathName : driverName,
     volumeBindingMode: 'WaitForFirstConsumer',
     reclaimPolicy: 'Delete',
   });

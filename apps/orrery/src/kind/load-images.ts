@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { missingBinary } from '@orrery/cluster/image-mappings';
 import { archiveReferences, ImageMappings } from '@orrery/container-runtime';
 import { normalizeImageReference } from '@orrery/cri';
+import { errorMessage } from '@orrery/runtime';
 import type { ImageMapping } from '@orrery/service';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { markImageLoaded } from '../clusters/loaded-images.driver.ts';
@@ -21,16 +22,25 @@ export async function loadDockerImages(call: KindCall): Promise<void> {
   const cluster = await targetOf(call);
   const images = [...new Set(call.operands)];
   const engine = process.env.KIND_EXPERIMENTAL_PROVIDER === 'podman' ? 'podman' : 'docker';
-  if (hasRealContainers(cluster)) await load(cluster, images, engine, call);
-  else for (const image of images) await resolveImage(cluster, image, call);
+  if (!hasRealContainers(cluster)) {
+    for (const image of images) await resolveImage(cluster, image, call);
+    return;
+  }
+  const mapped = mappedAmong(images, cluster, call);
+  const others = images.filter((image) => !mapped.includes(image));
+  if (others.length > 0) await load(cluster, others, engine, call);
+  for (const image of mapped) await loadIfBuilt(cluster, image, engine, call);
 }
 
 export async function loadImageArchives(call: KindCall): Promise<void> {
   if (call.operands.length === 0) throw new KindError('name of image archive is required');
   const cluster = await targetOf(call);
   const files = call.operands.map((file) => resolve(file));
-  if (hasRealContainers(cluster)) return load(cluster, files, undefined, call);
-  for (const file of files) for (const image of await archiveReferences(file)) await resolveImage(cluster, image, call);
+  const isReal = hasRealContainers(cluster);
+  if (isReal) await load(cluster, files, undefined, call);
+  if (isReal && call.script.runChoice().mappings.length === 0) return;
+  const images = (await Promise.all(files.map((file) => archiveReferences(file)))).flat();
+  for (const image of isReal ? mappedAmong(images, cluster, call) : images) await resolveImage(cluster, image, call);
 }
 
 async function targetOf({ name, flags, terminal }: KindCall): Promise<KindCluster> {
@@ -47,15 +57,29 @@ function hasRealContainers({ layout }: KindCluster): boolean {
   return lastStart(layout.root)?.containers === 'runc';
 }
 
+/** In a cluster with real containers. `--run` alone asks for simulated nodes. */
+function mappedAmong(images: readonly string[], { name }: KindCluster, { script, terminal }: KindCall): string[] {
+  const { mappings } = script.runChoice();
+  if (mappings.length === 0) return [];
+  if (script.flags.containers === 'runc') return images.filter((image) => mappingOf(image, mappings));
+  terminal.warn(`--run is ignored: cluster "${name}" was created with real containers`);
+  return [];
+}
+
+/** A mapped image need not have been built. */
+async function loadIfBuilt(cluster: KindCluster, image: string, engine: string, call: KindCall): Promise<void> {
+  await resolveImage(cluster, image, call);
+  await load(cluster, [image], engine, call).catch((error: unknown) =>
+    call.terminal.warn(`image "${image}" gets an empty root, unless a registry has it: ${errorMessage(error)}`),
+  );
+}
+
 function load(
-  { name, layout }: KindCluster,
+  { layout }: KindCluster,
   sources: string[],
   engine: string | undefined,
-  call: KindCall,
+  { terminal }: KindCall,
 ): Promise<void> {
-  const { script, terminal } = call;
-  if (script.runChoice().mappings.length > 0)
-    terminal.warn(`--run is ignored: cluster "${name}" was created with real containers`);
   return imageLoad(layout.root, sources, engine, {
     ...terminal,
     result: (_, ...lines) => terminal.note(lines.join('\n')),

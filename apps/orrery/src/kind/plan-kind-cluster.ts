@@ -3,6 +3,7 @@ import type { GivenFlags } from '../remembered-flags/remembered-flags.ts';
 import type { KindConfig } from './kind-config.ts';
 import { KindError } from './kind-error.ts';
 import { type KindNode, kindNodes } from './kind-nodes.ts';
+import { isLocalRegistryPatch, planNodeExtras } from './node-extras.ts';
 
 export interface KindPlan {
   readonly name: string;
@@ -22,8 +23,8 @@ const ignoredFields = new Map([
   ['kubeadmConfigPatchesJSON6902', noKubeadm],
   ['containerdConfigPatches', noContainerd],
   ['containerdConfigPatchesJSON6902', noContainerd],
-  ['extraMounts', 'nodes are not containers'],
-  ['extraPortMappings', 'nodes are not containers; use kubectl port-forward'],
+  ['extraMounts', 'it needs "orrery kind DIR --containers runc"'],
+  ['extraPortMappings', 'it needs "orrery kind DIR --containers runc"; or use kubectl port-forward'],
   ['dnsSearch', 'nodes have no resolv.conf of their own'],
   ['apiServerAddress', 'the kubeconfig names 127.0.0.1'],
   ['podSubnet', 'the pod CIDR is 10.244.0.0/16'],
@@ -58,7 +59,13 @@ export function planKindCluster(
   const images = overrides.image ? [overrides.image] : [...new Set(config.nodes?.flatMap(({ image }) => image ?? []))];
   const version = scriptFlags['kubernetes-version'] ?? commonVersion(images);
   const settings = (map: object) => Object.entries(map).map(([key, value]) => `${key}=${value}`);
+  const extras = scriptFlags.containers === 'runc' ? planNodeExtras(nodes) : undefined;
+  const hasOnlyRegistry = config.containerdConfigPatches?.every(isLocalRegistryPatch);
+  const honoured = extras
+    ? ['extraMounts', 'extraPortMappings', ...(hasOnlyRegistry ? ['containerdConfigPatches'] : [])]
+    : [];
   const flags = {
+    ...(extras && { ...extras.flags, 'like-kind': name }),
     ...scriptFlags,
     ...networkFlags(config),
     nodes: String(nodes.length),
@@ -69,9 +76,10 @@ export function planKindCluster(
   };
   const warnings = [
     ...images.flatMap((image) => imageWarning(image, version) ?? []),
-    ...ignoredIn(config, ''),
+    ...ignoredIn(config, '', honoured),
+    ...(extras?.warnings ?? []),
     ...ignoredIn(config.networking ?? {}, 'networking.'),
-    ...(config.nodes ?? []).flatMap((node, index) => ignoredIn(node, `nodes[${index}].`)),
+    ...(config.nodes ?? []).flatMap((node, index) => ignoredIn(node, `nodes[${index}].`, honoured)),
     ...(nodes[1]?.role === 'control-plane'
       ? ['the control-plane nodes share one API server and one storage member']
       : []),
@@ -114,8 +122,10 @@ function imageWarning(image: string, version: string | undefined): string | unde
   return image.includes('kindest/node:') ? undefined : `only the version of node image ${image} is used`;
 }
 
-function ignoredIn(fields: object, prefix: string): string[] {
+function ignoredIn(fields: object, prefix: string, honoured: readonly string[] = []): string[] {
   return Object.entries(fields)
-    .filter(([name, value]) => ignoredFields.has(name) && !honouredValues[name]?.includes(value))
+    .filter(
+      ([name, value]) => ignoredFields.has(name) && !honoured.includes(name) && !honouredValues[name]?.includes(value),
+    )
     .map(([name]) => `${prefix}${name} is ignored: ${ignoredFields.get(name)}`);
 }

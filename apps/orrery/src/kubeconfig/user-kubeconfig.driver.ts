@@ -85,10 +85,17 @@ function replace(file: string, text: string): void {
   if (old && !old.isFile()) return;
   const target = old ? realpathSync(file) : file;
   const draft = `${target}.${process.pid}`;
-  writeFileSync(draft, text, { mode: 0o600, flush: true });
-  const owner = old ?? sudoCaller();
-  if (owner && process.getuid?.() === 0) chownSync(draft, owner.uid, owner.gid);
-  renameSync(draft, target);
+  try {
+    writeFileSync(draft, text, { mode: 0o600, flush: true });
+    const owner = old ?? sudoCaller();
+    if (owner && process.getuid?.() === 0) chownSync(draft, owner.uid, owner.gid);
+    renameSync(draft, target);
+  } catch (error) {
+    rmSync(draft, { force: true });
+    if ((error as NodeJS.ErrnoException).code !== 'EBUSY') throw error;
+    // The file is a mount, as in a dev container.
+    writeFileSync(target, text, { flush: true });
+  }
 }
 
 async function takeLock(lock: string): Promise<void> {

@@ -1,6 +1,14 @@
 import { fileURLToPath } from 'node:url';
 import { CrashScope, clusterLayout, ProcessRecords, type ServicePlan } from '@orrery/cluster';
-import { createLogger, FileDisk, type HelperProcesses, systemHost, systemProcesses } from '@orrery/runtime';
+import {
+  createLogger,
+  FileDisk,
+  type HelperProcesses,
+  MemoryDisk,
+  rootlessHost,
+  systemHost,
+  systemProcesses,
+} from '@orrery/runtime';
 import { onUncaughtError } from '@orrery/service';
 import { ownProgram } from '../clusters/own-program.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
@@ -17,9 +25,13 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
   const layout = clusterLayout(root);
   const disk = new FileDisk(root);
   await claimDataFolder(disk, root);
-  const records = ProcessRecords.of(root);
+  // The process IDs of a rootless cluster mean nothing on the host. Its supervisor has the records and the lock.
+  const isSupervised = rootlessHost() !== undefined;
+  const records = isSupervised ? new ProcessRecords(new MemoryDisk()) : ProcessRecords.of(root);
   if (isShared) await records.earlierUnits();
-  const lock = await FolderLock.acquire(root, 'launcher', [process.ppid, records.processOf('launcher')]);
+  const lock = isSupervised
+    ? undefined
+    : await FolderLock.acquire(root, 'launcher', [process.ppid, records.processOf('launcher')]);
   const logger = createLogger({ level: 'info', file: layout.logFile('orrery') });
   helper?.reportTo(logger);
   const processes = helper ?? systemProcesses;
@@ -30,7 +42,7 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
     else logger.error('uncaught error outside of any service', { error });
   });
   const startedAt = host.clock.now();
-  lock.watch(() => {
+  lock?.watch(() => {
     const warning = 'the data directory was moved or deleted, so the cluster stops';
     logger.error(warning, { directory: root });
     tellParent({ warning });
@@ -39,7 +51,7 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
     process.exit(1);
   });
   // `orrery down` removes this file.
-  const wasLeft = !isShared && (await disk.readFile('run/processes.json')) !== undefined;
+  const wasLeft = !isShared && !isSupervised && (await disk.readFile('run/processes.json')) !== undefined;
   if (!isShared) await records.endLeftovers();
   await keepPrivate(root);
   if (!isShared) await records.note('launcher', process.pid);

@@ -1,5 +1,5 @@
 import { UsageError } from '@orrery/cluster/basics';
-import { HelperProcesses } from '@orrery/runtime';
+import { HelperProcesses, rootlessHost } from '@orrery/runtime';
 import { logOptions } from '../cluster-options/log-options.ts';
 import type { runFlags } from '../cluster-options/up-flags.ts';
 import { upOptions } from '../cluster-options/up-options.ts';
@@ -17,14 +17,21 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
   const { containers, ...options } = upOptions(values);
   if (containers === 'auto') throw new UsageError('orrery run needs --containers runc or simulated');
   if (options.port === 0) throw new UsageError('orrery run needs a --port other than 0');
-  if (values.owner !== undefined) endWithOwner(ownerId(values.owner), root);
+  const rootless = rootlessHost() !== undefined;
+  if (values.owner !== undefined && !rootless) endWithOwner(ownerId(values.owner), root);
+  if (containers === 'runc' && process.getuid?.() !== 0)
+    return (await import('./supervise-rootless.driver.ts')).superviseRootless(root, values['take-over']);
   if (containers === 'runc') process.umask(containerUmask);
   // Before all else is loaded: this process is forked once, while it is small.
   const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
   const { runCluster } = await import('./run-cluster.driver.ts');
   const bus = options.bus === 'memory' ? 'memory' : 'nats';
   const flags = values.remember && JSON.parse(values.remember);
-  await runCluster(root, { ...options, bus, containers, flags, takesOver: values['take-over'] }, helper);
+  await runCluster(
+    root,
+    { ...options, ...(rootless && { rootless }), bus, containers, flags, takesOver: values['take-over'] },
+    helper,
+  );
 }
 
 /** Makes this process that of a joined machine. */

@@ -1,4 +1,3 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readKubeconfigFile } from '@orrery/client';
 import { UsageError } from '@orrery/cluster/basics';
@@ -6,7 +5,7 @@ import { dashboardv1, encodeMessage } from '@orrery/proto';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { type Cluster, chosenCluster, namedClusters } from '../clusters/known-clusters.driver.ts';
-import { ownProgram } from '../clusters/own-program.ts';
+import { onHost } from '../rootless/host-requests.driver.ts';
 import type { SignIn } from './verbs/relay-sign-in.driver.ts';
 
 /** Each is a process on the host, where an administrator of the cluster may have no account. */
@@ -43,15 +42,12 @@ async function signInUrl({ kubeconfig, adminSocket }: Cluster, user: string): Pr
 }
 
 /** In a process of its own, which holds the copied objects and cleans up after a failure. Resolves with its warnings. */
-function runFork(args: readonly string[]): Promise<string[]> {
-  return new Promise((resolve, reject) => {
-    execFile(process.execPath, [ownProgram, 'fork', ...args], { windowsHide: true }, (error, _, stderr) => {
-      const messages = stderr
-        .split(/^orrery: /m)
-        .slice(1)
-        .map((message) => message.trim());
-      if (error) reject(new UsageError(messages.at(-1) ?? error.message));
-      else resolve(messages);
-    });
-  });
+async function runFork(args: readonly string[]): Promise<string[]> {
+  const { stderr = '', error } = await onHost({ kind: 'fork', args });
+  const messages = stderr
+    .split(/^orrery: /m)
+    .slice(1)
+    .map((message) => message.trim());
+  if (error) throw new UsageError(messages.at(-1) ?? error.message);
+  return messages;
 }

@@ -22,12 +22,15 @@ import {
   sleepOrStop,
 } from '@orrery/runtime';
 import { type ControlOptions, fixedClockReason } from '../cluster-options/control-options.ts';
+import type { UpOptions } from '../cluster-options/up-options.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import { localPodsDirectory } from '../local-binaries/run-choice-file.driver.ts';
 import { initialSnapshotFile } from './initial-snapshot.ts';
 import { readClock, writeClock } from './stored-clock.ts';
 
-type Options = ControlOptions & ReleaseChoice & { readonly containers: string; readonly processes: boolean };
+type Options = ControlOptions &
+  ReleaseChoice &
+  Pick<UpOptions, 'cni' | 'runtimeSocket' | 'nodeIps'> & { readonly containers: string; readonly processes: boolean };
 
 /** The control API of a launcher's cluster. */
 export class LauncherControl {
@@ -79,7 +82,13 @@ export class LauncherControl {
     if (!this.isOn) return;
     const { bus, subjects } = launcher;
     const unitOf = (name: string) => launcher.allUnits.find(({ instance }) => instance === name);
+    const { containers, runtimeSocket, nodeIps } = this.options;
+    const volumes =
+      containers === 'runc' && !runtimeSocket && !nodeIps
+        ? (await import('./launcher-volumes.ts')).launcherVolumes(launcher, layout, host, this.options)
+        : undefined;
     const control: ClusterControl = new ClusterControl({
+      volumes,
       host,
       bus,
       subjects,
@@ -103,7 +112,9 @@ export class LauncherControl {
           namespace,
         );
       },
-      snapshotWarnings: () => new VolumeDirectory(localPodsDirectory(layout.root)).snapshotWarnings(),
+      snapshotWarnings: (snapshot) =>
+        (snapshot && volumes?.warningsOf(snapshot)) ??
+        new VolumeDirectory(localPodsDirectory(layout.root)).snapshotWarnings(),
       localPods: launcher.localPods,
       clockChanged: () => this.saveClock(),
       wait: (duration, signal) => sleepOrStop(host.timers, duration, signal),
@@ -133,6 +144,7 @@ export class LauncherControl {
     if (this.initial) await control.load(this.initial);
     await this.saveClock();
     if (this.initial) await this.disk.remove(initialSnapshotFile);
+    await volumes?.discardStaged();
     await serveControl(control);
     await bus.serve(subjects.fork(), async ({ data }) =>
       (await import('./fork-for-dashboard.driver.ts')).forkForDashboard(layout.root, data),

@@ -19,6 +19,8 @@ interface Place {
   readonly apiPort: number;
   /** Why this cluster cannot run local binaries. */
   readonly obstacle: string | undefined;
+  /** Its containers are real. */
+  readonly hasImages: boolean;
 }
 
 /** The launcher's image mappings. They come only from the data directory and the admin socket, which are the owner's. */
@@ -65,6 +67,7 @@ export class LocalBinaries {
     launcher.localPods.configure({
       directory: localPodsDirectory(place.root),
       mode,
+      hasImages: place.hasImages,
       apiServer: { host: '127.0.0.1', port: place.apiPort },
       isLoaded: readKindNote(place.root) && ((image) => isImageLoaded(place.root, image)),
       client: () => new BusApiClient(launcher.bus, launcher.subjects, 'system:admin', { timers: host.timers }),

@@ -1,4 +1,5 @@
 import { releaseChoiceOf } from '@orrery/api/basics';
+import { BusApiClient } from '@orrery/client';
 import type { CertificateNames, ClusterCertificates, Predecessor } from '@orrery/cluster';
 import {
   apiServerNames,
@@ -19,6 +20,7 @@ import {
 import { defaultDashboardPort } from '@orrery/dashboard';
 import { type Disk, type HelperProcesses, type Logger, releaseMemoryWhenIdle } from '@orrery/runtime';
 import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
+import { nodeMount } from '../cluster-options/host-options.ts';
 import type { Mode } from '../cluster-options/mode-choice.ts';
 import { readKindNote } from '../clusters/kind-note.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
@@ -60,6 +62,8 @@ export type RunOptions = UpOptions &
     readonly podApi?: PodApi;
   };
 
+const publishing = () => import('./published-ports/publish-ports.ts');
+
 /** The history's entry for an upgrade that keeps the Kubernetes version. */
 const buildUpgrade = {
   kind: 'upgrade',
@@ -92,7 +96,11 @@ export async function runCluster(
   // Before the slow steps: loading a snapshot sets the clock back to this.
   const clockAtStart = control.time?.now() ?? startedAt;
   for (const warning of control.notices) tellParent({ warning });
-  const planWith = await planner(layout, { ...options, controlApi: control.isOn }, nodes, host.logger);
+  const wantedPort = options.dashboardPort ?? defaultDashboardPort;
+  const dashboardPort = options.rootless
+    ? await (await publishing()).publishServicePorts(options, Object.values(monitoringPorts(options)), wantedPort)
+    : wantedPort;
+  const planWith = await planner(layout, { ...options, dashboardPort, controlApi: control.isOn }, nodes, host.logger);
   const names = () => certificateNames(options, nodes, network);
   const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
   const made = await certificates.ensure();
@@ -106,10 +114,12 @@ export async function runCluster(
   if (provenFlags) await rememberFlags(root, provenFlags);
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
+  if (options.rootless)
+    await (await import('./machine-network/stale-cni-config.driver.ts')).removeStaleCniConfig(layout, nodes);
   const ha =
     options.topology &&
     (await (await import('./ha-parts.ts')).haParts(options, network, made.authority.certificate, host));
-  const predecessor = takesOver ? await replaceLauncher(disk, parts.records, options) : undefined;
+  const predecessor = takesOver && !options.rootless ? await replaceLauncher(disk, parts.records, options) : undefined;
   if (takesOver) tellParent({ step: 'starting the new services' });
   const launcher: ClusterLauncher = new ClusterLauncher({
     ...parts,
@@ -126,10 +136,13 @@ export async function runCluster(
       await control.start(launcher, layout, host);
     },
   });
+  const api = () => new BusApiClient(launcher.bus, launcher.subjects, 'system:admin', { timers: host.timers });
+  if (options.publish) await (await publishing()).publishNodePorts(options, network, api);
   const binaries = new LocalBinaries(launcher, host, {
     root,
     apiPort: podApiOf(options).port,
     obstacle: runObstacle(options),
+    hasImages: options.containers === 'runc',
   });
   await binaries.start();
   certificates.start((renewed) => {
@@ -218,7 +231,7 @@ async function planner(
     nodes,
     logCollector: logChoice(options.logs),
     apiPort: options.port,
-    dashboardPort: options.dashboardPort ?? defaultDashboardPort,
+    nodeMounts: options.nodeMounts?.map(nodeMount),
     monitoringPorts: monitoringPorts(options),
     api,
     scheduler,

@@ -28,7 +28,7 @@ export async function serveUntilStopped(
   launcher: ClusterLauncher,
   readiness: Readiness,
   { root, adminSocket, kubeconfig }: ClusterLayout,
-  lock: FolderLock,
+  lock: FolderLock | undefined,
   host: Host,
   afterStart: () => Promise<void>,
   { servicePods, control, binaries }: ControlPlaneParts = {},
@@ -49,7 +49,7 @@ export async function serveUntilStopped(
   const clock = time ?? host.clock;
   const parts = { launcher, host: { ...host, clock }, readiness, ready, stop, kubeconfig, scrapes, time, binaries };
   const admin = await serveAdmin(adminSocket, async (path) => {
-    lock.check();
+    lock?.check();
     return respond(parts, path);
   });
   const progress = host.timers.every(progressInterval, () => {

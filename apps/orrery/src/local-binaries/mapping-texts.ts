@@ -40,6 +40,7 @@ export function mappingWarnings({ mappings }: MappingReport): string[] {
 }
 
 function modeLine({ mode, reason }: MappingReport): string {
+  if (mode === undefined) return "local binaries run in real containers, in place of the image's program";
   const limits = mode === 'plain' ? '; orrery doctor lists its limits' : '';
   return plain(`local binaries run in ${mode} mode${reason ? `: ${reason}` : ''}${limits}`);
 }

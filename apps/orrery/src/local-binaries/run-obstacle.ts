@@ -6,7 +6,8 @@ export function runObstacle(options: UpOptions & { readonly podApi?: PodApi }): 
   const { topology, processes, containers, runtimeSocket, nodeIps, cni, podApi } = options;
   if (topology || processes)
     return `local binaries need a cluster in one process; start it without ${topology ? '--topology ha' : '--processes'}`;
-  if (containers === 'runc' || runtimeSocket || nodeIps || cni)
-    return 'local binaries do not run beside real containers; start the cluster with --containers simulated';
+  if (runtimeSocket || nodeIps)
+    return `local binaries do not run with ${nodeIps ? '--node-ip' : '--container-runtime-endpoint'}`;
+  if (cni && containers !== 'runc') return 'with --cni none, local binaries need --containers runc';
   return podApi === 'none' ? 'under envtest, local binaries need orrery envtest --preset full --run' : undefined;
 }

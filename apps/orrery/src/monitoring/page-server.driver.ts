@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { errorMessage } from '@orrery/runtime';
+import { listenOnHost } from '../rootless/host-requests.driver.ts';
 
 /** Prometheus gives up after 10 s; before that it gets the reason. */
 const pageTimeoutMs = 9_000;
@@ -41,7 +41,7 @@ export async function servePages({ address, port, token }: PageServerOptions, pa
     const [status, body, headers] = await reply(request);
     response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8', ...headers }).end(body);
   });
-  await once(server.listen(port, address), 'listening');
+  await listenOnHost(server, address, port);
   return server;
 }
 

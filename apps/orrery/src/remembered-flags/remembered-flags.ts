@@ -18,7 +18,7 @@ const needRealContainers = ['containers=runc', 'container-runtime-endpoint', 'no
 /** A given flag of either side replaces the remembered ones of the other. */
 const exclusions: readonly (readonly [readonly string[], readonly string[]])[] = [
   [['bus=memory'], ['processes', 'topology=ha', ...needRealContainers]],
-  [['containers=simulated'], needRealContainers],
+  [['containers=simulated'], [...needRealContainers, 'publish', 'node-mount']],
   [['storage'], ['storage-replicas', 'etcd-port']],
 ];
 
@@ -44,7 +44,9 @@ export function inheritedFlags(remembered: GivenFlags, given: GivenFlags, reset:
   if (unknown !== undefined)
     throw new UsageError(`--reset takes all, or names of options such as nodes,without; not "${unknown}"`);
   if (reset.includes('all')) return {};
-  const isGiven = (side: readonly string[]) => Object.entries(given).some((flag) => isAmong(side, flag));
+  // A flag that the cluster already has is known to go with its others.
+  const changed = Object.entries(given).filter(([name, value]) => remembered[name as keyof GivenFlags] !== value);
+  const isGiven = (side: readonly string[]) => changed.some((flag) => isAmong(side, flag));
   const excluded = exclusions.flatMap(([one, other]) => [
     ...(isGiven(one) ? other : []),
     ...(isGiven(other) ? one : []),
@@ -60,7 +62,7 @@ export function flagsOf(options: UpOptions): GivenFlags {
   const hasFreePort = controllerManagerPort === 0 && schedulerPort === 0;
   const implied = [
     ...['bus=nats', 'nodes=1', 'storage-replicas=1'],
-    ...(nodes === 1 ? ['containers=runc'] : []),
+    ...(nodes === 1 && !options.rootless && options.bus !== 'memory' ? ['containers=runc'] : []),
     ...(topology ? ['processes', 'storage-replicas'] : []),
     ...(hasFreePort ? ['controller-manager-port', 'scheduler-port', 'dashboard-port=0'] : []),
   ];

@@ -2,10 +2,11 @@ import type { UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { isClockPaused, pausedClockNotice } from '../admin/paused-clock.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
-import { chosenCluster } from '../clusters/known-clusters.driver.ts';
+import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { command } from '../command-line/command.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { mappingTable, mappingWarnings } from '../local-binaries/mapping-texts.ts';
+import { withHostProcessIds } from '../rootless/host-process-ids.driver.ts';
 import { fullDisks } from './full-disks.ts';
 import { statusTable } from './status-table.ts';
 
@@ -22,8 +23,10 @@ export const statusCommand = command({
   summary: "show each service's process, health, version, role and lag",
   flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
   run: async ({ values, operands, terminal }) => {
-    const { adminSocket, root } = chosenCluster(values, operands[0]);
-    const units = await askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs);
+    const cluster = chosenCluster(values, operands[0]);
+    const { adminSocket, root } = cluster;
+    const reported = await askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs);
+    const units = lastOptions(cluster)?.rootless ? await withHostProcessIds(root, reported) : reported;
     units.push(...fullDisks(root));
     terminal.print(values.json ? JSON.stringify(units, undefined, 2) : statusTable(units, terminal.paint));
     const run = (await currentMappings(adminSocket)) ?? { mappings: [] };

@@ -14,7 +14,8 @@ type UpValues = Values<typeof upFlags>;
 export function optionsOf(values: UpValues, isNamed: boolean): UpOptions {
   const { ephemeral } = values;
   const options = upOptions({ ...values, port: values.port ?? (ephemeral || isNamed ? '0' : undefined) });
-  return ephemeral && options.bus === 'auto' && !optionThatNeedsNats(options) ? { ...options, bus: 'memory' } : options;
+  const isSmall = ephemeral && options.containers !== 'runc' && !optionThatNeedsNats(options);
+  return isSmall && options.bus === 'auto' ? { ...options, bus: 'memory' } : options;
 }
 
 /** Resolves `--port 0`, which also gives up the fixed ports of metrics and the dashboard. */

@@ -1,15 +1,12 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { machineCniFolder, onProcessEnd } from '@orrery/cluster/basics';
 import { FileDisk, plainLines } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
-import { chooseMode, containerWarnings, type Mode } from '../cluster-options/mode-choice.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
 import { type Cluster, chosenCluster, entriesOf, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
-import { lastStart } from '../clusters/last-start.driver.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import type { Call } from '../command-line/command.ts';
@@ -19,8 +16,6 @@ import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { FolderLock, otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
-import { hostChecks } from '../host/host-checks.ts';
-import { hostFacts } from '../host/host-facts.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
@@ -34,6 +29,7 @@ import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
+import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
 import { optionsOf, ownerOf, withPort } from './up-choices.ts';
 import { fittedToMappings, givenRunChoice, mapIfRunning, withRememberedChoice } from './up-mappings.driver.ts';
 
@@ -143,24 +139,6 @@ export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise
   }
 }
 
-/** Resolves `auto` and reports the choice. `root` is absent for a new temporary folder. */
-function modeOnHost(asked: UpOptions, root: string | undefined, terminal: Terminal): Mode {
-  const checks = hostChecks(hostFacts(root ?? tmpdir()));
-  try {
-    const mode = chooseMode(asked, checks, root === undefined ? undefined : lastStart(root));
-    if (mode.note) terminal.note(mode.note);
-    if (mode.containers === 'runc') for (const warning of containerWarnings(checks)) terminal.warn(warning);
-    return mode;
-  } catch (error) {
-    throw pointingToDoctor(error);
-  }
-}
-
-function pointingToDoctor(error: unknown): unknown {
-  if (error instanceof Error) error.message += '\norrery doctor shows what this host can run and what is missing';
-  return error;
-}
-
 interface StartChoices {
   readonly ephemeral: boolean;
   readonly owner: number | undefined;
@@ -194,7 +172,7 @@ async function start(
     return pid;
   } catch (error) {
     if (ephemeral || error instanceof WaitTimeoutError) await (await stopping()).stopCluster(root, terminal);
-    if (ephemeral) rmSync(root, { recursive: true, force: true });
+    if (ephemeral) await (await import('../rootless/user-namespace.driver.ts')).removeDataFolder(root);
     else revertRunChoice();
     if (!hadKubeconfig && otherLaunchers(root).length === 0) rmSync(cluster.kubeconfig, { force: true });
     throw pointingToDoctor(error);

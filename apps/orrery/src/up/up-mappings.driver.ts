@@ -35,12 +35,12 @@ export function withRememberedChoice(given: RunChoice, root: string, { reset = [
   };
 }
 
-/** With a mapping the nodes are simulated, also for root. Throws `UsageError`. */
+/** With a mapping the nodes are simulated, also for root, unless real containers are asked for. Throws `UsageError`. */
 export function fittedToMappings(options: UpOptions, { mappings }: RunChoice, { run }: UpValues): UpOptions {
   if (mappings.length === 0) return options;
   const obstacle = runObstacle(options);
   if (obstacle) throw new UsageError(run ? obstacle : `${obstacle}, or drop its image mappings with --reset run`);
-  return { ...options, containers: 'simulated' };
+  return options.containers === 'runc' ? options : { ...options, containers: 'simulated' };
 }
 
 /** `up --run` on a running cluster. False if the cluster does not run, or if the command line asks for more than mappings. */

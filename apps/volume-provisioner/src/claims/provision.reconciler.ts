@@ -17,7 +17,7 @@ import type { NodeDriver } from '../driver/node-driver.ts';
 import { bytesOf } from '../driver/sizes.ts';
 import { change } from '../object-writes.ts';
 import { readySnapshotHandle } from '../snapshots/snapshot-kinds.ts';
-import { driverName, snapshotGroup, topologyKey } from '../volume-provisioner-config.ts';
+import { driverName, localPathName, snapshotGroup, topologyKey } from '../volume-provisioner-config.ts';
 import { provisionedVolume, volumeNameOf } from './provisioned-volume.ts';
 
 const { selectedNode, storageProvisioner } = volumeAnnotations;
@@ -33,6 +33,7 @@ export class ProvisionReconciler {
     informers: Informers,
     private readonly driver: NodeDriver,
     private readonly events: EventRecorder,
+    private readonly provisioners: readonly string[] = [driverName],
   ) {
     this.claims = informers.for(PersistentVolumeClaim).lister;
     this.volumes = informers.for(PersistentVolume).lister;
@@ -42,7 +43,8 @@ export class ProvisionReconciler {
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
     const claim = this.claims.get(key);
     if (
-      claim?.metadata.annotations?.[storageProvisioner] !== driverName ||
+      !claim ||
+      !this.provisioners.includes(claim.metadata.annotations?.[storageProvisioner] ?? '') ||
       claim.spec.volumeName ||
       isTerminating(claim)
     )
@@ -52,6 +54,7 @@ export class ProvisionReconciler {
     try {
       const storageClass = this.classes.get({ namespace: '', name });
       if (storageClass === undefined) throw new Error(`storageclass.storage.k8s.io "${name}" not found`);
+      if (storageClass.provisioner === localPathName) checkForLocalPath(claim);
       await this.serve(api, claim, storageClass);
       return done();
     } catch (error) {
@@ -105,7 +108,7 @@ export class ProvisionReconciler {
         name,
         capacityRange: { requiredBytes: requestOf(claim) },
         volumeCapabilities: [claim.spec.volumeMode === 'Block' ? { block: {} } : { mount: {} }],
-        parameters: storageClass.parameters,
+        parameters: storageClass.provisioner === localPathName ? {} : storageClass.parameters,
         volumeContentSource: source,
       }),
     );
@@ -129,6 +132,15 @@ export class ProvisionReconciler {
       throw new Error(`claim ${key.name} is not bound to a volume of ${driverName}`);
     return { volume: { volumeId: csi.volumeHandle } };
   }
+}
+
+/** Throws for what kind's provisioner refuses, so that a suite which passes here also passes there. */
+function checkForLocalPath({ metadata, spec }: PersistentVolumeClaim): void {
+  if (spec.accessModes?.some((mode) => !mode.startsWith('ReadWriteOnce')))
+    throw new Error(`${localPathName} supports only the access modes ReadWriteOnce and ReadWriteOncePod`);
+  if (spec.volumeMode === 'Block') throw new Error(`${localPathName} does not support block volumes`);
+  if (!metadata.annotations?.[selectedNode])
+    throw new Error(`${localPathName} needs volumeBindingMode WaitForFirstConsumer`);
 }
 
 function requestOf({ spec }: PersistentVolumeClaim): bigint {

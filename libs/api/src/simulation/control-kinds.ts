@@ -50,7 +50,11 @@ export const controlKinds = {
     kind: 'Snapshot',
     verbs: ['create', 'delete', 'get', 'list'],
     description: 'All objects and the time of the cluster, saved when this is created.',
-    spec: { replace: { type: 'boolean', description: 'Replace a snapshot of that name atomically.' }, timeout },
+    spec: {
+      replace: { type: 'boolean', description: 'Replace a snapshot of that name atomically.' },
+      volumes: { type: 'boolean', description: 'Also save the files in the volumes of real containers.' },
+      timeout,
+    },
     columns: { Time: '.status.time', Objects: '.status.objects' },
   },
   restores: {

@@ -26,6 +26,8 @@ export interface ClusterShape
     | 'proxyMode'
     | 'kubeletConfiguration'
     | 'runtimeSocket'
+    | 'nodeMounts'
+    | 'likeKind'
     | 'cloudProvider'
     | 'addOns'
     | 'runsLocalBinaries'

@@ -127,7 +127,15 @@ export function hostInTime(plan: ServicePlan, host: Host, time: AdjustableTime |
   const service: AnyService = plan.definition ?? services[plan.service];
   if (time instanceof VirtualTime)
     return { ...host, clock: time, timers: service.hasRealTimers ? time.backgroundTimers() : time };
-  return service.hasRealTimers ? realTimerHost(host, time) : adjustableHost(host, time);
+  return service.hasRealTimers || servesRealContainers(plan) ? realTimerHost(host, time) : adjustableHost(host, time);
+}
+
+/** Their timeouts are those of processes and connections, which keep real time. */
+function servesRealContainers(plan: ServicePlan): boolean {
+  if (plan.definition !== undefined) return false;
+  if (plan.service === 'container-runtime' || plan.service === 'volume-provisioner') return !isOfSimulatedNode(plan);
+  if (plan.service === 'ingress-controller') return plan.settings.bindAddress !== undefined;
+  return ['kube-proxy', 'pod-network', 'dns', 'metrics-server'].includes(plan.service);
 }
 
 /** Starts the planned service inside this process; `signal` as in `startService`. */
@@ -193,7 +201,7 @@ async function runtimeConfig(
   const { nodeName, driver } = plan.settings;
   const config = await containerRuntimeProcess.configure(plan.settings, host);
   const endpoint = links.endpoint(nodeName).seenBy(host);
-  if (driver.kind === 'runc') return { ...config, endpoint };
+  if (driver.kind === 'runc') return { ...config, endpoint, driver: { ...driver, localPods: links.localPods } };
   const { simulatedNetwork: network, localPods } = links;
   const podLogs = links.nodeDisk(nodeName, 'logs');
   const localVolumes = links.nodeVolumes(nodeName);
@@ -218,7 +226,7 @@ async function kubeletConfig(plan: Extract<ServicePlan, { service: 'kubelet' }>,
   const config = await kubeletProcess.configure(plan.settings, host);
   if (plan.settings.isRuntimeExternal) return config;
   const cri = links.endpoint(nodeName).seenBy(host);
-  if (!simulated) return { ...config, cri };
+  if (!simulated) return { ...config, cri, localPods: links.localPods };
   return {
     ...config,
     cri,

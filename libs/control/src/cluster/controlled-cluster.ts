@@ -2,8 +2,10 @@ import type { Bus, Subjects } from '@orrery/bus';
 import type { Chaos } from '@orrery/chaos';
 import type { ProblemReport } from '@orrery/diagnosis';
 import type { OperationLog } from '@orrery/history';
+import type { statev1 } from '@orrery/proto';
 import type { Disk, Host, Milliseconds } from '@orrery/runtime';
 import type { ClusterClock } from './cluster-clock.ts';
+import type { VolumeData } from './volume-data.ts';
 
 /** One instance of a service. */
 export interface ControlledUnit {
@@ -35,7 +37,9 @@ export interface ControlledCluster {
   /** Stores the clock if it can. Called after changes that leave it no further ahead than it was stored, or barely. */
   clockChanged?(): Promise<void>;
   /** What a snapshot leaves out, although a user may expect it there. */
-  snapshotWarnings?(): string[];
+  snapshotWarnings?(snapshot?: statev1.Snapshot): string[];
+  /** Absent where volumes cannot be saved. */
+  readonly volumes?: VolumeData | undefined;
   /** Pods that run a local binary. Their kubelets start them anew after a restore. */
   readonly localPods?: { readonly hasProcesses: boolean; terminateProcesses(): Promise<void> };
   /** Waits for so much real time. */

@@ -8,9 +8,12 @@ import { PausedKubelets } from './paused-kubelets.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
 import { beginRestore, endRestore } from './restore-intent.ts';
 import type { Snapshot } from './snapshot-file.ts';
+import { volumeDataOf } from './volume-snapshots.ts';
 
 /** They remember what they have done, such as expected pods and deleted owners, so they start afresh. */
 const controllers = ['controller-manager', 'scheduler', 'cloud-controller-manager'];
+/** They hold the containers and mounts that a restore of volumes removes. */
+const volumeUsers = ['kubelet', 'volume-provisioner', 'container-runtime'];
 /** Writes resume by themselves after this, should the launcher die meanwhile. */
 const blockMax: Milliseconds = 5 * 60_000;
 /** API servers create and delete objects of their own, such as APIServices, in response to the first pass. */
@@ -42,18 +45,28 @@ export class Restoration {
   /** Into a running cluster. */
   async restore(snapshot: Snapshot, operation: RunningOperation): Promise<void> {
     const { cluster, state } = this;
+    const { volumes } = snapshot;
     try {
+      if (volumes && this.unfinished !== snapshot) await volumeDataOf(cluster).stage(volumes, operation);
       const units = cluster.units().filter((one) => one.restartsOnRestore || controllers.includes(one.service));
       await this.stop(units, operation);
+      for (const name of volumes ? volumeUsers : [])
+        await this.stop(
+          cluster.units().filter(({ service }) => service === name),
+          operation,
+        );
       await operation.wait('the writes in flight', state.blockWrites(blockMax));
       await this.replaceObjects(snapshot, operation, false, async (concerned, plan) => {
         // A pause covers one plan: not a second pass, and not a retry.
         const pauses = this.unfinished === undefined && this.mayPauseFor(snapshot);
         await this.stop([...this.paused.units, ...concerned], operation, pauses ? plan : undefined);
-        if (this.unfinished === snapshot) return;
-        operation.commit();
-        await beginRestore(cluster.disk, snapshot);
-        this.unfinished = snapshot;
+        if (this.unfinished !== snapshot) {
+          operation.commit();
+          await beginRestore(cluster.disk, snapshot);
+          this.unfinished = snapshot;
+        }
+        // Before the first write, so that no process in a pod sees a part of the objects.
+        await this.installVolumes(snapshot, operation);
       });
       await this.stopCrashedKubelets(operation);
       await endRestore(cluster.disk);
@@ -61,6 +74,7 @@ export class Restoration {
     } catch (error) {
       // Not awaited: what made the restore fail may also keep the services from starting.
       if (this.unfinished === undefined) await this.release(() => undefined);
+      if (volumes && this.unfinished === undefined) await cluster.volumes?.discardStaged();
       throw error;
     }
     await this.release((starts) => this.waitForEach(starts, 'start', operation));
@@ -70,6 +84,7 @@ export class Restoration {
   async load(snapshot: Snapshot, operation: RunningOperation, overlay: boolean): Promise<void> {
     if (!overlay) await operation.wait('the writes in flight', this.state.blockWrites(blockMax));
     await this.replaceObjects(snapshot, operation, overlay, async () => undefined);
+    await this.installVolumes(snapshot, operation);
     if (overlay) return;
     await endRestore(this.cluster.disk);
     await this.state.blockWrites(0);
@@ -79,6 +94,10 @@ export class Restoration {
   abandon(): void {
     this.stopped.clear();
     this.isAbandoned = true;
+  }
+
+  private async installVolumes({ volumes }: Snapshot, operation: RunningOperation): Promise<void> {
+    if (volumes) await operation.wait('the containers to be removed', volumeDataOf(this.cluster).install(volumes));
   }
 
   private mayPauseFor({ followsRealTime, timeMs }: Snapshot): boolean {

@@ -32,6 +32,10 @@ export class SnapshotStore {
     return files.map((file) => file.slice(0, -suffix.length)).filter((name) => validName.test(name));
   }
 
+  async has(name: string): Promise<boolean> {
+    return (await this.allNames()).includes(name);
+  }
+
   async get(name: string): Promise<Snapshot> {
     const bytes = await this.disk.readFile(pathOf(name));
     if (bytes === undefined) throw notFound(resource, name);
@@ -51,7 +55,7 @@ export class SnapshotStore {
   }
 
   async delete(name: string): Promise<void> {
-    if (!(await this.allNames()).includes(name)) throw notFound(resource, name);
+    if (!(await this.has(name))) throw notFound(resource, name);
     await this.disk.remove(pathOf(name));
   }
 }

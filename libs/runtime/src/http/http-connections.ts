@@ -6,6 +6,7 @@ import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
 import type { Milliseconds } from '../time/clock.ts';
+import { loopbackDial } from './host-loopback.ts';
 import { ProxyError, type ProxyRules, proxyFromEnvironment } from './proxy-rules.ts';
 import { openTunnel, proxyAuthorization } from './proxy-tunnel.ts';
 import { systemCas } from './system-cas.ts';
@@ -64,7 +65,9 @@ export class HttpConnections {
     if (proxy && isPlain && !isSocks(proxy)) return this.requestFromProxy(url, proxy, options);
     const tunnel = proxy && { proxyHref: proxy.href, dial: () => this.tunnel(proxy, url, options) };
     const agent = isPlain ? this.plainAgent : this.secureAgent;
-    return (isPlain ? http : https).request(url, { ...options, ...tunnel, agent });
+    const loopback = loopbackDial(url, false);
+    const viaHost = loopback && { dial: async () => (await options.dial?.()) ?? loopback() };
+    return (isPlain ? http : https).request(url, { ...options, ...viaHost, ...tunnel, agent });
   }
 
   /** Ends all connections, also those in use. */
@@ -82,6 +85,7 @@ export class HttpConnections {
   ): ClientRequest {
     return this.request(new URL(proxy.origin), {
       proxy: false,
+      dial: loopbackDial(proxy, true),
       method,
       signal,
       timeout,
@@ -98,16 +102,22 @@ export class HttpConnections {
     // Go checks the proxy's certificate as it checks the server's.
     const trusted = isSecure && ca ? { ca: [...this.trusted().ca, ca].flat() } : {};
     const insecure = rejectUnauthorized === false && { rejectUnauthorized };
+    const viaHost = loopbackDial(proxy, true);
+    const opened =
+      viaHost &&
+      (await viaHost().catch(({ message }: Error) =>
+        Promise.reject(new ProxyError(`proxy ${proxy.protocol}//${proxy.host}: ${message}`)),
+      ));
     const socket = isSecure
-      ? tls.connect(this.verifying({ ...address, ...trusted, servername: address.host, ...insecure }))
-      : net.connect(address);
+      ? tls.connect(this.verifying({ ...address, socket: opened, ...trusted, servername: address.host, ...insecure }))
+      : (opened ?? net.connect(address));
     const timer = setTimeout(() => socket.destroy(new Error('i/o timeout')), tunnelTimeout);
     const cancel = () => socket.destroy(new Error('canceled', { cause: signal?.reason }));
     this.opening.add(socket.setNoDelay().on('error', () => socket.destroy()));
     signal?.addEventListener('abort', cancel);
     if (signal?.aborted) cancel();
     try {
-      await once(socket, isSecure ? 'secureConnect' : 'connect');
+      if (socket !== opened) await once(socket, isSecure ? 'secureConnect' : 'connect');
       await openTunnel(socket, proxy, target);
       return socket;
     } catch (error) {

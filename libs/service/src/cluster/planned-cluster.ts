@@ -37,6 +37,10 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly kubeletConfiguration?: Readonly<Record<string, unknown>>;
   /** The CRI socket of an external runtime, which the only node uses instead of the `container-runtime` service. */
   readonly runtimeSocket?: string;
+  /** Paths of the host that hostPath volumes of real containers find under other names. */
+  readonly nodeMounts?: readonly NodeMount[] | undefined;
+  /** The name of the kind cluster whose provider IDs and local-path provisioner this one has. */
+  readonly likeKind?: string;
   /** URL of an HTTP cloud provider, or `none`. Left out: the machine is the cloud of real nodes. */
   readonly cloudProvider?: string;
   /** The recorder runs, with these limits or its defaults. Left out: it does not. */
@@ -138,4 +142,16 @@ export function plannedRunChecks({ containers, addOns, runsLocalBinaries, runStr
   if (containers !== 'simulated') return 'off';
   if (runStrict) return 'strict';
   return addOns || runsLocalBinaries ? 'warn' : 'off';
+}
+
+/** A path of the host as a node has it. */
+export interface NodeMount {
+  /** Default: every node. */
+  readonly node?: string | undefined;
+  /** Absolute. */
+  readonly hostPath: string;
+  /** Absolute and normalized. */
+  readonly nodePath: string;
+  /** Pods cannot write to it. */
+  readonly readOnly: boolean;
 }

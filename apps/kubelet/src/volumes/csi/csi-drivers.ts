@@ -3,6 +3,7 @@ import { type ServiceClient, serviceClient } from '@orrery/grpc/plugins';
 import { NodeDefinition, type NodeServiceCapability_RPC_Type } from '@orrery/proto/csi';
 import { invariant, type Milliseconds, Turns } from '@orrery/runtime';
 import type { Plugin } from '../../plugins/plugin-watcher.ts';
+import { waitAtMost } from '../../timing/wait-at-most.ts';
 import { keepTrying } from '../keep-trying.ts';
 import { VolumeError } from '../volume-error.ts';
 import type { VolumeTools } from '../volume-plugin.ts';
@@ -19,14 +20,20 @@ export interface CsiDriver {
 const timeoutMs: Milliseconds = 120_000;
 /** How often a driver whose limit of volumes is not to be renewed has its CSIDriver read again. */
 const lookAgainSeconds = 60;
+/** After the kubelet's start, a driver that is running registers within this time. */
+const registrationMs = 2_000;
 
 /** The CSI drivers of a node, and what the API knows of them. */
 export class CsiDrivers {
   /** Of two with one name the later counts. */
   private plugins: readonly Plugin[] = [];
   private readonly turns = new Turns();
+  private nextRegistration = Promise.withResolvers<void>();
+  private readonly startedAt: number;
 
-  constructor(private readonly tools: VolumeTools) {}
+  constructor(private readonly tools: VolumeTools) {
+    this.startedAt = tools.host.clock.monotonic();
+  }
 
   async register(plugin: Plugin): Promise<void> {
     const { name, versions, signal } = plugin;
@@ -40,6 +47,8 @@ export class CsiDrivers {
       this.deregister(plugin);
       throw error;
     }
+    this.nextRegistration.resolve();
+    this.nextRegistration = Promise.withResolvers();
     keepTrying({ ...this.tools, signal }, { driver: name }, () => this.renewLimit(plugin));
   }
 
@@ -54,6 +63,11 @@ export class CsiDrivers {
 
   /** `signal` ends its calls. */
   async reach(name: string, signal = this.tools.signal): Promise<CsiDriver> {
+    const { driver, host } = this.tools;
+    const left = this.startedAt + registrationMs - host.clock.monotonic();
+    // Each restore of volumes would otherwise begin with a FailedMount and a backoff.
+    if (driver.mounter && left > 0 && !this.named(name))
+      await waitAtMost(host.timers, left, this.nextRegistration.promise, signal);
     const plugin = this.named(name);
     if (plugin === undefined)
       throw new VolumeError(`kubernetes.io/csi: driver name ${name} not found in the list of registered CSI drivers`);

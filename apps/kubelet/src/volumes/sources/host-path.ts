@@ -19,13 +19,14 @@ export function hostPathPlugin({ driver, folders, logFolder }: VolumeTools): Vol
     matches: (order) => sourcesOf(order).hostPath !== undefined,
     async setUp(order) {
       const { path: named = '', type = '' } = sourcesOf(order).hostPath ?? {};
-      const logs = driver.links && (await logFolder.volumeOf(named, driver));
+      const mounted = driver.mounted?.(named);
+      const logs = driver.links && !mounted ? await logFolder.volumeOf(named, driver) : undefined;
       const mapped = pathOnNode(named, folders.root);
-      const path = logs?.path ?? (await driver.locate?.(mapped)) ?? mapped;
+      const path = (mounted ?? logs)?.path ?? (await driver.locate?.(mapped)) ?? mapped;
       // Plugins count on these, which a node without pods and plugins has not made yet.
       if (path === folders.pods() || path === `${folders.root}/plugins`) await driver.makeFolder(path);
       if (type !== '') await checkType(driver, path, type);
-      return { ...logs, kind: 'folder', path, readOnly: order.claimed?.readOnly ?? false };
+      return { ...logs, kind: 'folder', path, readOnly: Boolean(mounted?.readOnly || order.claimed?.readOnly) };
     },
   };
 }

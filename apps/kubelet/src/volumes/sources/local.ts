@@ -30,11 +30,13 @@ export function localPlugin({ driver, folders, node }: VolumeTools): VolumePlugi
     name: 'kubernetes.io/local-volume',
     matches: ({ claimed }) => claimed?.volume.spec.local !== undefined,
     async setUp(order) {
-      const { volume, readOnly = false } = order.claimed ?? {};
+      const { volume } = order.claimed ?? {};
       if (volume && !isReachable(volume, node.lister.list()[0])) {
         throw new VolumeStepError('MountVolume.NodeAffinity check', 'no matching NodeSelectorTerms');
       }
-      const source = volume?.spec.local?.path ?? '';
+      const named = volume?.spec.local?.path ?? '';
+      const inMount = driver.mounted?.(named);
+      const [source, readOnly] = [inMount?.path ?? named, Boolean(inMount?.readOnly || order.claimed?.readOnly)];
       if (isBlock(order)) {
         if (driver.mounter) requireBlockDevice(source, await driver.kindOf(source));
         return { kind: 'device', path: source, readOnly };

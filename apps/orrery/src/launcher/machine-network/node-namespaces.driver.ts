@@ -12,7 +12,7 @@ const namespaceFileSystem = 0x6e736673;
  * A node passes traffic to services on over the link that it came from; a redirect would have the sender go past its rules. A search for duplicate
  * IPv6 addresses would hold up each new link.
  */
-const firstSettings = `printf %s "$1" > /proc/sys/kernel/hostname
+const firstSettings = `busybox hostname -- "$1"
 for links in all default; do echo 0 > /proc/sys/net/ipv4/conf/$links/send_redirects; done
 [ ! -d /proc/sys/net/ipv6 ] || echo 0 > /proc/sys/net/ipv6/conf/default/accept_dad`;
 

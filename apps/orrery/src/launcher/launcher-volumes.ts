@@ -1,0 +1,31 @@
+import { BusApiClient } from '@orrery/client';
+import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
+import { type Host, systemHost } from '@orrery/runtime';
+import { NodeVolumeData } from '../volume-data/node-volume-data.driver.ts';
+import { removeContainers } from './remove-containers.ts';
+
+/** The volumes of a launcher's nodes with real containers. */
+export function launcherVolumes(
+  launcher: ClusterLauncher,
+  layout: ClusterLayout,
+  host: Host,
+  network: { readonly cni?: 'none' },
+): NodeVolumeData {
+  const runtimes = launcher.allPlans.flatMap((plan) => (plan.service === 'container-runtime' ? plan : []));
+  return new NodeVolumeData({
+    layout,
+    host,
+    nodes: runtimes.map(({ instance }) => instance),
+    api: new BusApiClient(launcher.bus, launcher.subjects, 'system:admin', { timers: host.timers }),
+    async removePods(node) {
+      for (const { unit, settings } of runtimes.filter(({ instance }) => instance === node)) {
+        const driver = { ...settings.driver, localPods: launcher.localPods };
+        await removeContainers(
+          { ...settings, driver },
+          network,
+          systemHost({ ...host, dataFolder: layout.service(unit) }),
+        );
+      }
+    },
+  });
+}

@@ -1,0 +1,44 @@
+import { createSocket, type Socket as UdpSocket } from 'node:dgram';
+import { createServer, type Socket } from 'node:net';
+import { splice } from '@orrery/runtime';
+import { bindOnHost, listenOnHost } from '../../rootless/host-requests.driver.ts';
+
+/** For each port. Further connections are closed, and the datagrams of further clients dropped. */
+const clientsMax = 8192;
+const udpIdleMs = 30_000;
+
+/** Carries each connection to a port of the host over one that `connect` makes, until the process exits. */
+export async function relayTcp(address: string, port: number, connect: () => Promise<Socket>): Promise<void> {
+  const server = createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
+    client.on('error', () => client.destroy());
+    connect().then(
+      (upstream) => splice(client, upstream),
+      () => client.destroy(),
+    );
+  });
+  server.maxConnections = clientsMax;
+  await listenOnHost(server, address, port);
+}
+
+/** The same for datagrams. Each client gets a socket of its own, by which responses find it. */
+export async function relayUdp(
+  address: string,
+  port: number,
+  target: { readonly host: string; readonly port: number },
+): Promise<void> {
+  const front = await bindOnHost(address, port);
+  const flows = new Map<string, { readonly socket: UdpSocket; readonly idle: NodeJS.Timeout }>();
+  // UDP promises no delivery.
+  const lose = (): void => undefined;
+  front.on('error', lose).on('message', (datagram, client) => {
+    const key = `${client.address} ${client.port}`;
+    if (!flows.has(key) && flows.size < clientsMax) {
+      const socket = createSocket('udp4').on('error', lose);
+      const idle = setTimeout(() => flows.delete(key) && socket.close(), udpIdleMs);
+      socket.on('message', (response) => idle.refresh() && front.send(response, client.port, client.address));
+      flows.set(key, { socket, idle });
+    }
+    flows.get(key)?.idle.refresh();
+    flows.get(key)?.socket.send(datagram, target.port, target.host);
+  });
+}

@@ -1,0 +1,75 @@
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { systemProcesses } from '@orrery/runtime';
+import { mustRun } from '../host/network-commands.ts';
+import { rootlessFacts } from '../host/rootless-facts.driver.ts';
+import { idMapArguments } from '../host/subordinate-ids.ts';
+import { quoted } from '../terminal/quoted.ts';
+import { RootlessError } from './rootless-error.ts';
+
+/** A command that runs as root of a new user namespace. */
+export interface NamespaceChild {
+  readonly child: ChildProcess;
+  /** With the exit code. */
+  readonly exited: Promise<number>;
+  /** Of its standard output; `undefined` at the end. */
+  nextLine(): Promise<string | undefined>;
+}
+
+/** A process has capabilities only from its first `exec` after its IDs were mapped. The command is no argument, because systemd-run may expand the dollar signs in those. */
+const awaitMapping = 'echo; read -r _ && eval "`printenv ORRERY_COMMAND`"';
+
+/** With the user's subordinate IDs. Standard input and output must be pipes. `prefix` is a command that executes the rest. */
+export async function spawnInUserNamespace(
+  command: readonly string[],
+  options: SpawnOptions = {},
+  prefix: readonly string[] = [],
+): Promise<NamespaceChild> {
+  const [program = '', ...args] = [...prefix, 'unshare', '--user', 'sh', '-c', awaitMapping];
+  const env = {
+    ...(options.env ?? process.env),
+    ORRERY_COMMAND: `unset ORRERY_COMMAND; exec ${command.map(quoted).join(' ')}`,
+  };
+  const child = spawn(program, args, { ...options, env });
+  const exited = new Promise<number>((resolve) =>
+    child.on('exit', (code) => resolve(code ?? 1)).on('error', () => resolve(127)),
+  );
+  // Its exit reports the failure.
+  child.stdin?.on('error', () => undefined);
+  const lines = createInterface(child.stdout as Readable)[Symbol.asyncIterator]();
+  const nextLine = async (): Promise<string | undefined> => (await lines.next()).value;
+  if ((await nextLine()) === undefined)
+    throw new RootlessError(`cannot create a user namespace: ${program} exited with ${await exited}`);
+  const { uids, gids } = rootlessFacts();
+  try {
+    await Promise.all([
+      mustRun(systemProcesses, ['newuidmap', `${child.pid}`, ...idMapArguments(process.getuid?.() ?? 0, uids)]),
+      mustRun(systemProcesses, ['newgidmap', `${child.pid}`, ...idMapArguments(process.getgid?.() ?? 0, gids)]),
+    ]);
+  } catch (error) {
+    child.kill('SIGKILL');
+    throw error;
+  }
+  child.stdin?.write('\n');
+  return { child, exited, nextLine };
+}
+
+/** Runs a command that handles files of containers, which belong to subordinate IDs. Throws its error output. */
+export async function runInUserNamespace(command: readonly string[]): Promise<void> {
+  const { child, exited } = await spawnInUserNamespace(command);
+  const [errors, exitCode] = await Promise.all([text(child.stderr as Readable), exited]);
+  if (exitCode !== 0) throw new RootlessError(errors.trim().split('\n')[0] || `${command[0]} exited with ${exitCode}`);
+}
+
+/** Removes a data directory, also one in which rootless containers have left files. */
+export async function removeDataFolder(root: string): Promise<void> {
+  try {
+    rmSync(root, { recursive: true, force: true, maxRetries: 5 });
+  } catch (error) {
+    if (process.getuid?.() === 0 || rootlessFacts().uids.length === 0) throw error;
+    await runInUserNamespace(['rm', '-rf', '--one-file-system', '--', root]);
+  }
+}

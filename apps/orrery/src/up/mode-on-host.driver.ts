@@ -1,0 +1,47 @@
+import { tmpdir } from 'node:os';
+import { UsageError } from '@orrery/cluster/basics';
+import { checkHostOptions } from '../cluster-options/host-options.ts';
+import { asksForRootless, chooseMode, containerWarnings, type Mode } from '../cluster-options/mode-choice.ts';
+import { rootlessObstacle } from '../cluster-options/rootless-obstacle.ts';
+import type { UpOptions } from '../cluster-options/up-options.ts';
+import { lastStart } from '../clusters/last-start.driver.ts';
+import { hostChecks, obstaclesTo } from '../host/host-checks.ts';
+import { hostFacts } from '../host/host-facts.driver.ts';
+import { inPlaceOfRoot, rootlessChecks } from '../host/rootless-checks.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+/** Resolves `auto` and reports the choice. `root` is absent for a new temporary folder. Throws `UsageError`. */
+export function modeOnHost(asked: UpOptions, root: string | undefined, terminal: Terminal): Mode {
+  const facts = hostFacts(root ?? tmpdir());
+  const asRoot = hostChecks(facts);
+  const asUser = inPlaceOfRoot(asRoot, rootlessChecks(facts));
+  const checks = asksForRootless(asked) ? asUser : asRoot;
+  const last = root === undefined ? undefined : lastStart(root);
+  let mode: Mode;
+  try {
+    mode = chooseMode(asked, checks, last);
+  } catch (error) {
+    throw pointingToDoctor(error);
+  }
+  checkHostOptions({ ...asked, ...mode });
+  if (mode.note) terminal.note(mode.note);
+  if (mode.containers === 'simulated') {
+    if (mode.note && facts.rootless && obstaclesTo('containers', asUser).length === 0)
+      terminal.note('this host is set up for real containers without root: orrery up --containers runc');
+    return mode;
+  }
+  // The owners of files in images and volumes differ.
+  if (last?.containers === 'runc' && Boolean(last.rootless) === facts.isRoot)
+    throw new UsageError(
+      `the containers in ${root} ran ${facts.isRoot ? 'without' : 'with'} root: start it so, or choose another directory`,
+    );
+  const obstacle = facts.rootless && rootlessObstacle(asked);
+  if (obstacle) throw new UsageError(obstacle);
+  for (const warning of containerWarnings(checks)) terminal.warn(warning);
+  return mode;
+}
+
+export function pointingToDoctor(error: unknown): unknown {
+  if (error instanceof Error) error.message += '\norrery doctor shows what this host can run and what is missing';
+  return error;
+}
