@@ -19,6 +19,7 @@ import { coldStart } from './cold-start.bench.ts';
 import { controlBenchmarks } from './control.bench.ts';
 import { cpuBenchmarks } from './cpu.bench.ts';
 import { dashboard } from './dashboard.bench.ts';
+import { database } from './database.bench.ts';
 import { explore } from './explore.bench.ts';
 import { historyCost, historyLookups, historyProblems } from './history.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
@@ -59,6 +60,7 @@ const benchmarks: readonly Benchmark[] = [
   explore,
   rebuild,
   realPods,
+  database,
   nodeLatency,
   nodeFull,
   nodeSimulated,

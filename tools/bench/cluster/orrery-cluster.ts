@@ -85,7 +85,7 @@ export class OrreryCluster implements AsyncDisposable {
 }
 
 async function down(folder: string): Promise<void> {
-  await runProgram(process.execPath, [orrery, 'down', '--data', folder]);
+  await runProgram(process.execPath, [orrery, 'down', '--remove', '--data', folder]);
   await rm(folder, { recursive: true, force: true });
   started.delete(folder);
 }
