@@ -49,15 +49,14 @@ export const commands: readonly Command[] = [
     operands: ['[CLUSTER]'],
     summary: 'stop a cluster and keep its data',
     flags: {
-      remove: { about: 'also delete the data of a named cluster' },
+      remove: { about: 'also delete the data of a named cluster; of another rootless one, its images and volumes' },
       timeout: { ...timeoutFlag('30s').timeout, about: 'grace period before services are killed' },
     },
     run: async ({ values, operands, terminal }) => {
       const { root, name } = chosenCluster(values, operands[0]);
-      // A folder that a person has chosen may hold other files.
-      if (values.remove && name === undefined) throw new UsageError('--remove needs the name of a cluster');
-      const { down } = await import('./down/down-command.driver.ts');
-      await down(root, values.remove, terminal, timeoutOf(values));
+      const { down, downUnnamed } = await import('./down/down-command.driver.ts');
+      if (values.remove && name === undefined) await downUnnamed(root, terminal, timeoutOf(values));
+      else await down(root, values.remove, terminal, timeoutOf(values));
     },
   }),
   command({

@@ -164,6 +164,48 @@ describe('one node in ipvs mode, in the cgroup namespace of a privileged contain
   });
 });
 
+describe('a rootless cluster with delegated cgroups [needs slirp4netns, newuidmap] [ordered]', () => {
+  const home = `${guestFolder}/rootless`;
+  const shell = shellOf('rootless/data');
+  const asUser = `setpriv --reuid=1500 --regid=1500 --clear-groups env HOME=${home} XDG_RUNTIME_DIR=/run/user/1500`;
+  /** The guest has no logind, so this starts the user's systemd as a login would. A process may leave its cgroup only within the user's tree. */
+  const logIn = `useradd --uid 1500 --home-dir ${home} --create-home tester
+    install -d -o tester -m 700 /run/user/1500
+    rm /lib/systemd/system/user@.service
+    systemd-run --quiet --unit=user@1500.service --slice=user-1500.slice --uid=tester --setenv=XDG_RUNTIME_DIR=/run/user/1500 \\
+      --property=Type=notify --property='Delegate=cpu memory pids' --property=DefaultDependencies=no /lib/systemd/systemd --user`;
+  const inSession = `session=/sys/fs/cgroup/user.slice/user-1500.slice/user@1500.service/init.scope; echo $$ > $session/cgroup.procs; ${asUser}`;
+
+  it('starts without a warning once the commands of doctor have run', async () => {
+    await shell(logIn);
+    const { rootless } = JSON.parse(await shell(`${asUser} ${orrery} doctor --json`));
+    for (const { fix } of rootless) if (fix) await shell(`sudo() { "$@"; }; ${fix}`);
+    expect(await shell(`${inSession} ${orrery} up --containers runc --bus memory 2>&1`)).not.toContain('not enforced');
+  });
+
+  it('enforces limits, and serves kubectl top', async () => {
+    await shell(`${create}; ${until('busy', 'Running')}`, limitedPod('busy', 'timeout 1 yes > /dev/null; sleep 600'));
+    expect(await shell(`kubectl exec busy -- sh -c 'cd /sys/fs/cgroup; ${readLimits}'`)).toBe(limits);
+    await shell(eventually("kubectl exec busy -- grep '^nr_throttled [1-9]' /sys/fs/cgroup/cpu.stat"));
+    expect(await shell(eventually('kubectl top pod busy'))).toMatch(/^busy +\d+m +\d+Mi/m);
+    expect(await shell('kubectl get podmetrics busy -o jsonpath={..usage.memory}')).toMatch(/^[1-9]/);
+  });
+
+  it('reports an OOM kill', async () => {
+    await shell(
+      `${create}; ${until('hungry', 'Failed')}`,
+      limitedPod('hungry', 'dd if=/dev/zero of=/dev/null bs=64M count=1; sleep 600'),
+    );
+    expect(await shell('kubectl get pod hungry -o jsonpath={..terminated.reason}')).toBe('OOMKilled');
+  });
+
+  it('leaves no cgroup after down', async () => {
+    const left = 'find /sys/fs/cgroup/user.slice -name kubepods';
+    expect(await shell(left)).not.toBe('');
+    await shell(`${asUser} ${orrery} down; ${eventually(`[ -z "$(${left})" ]`)}`);
+  });
+});
+
 it("passes kube-proxy's packet test in ipvs mode", async () => {
   const report = `${guestFolder}/packets.json`;
   // The Jest that runs this file has bundled the product already.

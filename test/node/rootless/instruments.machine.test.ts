@@ -119,14 +119,14 @@ describe('a snapshot with volumes', () => {
 });
 
 it('an advance fires CronJobs, deadlines and tolerations, while programs and their probes keep real time', async () => {
-  const hour = (new Date().getUTCHours() + 2) % 24;
+  const minute = (new Date().getUTCMinutes() + 20) % 60;
   const template = { spec: machine.pod('', 'date +%s', { restartPolicy: 'Never' }).spec };
-  await machine.apply(machine.pod('limited', 'exec sleep 600', { activeDeadlineSeconds: 3600 }), {
+  await machine.apply(machine.pod('limited', 'exec sleep 600', { activeDeadlineSeconds: 1200 }), {
     apiVersion: 'batch/v1',
     kind: 'CronJob',
-    metadata: { name: 'daily' },
+    metadata: { name: 'hourly' },
     spec: {
-      schedule: `0 ${hour} * * *`,
+      schedule: `${minute} * * * *`,
       timeZone: 'UTC',
       jobTemplate: { spec: { template } },
     },
@@ -136,7 +136,7 @@ it('an advance fires CronJobs, deadlines and tolerations, while programs and the
   const readySince = () => field('node/node-1', '.status.conditions[?(@.type=="Ready")].lastTransitionTime');
   const since = await readySince();
 
-  await orrery('time', 'advance', '3h');
+  await orrery('time', 'advance', '35m');
 
   await machine.kubectl('wait', 'job', '--all', '--for=condition=Complete', '--timeout=60s');
   expect(Math.abs(Number(await machine.kubectl('logs', '-l=job-name')) - Date.now() / 1000)).toBeLessThan(600);
@@ -190,4 +190,11 @@ describe('a local binary', () => {
       /needs \S*ld-\S+, which the image lacks/.test(await field('pod/dynamic', '..waiting.message')),
     );
   });
+});
+
+it('lets the user delete a data directory, also after rm has failed halfway', async () => {
+  await orrery('down');
+  expect((await machine.run(['rm', '-rf', machine.data])).stderr).toContain('Permission denied');
+  await orrery('down', '--remove');
+  succeeded(await machine.run(['rm', '-r', machine.data]));
 });

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterAccess, readKubeconfig } from '@orrery/client';
@@ -85,7 +85,8 @@ export class OrreryCluster implements AsyncDisposable {
 }
 
 async function down(folder: string): Promise<void> {
-  await runProgram(process.execPath, [orrery, 'down', '--remove', '--data', folder]);
+  const isRootless = existsSync(join(folder, 'run/host.sock'));
+  await runProgram(process.execPath, [orrery, 'down', ...(isRootless ? ['--remove'] : []), '--data', folder]);
   await rm(folder, { recursive: true, force: true });
   started.delete(folder);
 }

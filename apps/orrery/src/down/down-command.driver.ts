@@ -1,9 +1,10 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster/basics';
+import { type ClusterLayout, clusterLayout, ProcessRecords, UsageError } from '@orrery/cluster/basics';
 import { HostVolumes } from '@orrery/kubelet';
 import { AdminTimeoutError, askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
+import { entriesOf } from '../clusters/known-clusters.driver.ts';
 import { type LastStart, lastStart, nodesOf } from '../clusters/last-start.driver.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
@@ -39,6 +40,24 @@ export async function down(
   else if (stopped) handOver(root);
   const kept = stopped ? `stopped; the data stays in ${root}` : `nothing runs from ${root}`;
   terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);
+}
+
+/** `down --remove` for a directory that a person has chosen, which may hold other files. It deletes only what they cannot. Throws `UsageError`. */
+export async function downUnnamed(root: string, terminal: Terminal, timeoutMs: number): Promise<void> {
+  // A failed `rm -r` has left only the nodes.
+  const nodes = entriesOf(join(root, 'nodes')).filter(
+    (name) =>
+      /^\.(saved|staged)-volumes$/.test(name) ||
+      ['runtime/containers', 'runtime/images', 'pods/pods', 'pods/plugins', 'pods/host-paths'].some((part) =>
+        existsSync(join(root, 'nodes', name, part)),
+      ),
+  );
+  const last = lastStart(root);
+  const isRootless = last ? last.rootless : nodes.length > 0 && process.getuid?.() !== 0;
+  if (!isRootless) throw new UsageError('--remove needs the name of a cluster');
+  await down(root, false, terminal, timeoutMs);
+  for (const name of nodes) await removeDataFolder(join(root, 'nodes', name));
+  terminal.note('its images and volumes are deleted; rm -r deletes the rest');
 }
 
 /** Takes away everything on the machine but the data folder; also what a killed cluster has left. `stopped` is false where none ever ran. */
