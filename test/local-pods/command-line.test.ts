@@ -44,7 +44,7 @@ it.each([
   [['up', '--run=app=bin/gone'], 'bin/gone does not exist'],
   [['up', run, '--run-env=UNSET'], '--run-env UNSET: this variable is not set'],
   [['up', run, '--topology=ha'], 'start it without --topology ha'],
-  [['up', run, '--containers=runc'], 'do not run beside real containers'],
+  [['up', run, '--node-ip=192.0.2.1'], 'do not run with --node-ip'],
   [['envtest', run, '--preset=bare'], '--run needs --preset full'],
 ])('rejects %j before it starts anything', async (args, message) => {
   expect(await attempt(...args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });

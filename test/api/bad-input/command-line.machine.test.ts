@@ -114,14 +114,15 @@ describe('orrery up', () => {
     it('refuses real containers that were asked for', async () => {
       const { exitCode, stdout, stderr } = await asNobody('up', '--containers', 'runc', '--port', apiPort);
       expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
-      expect(stderr).toBe(`orrery: real containers need root: run with sudo, or use --containers simulated\n${doctor}`);
+      expect(stderr).toMatch(/has 0 subordinate IDs .*: sudo usermod --add-subuids/);
+      expect(stderr).toContain(`run with sudo, or use --containers simulated\n${doctor}`);
       expect(await processes()).toEqual([]);
     });
 
     it('falls back to simulated pods where the choice is its own, and says so', async () => {
       const stdout = succeeded(await asNobody('up', '--port', apiPort));
       expect(stdout).toMatch(
-        /^pods will be simulated:\n {2}real containers need root: run with sudo, or use --containers simulated\n/,
+        /^pods will be simulated:\n {2}real containers need root by default: run with sudo, or use --containers runc for rootless ones\n/,
       );
       expect(stdout).toMatch(/ready in \d+ ms/);
       const owners = succeeded(await run('ps', ['-eo', 'uid,args']))

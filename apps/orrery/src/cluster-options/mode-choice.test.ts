@@ -82,8 +82,8 @@ describe('orrery up with options', () => {
   it.each<[Partial<ModeOptions>, string]>([
     [{ processes: true }, '--processes needs NATS, but nats-server was not found'],
     [{ processes: true, topology: 'ha' }, '--topology ha needs NATS'],
-    [{ containers: 'runc' }, 'real containers need NATS'],
-    [{ nodeIps: ['192.0.2.1'] }, 'real containers need NATS'],
+    [{ containers: 'runc', processes: true }, '--processes needs NATS'],
+    [{ nodeIps: ['192.0.2.1'] }, '--node-ip needs NATS'],
     [{ bus: 'nats' }, 'nats-server was not found: apt-get install nats-server, or use --bus memory'],
     [{ bus: 'memory', cni: 'none' }, '--node-ip and --cni none need real containers'],
   ])('refuses %j without nats-server', (options, message) => {
@@ -106,4 +106,10 @@ describe('orrery up with options', () => {
   ] as const)('--containers %s --nodes %d in a folder that was %s is %s', (containers, nodes, before, chosen) => {
     expect(choose({}, { containers, nodes }, { containers: before, nodes: 3 }).containers).toBe(chosen);
   });
+});
+
+it('runs real containers on the in-memory bus, where that is asked for or NATS is missing', () => {
+  const mode = { bus: 'memory', containers: 'runc' } as const;
+  expect(choose(without('nats-server'), { containers: 'runc' })).toEqual(mode);
+  expect(choose(without('curl'), mode)).toEqual(mode);
 });

@@ -21,6 +21,8 @@ export function modeOnHost(asked: UpOptions, root: string | undefined, terminal:
   try {
     mode = chooseMode(asked, checks, last);
   } catch (error) {
+    if (error instanceof Error && checks !== asRoot && obstaclesTo('containers', rootlessChecks(facts)).length > 0)
+      error.message += '\nwithout that setup, run with sudo, or use --containers simulated';
     throw pointingToDoctor(error);
   }
   checkHostOptions({ ...asked, ...mode });
