@@ -167,7 +167,7 @@ describe('one node in ipvs mode, in the cgroup namespace of a privileged contain
 describe('a rootless cluster with delegated cgroups [needs slirp4netns, newuidmap] [ordered]', () => {
   const home = `${guestFolder}/rootless`;
   const shell = shellOf('rootless/data');
-  const asUser = `setpriv --reuid=1500 --regid=1500 --clear-groups env HOME=${home} XDG_RUNTIME_DIR=/run/user/1500`;
+  const asUser = `setpriv --reuid=1500 --regid=1500 --clear-groups env HOME=${home} TMPDIR=${home} XDG_RUNTIME_DIR=/run/user/1500`;
   /** The guest has no logind, so this starts the user's systemd as a login would. A process may leave its cgroup only within the user's tree. */
   const logIn = `useradd --uid 1500 --home-dir ${home} --create-home tester
     install -d -o tester -m 700 /run/user/1500

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ProcessRecords } from '@orrery/cluster/basics';
-import { type RootlessHost, rootlessVariable } from '@orrery/runtime';
+import { type RootlessHost, rootlessVariable, systemProcesses } from '@orrery/runtime';
 import { ownProgram } from '../clusters/own-program.ts';
 import { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { hasDelegatedCgroups } from '../host/rootless-checks.ts';
@@ -23,7 +23,7 @@ import { type LauncherMessage, tellParent } from './launcher-messages.ts';
  */
 export async function superviseRootless(root: string, takesOver: boolean): Promise<never> {
   const records = await claim(root, takesOver);
-  const host = hostOf(root);
+  const host = await hostOf(root);
   await serveHostLoopback(host.socket);
   const emptyFolder = join(root, 'run', 'empty');
   mkdirSync(emptyFolder, { recursive: true });
@@ -62,13 +62,21 @@ async function claim(root: string, takesOver: boolean): Promise<ProcessRecords> 
   return records;
 }
 
-function hostOf(root: string): RootlessHost {
+async function hostOf(root: string): Promise<RootlessHost> {
   const facts = rootlessFacts();
   return {
     socket: join(root, 'run', 'host.sock'),
-    hasCgroups: hasDelegatedCgroups(facts),
+    hasCgroups: hasDelegatedCgroups(facts) && (await getsScope()),
     uidMax: idCount(facts.uids),
     gidMax: idCount(facts.gids),
     imageCache: resolve(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery', 'images'),
   };
+}
+
+/** The user's systemd may be unable to move a process from elsewhere, such as a CI runner's service. */
+async function getsScope(): Promise<boolean> {
+  const [program = '', ...args] = inDelegatedCgroup;
+  const { exitCode, stderr } = await systemProcesses.run(program, [...args, 'true']);
+  if (exitCode !== 0) tellParent({ warning: `limits are not enforced, because ${program} failed: ${stderr.trim()}` });
+  return exitCode === 0;
 }
