@@ -38,7 +38,7 @@ export class Evictions {
     private readonly parts: EvictionParts,
   ) {
     this.gauge = new PressureGauge(context.policy.eviction);
-    this.alarm = new Alarm(context.host, () => {
+    this.alarm = new Alarm(context.execution.usageTime?.(context.host) ?? context.host, () => {
       this.looking ??= this.look().finally(() => {
         this.looking = undefined;
       });

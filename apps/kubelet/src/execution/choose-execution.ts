@@ -15,11 +15,18 @@ export function chooseExecution(
   probeNetwork: ProbeNetwork,
 ): { readonly execution: NodeExecution; readonly probeNetwork: ProbeNetwork } {
   const onProgramsChanged = localPods && ((listener: () => void) => localPods.onChange(listener));
-  if (runtimeName !== simulatedRuntimeName)
-    return {
-      probeNetwork,
-      execution: { onProgramsChanged, forPod: (context) => new ContainerExecution(context, localPods) },
+  if (runtimeName !== simulatedRuntimeName) {
+    let restored = new Set<string>();
+    const execution: NodeExecution = {
+      onProgramsChanged,
+      forPod: (context, uid) => new ContainerExecution(context, localPods, restored.delete(uid)),
+      restartsAll(uids) {
+        restored = new Set(uids);
+      },
+      usageTime: ({ real }) => real,
     };
+    return { probeNetwork, execution };
+  }
   return {
     probeNetwork: localPods ? withLocalProbes(probeNetwork, localPods) : probeNetwork,
     execution: {

@@ -1,4 +1,4 @@
-import type { Container, Pod } from '@orrery/api/objects';
+import type { Container, Pod, PodStatus } from '@orrery/api/objects';
 import type { LocalPodAccess } from '@orrery/service';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
@@ -11,12 +11,14 @@ export class ContainerExecution implements PodExecution {
   constructor(
     private readonly context: NodeContext,
     private readonly mappings: Pick<LocalPodAccess, 'isMapped' | 'isOutdated'> | undefined,
+    /** Until the pod is Ready again. */
+    private isRestored: boolean,
   ) {}
 
   /** A process starts no faster when the cluster's clock is advanced, and does not stop when it is paused. */
   probing({ image = '' }: Container, { startedAt, restartCount }: RuntimeContainer): Probing {
     const { real, clock } = this.context.host;
-    const isRebuilt = restartCount > 0 && this.mappings?.isMapped(image);
+    const isRebuilt = restartCount > 0 && (this.isRestored || this.mappings?.isMapped(image));
     if (!real) return { time: this.context.host, startedAt, isRebuilt };
     // Once the clock has been moved, a timestamp no longer says for how long the process has run.
     const isMoved = Math.abs(clock.now() - real.clock.now()) > 1_000;
@@ -33,6 +35,10 @@ export class ContainerExecution implements PodExecution {
     return this.mappings?.isMapped(container.image ?? '')
       ? { ...container, imagePullPolicy: 'IfNotPresent' }
       : container;
+  }
+
+  reported({ containerStatuses }: PodStatus): void {
+    if (containerStatuses?.every(({ ready }) => ready)) this.isRestored = false;
   }
 
   started(pod: Pod, { name, resources }: Container): void {

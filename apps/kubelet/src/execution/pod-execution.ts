@@ -11,13 +11,17 @@ export type ProbeKind = 'startup' | 'liveness' | 'readiness';
 
 /** How a node runs its pods: as real containers, simulated, or with local binaries. `chooseExecution` decides it once. */
 export interface NodeExecution {
-  forPod(context: NodeContext): PodExecution;
+  forPod(context: NodeContext, uid: string): PodExecution;
   /** Gives the runtime the sandboxes of restored pods, and returns their uids. Absent where the runtime cannot recreate what a status reports. */
   resumeSandboxes?(
     context: NodeContext,
     pods: readonly Pod[],
     hasWorker: (uid: string) => boolean,
   ): Promise<Set<string>>;
+  /** A restore has left none of the containers of these pods, by uid. */
+  restartsAll?(uids: readonly string[]): void;
+  /** The time in which pods use up memory and disk. Default: the cluster's. */
+  usageTime?(host: Host): Host['real'];
   /** Calls `listener` whenever containers may have become outdated, until the result is called. */
   onProgramsChanged?(listener: () => void): () => void;
 }
@@ -57,7 +61,7 @@ export interface Probing {
   readonly startedAt: Milliseconds;
   /** A probe that has succeeded keeps doing so, and an advance may skip it. */
   readonly isRepeatable?: boolean;
-  /** Somebody waits for this run, which follows a rebuild. */
+  /** Somebody waits for this run, which follows a rebuild or a restore. */
   readonly isRebuilt?: boolean;
   /** The result, where the probe is not to be sent. */
   prescribed?(pod: Pod, kind: ProbeKind, probe: Probe): ProbeResult | undefined;

@@ -152,6 +152,9 @@ export class PodWorkers {
   private async adoptRuntime(): ReturnType<NodeContext['runtime']['podsByUid']> {
     const { context } = this;
     await whenRestored(context.host.disk, async () => {
+      const { restartsAll } = context.execution;
+      if (restartsAll && (await context.runtime.podsByUid()).size === 0)
+        restartsAll(this.boundPods().map(({ metadata }) => metadata.uid));
       this.resuming = await context.execution.resumeSandboxes?.(context, this.boundPods(), (uid) =>
         this.workers.has(uid),
       );

@@ -85,7 +85,7 @@ export class WorkerState {
     this.isOver = isTerminalPhase(pod.status.phase);
     if (links.admission) this.firstSeenAt = clock.monotonic();
     this.failure = adoptedFailure(pod);
-    this.execution = context.execution.forPod(context);
+    this.execution = context.execution.forPod(context, pod.metadata.uid);
     const startsAnew = links.isResuming && plannedContainersOf(pod).some((one) => this.execution.startsAnew?.(one));
     this.adopted = startsAnew ? new Map() : adoptedVerdicts(pod);
     this.alarm = new Alarm(host, wake);

@@ -10,7 +10,7 @@ import { counted, emptyTally, type ProbeTally } from './probe-tally.ts';
 
 const titles: Record<ProbeKind, ProbeTitle> = { startup: 'Startup', liveness: 'Liveness', readiness: 'Readiness' };
 
-/** After a rebuild, startup and readiness probes run this often until they succeed, for at most `hurryMax`. Their failures do not count. */
+/** After a rebuild or a restore, startup and readiness probes run this often until they succeed, for at most `hurryMax`. Their failures do not count. */
 const hurryPeriod: Milliseconds = 100;
 const hurryMax: Milliseconds = 10_000;
 

@@ -32,9 +32,13 @@ function repeated(subject: string, interval: Milliseconds, round: () => Promise<
   };
   return {
     start() {
-      timer = timers.every(interval, () => {
-        _running ??= run();
-      });
+      timer = timers.every(
+        interval,
+        () => {
+          _running ??= run();
+        },
+        { period: interval },
+      );
     },
     stop: () => timer?.cancel(),
   };

@@ -121,7 +121,8 @@ export class Restoration {
       const { current, saved } = await state.compare(snapshot.objects, operation);
       const plan = planRestore(current, saved, overlay);
       const localPods = cluster.localPods?.hasProcesses ? cluster.localPods : undefined;
-      const isConcerned = (one: ControlledUnit) => concerns(plan, one) || (localPods && one.service === 'kubelet');
+      const isConcerned = (one: ControlledUnit) =>
+        concerns(plan, one) || ((localPods || snapshot.volumes) && one.service === 'kubelet');
       const concerned = cluster.units().filter((one) => isConcerned(one) && !this.marked.has(one.unit));
       await prepare(concerned, plan);
       await Promise.all(concerned.map(({ unit }) => markRestored(cluster.diskOf(unit))));

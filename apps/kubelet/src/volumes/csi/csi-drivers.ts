@@ -94,7 +94,8 @@ export class CsiDrivers {
   private async renewLimit(plugin: Plugin): Promise<void> {
     while (this.plugins.includes(plugin)) {
       const seconds = (await this.specOf(plugin.name))?.nodeAllocatableUpdatePeriodSeconds;
-      await this.tools.host.timers.sleep((seconds ?? lookAgainSeconds) * 1000, plugin.signal);
+      const period = (seconds ?? lookAgainSeconds) * 1000;
+      await this.tools.host.timers.sleep(period, plugin.signal, this.tools.driver.mounter && { period });
       if (seconds !== undefined) await this.announce(plugin.name);
     }
   }
