@@ -148,10 +148,25 @@ it('an advance fires CronJobs, deadlines and tolerations, while programs and the
     Date.parse(status.containerStatuses[0].state.terminated.startedAt) - Date.parse(metadata.creationTimestamp),
   ).toBeLessThan(60_000);
 
-  await orrery('stop', 'kubelet-node-1');
+  await machine.kubectl(
+    'patch',
+    'pod/db',
+    '--type=json',
+    '-p',
+    JSON.stringify([
+      {
+        op: 'add',
+        path: '/spec/tolerations/-',
+        value: { key: 'drained', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 900 },
+      },
+    ]),
+  );
+  await machine.kubectl('taint', 'node', 'node-1', 'drained:NoExecute');
   await orrery('time', 'advance', '10m');
-  expect(await machine.kubectl('get', 'events')).toContain('Marking for deletion Pod default/db');
-  await orrery('start', 'kubelet-node-1');
+  const before = await machine.kubectl('get', 'pods', '-o=name');
+  await orrery('time', 'advance', '10m');
+  await machine.kubectl('taint', 'node', 'node-1', 'drained:NoExecute-');
+  expect([before, await machine.kubectl('get', 'pods', '-o=name')]).toEqual(['pod/db', '']);
 });
 
 describe('a local binary', () => {
