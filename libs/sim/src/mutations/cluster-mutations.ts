@@ -201,8 +201,8 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     name: 'kubelet-keeps-terminated-pod',
     check: 'deletions finish',
-    file: 'apps/kubelet/src/pod-workers/pod-worker.ts',
-    find: 'deleteFromApi(this.context.api, pod, this.cause)',
+    file: 'apps/kubelet/src/pod-workers/sync-ending.ts',
+    find: 'deleteFromApi(worker.context.api, pod, worker.cause)',
     replace: 'undefined',
     seed: 7,
   },
