@@ -26,7 +26,7 @@ import { type KindPlan, planKindCluster } from './plan-kind-cluster.ts';
 export async function createCluster(call: KindCall): Promise<void> {
   const { flags, script, terminal } = call;
   try {
-    const plan = planKindCluster(await readConfig(flags.config), flags, script.flags);
+    const plan = planKindCluster(await readConfig(flags.config), flags, script.flags, process.getuid?.() === 0);
     checkUserKubeconfig(kubeconfigToChange(flags.kubeconfig));
     await create(plan, call);
     const file = flags.kubeconfig ? ` --kubeconfig ${quoted(flags.kubeconfig)}` : '';

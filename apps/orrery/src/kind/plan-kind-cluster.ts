@@ -23,8 +23,8 @@ const ignoredFields = new Map([
   ['kubeadmConfigPatchesJSON6902', noKubeadm],
   ['containerdConfigPatches', noContainerd],
   ['containerdConfigPatchesJSON6902', noContainerd],
-  ['extraMounts', 'it needs "orrery kind DIR --containers runc"'],
-  ['extraPortMappings', 'it needs "orrery kind DIR --containers runc"; or use kubectl port-forward'],
+  ['extraMounts', 'nodes are not containers'],
+  ['extraPortMappings', 'nodes are not containers; use kubectl port-forward'],
   ['dnsSearch', 'nodes have no resolv.conf of their own'],
   ['apiServerAddress', 'the kubeconfig names 127.0.0.1'],
   ['podSubnet', 'the pod CIDR is 10.244.0.0/16'],
@@ -51,6 +51,7 @@ export function planKindCluster(
   config: KindConfig,
   overrides: { readonly name?: string; readonly image?: string },
   scriptFlags: GivenFlags,
+  isRoot = false,
 ): KindPlan {
   const name = overrides.name || config.name || 'kind';
   if (!/^[a-z0-9.-]+$/.test(name))
@@ -59,7 +60,8 @@ export function planKindCluster(
   const images = overrides.image ? [overrides.image] : [...new Set(config.nodes?.flatMap(({ image }) => image ?? []))];
   const version = scriptFlags['kubernetes-version'] ?? commonVersion(images);
   const settings = (map: object) => Object.entries(map).map(([key, value]) => `${key}=${value}`);
-  const extras = scriptFlags.containers === 'runc' ? planNodeExtras(nodes) : undefined;
+  // Suites that run as root may use the mapped ports themselves, or need ReadWriteMany.
+  const extras = scriptFlags.containers === 'runc' && !isRoot ? planNodeExtras(nodes) : undefined;
   const hasOnlyRegistry = config.containerdConfigPatches?.every(isLocalRegistryPatch);
   const honoured = extras
     ? ['extraMounts', 'extraPortMappings', ...(hasOnlyRegistry ? ['containerdConfigPatches'] : [])]
