@@ -19,6 +19,28 @@ kind: DeviceClass
 metadata: {name: gpu}
 spec: {}
 {{ end }}`,
+  'farm/Chart.yaml': 'apiVersion: v2\nname: farm\nversion: 1.0.0',
+  'farm/ci/few-values.yaml': 'cows: 2',
+  'farm/ci/text-values.yaml': 'cows: some',
+  'farm/crds/barn.yaml': `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: barns.farm.example}
+spec:
+  group: farm.example
+  scope: Namespaced
+  names: {kind: Barn, plural: barns}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {cows: {type: integer}}}}}]`,
+  'farm/templates/barn.yaml': `{{ if .Capabilities.APIVersions.Has "farm.example/v1/Barn" }}
+apiVersion: farm.example/v1
+kind: Barn
+metadata: {name: {{ .Release.Namespace }}-{{ lower .Values.memory }} }
+cows: {{ .Values.cows }}
+{{ end }}`,
+  'farm/templates/hook.yaml': `apiVersion: v1
+kind: ConfigMap
+metadata: {generateName: feed-, annotations: {helm.sh/hook: pre-install}}`,
+  'probed.yaml':
+    'apiVersion: v1\nkind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c, image: c, ports: null, livenessProbe: {tcpSocket: {port: web}}}]}',
   'large.yaml': 'memory: 8GB',
   'config/base/kustomization.yaml': 'resources: [quota.yaml]',
   'config/base/quota.yaml': quota('lots'),
@@ -47,6 +69,28 @@ it('renders a chart for each version, with its values', async () => {
     },
   ]);
   expect(exitCode).toBe(1);
+});
+
+it('renders what helm install would, with -f, -n and each file of ci', async () => {
+  const { stdout } = await check('farm -f large.yaml -n north --ci-values --kubernetes-version 1.35 --json');
+  const ofKind = (wanted: string) => JSON.parse(stdout).objects.filter(({ kind }: { kind: string }) => kind === wanted);
+  expect(ofKind('Barn')).toMatchObject([
+    { name: 'north-8gb', findings: [] },
+    { origin: 'farm/templates/barn.yaml, with farm/ci/text-values.yaml', findings: [{ verdict: 'rejected' }] },
+  ]);
+  expect(ofKind('ConfigMap')[0].findings).toMatchObject([
+    { verdict: 'rejected', message: expect.stringContaining('generateName') },
+  ]);
+});
+
+it.each([
+  ['warning', 0],
+  ['suspect', 1],
+])('reports a port that is not there, and with --fail-on %s exits with %d', async (verdict, exitCode) => {
+  expect(await check(`-f probed.yaml --kubernetes-version 1.35 --fail-on ${verdict}`)).toMatchObject({
+    exitCode,
+    stdout: expect.stringContaining('suspect on 1.35: the livenessProbe of container c uses port web'),
+  });
 });
 
 it('builds a kustomization, and names the file of each object', async () => {

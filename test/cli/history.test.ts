@@ -88,7 +88,15 @@ describe('a running cluster', () => {
     expect(sentence).toMatch(/^Pod job .*code 3.*"no [^\u202e]*database"/);
     expect(rest.join('\n')).toContain('"exitCode":3');
     expect(await user.orrery('why', '-n', 'default', named)).toContain(`default: ${sentence}\n`);
-    expect(JSON.parse(await user.orrery('why', '--at', before, '--json', named)).problems).toEqual([]);
+    const failOn = '--fail-on=problems,suspects';
+    expect(JSON.parse(await user.orrery('why', '--at', before, '--json', failOn, named))).toMatchObject({
+      problems: [],
+      suspects: [],
+    });
+    expect(await user.start('sh', '-c', `"$ORRERY" why ${failOn} ${named}`).ended).toMatchObject({
+      exitCode: 1,
+      stderr: '',
+    });
   });
 
   it('has its history while the API server is down', async () => {

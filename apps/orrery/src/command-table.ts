@@ -164,12 +164,12 @@ export const commands: readonly Command[] = [
   typesCommand,
   command({
     name: 'check',
-    operands: ['PATH', '[PATH...]'],
+    operands: ['[PATH...]'],
     summary: 'show what each Kubernetes version rejects, drops or deprecates in manifests',
     examples: [
       'orrery check config/crd/bases',
       'orrery check config/default',
-      'orrery check charts/shop --values prod.yaml --kubernetes-version 1.35..1.38',
+      'orrery check charts/shop -f prod.yaml -n shop --kubernetes-version 1.35..1.38',
     ],
     flags: checkFlags,
     run: async (call) => (await import('./check/check-command.driver.ts')).check(call),

@@ -2,8 +2,8 @@ import type { ApiObject } from '@orrery/api/objects';
 import { diagnosisOf } from './engine/diagnosis-of.ts';
 import { RootCauses, type Verdict } from './engine/root-causes.ts';
 import { unknown } from './engine/rule.ts';
-import type { Diagnosis, Problem } from './model/diagnosis.ts';
-import { idKey, type ObjectId } from './model/object-id.ts';
+import type { Diagnosis, Problem, Suspect } from './model/diagnosis.ts';
+import { idKey, idOf, type ObjectId } from './model/object-id.ts';
 import { adviceRules, allRules } from './rules/all-rules.ts';
 import type { ClusterView } from './view/cluster-view.ts';
 
@@ -12,13 +12,20 @@ const affectedMax = 100;
 const leadingKinds = ['Deployment', 'StatefulSet', 'DaemonSet', 'CronJob', 'Job', 'ReplicaSet', 'Pod', 'Namespace'];
 
 const rootCausesOf = (view: ClusterView) => new RootCauses(view, allRules);
+const adviceOf = (view: ClusterView) => new RootCauses(view, adviceRules);
+
+/** The reasons of findings that often explain a failure, but may be intended. */
+const suspectReasons = new Set(
+  `BlockedByNetworkPolicy ExternalNameIsAddress Forbidden NoClusterDns NotRun RoleNotFound SeveralWorkloads SubjectNotFound
+  UndeclaredProbePort UndeclaredTargetPort UnknownTargetPort UnreachableService WrongApiGroup`.split(/\s+/),
+);
 
 /** What an object waits for or died of. It never throws, also not for an object that does not exist. */
 export function diagnose(view: ClusterView, id: ObjectId): Diagnosis {
   const object = view.find(id);
   const rootCauses = view.memo(rootCausesOf);
   if (!object) return diagnosisOf(rootCauses.ofAbsent(id));
-  const [worst, ...others] = [...rootCauses.of(object), ...new RootCauses(view, adviceRules).of(object)];
+  const [worst, ...others] = [...rootCauses.of(object), ...view.memo(adviceOf).of(object)];
   if (worst?.health === 'progressing' && view.observations.isClockPaused) {
     const diagnosis = diagnosisOf(worst, others);
     return {
@@ -47,6 +54,25 @@ export function findProblems(view: ClusterView, isSelected: (object: ApiObject) 
   return [...groups]
     .sort(([key, group], [otherKey, other]) => other.size - group.size || compare(key, otherKey))
     .map(([key, group]) => problemOf(key, [...group.values()]));
+}
+
+/** What may be wrong with the selected objects, although it is no certain problem. The pods of one owner count once. */
+export function findSuspects(view: ClusterView, isSelected: (object: ApiObject) => boolean): Suspect[] {
+  const suspects = new Map<string, Suspect>();
+  for (const object of view.all()) {
+    if (!isSelected(object) || object.metadata.labels?.['kubernetes.io/bootstrapping']) continue;
+    const owner = ['Pod', 'ReplicaSet', 'Job'].includes(object.kind) ? view.controllerOf(object) : undefined;
+    // Advice on a workload covers what it creates, and the denials of a ServiceAccount those of its pods.
+    for (const verdict of [...view.memo(rootCausesOf).of(object), ...(owner ? [] : view.memo(adviceOf).of(object))]) {
+      const { reason, text } = verdict.finding;
+      if (verdict.health === 'problem' || !suspectReasons.has(reason)) continue;
+      if (reason === 'Forbidden' && object.kind !== 'ServiceAccount') continue;
+      const key = `${idKey(idOf(owner ?? object))} ${text}`;
+      if (!suspects.has(key))
+        suspects.set(key, { object: verdict.object, reason, sentence: diagnosisOf(verdict).sentence });
+    }
+  }
+  return [...suspects.values()];
 }
 
 function problemOf(key: string, verdicts: Verdict[]): Problem {

@@ -1,13 +1,14 @@
-export { diagnose, findProblems } from './diagnose.ts';
+export { diagnose, findProblems, findSuspects } from './diagnose.ts';
 export type { ClusterSource, LogReader } from './evidence/cluster-source.ts';
 export { type DiagnosedCluster, diagnoseCluster } from './evidence/diagnose-cluster.ts';
 export { podLogReader } from './evidence/pod-log-reader.ts';
 export { stoppedUnits } from './evidence/stopped-services.ts';
 export type * from './model/diagnosis.ts';
 export { type GroupKind, idKey, idOf, idText, type ObjectId, objectId } from './model/object-id.ts';
+export { brokenReferences } from './reports/broken-references.ts';
 export { type ObjectReport, objectReport, objectReportText } from './reports/object-report.ts';
 export { type ProblemReport, problemReport } from './reports/problem-report.ts';
-export { diagnosisLines, problemLines } from './text/report-lines.ts';
+export { diagnosisLines, problemLines, suspectLines } from './text/report-lines.ts';
 export { statementText, withLogLines } from './text/sentence.ts';
 export { type ClusterState, ClusterView } from './view/cluster-view.ts';
 export type * from './view/observations.ts';

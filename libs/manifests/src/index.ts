@@ -10,5 +10,5 @@ export {
   parseDocuments,
   parseManifests,
 } from './manifests/parse-manifests.ts';
-export { type ChartRelease, isChart, renderChart } from './manifests/render-chart.driver.ts';
+export { type ChartRelease, ciValuesOf, isChart, renderChart } from './manifests/render-chart.driver.ts';
 export { isKustomization, renderKustomization } from './manifests/render-kustomization.driver.ts';

@@ -1,15 +1,16 @@
 import { chosenVersion, featureGateWarnings, type KubernetesVersion } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
-import { ManifestError } from '@orrery/manifests';
+import { isChart, ManifestError } from '@orrery/manifests';
 import { releaseOptions } from '../cluster-options/release-options.ts';
 import { withoutAbsentApis } from '../cluster-options/runtime-config.ts';
-import type { Call } from '../command-line/command.ts';
+import type { Call, Values } from '../command-line/command.ts';
 import { listed, oneOf } from '../command-line/option-values.ts';
 import type { checkFlags } from './check-flags.ts';
 import { readInputs } from './check-input.driver.ts';
 import { checkReport, reportText } from './check-report.ts';
 import { checkedVersions } from './checked-versions.ts';
 import { type CheckedDocument, verdicts } from './finding.ts';
+import { withSuspectReferences } from './suspect-references.ts';
 import { checkVersion } from './version-check.ts';
 
 /** Exits with 1 for the findings of `--fail-on`, and with 2 if the input cannot be read. */
@@ -23,12 +24,16 @@ export async function check({ values, operands, terminal }: Call<typeof checkFla
     withoutAbsentApis({ ...shared, kubernetesVersion }),
   );
   for (const warning of new Set(apis.flatMap(featureGateWarnings))) terminal.warn(warning);
+  const { namespace } = values;
+  const [paths, valuesFiles] = pathsAndValues(operands, values);
   const chartFlags = {
-    values: values.values ?? [],
+    namespace,
+    withCiValues: values['ci-values'],
+    values: valuesFiles,
     set: values.set ?? [],
     apiVersions: listed(values['api-versions'] ?? ''),
   };
-  const inputs = await readInputs(operands, apis, chartFlags).catch((cause: unknown) => {
+  const inputs = await readInputs(paths, apis, chartFlags).catch((cause: unknown) => {
     throw cause instanceof ManifestError ? new UsageError(cause.message, { cause }) : cause;
   });
 
@@ -38,16 +43,26 @@ export async function check({ values, operands, terminal }: Call<typeof checkFla
     const found = await checkVersion(
       documents.map(({ object }) => object),
       api,
+      namespace,
     );
     const checked = documents.map((each, index) => ({
       ...each,
       findings: [...(found[index] ?? []), ...each.findings],
     }));
-    results.set(chosenVersion(api), [...failedCharts, ...checked]);
+    results.set(chosenVersion(api), [...failedCharts, ...withSuspectReferences(checked, namespace)]);
   }
   terminal.progress('');
   const report = checkReport(results);
   terminal.result(report, reportText(report, terminal.paint));
   if (report.objects.some(({ findings }) => findings.some(({ verdict }) => failing.includes(verdict))))
     process.exitCode = 1;
+}
+
+/** `-f` is Helm's after a chart, and otherwise kubectl's. */
+function pathsAndValues(operands: readonly string[], { filename = [], values = [] }: Values<typeof checkFlags>) {
+  if (operands.length + filename.length === 0) throw new UsageError('orrery check takes one PATH');
+  if (!operands.some(isChart)) return [[...operands, ...filename], values] as const;
+  if (filename.length > 0 && values.length > 0)
+    throw new UsageError('use either -f or --values for all files, since their order matters');
+  return [operands, [...values, ...filename]] as const;
 }

@@ -1,7 +1,8 @@
-import { apiVersionOf } from '@orrery/api/objects';
+import { type ApiObject, apiVersionOf } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
 import {
   type ChartRelease,
+  ciValuesOf,
   isChart,
   isKustomization,
   ManifestError,
@@ -13,7 +14,9 @@ import { manifestsAt } from '../user-files/manifests-at.driver.ts';
 import { withDuplicates } from './duplicates.ts';
 import type { CheckedDocument } from './finding.ts';
 
-type ChartFlags = Pick<ChartRelease, 'values' | 'set' | 'apiVersions'>;
+type ChartFlags = Pick<ChartRelease, 'values' | 'set' | 'apiVersions' | 'namespace'> & {
+  readonly withCiValues?: boolean;
+};
 
 /** What one version is given, with the findings that need no API server. */
 interface VersionInput {
@@ -30,30 +33,51 @@ export async function readInputs(
   flags: ChartFlags,
 ): Promise<VersionInput[]> {
   const charts = paths.filter(isChart);
-  if (charts.length === 0 && Object.values(flags).flat().length > 0)
+  if (charts.length === 0 && [flags.values, flags.set, flags.apiVersions].flat().length > 0)
     throw new UsageError('--values, --set and --api-versions need a Helm chart');
+  if (flags.withCiValues && charts.flatMap(ciValuesOf).length === 0)
+    throw new UsageError('--ci-values needs a chart directory with files named ci/*-values.yaml');
   const others = paths.filter((path) => !charts.includes(path));
   const files = await manifestsAt(others.filter((path) => !isKustomization(path))).catch(explainNested);
   const documents = [files, ...others.filter(isKustomization).map(renderKustomization)].flatMap(withDuplicates);
   const inputs = apis.map((api): VersionInput => ({ api, documents, failedCharts: [] }));
-  for (const chart of charts) addChart(chart, inputs, flags);
-  if (inputs.every((input) => input.documents.length === 0))
+  for (const chart of charts) {
+    const files = flags.withCiValues ? ciValuesOf(chart) : [];
+    for (const file of files.length > 0 ? files : [undefined]) addChart(chart, inputs, flags, file);
+  }
+  if (inputs.every((input) => input.documents.length + input.failedCharts.length === 0))
     throw new UsageError(`${paths.join(', ')}: no objects to check`);
   return inputs;
 }
 
-function addChart(path: string, inputs: readonly VersionInput[], flags: ChartFlags): void {
+function addChart(path: string, inputs: readonly VersionInput[], given: ChartFlags, valuesFile?: string): void {
+  const flags = valuesFile ? { ...given, values: [valuesFile, ...given.values] } : given;
+  const marked = (one: CheckedDocument) =>
+    valuesFile ? { ...one, valuesFile, origin: `${one.origin}, with ${valuesFile}` } : one;
   let failures = 0;
   for (const input of inputs) {
     try {
-      input.documents = input.documents.concat(withDuplicates(renderChart(path, releaseFor(input.api, flags))));
+      const rendered = withDuplicates(renderChart(path, releaseFor(input.api, flags)));
+      input.documents = input.documents.concat(rendered.map(withNameCheck).map(marked));
     } catch (error) {
       failures += 1;
-      if (!(error instanceof ManifestError) || failures === inputs.length) throw error;
+      if (!(error instanceof ManifestError) || (failures === inputs.length && !valuesFile)) throw error;
       const object = { apiVersion: '', kind: 'Chart', metadata: { name: path } };
-      input.failedCharts.push({ object, origin: path, findings: [{ verdict: 'rejected', message: error.message }] });
+      input.failedCharts.push(
+        marked({ object, origin: path, findings: [{ verdict: 'rejected', message: error.message }] }),
+      );
     }
   }
+}
+
+/** Helm looks an object up by its name, and by default deletes a hook before it creates it. Argo CD does neither. */
+function withNameCheck(document: CheckedDocument): CheckedDocument {
+  const { name, generateName, annotations } = (document.object as ApiObject).metadata;
+  if (name || !generateName) return document;
+  const policy = String(annotations?.['helm.sh/hook-delete-policy'] ?? 'before-hook-creation');
+  const verdict = annotations?.['helm.sh/hook'] && policy.includes('before-hook-creation') ? 'rejected' : 'suspect';
+  const message = 'helm install needs metadata.name, and not only generateName';
+  return { ...document, findings: [...document.findings, { verdict, message }] };
 }
 
 function releaseFor(api: ApiOptions, flags: ChartFlags): ChartRelease {

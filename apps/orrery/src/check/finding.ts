@@ -1,11 +1,13 @@
 import type { ManifestDocument } from '@orrery/manifests';
 
 /** What a version does with an object, other than accept it silently. The worst first. */
-export const verdicts = ['rejected', 'dropped', 'deprecated', 'warning', 'skipped'] as const;
+export const verdicts = ['rejected', 'dropped', 'deprecated', 'warning', 'suspect', 'skipped'] as const;
 
 export type Verdict = (typeof verdicts)[number];
 
 export interface CheckedDocument extends ManifestDocument {
+  /** The chart's `ci` file with which it was rendered. */
+  readonly valuesFile?: string;
   readonly findings: readonly Finding[];
 }
 

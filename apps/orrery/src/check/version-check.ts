@@ -24,7 +24,11 @@ type Endpoint = Pick<ResourceInfo, 'group' | 'version' | 'resource' | 'namespace
 const contextPlugins = ['ServiceAccount', 'Priority', 'RuntimeClass'];
 
 /** Sends each object to an in-memory API server of one version. The findings are in the order of `objects`. */
-export async function checkVersion(objects: readonly Manifest[], api: ApiOptions): Promise<Finding[][]> {
+export async function checkVersion(
+  objects: readonly Manifest[],
+  api: ApiOptions,
+  namespace = 'default',
+): Promise<Finding[][]> {
   const served = servedTable(api);
   const apiserver = { ...api, admission: { disable: contextPlugins }, serviceCidr: '10.96.0.0/12,fd00:10:96::/112' };
   const cluster = await startCluster({
@@ -34,7 +38,7 @@ export async function checkVersion(objects: readonly Manifest[], api: ApiOptions
     settings: { apiserver },
   });
   try {
-    const check = new VersionCheck(cluster, served, objects);
+    const check = new VersionCheck(cluster, served, objects, namespace);
     const findings: Finding[][] = [];
     for (const object of objects) findings.push(await check.findingsOf(object));
     return findings;
@@ -54,6 +58,7 @@ class VersionCheck {
     private readonly cluster: TestCluster,
     private readonly served: ResourceTable,
     private readonly objects: readonly Manifest[],
+    private readonly namespace: string,
   ) {
     this.crds = objects.filter(({ kind }) => kind === 'CustomResourceDefinition') as CustomResourceDefinition[];
   }
@@ -98,7 +103,7 @@ class VersionCheck {
     const unset = { namespace: undefined, uid: undefined, resourceVersion: undefined, managedFields: undefined };
     const response = await this.cluster.raw.request(
       'PATCH',
-      `${collectionPath(endpoint, object)}/${encodeURIComponent(name)}?dryRun=All&force=true&fieldManager=orrery-check`,
+      `${collectionPath(endpoint, object, this.namespace)}/${encodeURIComponent(name)}?dryRun=All&force=true&fieldManager=orrery-check`,
       { ...object, metadata: { ...object.metadata, ...unset } },
       { contentType: 'application/apply-patch+yaml' },
     );
@@ -106,10 +111,10 @@ class VersionCheck {
   }
 
   private async dryRun(endpoint: Endpoint, object: Manifest): Promise<Finding[]> {
-    const namespace = endpoint.namespaced ? object.metadata.namespace || 'default' : undefined;
+    const namespace = endpoint.namespaced ? object.metadata.namespace || this.namespace : undefined;
     const problems = namespace === undefined ? [] : await this.createNamespace(namespace);
     if (problems.length > 0) return problems;
-    const path = collectionPath(endpoint, object);
+    const path = collectionPath(endpoint, object, this.namespace);
     const placed = { ...object, metadata: { ...object.metadata, namespace } };
     const findings = await this.create(`${path}?dryRun=All`, placed);
     if (
@@ -184,7 +189,11 @@ class VersionCheck {
   }
 }
 
-function collectionPath({ group, version, resource, namespaced }: Endpoint, { metadata }: Manifest): string {
+function collectionPath(
+  { group, version, resource, namespaced }: Endpoint,
+  { metadata }: Manifest,
+  namespace: string,
+): string {
   const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-  return `${root}${namespaced ? `/namespaces/${metadata.namespace || 'default'}` : ''}/${resource}`;
+  return `${root}${namespaced ? `/namespaces/${metadata.namespace || namespace}` : ''}/${resource}`;
 }

@@ -238,3 +238,32 @@ describe('completion', () => {
     expect(await completions(line.split(' '), commands, async (placeholder) => [placeholder])).toEqual(words);
   });
 });
+
+describe('a flag of another command', () => {
+  it.each([
+    ['at 10m kubectl get pods -n shop', 'put -- before kubectl'],
+    ['events -n shop', 'orrery events has no --namespace'],
+    ['snapshot restore saved -n shop', 'has no --namespace'],
+    ['check chart --enable-admission-plugins AlwaysDeny', 'has no --enable-admission-plugins'],
+  ])('is refused in %s', (line, message) => {
+    expect(() => understood(line.split(' '))).toThrow(message);
+  });
+
+  it.each(['down --nodes 3', 'up --remove', 'status --processes', 'fork copy --bus memory'])(
+    'only warns in %s',
+    (line) => {
+      expect(parseCommandLine(line.split(' '), commands).ignored).toHaveLength(1);
+    },
+  );
+
+  it('does not take a letter from the command', () => {
+    expect(parseCommandLine(['logs', '-f', 'scheduler'], commands)).toMatchObject({
+      operands: ['scheduler'],
+      values: { follow: true },
+    });
+    expect(parseCommandLine(['check', '-f', 'a', 'chart'], commands)).toMatchObject({
+      operands: ['chart'],
+      values: { filename: ['a'] },
+    });
+  });
+});

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { UsageError } from '@orrery/cluster/basics';
 import { type Call, type Command, commonFlags, type Flags, type Values } from './command.ts';
+import { refuseForeignFlags } from './foreign-flags.ts';
 
 export type { UpOptions } from '../cluster-options/up-options.ts';
 export { dataFolderDefault } from './command.ts';
@@ -8,7 +9,7 @@ export { UsageError };
 
 export interface CommandLine extends Omit<Call, 'terminal'> {
   readonly command: Command;
-  /** Flags of other commands. They are no error, because scripts pass one set of flags to `up` and `down`. */
+  /** Flags of other commands that would not change this one's result. */
   readonly ignored: readonly string[];
 }
 
@@ -18,13 +19,16 @@ export function parseCommandLine(args: readonly string[], commands: readonly Com
   const words = wordsOf(args, all);
   const command = findCommand(words, commands) ?? refuse(words, commands);
   const own = { ...commonFlags, ...command.flags };
-  const typed = parse(args, { ...all, ...own }, command);
-  const operands = words.slice(command.name.split(' ').length);
+  // A letter stands for the first flag that has it, which is to be the command's own.
+  const known = { ...own, ...all, ...own };
+  const typed = parse(args, known, command);
+  const operands = wordsOf(args, known).slice(command.name.split(' ').length);
   checkOperands(command, operands);
   const ignored = command.name === 'help' ? [] : Object.keys(typed).filter((name) => !(name in own));
   const mistyped = ignored.find((name) => `${name}s` in own && !(`${name}s` in typed));
   if (mistyped) throw new UsageError(`orrery ${command.name} has no --${mistyped}; did you mean --${mistyped}s?`);
   const afterDashes = args.includes('--') ? args.slice(args.indexOf('--') + 1) : undefined;
+  refuseForeignFlags(command, ignored, { operands, afterDashes }, findCommand(['up'], commands));
   return { command, operands, afterDashes, values: { ...defaultValues(own), ...typed }, given: typed, ignored };
 }
 

@@ -29,6 +29,7 @@ export const historyCommands: readonly Command[] = [
     summary: "say what is wrong with an object and what led to its last write, or list the cluster's problems",
     examples: [
       'orrery why',
+      'orrery why -n shop --fail-on problems,suspects',
       'orrery why pod web-5d9c7b6f4-x2x7q',
       'orrery why deploy/web spec.replicas -n shop --at 10m',
     ],

@@ -23,6 +23,8 @@ export const whyFlags = {
     value: 'NAMESPACE',
     about: "the object's namespace (default: default), or the only one whose problems are listed",
   },
+  suspects: { about: 'also list what may be wrong, such as a blocked port or a denied request' },
+  'fail-on': { value: 'LIST', about: 'exit with 1 if there are any of these: problems, suspects' },
   at: { value: 'WHEN', default: 'now', about: 'explain the cluster as it was at this moment' },
   ...readFlags,
 } satisfies Flags;

@@ -1,8 +1,17 @@
 import { type UnitStatus, UsageError } from '@orrery/cluster/basics';
-import { diagnoseCluster, objectReport, objectReportText, problemReport, stoppedUnits } from '@orrery/diagnosis';
+import {
+  diagnoseCluster,
+  findSuspects,
+  objectReport,
+  objectReportText,
+  problemReport,
+  stoppedUnits,
+  suspectLines,
+} from '@orrery/diagnosis';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
+import { listed, oneOf } from '../command-line/option-values.ts';
 import type { whyFlags } from './history-flags.ts';
 import { logReader } from './live-diagnosis.ts';
 import { withHistory } from './with-history.ts';
@@ -13,15 +22,27 @@ const statusTimeoutMs = 3_000;
 export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
   const { values, operands, terminal } = call;
   const [object, field] = objectAndField(operands);
+  const failing = listed(values['fail-on'] ?? '').map((kind) =>
+    oneOf('fail-on', kind, ['problems', 'suspects'] as const),
+  );
+  const listsSuspects = values.suspects || failing.includes('suspects');
+  if (object !== undefined && listsSuspects)
+    throw new UsageError("suspects are listed for a cluster or a namespace; an object's are among its notes");
   return withHistory(call, async ({ history, nowMs, revisionOf }) => {
     const isPresent = nowMs !== undefined && values.at === 'now';
     const present = isPresent && { nowMs, ...(await liveEvidence(chosenCluster(values))) };
     const source = { history, at: await revisionOf(values.at), ...present };
     if (object === undefined) {
-      const { text, ...report } = await problemReport(await diagnoseCluster(source), values.namespace);
-      return terminal.result({ revision: source.at, ...report }, text);
+      const { namespace } = values;
+      const cluster = await diagnoseCluster(source);
+      const { text, ...report } = await problemReport(cluster, namespace);
+      const suspects = findSuspects(cluster.view, ({ metadata }) => !namespace || metadata.namespace === namespace);
+      const result = { revision: source.at, ...report, suspects };
+      if (failing.some((kind) => result[kind].length > 0)) process.exitCode = 1;
+      return terminal.result(result, text, ...suspectLines(suspects, listsSuspects));
     }
     const report = await objectReport(source, { object, namespace: values.namespace ?? 'default', field });
+    if (failing.length > 0 && report.diagnosis?.health === 'problem') process.exitCode = 1;
     terminal.result(report, objectReportText(report, terminal.paint));
   });
 }

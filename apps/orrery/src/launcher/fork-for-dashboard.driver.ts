@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { parseJson } from '@orrery/api/simulation';
 import { readKubeconfigFile } from '@orrery/client';
 import { UsageError } from '@orrery/cluster/basics';
 import { dashboardv1, encodeMessage } from '@orrery/proto';
@@ -44,10 +45,7 @@ async function signInUrl({ kubeconfig, adminSocket }: Cluster, user: string): Pr
 /** In a process of its own, which holds the copied objects and cleans up after a failure. Resolves with its warnings. */
 async function runFork(args: readonly string[]): Promise<string[]> {
   const { stderr = '', error } = await onHost({ kind: 'fork', args });
-  const messages = stderr
-    .split(/^orrery: /m)
-    .slice(1)
-    .map((message) => message.trim());
+  const messages: string[] = stderr.split('\n').flatMap((line) => Object(parseJson(line)).message ?? []);
   if (error) throw new UsageError(messages.at(-1) ?? error.message);
   return messages;
 }

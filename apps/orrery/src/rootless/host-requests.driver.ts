@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer, isIPv6, type Server } from 'node:net';
 import { rootlessHost } from '@orrery/runtime';
 import { ownProgram } from '../clusters/own-program.ts';
+import { jsonMessagesVariable } from '../terminal/message-line.driver.ts';
 
 /** What a launcher needs done outside of its namespaces. */
 export type HostRequest =
@@ -57,8 +58,12 @@ function handleOf({ handle, error }: HostResult): Server | UdpSocket {
 function carryOut(request: HostRequest): Promise<HostResult> {
   return new Promise((resolve) => {
     if (request.kind === 'fork') {
-      execFile(process.execPath, [ownProgram, 'fork', ...request.args], { windowsHide: true }, (error, _, stderr) =>
-        resolve({ stderr, ...(error && { error: { message: error.message } }) }),
+      const env = { ...process.env, [jsonMessagesVariable]: '1' };
+      execFile(
+        process.execPath,
+        [ownProgram, 'fork', ...request.args],
+        { env, windowsHide: true },
+        (error, _, stderr) => resolve({ stderr, ...(error && { error: { message: error.message } }) }),
       );
       return;
     }

@@ -1,5 +1,6 @@
 import { styleText } from 'node:util';
 import { plain, plainLines } from '@orrery/runtime';
+import { messageLine } from './message-line.driver.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Standard output and standard error of this process. */
@@ -30,6 +31,6 @@ export function systemTerminal(json: boolean): Terminal {
     },
     print: (text) => write(stdout, text),
     note: (text) => write(json ? stderr : stdout, plainLines(text)),
-    warn: (text) => write(stderr, `orrery: ${plain(text)}`),
+    warn: (text) => write(stderr, messageLine(plain(text))),
   };
 }

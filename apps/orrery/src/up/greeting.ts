@@ -29,6 +29,10 @@ export interface GreetingFacts {
   readonly isSudo?: boolean;
 }
 
+const simulationNote = `Pods are simulated: no image is pulled or run, so a wrong tag, flag or port passes a chart's test.
+To run your images, use --containers runc.
+`;
+
 /** Where the cluster is, and commands to try, which can be pasted into a shell as they are. */
 export function greeting(facts: GreetingFacts): string {
   const { tookMs, mode, kubeconfig, logs, dashboard, currentFolder, isWindows } = facts;
@@ -45,7 +49,7 @@ then, for example
 
 ${[...kubectlCommands(facts), commandOn(facts, 'status'), commandOn(facts, 'down')].map((line) => `  ${line}`).join('\n')}
 
-${dashboard === undefined ? '' : `The dashboard is at ${dashboard}\n`}Logs are in ${shown(logs, currentFolder)}.`;
+${facts.simulated ? simulationNote : ''}${dashboard === undefined ? '' : `The dashboard is at ${dashboard}\n`}Logs are in ${shown(logs, currentFolder)}.`;
 }
 
 function kubectlCommands({ example, currentFolder, simulated, isWindows }: GreetingFacts): string[] {

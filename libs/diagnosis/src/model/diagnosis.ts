@@ -81,3 +81,10 @@ export interface Problem {
   /** The number of all affected objects, by kind. */
   readonly counts: Readonly<Record<string, number>>;
 }
+
+/** Something that often explains a failure, but may be intended, such as a port that a NetworkPolicy blocks. */
+export interface Suspect {
+  readonly object: ObjectId;
+  readonly reason: string;
+  readonly sentence: string;
+}

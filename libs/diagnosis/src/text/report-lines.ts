@@ -1,5 +1,5 @@
 import { formatTime } from '@orrery/runtime';
-import type { Diagnosis, Origin, Problem } from '../model/diagnosis.ts';
+import type { Diagnosis, Origin, Problem, Suspect } from '../model/diagnosis.ts';
 import { counted, oneLine } from './words.ts';
 
 /** The sentence, and then its details, indented. */
@@ -23,10 +23,24 @@ export function problemLines({ diagnosis: { object, sentence, origin }, affected
   ];
 }
 
+/** Their count, and either their sentences or how to get them. */
+export function suspectLines(suspects: readonly Suspect[], isListed: boolean): string[] {
+  if (suspects.length === 0) return isListed ? ['No suspects found.'] : [];
+  const count = `${counted(suspects.length, 'suspect')} found, which may be intended`;
+  if (!isListed) return [`${count}; add --suspects for the list.`];
+  return [
+    `${count}:`,
+    ...suspects.map(({ object: { namespace }, sentence }) => `  ${namespace && `${oneLine(namespace)}: `}${sentence}`),
+  ];
+}
+
 function originLines(origin: Origin | undefined): string[] {
   return origin ? [`  began: ${oneLine(origin.text)} (revision ${origin.revision}, ${formatTime(origin.timeMs)})`] : [];
 }
 
 function pluralOf(kind: string): string {
-  return kind.endsWith('s') ? kind.replace(/(?<=[su]s)$/, 'es') : `${kind.replace(/(?<![aeou])y$/, 'ie')}s`;
+  if (/(ss|us)$/.test(kind)) return `${kind}es`;
+  // Endpoints is a plural already.
+  if (kind.endsWith('s')) return kind;
+  return /[^aeou]y$/.test(kind) ? `${kind.slice(0, -1)}ies` : `${kind}s`;
 }

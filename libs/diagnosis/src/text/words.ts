@@ -7,7 +7,10 @@ export function oneLine(text: string, lengthMax = lineLengthMax): string {
     .replace(/\p{Cc}\[[\d;]{0,32}m/gu, '')
     .replace(/[\p{Cc}\p{Bidi_Control}\s]+/gu, ' ')
     .trim();
-  return line.length <= lengthMax ? line : `${line.slice(0, lengthMax / 2)} … ${line.slice(3 - lengthMax / 2)}`;
+  if (line.length <= lengthMax) return line;
+  // Short words are not cut.
+  const start = line.slice(0, lengthMax / 2).replace(/ \S{0,15}$/, '');
+  return `${start} … ${line.slice(3 - lengthMax / 2).replace(/^\S{0,15} /, '')}`;
 }
 
 /** `1 pod`, `2 pods`. */

@@ -1,4 +1,5 @@
 import {
+  type ApiObject,
   ClusterRole,
   ClusterRoleBinding,
   Pod,
@@ -9,9 +10,12 @@ import {
 } from '@orrery/api/objects';
 import { type Finding, note, type Rule, ruleFor } from '../../engine/rule.ts';
 import { idKey, idOf, idText, type ObjectId, objectId } from '../../model/object-id.ts';
+import { statementText } from '../../text/sentence.ts';
 import { counted } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
+import { denialStatement, denialsByAccount } from '../history/denials.ts';
 import { missingInNamespace } from '../network/service-backend.ts';
+import { podTemplateOf, workloadKinds } from '../relations/selected-pods.ts';
 
 type Binding = RoleBinding | ClusterRoleBinding;
 
@@ -22,7 +26,15 @@ export const accessAdvice: readonly Rule[] = [
   ruleFor<Role>(Role, roleNotes),
   ruleFor<ClusterRole>(ClusterRole, roleNotes),
   ruleFor(ServiceAccount, accountNotes),
+  ...workloadKinds.map((kind) => ruleFor(kind, denialNote)),
 ];
+
+function denialNote(workload: ApiObject, view: ClusterView): Finding | undefined {
+  const { namespace } = workload.metadata;
+  const account = podTemplateOf(workload).spec?.serviceAccountName || 'default';
+  const denial = view.memo(denialsByAccount).get(`${namespace}/${account}`)?.at(-1);
+  return denial && note('Forbidden', `may lack a permission: ${statementText(denialStatement(denial), namespace)}`);
+}
 
 function bindingNotes(binding: Binding, view: ClusterView): Finding[] {
   const id = roleOf(binding);

@@ -40,7 +40,7 @@ export function containerExit(view: ClusterView, container: PodContainer): Findi
   const death = deathOf(view, container, run);
   const summary = `${container.title}: exit code ${run.exitCode}, reason ${run.reason ?? 'unknown'}, ${counted(restartCount, 'restart')}`;
   const evidence: Evidence[] = [{ source: 'status', text: summary }, ...(death.evidence ?? [])];
-  const finding = { ...death, evidence, logs: lastRunLogsOf(container) };
+  const finding = { ...death, evidence, logs: run.reason === 'NotRun' ? undefined : lastRunLogsOf(container) };
   const restarts = `has restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}`;
   if (state?.running && hasRecovered(view, container, run, death)) {
     return {
@@ -59,6 +59,7 @@ export function deathOf(view: ClusterView, container: PodContainer, run: Run): F
   const { exitCode, reason, message } = run;
   const endMs = endMsOf(run);
   if (reason === 'OOMKilled') return outOfMemory(view, container, endMs);
+  if (reason === 'NotRun') return problem('NotRun', `${title} did not run: ${message}`);
   if (isLostRun(run)) {
     return problem('ContainerLost', `the runtime lost ${title}, as it does when a node restarts`);
   }

@@ -105,8 +105,8 @@ function pendingResize(pod: Pod): Finding | undefined {
 }
 
 function notRunNotes(view: ClusterView, pod: Pod): Finding[] {
-  const event = lastEvent(view, pod, 'NotRun');
-  return event ? [note('NotRun', `is only simulated: ${event.message}`)] : [];
+  const event = lastEvent(view, pod, 'NotRun') ?? lastEvent(view, pod, 'NotVerified');
+  return event ? [note(event.reason, `is only simulated: ${event.message}`)] : [];
 }
 
 /** The mirror pod of one of Orrery's services, which no kubelet runs. */
