@@ -4,8 +4,9 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from '@jest/globals';
-import { Attach, AuthenticationV1Api, Exec, KubeConfig, PortForward, type V1Status } from '@kubernetes/client-node';
+import { Attach, AuthenticationV1Api, KubeConfig, PortForward } from '@kubernetes/client-node';
 import { ConfigMap, Pod } from '@orrery/api/objects';
+import { execInPod } from '../support/exec-in-pod.ts';
 import { runModes } from './local-cluster.ts';
 import { idle, isAlive, key, ProcessPods } from './process-pods.ts';
 
@@ -25,17 +26,7 @@ describe.each(modes)('local containers %s [1 of modes]', (_, runMode) => {
     return config;
   }
 
-  async function exec(pod: string, ...command: string[]) {
-    let output = '';
-    const sink = () =>
-      new PassThrough().on('data', (chunk) => {
-        output += chunk;
-      });
-    const { details } = await new Promise<V1Status>((resolve, reject) => {
-      new Exec(kubeconfig()).exec('default', pod, 'main', command, sink(), sink(), null, false, resolve).catch(reject);
-    });
-    return { output, exitCode: Number(details?.causes?.[0]?.message ?? 0) };
-  }
+  const exec = (pod: string, ...command: string[]) => execInPod(pods.cluster, pod, 'main', command);
 
   it("get the pod's arguments and variables verbatim, and none of the host's", async () => {
     const odd = 'a "b" \'c\' `d` $e\n\\f';

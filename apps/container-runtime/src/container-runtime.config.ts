@@ -2,7 +2,8 @@ import type { CriEndpoint } from '@orrery/cri';
 import type { Disk, Milliseconds, NodeRootSettings } from '@orrery/runtime';
 import type { LocalPods } from './local-pods/local-pods.ts';
 import type { LocalVolumes } from './local-volumes/local-volumes.ts';
-import type { SimulatedNetwork, SimulatedService } from './simulated/simulated-network.ts';
+import type { ClusterRouting } from './simulated/cluster-routing.ts';
+import type { SimulatedNetwork } from './simulated/simulated-network.ts';
 
 export interface ContainerRuntimeConfig {
   /** Where a kubelet reaches the runtime. */
@@ -19,8 +20,8 @@ export interface SimulatedDriverConfig {
   readonly podCidr?: string;
   /** Shared by the simulated nodes of a process and by who probes their pods; left out, the node has one of its own. */
   readonly network?: SimulatedNetwork;
-  /** The services that the node's kubelet knows: pods reach each other by them. */
-  readonly services?: () => readonly SimulatedService[];
+  /** Without it, pods know no Service and no NetworkPolicy. */
+  readonly routing?: ClusterRouting | undefined;
   /** Where the kubelet reads container logs; none are kept without it. Paths below `podLogsFolder` are on this disk, without that start. */
   readonly podLogs?: Disk;
   readonly podLogsFolder?: string;

@@ -18,7 +18,7 @@ export async function createDriver(
   const options = {
     podCidr: config.podCidr,
     network: config.network ?? new SimulatedNetwork(),
-    services: config.services,
+    routing: config.routing,
     logs: hostFolder(config.podLogs, config.podLogsFolder),
     volumes: hostFolder(config.podVolumes, config.podVolumesFolder),
   };

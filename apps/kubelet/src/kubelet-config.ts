@@ -1,4 +1,4 @@
-import type { ReleaseChoice, Service } from '@orrery/api/objects';
+import type { ReleaseChoice } from '@orrery/api/objects';
 import type { CriEndpoint } from '@orrery/cri';
 import type { Disk, Milliseconds } from '@orrery/runtime';
 import type { LocalPodAccess, RunChecks, TracingConfig } from '@orrery/service';
@@ -49,8 +49,8 @@ export interface KubeletConfig extends ReleaseChoice {
   readonly probeNetwork?: ProbeNetwork;
   /** A simulated Job, hook or operator that does not really run gets a warning (`warn`), or fails (`strict`). Default `off`. */
   readonly runChecks?: RunChecks;
-  /** Given a way to list the services that the kubelet knows, for a simulated network that leads to them. */
-  readonly shareServices?: (list: () => readonly Service[]) => void;
+  /** Simulated pods continue after a restart of their runtime, as real containers do. Default: only those with `restartPolicy: Never`. */
+  readonly podsOutliveRuntime?: boolean;
   /** For the first registration of a node in a new fleet. */
   readonly assignment?: NodeAssignment | undefined;
   /** The kubelet's API for logs, exec, attach and port-forward; without it nothing listens. */

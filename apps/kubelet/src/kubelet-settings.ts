@@ -35,6 +35,7 @@ export interface KubeletSettings
     | 'nodeStatusIntervalMs'
     | 'leaseIntervalMs'
     | 'runChecks'
+    | 'podsOutliveRuntime'
   > {
   /** Unix socket of a CRI v1 runtime, absolute. */
   readonly criSocket: string;

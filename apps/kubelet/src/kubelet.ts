@@ -30,7 +30,6 @@ export class Kubelet implements HealthCheck, RestoreFollower {
   async onApplicationBootstrap(): Promise<void> {
     const base = await this.connect();
     const parts = await startNodeParts(base);
-    this.config.shareServices?.(parts.context.services);
     const workers = new PodWorkers(parts.context, base.pods, base.node.lister);
     this.restorePause = await runNode(base, parts, workers, await this.server.serve(base, parts.context, workers));
   }

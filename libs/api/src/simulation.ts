@@ -1,8 +1,10 @@
 /** How simulated containers are scripted: shared by the API server, the kubelet and the container runtime. */
 
 export * from './simulation/applied-rules.ts';
+export * from './simulation/cert-manager-image.ts';
 export * from './simulation/container-script.ts';
 export * from './simulation/control-kinds.ts';
+export * from './simulation/file-access.ts';
 export * from './simulation/import-record.ts';
 export * from './simulation/imported-node.ts';
 export * from './simulation/resumed-run.ts';

@@ -145,6 +145,7 @@ export const settingNames = {
     'nodeStatusIntervalMs',
     'leaseIntervalMs',
     'runChecks',
+    'podsOutliveRuntime',
     'criSocket',
     'isRuntimeExternal',
     'simulated',

@@ -44,6 +44,7 @@ export class TestLauncher {
     plans: this.plans,
     subjects: this.parts.subjects,
     logger: this.parts.log,
+    host: () => this.hostOf('simulated-network'),
     connect: () => this.parts.broker.connect('orrery'),
   }));
   /** The host of the test itself. */
@@ -78,6 +79,7 @@ export class TestLauncher {
   }
 
   async stopAll(): Promise<void> {
+    await this.parts.settle(this.links.routing.stop());
     for (const unit of this.units.reverse()) await this.stop(unit);
     // Killed by a fault, and still starting.
     for (const life of this.lives.values()) life.end();

@@ -1,8 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ClusterRole, type Container, CustomResourceDefinition, Job, Pod, type Role, RoleBinding } from '@orrery/api';
+import {
+  ClusterRole,
+  type Container,
+  CustomResourceDefinition,
+  Event,
+  Job,
+  Pod,
+  type Role,
+  RoleBinding,
+} from '@orrery/api';
 import { simulatedPodRuleDefinition } from '@orrery/api/simulation';
 import type { TestCluster } from '@orrery/testing';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
+import { execInPod } from '../../support/exec-in-pod.ts';
 import { secretCreator } from '../../support/secrets.fixture.ts';
 import { NodePods, script, startNode } from '../node-pods.fixture.ts';
 
@@ -60,6 +70,21 @@ describe.each([
     expect([phase, exit?.reason, exit?.message]).toEqual(
       runStrict ? ['Failed', 'NotRun', message] : ['Succeeded', 'Completed', undefined],
     );
+  });
+
+  it('but only warns of a test whose peer is simulated', async () => {
+    await pods.create('peer');
+    const { podIP = '' } = await pods.statusAfter('1s', 'peer');
+    await pods.create('caller', { command: ['wget', podIP] }, once, helmTest);
+    expect(await outcomeOf('caller')).toMatchObject({
+      phase: 'Succeeded',
+      exit: { reason: 'Completed' },
+      warnings: [],
+    });
+    expect(await pods.events('caller')).toContainEqual(
+      expect.stringMatching(/^Warning NotVerified .*port 80 of the simulated pod peer/),
+    );
+    expect(await pods.events('peer')).toContainEqual(expect.stringMatching(/^Normal Simulated .*--containers runc/));
   });
 
   it.each([
@@ -172,6 +197,37 @@ describe('a cluster', () => {
     await pods.create('test', { args: ['-p', '6 * 7'] }, once, helmTest);
     await strict.waitFor(Pod, keyFor('test'), (pod) => pod?.status.phase === 'Succeeded');
     expect(await strict.logs(keyFor('test'))).toBe('42\n');
+  });
+
+  it('with runStrict fails an exec, a probe and a test whose program did not run', async () => {
+    const run = { tool: [process.execPath] };
+    const strict = await closing(startNode({ time: 'real', https: true, runStrict: true, run, runMode: 'plain' }));
+    pods = new NodePods(strict);
+    const until = (name: string, phase: string) =>
+      strict.waitFor(Pod, keyFor(name), (pod) => pod?.status.phase === phase);
+    const readinessProbe = { exec: { command: ['pg_isready'] } };
+    await pods.create('db');
+    await pods.create('allowed', {}, {}, script({ 'web.allow-simulated': 'true' }));
+    await pods.create('other', { image: 'tool', command: ['/no/such/program', '-v'] }, once, helmTest);
+    await pods.create('probed', { image: 'tool', args: ['-e', 'setInterval(() => {}, 1000)'], readinessProbe });
+    for (const name of ['db', 'allowed']) await until(name, 'Running');
+    expect(await execInPod(strict, 'db', 'web', ['psql'])).toEqual({
+      exitCode: 127,
+      output: expect.stringContaining('"psql" was not run'),
+    });
+    expect(await execInPod(strict, 'db', 'web', ['hostname'])).toEqual({ exitCode: 0, output: 'db\n' });
+    expect(await execInPod(strict, 'allowed', 'web', ['psql'])).toEqual({ exitCode: 0, output: '' });
+    const failed = await until('other', 'Failed');
+    const { reason, message = '' } = failed?.status.containerStatuses?.[0]?.state?.terminated ?? {};
+    expect([reason, message]).toEqual(['NotRun', expect.stringContaining('"/no/such/program" was not run')]);
+    const { problems } = await strict.problems();
+    expect(problems.map(({ diagnosis }) => diagnosis.sentence)).toContain(
+      `Pod other has failed: container web did not run: ${message}`,
+    );
+    const events = await strict.informer(Event);
+    const isFailure = (event: Event | undefined) =>
+      /Readiness probe failed.*pg_isready did not run/.test(event?.message ?? '');
+    await new Promise<void>((resolve) => events.onChange(({ current }) => void (isFailure(current) && resolve())));
   });
 
   it('of an earlier release learns probeFailures', async () => {

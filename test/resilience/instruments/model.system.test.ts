@@ -1,5 +1,7 @@
 import { repetitions } from '../../../tools/test/rotation.ts';
 import { inTestClusters } from './random-sequences.ts';
+import { restoresAsForks } from './restore-as-fork.ts';
 import { seeds } from './steps.ts';
 
 inTestClusters(seeds(repetitions(2, 5)));
+restoresAsForks(seeds(repetitions(1, 2)));

@@ -8,7 +8,7 @@ import type { RbacPolicy } from '../authorization/rbac/rbac-policy.ts';
 import { operatorEvidence } from './operator-evidence.ts';
 
 /** Charts aggregate their custom resources into these roles, which are meant for people and their tools. */
-const generalRole = / of ClusterRole "(?:admin|edit)" /;
+const generalRoles = ['admin', 'edit'];
 
 /** Marks new pods that look like operators, for kubelets, which may not read RBAC objects. See ADR 0079. */
 export class OperatorAdmission implements AdmissionPlugin {
@@ -28,11 +28,13 @@ export class OperatorAdmission implements AdmissionPlugin {
     else pod.metadata.annotations = { ...pod.metadata.annotations, [operatorAnnotation]: evidence };
   }
 
-  /** Without those of its groups, which every pod has. */
+  /** The rules of the pod's ServiceAccount. Those of its groups are left out, since every pod has them. */
   private rulesOf({ metadata: { namespace = '' }, spec: { serviceAccountName = 'default' } }: Pod): PolicyRule[] {
     const user = { name: `system:serviceaccount:${namespace}:${serviceAccountName}`, groups: [] };
     return [...this.rbac.rulesOf(user, namespace)].flatMap((granted) =>
-      granted.rule === undefined || generalRole.test(granted.source) ? [] : [granted.rule],
+      granted.rule === undefined || (granted.role.kind === 'ClusterRole' && generalRoles.includes(granted.role.name))
+        ? []
+        : [granted.rule],
     );
   }
 

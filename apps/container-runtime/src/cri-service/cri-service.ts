@@ -1,3 +1,4 @@
+import { statefulPodsKey } from '@orrery/api/simulation';
 import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Host } from '@orrery/runtime';
@@ -55,7 +56,7 @@ export class CriService implements Cri {
     return { version: '0.1.0', runtimeName, runtimeVersion, runtimeApiVersion: 'v1' };
   }
 
-  async status(_request: cri.StatusRequest): Promise<cri.StatusResponse> {
+  async status({ verbose }: cri.StatusRequest): Promise<cri.StatusResponse> {
     const problem = await this.context.driver.networkProblem();
     return {
       status: {
@@ -71,10 +72,17 @@ export class CriService implements Cri {
               },
         ],
       },
-      info: {},
+      info: verbose && this.context.driver.hasState ? { [statefulPodsKey]: this.statefulPods().join() } : {},
       runtimeHandlers: this.context.driver.handlers,
       features: { supplementalGroupsPolicy: true, userNamespacesHostNetwork: false },
     };
+  }
+
+  private statefulPods(): string[] {
+    const { driver, records } = this.context;
+    return [...records.sandboxes.values()]
+      .filter((one) => driver.hasState?.(one))
+      .map(({ config }) => config.metadata?.uid ?? '');
   }
 
   async runtimeConfig(_request: cri.RuntimeConfigRequest): Promise<cri.RuntimeConfigResponse> {

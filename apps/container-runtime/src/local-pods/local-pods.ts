@@ -179,11 +179,6 @@ export class LocalPods implements LocalPodAccess {
     return () => void this.listeners.delete(listener);
   }
 
-  reportReady(ip: string, isReady: boolean): void {
-    const sandbox = this.started?.sandboxes.get(ip);
-    if (sandbox) sandbox.isReady = isReady;
-  }
-
   /** Gracefully, for a restore. The kubelets, which are stopped, then replace the pods' sandboxes. */
   async terminateProcesses(): Promise<void> {
     await Promise.all(this.running.map((container) => container.shutDown()));

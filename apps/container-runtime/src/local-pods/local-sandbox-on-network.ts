@@ -1,5 +1,5 @@
 import { SandboxOnNetwork } from '../simulated/sandbox-on-network.ts';
-import { namedPort, type SimulatedContainer } from '../simulated/simulated-container.ts';
+import type { SimulatedContainer } from '../simulated/simulated-container.ts';
 import type { LocalSandbox } from './local-sandbox.ts';
 
 /** How simulated pods see a pod that runs a local binary. */
@@ -17,13 +17,5 @@ export class LocalSandboxOnNetwork extends SandboxOnNetwork {
 
   override answers(): boolean {
     return this.running.length > 0 ? super.answers() : this.local.running.length > 0;
-  }
-
-  override isReady(): boolean {
-    return super.isReady() && this.local.isReady;
-  }
-
-  override portNamed(name: string): number | undefined {
-    return this.local.running.flatMap(({ parts }) => namedPort(parts.config, name) ?? [])[0] ?? super.portNamed(name);
   }
 }

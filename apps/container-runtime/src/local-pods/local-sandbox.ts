@@ -10,8 +10,6 @@ export class LocalSandbox {
   /** The newest of each name. */
   readonly containers = new Map<string, LocalContainer>();
   readonly ips: readonly string[];
-  /** As its kubelet last reported. */
-  isReady = false;
 
   constructor(
     readonly record: SandboxRecord,

@@ -53,6 +53,10 @@ export class ContainerFiles implements ShellFiles {
     return !place.isReadOnly;
   }
 
+  isReadOnly(path: string): boolean {
+    return this.placeOf(path).isReadOnly;
+  }
+
   makeDirectory(path: string): void {
     const place = this.placeOf(path);
     if (!place.isReadOnly) createPlace(place, 'directory');

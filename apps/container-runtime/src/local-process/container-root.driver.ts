@@ -7,15 +7,28 @@ import { withNeighbours } from './host-code.ts';
 import { formatFstab, type HostEntry, planRoot, privateDirectories } from './plan-root.ts';
 import type { ContainerSetup } from './process-launcher.ts';
 
+type RootPlan = ReturnType<typeof planRoot>;
+
 /** Creates a container's mount points and `files`, and returns the path of the fstab that completes its root. */
 export function prepareRoot(setup: ContainerSetup, files: Readonly<Record<string, string>>): string {
   const { root, workingDir } = setup;
-  const { mounts, links, omitted } = planRoot({
+  const plan = planRoot({
     volumes: setup.mounts,
     hostPaths: hostPathsOf(setup),
     ownPaths: [...Object.keys(files), ...(workingDir === undefined || existsSync(workingDir) ? [] : [workingDir])],
     list,
   });
+  reportOmitted(setup, plan);
+  createPlaces(setup, plan, files);
+  const fstab = join(setup.directory, 'fstab');
+  // Its mode shows whether the file system is mounted with noexec.
+  writeFileSync(fstab, '', { mode: 0o700 });
+  writeFileSync(fstab, formatFstab(plan.mounts, root, !isExecutable(fstab)));
+  return fstab;
+}
+
+/** Throws where the process would write to the host instead of the volume. */
+function reportOmitted(setup: ContainerSetup, { omitted }: RootPlan): void {
   const { directory } = setup.build.mapping;
   const exposed = omitted.find(
     ({ containerPath, isReadOnly }) => !isReadOnly && directory !== '/' && isWithin(containerPath, directory),
@@ -26,7 +39,14 @@ export function prepareRoot(setup: ContainerSetup, files: Readonly<Record<string
     );
   for (const { containerPath } of omitted)
     setup.notify(`the volume at ${containerPath} is not mounted, because it would cover code on the host`);
+}
 
+function createPlaces(
+  setup: ContainerSetup,
+  { mounts, links }: RootPlan,
+  files: Readonly<Record<string, string>>,
+): void {
+  const { root, workingDir } = setup;
   const own = (path: string) => ({ base: root, names: path.split('/').slice(1), isReadOnly: false });
   for (const path of privateDirectories) createPlace(own(path), 'directory');
   for (const [path, text] of Object.entries(files)) writeFileSync(createPlace(own(path), 'file'), text);
@@ -38,12 +58,6 @@ export function prepareRoot(setup: ContainerSetup, files: Readonly<Record<string
   if (workingDir !== undefined && !links.some(([path]) => `${workingDir}/`.startsWith(`${path}/`)))
     createPlace(placeOf(workingDir, volumes, root), 'directory');
   for (const [path, target] of links) symlinkSync(target, createPlace(own(path), 'parents'));
-
-  const fstab = join(setup.directory, 'fstab');
-  // Its mode shows whether the file system is mounted with noexec.
-  writeFileSync(fstab, '', { mode: 0o700 });
-  writeFileSync(fstab, formatFstab(mounts, root, !isExecutable(fstab)));
-  return fstab;
 }
 
 /** The code, and all that the owner has named, such as `GOCOVERDIR`. */

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
+import type { Client, ClusterRouting, Target } from './cluster-routing.ts';
 import type { SimulatedFaults } from './simulated-faults.ts';
-import type { SimulatedNetwork, SimulatedPod, SimulatedService } from './simulated-network.ts';
+import type { SimulatedNetwork, SimulatedPod } from './simulated-network.ts';
 
 /** A pod that accepts a connection, and the port on which it does. */
 export interface Peer {
@@ -12,19 +13,19 @@ export interface Peer {
 
 const loopback = new Set(['localhost', '127.0.0.1', '0.0.0.0', '[::1]']);
 const ipv4 = /^\d+(\.\d+){3}$/;
+/** Stands for an endpoint that a restore has not set up again yet. */
+const resuming: SimulatedPod = { hostname: '', answers: () => true };
 
-/** The simulated network as one pod has it: names of services, and addresses that answer. */
+/** The simulated network as one container has it: names of Services, and addresses that answer. */
 export class PodNetworkView {
-  /** `services`: `undefined` where the runtime is a process of its own and knows none. */
+  /** Its script catches up after a restore, as those of its peers may. */
+  isReplaying = false;
+
+  /** `routing`: `undefined` where the runtime is a process of its own and knows no Service or policy. */
   constructor(
     private readonly network: SimulatedNetwork,
-    private readonly pod: {
-      readonly hostname: string;
-      readonly namespace: string;
-      readonly ip: string;
-      readonly sandboxId?: string;
-    },
-    private readonly services: (() => readonly SimulatedService[]) | undefined,
+    private readonly pod: Client & { readonly hostname: string; readonly sandboxId?: string },
+    private readonly routing: ClusterRouting | undefined,
     private readonly faults?: SimulatedFaults,
   ) {}
 
@@ -32,33 +33,34 @@ export class PodNetworkView {
     return this.pod.ip;
   }
 
-  /** Addresses of a host: this pod, a Service or one of its pods in short or in full, or an address itself. Empty where nobody is called so. */
-  resolve(host: string): readonly string[] {
-    if (loopback.has(host) || host === this.pod.hostname) return [this.pod.ip];
-    if (ipv4.test(host)) return [host];
-    return this.hasFault('dns-error') || this.hasFault('cut') ? [] : this.lookUp(host);
+  /** Comes before the other calls for this host. */
+  async prepare(host: string): Promise<void> {
+    if (!this.isOwn(host)) await this.routing?.synced();
   }
 
-  private lookUp(host: string): readonly string[] {
-    const service = this.serviceNamed(host);
-    if (service === undefined) {
-      const [hostname, ...domain] = host.split('.');
-      const subdomain = this.serviceNamed(domain.join('.'));
-      const members = subdomain ? this.network.endpoints(subdomain) : [];
-      return members.filter((ip) => this.network.find(ip)?.hostname === hostname);
-    }
-    const { clusterIP } = service.spec;
-    return clusterIP && clusterIP !== 'None' ? [clusterIP] : this.network.endpoints(service);
+  /** Empty where the name does not resolve. */
+  resolve(host: string): readonly string[] {
+    const found = this.lookUp(host);
+    const needsDns = !this.isOwn(host) && !ipv4.test(host);
+    return found === 'foreign' || (needsDns && (this.hasFault('dns-error') || this.hasFault('cut'))) ? [] : found;
   }
 
   /** Who accepts a connection to an address, a pod's own or a Service's; `undefined`: nobody does. */
-  connect(address: string, port: number): Peer | undefined {
+  connect(address: string, port: number, protocol: Target['protocol'] = 'TCP'): Peer | undefined {
     if (this.hasFault('cut')) return undefined;
-    const service = this.serviceAt(address);
-    const served = service?.spec.ports?.find((found) => found.port === port);
-    const [ip = ''] = service === undefined ? [address] : served ? this.network.endpoints(service) : [];
-    const pod = this.network.find(ip);
-    return pod?.answers() ? peerAt(pod, served?.targetPort ?? port, port) : undefined;
+    for (const target of this.targets({ ip: address, port, protocol })) {
+      if (!this.allows(target)) continue;
+      const pod = this.network.find(target.ip);
+      if (pod?.answers()) return peerAt(pod, target.port);
+      if (this.isReplaying && !pod?.dial) return peerAt(resuming, target.port);
+    }
+    return undefined;
+  }
+
+  /** Whether a NetworkPolicy drops the connection's packets. */
+  isDropped(address: string, port: number): boolean {
+    const targets = this.targets({ ip: address, port, protocol: 'TCP' });
+    return targets.length > 0 && !targets.some((target) => this.allows(target));
   }
 
   /** Whether a connection leads to a local binary, or would if its pod were ready. */
@@ -66,46 +68,43 @@ export class PodNetworkView {
     const [address = ''] = this.resolve(host);
     const peer = this.connect(address, port);
     if (peer) return peer.dial !== undefined;
-    const service = this.serviceAt(address) ?? this.serviceNamed(host);
-    const selected =
-      service && this.network.endpoints({ ...service, spec: { ...service.spec, publishNotReadyAddresses: true } });
-    return (selected ?? [address]).some((ip) => this.network.find(ip)?.dial !== undefined);
+    const members = this.isOwn(host) ? [] : (this.routing?.members(this.pod, host) ?? []);
+    return [address, ...members].some((ip) => this.network.find(ip)?.dial !== undefined);
   }
 
   /** False for hosts whose state is not known here: those outside of the cluster, the nodes, and Services without a selector, such as the API's. */
   isSimulated(host: string): boolean {
-    const [address = ''] = this.resolve(host);
-    const service = this.serviceAt(address) ?? this.serviceNamed(host);
-    if (service) return Object.keys(service.spec.selector ?? {}).length > 0;
-    if (address !== '') return this.network.find(address) !== undefined;
-    if (this.services === undefined) return false;
-    const [, second, ...rest] = host.split('.');
-    const isLocal = ({ metadata: { name, namespace } }: SimulatedService) => second === namespace || second === name;
-    return (
-      second === undefined || second === this.pod.namespace || rest.includes('svc') || this.services().some(isLocal)
-    );
+    const found = this.lookUp(host);
+    if (found === 'foreign') return false;
+    const [ip] = found;
+    if (ip === undefined || this.network.find(ip)) return true;
+    return this.routing?.route(this.pod, { ip, port: 0, protocol: 'TCP' })?.isComplete === true;
+  }
+
+  private lookUp(host: string): readonly string[] | 'foreign' {
+    if (this.isOwn(host)) return [this.pod.ip];
+    return ipv4.test(host) ? [host] : (this.routing?.lookUp(this.pod, host) ?? 'foreign');
+  }
+
+  private targets(target: Target): readonly Target[] {
+    return this.network.find(target.ip) ? [target] : (this.routing?.route(this.pod, target)?.endpoints ?? []);
+  }
+
+  private allows(target: Target): boolean {
+    return target.ip === this.pod.ip || this.routing?.allows(this.pod, target) !== false;
+  }
+
+  private isOwn(host: string): boolean {
+    return loopback.has(host) || host === this.pod.hostname || host === this.pod.ip;
   }
 
   private hasFault(kind: 'cut' | 'dns-error'): boolean {
     return this.faults?.has(this.pod.sandboxId ?? '', kind) === true;
   }
-
-  private serviceAt(address: string): SimulatedService | undefined {
-    return this.services?.().find(({ spec }) => spec.clusterIP === address);
-  }
-
-  private serviceNamed(host: string): SimulatedService | undefined {
-    const [name, namespace = this.pod.namespace, kind = 'svc'] = host.split('.');
-    if (kind !== 'svc') return undefined;
-    return this.services?.().find(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
-  }
 }
 
-function peerAt(pod: SimulatedPod, target: number | string, requested: number): Peer | undefined {
-  const port = typeof target === 'number' ? target : pod.portNamed?.(target);
+function peerAt(pod: SimulatedPod, port: number): Peer {
   const { dial } = pod;
-  if (dial === undefined) return { pod, port: port ?? requested };
-  return port === undefined
-    ? undefined
-    : { pod, port, dial: (host, signal) => dial(port, signal, loopback.has(host) ? 'loopback' : 'podIp') };
+  if (dial === undefined) return { pod, port };
+  return { pod, port, dial: (host, signal) => dial(port, signal, loopback.has(host) ? 'loopback' : 'podIp') };
 }

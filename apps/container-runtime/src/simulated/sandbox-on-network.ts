@@ -17,28 +17,16 @@ export class SandboxOnNetwork implements SimulatedPod {
     return hostnameOf(this.sandbox);
   }
 
-  get namespace(): string {
-    return this.sandbox.config.metadata?.namespace ?? '';
-  }
-
-  get labels(): Readonly<Record<string, string>> {
-    return this.sandbox.config.labels;
+  get uid(): string | undefined {
+    return this.sandbox.config.metadata?.uid;
   }
 
   answers(): boolean {
     return allAnswer(this.running);
   }
 
-  isReady(): boolean {
-    return this.running.every(({ isReady }) => isReady);
-  }
-
   respond(request: HttpRequest): ReturnType<typeof findHttpResponse> {
     return scriptedResponse(this.running, request);
-  }
-
-  portNamed(name: string): number | undefined {
-    return this.running.flatMap((container) => container.portNamed(name) ?? [])[0];
   }
 
   protected get running(): readonly SimulatedContainer[] {

@@ -5,12 +5,15 @@ import {
   hasBegun,
   idleOperatorMessage,
   notRunReason,
-  parseJson,
+  notVerifiedMessage,
+  notVerifiedReason,
   type RunCheck,
   readRunCheck,
+  skippedExecMessage,
   skippedTaskMessage,
+  strictExecKey,
 } from '@orrery/api/simulation';
-import { CriError, runsToCompletionAnnotation } from '@orrery/cri';
+import { CriError, namespaceModes, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { type Host, type Milliseconds, noteChange, type Timer } from '@orrery/runtime';
 import { endsWithInput } from '../cri-service/attach-session.ts';
@@ -19,10 +22,13 @@ import { nowNanoseconds } from '../cri-service/runtime-context.ts';
 import type { ExecCommand, ProcessIo } from '../cri-service/runtime-driver.ts';
 import { isSimulated, isUtility } from './shell/known-programs.ts';
 import { aborted, performCommand } from './shell/perform-command.ts';
-import { notRun } from './shell/run-command.ts';
+import { notRun, type Outcome } from './shell/run-command.ts';
 import type { ShellWorld, Stream } from './shell/shell-world.ts';
+import { Termination } from './shell/termination.ts';
+import type { SimulatedFiles } from './simulated-files.ts';
 import { SimulatedInput } from './simulated-input.ts';
 import type { SimulatedLog } from './simulated-log.ts';
+import { startProblem } from './start-problem.ts';
 
 const none: readonly never[] = [];
 
@@ -45,6 +51,11 @@ export class SimulatedContainer {
   private command: 'unstarted' | 'running' | 'healthy' | { readonly held: number } = 'unstarted';
   /** The first thing that its command left undone. */
   private gap: string | undefined;
+  /** The first thing that its command took for granted of another pod. */
+  private assumption: string | undefined;
+  /** While its command runs. */
+  private termination: Termination | undefined;
+  private isSignalled = false;
   /** Processor time used up to the last change of the limit, and the pace since. */
   private cpu = { nanoseconds: 0, at: 0, milliCores: 0 };
 
@@ -52,7 +63,7 @@ export class SimulatedContainer {
     private readonly host: Host,
     private readonly record: Pick<ContainerRecord, 'config'>,
     public script: ContainerScript,
-    private readonly surroundings: Pick<ShellWorld, 'hostname' | 'files' | 'network'>,
+    private readonly surroundings: Pick<ShellWorld, 'hostname' | 'network'> & { readonly files: SimulatedFiles },
     private readonly log: SimulatedLog | undefined,
   ) {
     if (record.config.stdin) this.input = new SimulatedInput(record.config);
@@ -65,11 +76,6 @@ export class SimulatedContainer {
   /** Whether it runs and its script lets it accept connections. */
   get answers(): boolean {
     return this.running && this.hasReached(this.script.readyAfter);
-  }
-
-  /** Whether its script lets Services send it traffic. */
-  get isReady(): boolean {
-    return this.hasReached(this.script.readinessAfter);
   }
 
   /** No timer marks that time, so an advance must not skip the probe that asks before it. */
@@ -89,17 +95,34 @@ export class SimulatedContainer {
     return this.host.clock.now() - (this.startedMs ?? 0);
   }
 
-  portNamed(name: string): number | undefined {
-    return namedPort(this.record.config, name);
-  }
-
   get running(): boolean {
     return this.startedMs !== undefined && !this.hasEnded;
   }
 
+  /** Whether it may differ from a container that is recreated from its status. */
+  get hasState(): boolean {
+    return this.running && (this.command !== 'healthy' || this.timers.length > 0 || this.isSignalled);
+  }
+
+  /** Repeats at once what a run of this length has written to its log and its volumes. */
+  async replay(ranFor: Milliseconds): Promise<void> {
+    if (this.script.logEvery === undefined) this.writeScriptedLines();
+    if (!this.hasCommand) this.surroundings.files.markUnknownWrites();
+    else if (this.scriptedExit === undefined && !this.surroundings.files.hasRealFiles) {
+      const over = new AbortController();
+      // A status has whole seconds.
+      const outcome = await this.perform(ranFor + 1000, over.signal, () => over.abort());
+      if (outcome === 'healthy') this.surroundings.files.markUnknownWrites();
+    }
+    await this.log?.close();
+  }
+
   /** With `resumedFrom`, it goes on as if it had started at that time. Resolves with the exit of one that must never be seen running. */
   async start(resumedFrom?: Milliseconds): Promise<ContainerExit | undefined> {
-    const { startAfter = 0, startError } = resumedFrom === undefined ? this.script : {};
+    const { startAfter = 0, startError: scripted } = resumedFrom === undefined ? this.script : {};
+    const asking =
+      resumedFrom === undefined ? startProblem(this.record.config, this.script, this.surroundings) : undefined;
+    const startError = scripted ?? (asking && (await asking));
     if (startAfter > 0) await this.host.timers.sleep(startAfter);
     if (startError !== undefined) throw new CriError('unknown', `failed to create containerd task: ${startError}`);
     this.startedMs = resumedFrom ?? this.host.clock.now();
@@ -157,20 +180,35 @@ export class SimulatedContainer {
   signal(name: string): void {
     if (!this.running) return;
     const { stopAfter } = this.script;
+    this.isSignalled = true;
     if (name === 'SIGKILL') this.end(137);
-    else if (stopAfter !== 'never') this.later(stopAfter, () => this.end(this.command === 'healthy' ? 0 : 143));
+    else if (stopAfter === undefined && this.command === 'running' && this.isFirstProcess) this.termination?.send();
+    else if (stopAfter !== 'never') this.later(stopAfter ?? 0, () => this.end(this.command === 'healthy' ? 0 : 143));
+  }
+
+  /** PID 1 gets only the signals that it handles. Mere arguments may be run by an entrypoint that passes signals on. */
+  private get isFirstProcess(): boolean {
+    const { command, linux } = this.record.config;
+    return command.length > 0 && linux?.securityContext?.namespaceOptions?.pid === namespaceModes.container;
   }
 
   async exec({ argv, tty, isSync }: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
     const write = async (to: Stream, bytes: Uint8Array) => {
       await (to === 'stdout' ? io.stdout?.(bytes) : io.stderr?.(bytes));
     };
-    const outcome = await performCommand(argv, this.world(), isSync ? 'task' : 'client', {
+    const gaps: string[] = [];
+    const world = { ...this.world(), noteGap: (gap: string) => void (gaps.length === 0 && gaps.push(gap)) };
+    const outcome = await performCommand(argv, world, isSync ? 'task' : 'client', {
       input: io.stdin,
       write,
       timers: this.host.timers,
       until: AbortSignal.any([signal, this.endSignal]),
     });
+    const strictImage = isSync ? undefined : this.record.config.annotations[strictExecKey];
+    if (strictImage !== undefined && gaps[0] !== undefined && (outcome === 0 || outcome === 'healthy')) {
+      await write(io.stderr ? 'stderr' : 'stdout', encode(`orrery: ${skippedExecMessage(strictImage, gaps[0])}\n`));
+      return 127;
+    }
     if (outcome !== 'healthy') return outcome ?? 137;
     // Only for people: a program that reads the output gets none.
     if (tty)
@@ -236,6 +274,8 @@ export class SimulatedContainer {
     const check = exitCode === 0 ? readRunCheck(this.record.config.annotations) : undefined;
     const gap = check && !check.operator && (this.entrypointGap ?? this.gap);
     if (gap) this.endNotRun(check, skippedTaskMessage(check, gap));
+    else if (check && !check.operator && this.assumption)
+      this.end(0, false, { reason: notVerifiedReason, message: notVerifiedMessage(this.assumption) });
     else this.end(exitCode);
   }
 
@@ -261,28 +301,49 @@ export class SimulatedContainer {
   }
 
   private async runCommand(elapsed: Milliseconds): Promise<void> {
-    const { command, args } = this.record.config;
     this.command = 'running';
-    const noteGap = (gap: string): void => {
-      this.gap ??= gap;
-    };
-    const outcome = await performCommand(
-      [...command, ...args],
-      { ...this.world(), noteGap },
-      this.runsToCompletion ? 'task' : 'server',
-      {
-        input: this.input?.chunks,
-        write: async (to, bytes) => this.write(to, bytes),
-        timers: this.host.timers,
-        until: this.endSignal,
-        elapsed,
-      },
-    );
+    const outcome = await this.perform(elapsed, this.endSignal);
     if (outcome === undefined) return;
     if (outcome === 'healthy' && !this.runsToCompletion) this.becomeHealthy();
     else if (outcome === 'healthy') this.surroundings.files.markUnknownWrites();
     if (this.command === 'running') this.command = { held: outcome === 'healthy' ? 0 : outcome };
-    if (this.scriptedExit === undefined) this.planExit();
+    if (this.isSignalled && this.script.stopAfter === undefined) this.end(outcome === 'healthy' ? 0 : outcome);
+    else if (this.scriptedExit === undefined) this.planExit();
+  }
+
+  private async perform(
+    elapsed: Milliseconds,
+    until: AbortSignal,
+    onCaughtUp?: () => void,
+  ): Promise<Outcome | undefined> {
+    const { command, args } = this.record.config;
+    const { network } = this.surroundings;
+    this.termination = new Termination();
+    const world: ShellWorld = {
+      ...this.world(),
+      termination: this.termination,
+      noteGap: (gap) => {
+        this.gap ??= gap;
+      },
+      noteAssumption: (assumption) => {
+        this.assumption ??= assumption;
+      },
+    };
+    const caughtUp = () => {
+      network.isReplaying = false;
+      onCaughtUp?.();
+    };
+    network.isReplaying = elapsed > 0;
+    const outcome = await performCommand([...command, ...args], world, this.runsToCompletion ? 'task' : 'server', {
+      input: this.input?.chunks,
+      write: async (to, bytes) => this.write(to, bytes),
+      timers: this.host.timers,
+      until,
+      elapsed,
+      caughtUp,
+    });
+    caughtUp();
+    return outcome;
   }
 
   private becomeHealthy(isSilent = false): void {
@@ -356,11 +417,6 @@ export class SimulatedContainer {
     const logged = this.log?.close() ?? Promise.resolve();
     void logged.then(() => this.exit.resolve(exit));
   }
-}
-
-export function namedPort(config: cri.ContainerConfig, name: string): number | undefined {
-  const ports = parseJson(config.annotations['io.kubernetes.container.ports']);
-  return Array.isArray(ports) ? ports.find((port) => port?.name === name)?.containerPort : undefined;
 }
 
 function encode(text: string): Uint8Array {

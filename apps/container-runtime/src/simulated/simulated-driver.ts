@@ -21,6 +21,7 @@ import type {
   RuntimeDriver,
 } from '../cri-service/runtime-driver.ts';
 import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handlers.ts';
+import type { ClusterRouting } from './cluster-routing.ts';
 import { type HostFolder, pathOnDisk } from './host-folder.ts';
 import { PodAddressPool } from './pod-address-pool.ts';
 import { PodNetworkView } from './pod-network-view.ts';
@@ -31,14 +32,15 @@ import { hostnameOf, type PodEffects, SimulatedFiles } from './simulated-files.t
 import { serveHttp } from './simulated-http.ts';
 import { SimulatedImages, simulatedUser } from './simulated-images.ts';
 import { SimulatedLog } from './simulated-log.ts';
-import { ConnectionRefusedError, type SimulatedNetwork, type SimulatedService } from './simulated-network.ts';
+import { ConnectionRefusedError, type SimulatedNetwork } from './simulated-network.ts';
+import { memoryProblem } from './start-problem.ts';
 
 export interface SimulatedDriverOptions {
   /** Of this node; `undefined` until the control plane says it through CRI. */
   readonly podCidr: string | undefined;
   readonly network: SimulatedNetwork;
-  /** Services by whose names and addresses pods reach each other; none when absent. */
-  readonly services?: (() => readonly SimulatedService[]) | undefined;
+  /** Without it, pods know no Service and no NetworkPolicy. */
+  readonly routing?: ClusterRouting | undefined;
   /** Whether the node has an image without pulling it; none when absent. */
   readonly isPreloaded?: (image: string) => boolean;
   /** Where container logs go; nowhere when absent. */
@@ -94,6 +96,8 @@ export class SimulatedDriver implements RuntimeDriver {
   /** Sandboxes on the host's network get an address as well: the simulated machine has none by which Services and probes could reach them. */
   async createSandbox(sandbox: SandboxRecord): Promise<{ ips: readonly string[] }> {
     const resumed = resumedSandbox(sandbox.config.annotations)?.ips;
+    const problem = resumed ? undefined : memoryProblem(sandbox.config.linux?.resources);
+    if (problem) throw new CriError('unknown', `failed to start sandbox: ${problem}`);
     const ips = resumed ?? this.newAddresses(sandbox);
     for (const ip of resumed ?? []) this.resumedIps.add(ip);
     if (ips[0] !== undefined) this.options.network.join(ips[0], new SandboxOnNetwork(sandbox, this.runningIn));
@@ -140,7 +144,7 @@ export class SimulatedDriver implements RuntimeDriver {
     const script = readContainerScript(name, { ...podAnnotations, ...plan.config.annotations });
     const effects = this.podEffects.get(sandbox.id) ?? { hasUnknownWrites: false };
     this.podEffects.set(sandbox.id, effects);
-    const files = new SimulatedFiles(plan.config.mounts, sandbox, this.options.volumes, effects, this.noteChange);
+    const files = new SimulatedFiles(plan.config, sandbox, this.options.volumes, effects, this.noteChange);
     const world = { hostname: hostnameOf(sandbox), files, network: this.networkOf(sandbox) };
     this.containers.set(plan.id, new SimulatedContainer(this.host, plan, script, world, this.openLog(plan.logPath)));
     this.containersOfSandbox.set(sandbox.id, (this.containersOfSandbox.get(sandbox.id) ?? []).concat(plan.id));
@@ -159,6 +163,11 @@ export class SimulatedDriver implements RuntimeDriver {
     };
   }
 
+  hasState({ id }: SandboxRecord): boolean {
+    const containers = this.containersOfSandbox.get(id) ?? [];
+    return this.podEffects.get(id)?.hasState === true || containers.some((one) => this.containers.get(one)?.hasState);
+  }
+
   resumedId({ annotations }: cri.ContainerConfig): string | undefined {
     return resumedContainer(annotations)?.id;
   }
@@ -167,6 +176,7 @@ export class SimulatedDriver implements RuntimeDriver {
     const simulated = this.container(container);
     const resumed = resumedContainer(container.config.annotations);
     if (resumed?.exit) {
+      await simulated.replay(resumed.exit.finishedAt - resumed.startedAt);
       const exit = { ...resumed.exit, finishedAt: BigInt(resumed.exit.finishedAt) * 1_000_000n };
       return { startedAt: BigInt(resumed.startedAt) * 1_000_000n, exit };
     }
@@ -211,7 +221,8 @@ export class SimulatedDriver implements RuntimeDriver {
 
   async containerUsage(container: ContainerRecord): Promise<ContainerUsage> {
     const simulated = this.container(container);
-    const { memoryBytes = usualMemoryBytes } = this.faults.usageOf(container.id, simulated.script);
+    const usual = Math.min(usualMemoryBytes, Number(container.resources?.memoryLimitInBytes || usualMemoryBytes));
+    const { memoryBytes = usual } = this.faults.usageOf(container.id, simulated.script);
     const memory = simulated.running ? BigInt(memoryBytes) : 0n;
     return {
       cpuNanoseconds: simulated.running ? BigInt(simulated.cpuNanoseconds) : 0n,
@@ -275,12 +286,12 @@ export class SimulatedDriver implements RuntimeDriver {
   }
 
   private networkOf(sandbox: SandboxRecord): PodNetworkView {
-    const { network, services } = this.options;
-    const { namespace = '' } = sandbox.config.metadata ?? {};
+    const { network, routing } = this.options;
+    const { namespace = '', name = '' } = sandbox.config.metadata ?? {};
     return new PodNetworkView(
       network,
-      { hostname: hostnameOf(sandbox), namespace, ip: sandbox.ips[0] ?? '', sandboxId: sandbox.id },
-      services,
+      { hostname: hostnameOf(sandbox), namespace, name, ip: sandbox.ips[0] ?? '', sandboxId: sandbox.id },
+      routing,
       this.faults,
     );
   }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { permissionBits, readFileAccess } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { type HostFolder, pathOnDisk, type RealFile } from './host-folder.ts';
@@ -18,6 +19,8 @@ const baseDirectories = ['/', '/bin', '/dev', '/etc', '/run', '/tmp', '/usr', '/
 export interface PodEffects {
   /** One of them has run a program whose effects are not simulated. */
   hasUnknownWrites: boolean;
+  /** It has files, a running script or timers, none of which its status shows. */
+  hasState?: boolean;
 }
 
 interface Place {
@@ -37,12 +40,34 @@ export class SimulatedFiles implements ShellFiles {
   private hasUnknownWrites = false;
 
   constructor(
-    private readonly mounts: readonly cri.Mount[],
+    private readonly config: Pick<cri.ContainerConfig, 'mounts'> & Partial<cri.ContainerConfig>,
     private readonly sandbox: SandboxRecord,
     private readonly volumes: HostFolder | undefined,
     private readonly pod: PodEffects,
     private readonly onWrite?: () => void,
   ) {}
+
+  /** Whether a local binary shares one of its volumes. */
+  get hasRealFiles(): boolean {
+    return this.mounts.some(({ containerPath }) => this.withRealFile(containerPath, () => true));
+  }
+
+  private get mounts(): readonly cri.Mount[] {
+    return this.config.mounts;
+  }
+
+  isReadOnly(path: string): boolean {
+    const isOfRoot = this.config.linux?.securityContext?.readonlyRootfs === true && !kernelDirectories.test(path);
+    return this.placeOf(path)?.isReadOnly ?? isOfRoot;
+  }
+
+  denies(access: keyof typeof permissionBits, path: string): boolean {
+    if (this.placeOf(path)?.kind !== 'payload') return false;
+    const [nearest] = Object.entries(readFileAccess(this.config.annotations ?? {}) ?? {})
+      .filter(([at]) => path === at || path.startsWith(`${at}/`))
+      .sort(([a], [b]) => b.length - a.length);
+    return nearest !== undefined && (nearest[1] & permissionBits[access]) === 0;
+  }
 
   async read(path: string): Promise<Uint8Array | undefined> {
     const own = this.written.get(path);
@@ -78,7 +103,7 @@ export class SimulatedFiles implements ShellFiles {
   async write(path: string, content: Uint8Array): Promise<boolean> {
     if (content.length > fileBytesMax) throw new NotUnderstood('a large file');
     const place = this.placeOf(path);
-    if (place?.isReadOnly) return false;
+    if (this.isReadOnly(path)) return false;
     const onDisk = place?.keepsWrites ? place.path : undefined;
     this.note(path, onDisk === undefined ? content : 'onDisk');
     if (onDisk === undefined) return true;
@@ -111,6 +136,7 @@ export class SimulatedFiles implements ShellFiles {
   private note(path: string, state: NonNullable<ReturnType<typeof this.written.get>>): void {
     if (this.written.size >= filesMax && !this.written.has(path)) throw new NotUnderstood('too many files');
     this.written.set(path, state);
+    this.pod.hasState = true;
     this.onWrite?.();
   }
 

@@ -4,29 +4,13 @@ import type { HttpRequest, HttpResponse } from '@orrery/api/simulation';
 /** A pod as others reach it. */
 export interface SimulatedPod {
   readonly hostname: string;
-  /** Services choose pods by both; without them none does. */
-  readonly namespace?: string;
-  readonly labels?: Readonly<Record<string, string>>;
+  readonly uid?: string | undefined;
   /** Whether its containers run and are ready to serve. */
   answers(): boolean;
-  /** False: Services leave it out although it answers. */
-  isReady?(): boolean;
   /** The response that a rule prescribes, if any. */
   respond?(request: HttpRequest): HttpResponse | undefined;
-  portNamed?(name: string): number | undefined;
   /** Opens a real TCP connection. Only a pod that runs a local binary has it. */
   readonly dial?: ((port: number, signal?: AbortSignal, to?: 'podIp' | 'loopback') => Promise<Duplex>) | undefined;
-}
-
-/** What counts of a Service of the API. */
-export interface SimulatedService {
-  readonly metadata: { readonly name: string; readonly namespace?: string };
-  readonly spec: {
-    readonly clusterIP?: string;
-    readonly selector?: Readonly<Record<string, string>>;
-    readonly ports?: readonly { readonly port: number; readonly targetPort?: number | string }[];
-    readonly publishNotReadyAddresses?: boolean;
-  };
 }
 
 /** Which simulated pod has which address. One for all simulated nodes of a process, shared with who probes them. */
@@ -45,14 +29,8 @@ export class SimulatedNetwork {
     return this.pods.get(ip);
   }
 
-  /** Addresses of the pods that a service leads to: those that it selects and that answer. */
-  endpoints({ metadata, spec: { selector = {}, publishNotReadyAddresses } }: SimulatedService): string[] {
-    const wanted = Object.entries(selector);
-    if (wanted.length === 0) return [];
-    const isSelected = ({ namespace, labels = {} }: SimulatedPod) =>
-      namespace === metadata.namespace && wanted.every(([key, value]) => labels[key] === value);
-    const isPublished = (pod: SimulatedPod) => publishNotReadyAddresses || (pod.answers() && pod.isReady?.() !== false);
-    return [...this.pods].flatMap(([ip, pod]) => (isSelected(pod) && isPublished(pod) ? [ip] : []));
+  ipOf(podUid: string): string | undefined {
+    return [...this.pods].findLast(([, pod]) => pod.uid === podUid)?.[0];
   }
 }
 

@@ -27,6 +27,7 @@ export interface CertificateSpec {
   issuerRef?: { name?: string; kind?: string; group?: string };
   commonName?: string;
   subject?: Partial<Record<SubjectList, string[]>> & { serialNumber?: string };
+  literalSubject?: string;
   dnsNames?: string[];
   ipAddresses?: string[];
   uris?: string[];

@@ -3,25 +3,15 @@ import { isIp } from '@orrery/api/objects';
 import type { CertificateOrder, KeyKind } from '@orrery/certificates';
 import { type Milliseconds, parseDuration } from '@orrery/runtime';
 import { usageTerms } from '../certificate-signing/certificate-terms.ts';
-import { type CertificateSpec, certManagerGroup, type SubjectList } from './cert-manager-kinds.ts';
+import { type CertificateSpec, certManagerGroup } from './cert-manager-kinds.ts';
+import { commonNameType, subjectOf } from './certificate-subject.ts';
 
 const durationMin: Milliseconds = 3_600_000;
 const renewBeforeMin: Milliseconds = 300_000;
 
-/** Object identifiers, in the order of Go's distinguished names. */
-const subjectTypes: Record<SubjectList, string> = {
-  countries: '2.5.4.6',
-  provinces: '2.5.4.8',
-  localities: '2.5.4.7',
-  streetAddresses: '2.5.4.9',
-  postalCodes: '2.5.4.17',
-  organizations: '2.5.4.10',
-  organizationalUnits: '2.5.4.11',
-};
-
 /** The last two concern only CertificateRequests, so they change nothing in the Secret. */
 const honoured = new Set(
-  `secretName secretTemplate issuerRef commonName subject dnsNames ipAddresses uris emailAddresses isCA usages duration renewBefore
+  `secretName secretTemplate issuerRef commonName subject literalSubject dnsNames ipAddresses uris emailAddresses isCA usages duration renewBefore
   renewBeforePercentage privateKey revisionHistoryLimit encodeUsagesInRequest`.split(/\s+/),
 );
 
@@ -31,8 +21,13 @@ export function ignoredFields(spec: CertificateSpec): string[] {
 
 /** Why cert-manager's webhook, which is a stub here, would have rejected it. */
 export function specProblem(spec: CertificateSpec): string | undefined {
-  const { commonName = '', dnsNames = [], ipAddresses = [], uris = [], emailAddresses = [], secretName = '' } = spec;
+  const { dnsNames = [], ipAddresses = [], uris = [], emailAddresses = [], secretName = '' } = spec;
   if (!/^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/.test(secretName)) return 'spec.secretName must be a DNS subdomain';
+  if (spec.literalSubject && (spec.commonName || spec.subject))
+    return 'spec.literalSubject cannot be combined with spec.commonName or spec.subject';
+  const attributes = subjectOf(spec);
+  if (!attributes) return 'spec.literalSubject must be a distinguished name, such as CN=admin,O=shop';
+  const commonName = attributes.find(({ type }) => type === commonNameType)?.value ?? '';
   if (![commonName, ...dnsNames, ...ipAddresses, ...uris, ...emailAddresses].some(Boolean))
     return 'one of commonName, dnsNames, ipAddresses, uris and emailAddresses must be set';
   if (Buffer.byteLength(commonName) > 64) return 'spec.commonName may not be longer than 64 bytes';
@@ -51,6 +46,8 @@ function keyProblem(kind: KeyKind): string | undefined {
 function durationProblem(spec: CertificateSpec): string | undefined {
   const duration = durationOf(spec);
   if (duration < durationMin) return 'spec.duration must be at least 1h, in h, m or s';
+  if (spec.renewBefore !== undefined && spec.renewBeforePercentage !== undefined)
+    return 'spec.renewBefore and spec.renewBeforePercentage are mutually exclusive';
   const lead = renewalLead(spec, duration);
   return lead < renewBeforeMin || lead >= duration
     ? 'spec.renewBefore must be at least 5m, and less than the duration'
@@ -67,17 +64,10 @@ export function issuerOf({ issuerRef: { name = '', kind, group } = {} }: Certifi
 }
 
 export function orderOf(spec: CertificateSpec, now: Milliseconds): CertificateOrder {
-  const { subject = {}, dnsNames = [], ipAddresses = [], uris = [], emailAddresses = [], isCA: isCa = false } = spec;
+  const { dnsNames = [], ipAddresses = [], uris = [], emailAddresses = [], isCA: isCa = false } = spec;
   const usages = spec.usages?.length ? spec.usages : ['digital signature', 'key encipherment'];
-  const attributes = [
-    ...Object.entries(subjectTypes).flatMap(([field, type]) =>
-      (subject[field as SubjectList] ?? []).map((value) => ({ type, value })),
-    ),
-    { type: '2.5.4.3', value: spec.commonName ?? '' },
-    { type: '2.5.4.5', value: subject.serialNumber ?? '' },
-  ];
   return {
-    subject: attributes.filter(({ value }) => value !== ''),
+    subject: subjectOf(spec) ?? [],
     dnsNames,
     ipAddresses,
     uris,

@@ -15,3 +15,9 @@ it.each([
     expected,
   );
 });
+
+it('a subchart with an alias is known by its image', () => {
+  const containers = [{ name: 'main', image: 'example.com/cert-manager-controller:v1' }];
+  const aliased = { metadata: { namespace: 'shop' }, spec: { containers } } as Pod;
+  expect(simulatedInstallation([aliased], undefined)?.clusterResourceNamespace).toBe('shop');
+});

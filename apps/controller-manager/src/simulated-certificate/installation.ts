@@ -1,4 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
+import { certManagerPartOf } from '@orrery/api/simulation';
 import type { ControllerManagerConfig } from '../config/controller-manager-config.ts';
 
 /** The flags of cert-manager's controller that are honoured. */
@@ -9,8 +10,12 @@ export interface Installation {
   readonly ownsSecrets: boolean;
 }
 
+/** A subchart's alias changes the label, and a mirror may rename the image. */
 export function isCertManagerController(pod: Pod | undefined): boolean {
-  return pod?.metadata.labels?.['app.kubernetes.io/name'] === 'cert-manager';
+  return (
+    pod?.metadata.labels?.['app.kubernetes.io/name'] === 'cert-manager' ||
+    pod?.spec.containers.some(({ image }) => certManagerPartOf(image) === 'controller') === true
+  );
 }
 
 /**

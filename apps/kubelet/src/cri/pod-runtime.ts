@@ -1,6 +1,13 @@
-import { type Cri, containerStates, isCriNotFound, sandboxStates, signalName } from '@orrery/cri';
+import {
+  type Cri,
+  containerStates,
+  isCriNotFound,
+  normalizeImageReference,
+  sandboxStates,
+  signalName,
+} from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import { awaited, type Task, taskPromise } from '@orrery/runtime';
+import { awaited, interned, type Task, taskPromise } from '@orrery/runtime';
 import type { RuntimeContainer, RuntimePod, RuntimeSandbox } from '../pod-lifecycle/runtime-pod.ts';
 import { millisecondsOf } from './cri-values.ts';
 import {
@@ -124,7 +131,7 @@ function runtimeContainer(listed: cri.Container, status: cri.ContainerStatus): R
     exitCode: status.exitCode,
     reason: status.reason,
     message: status.message,
-    image: status.image?.userSpecifiedImage || status.image?.image || '',
+    image: imageName(status.image),
     imageId: status.imageRef || status.imageId,
     restartCount: Number(status.annotations[restartCountAnnotation] ?? status.metadata?.attempt ?? 0),
     hash: status.annotations[hashAnnotation] ?? '',
@@ -136,6 +143,11 @@ function runtimeContainer(listed: cri.Container, status: cri.ContainerStatus): R
       linux: { uid: Number(user.uid), gid: Number(user.gid), supplementalGroups: user.supplementalGroups.map(Number) },
     },
   };
+}
+
+/** The runtime's name for the image, such as `docker.io/library/nginx:1.27`. Ours reports an id, and the name that it was given. */
+function imageName({ image = '', userSpecifiedImage = '' }: Partial<cri.ImageSpec> = {}): string {
+  return userSpecifiedImage ? interned(normalizeImageReference(userSpecifiedImage)) : image;
 }
 
 function stateOf(state: cri.ContainerState): RuntimeContainer['state'] {

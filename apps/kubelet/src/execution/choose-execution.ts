@@ -5,13 +5,18 @@ import { ContainerExecution } from './container-execution.ts';
 import { LocalExecution } from './local-execution.ts';
 import { withLocalProbes } from './local-probe-network.ts';
 import type { NodeExecution } from './pod-execution.ts';
-import { resumeSandboxes } from './resume-sandboxes.ts';
+import { resumeSandboxes, statefulPods } from './resume-sandboxes.ts';
 import { SimulatedExecution } from './simulated-execution.ts';
+import { SimulationNotices } from './simulation-notices.ts';
 
 /** The one place where the kubelet asks which runtime it has. */
 export function chooseExecution(
   runtimeName: string,
-  { localPods, runChecks = 'off' }: Pick<KubeletConfig, 'localPods' | 'runChecks'>,
+  {
+    localPods,
+    runChecks = 'off',
+    podsOutliveRuntime = false,
+  }: Pick<KubeletConfig, 'localPods' | 'runChecks' | 'podsOutliveRuntime'>,
   probeNetwork: ProbeNetwork,
 ): { readonly execution: NodeExecution; readonly probeNetwork: ProbeNetwork } {
   const onProgramsChanged = localPods && ((listener: () => void) => localPods.onChange(listener));
@@ -27,12 +32,14 @@ export function chooseExecution(
     };
     return { probeNetwork, execution };
   }
+  const node = { runChecks, podsOutliveRuntime, notices: new SimulationNotices() };
   return {
     probeNetwork: localPods ? withLocalProbes(probeNetwork, localPods) : probeNetwork,
     execution: {
       onProgramsChanged,
       forPod: (context) =>
-        localPods ? new LocalExecution(context, runChecks, localPods) : new SimulatedExecution(context, runChecks),
+        localPods ? new LocalExecution(context, node, localPods) : new SimulatedExecution(context, node),
+      statefulPods,
       resumeSandboxes: (context, pods, hasWorker) => resumeSandboxes(context, pods, hasWorker, localPods),
     },
   };

@@ -1,22 +1,22 @@
-import type { Container, Pod, PodStatus } from '@orrery/api/objects';
+import type { Container, Pod } from '@orrery/api/objects';
 import type { RunCheck } from '@orrery/api/simulation';
 import type { Milliseconds } from '@orrery/runtime';
-import type { LocalPodAccess, RunChecks } from '@orrery/service';
+import type { LocalPodAccess } from '@orrery/service';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import { hasMappedImage } from '../pod-lifecycle/pod-shape.ts';
-import { currentSandbox, type RuntimeContainer, type RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
+import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { Probing } from './pod-execution.ts';
-import { SimulatedExecution } from './simulated-execution.ts';
+import { SimulatedExecution, type SimulatedNode } from './simulated-execution.ts';
 
 /** A simulated pod whose containers run a local binary for as long as their image is mapped. */
 export class LocalExecution extends SimulatedExecution {
   constructor(
     context: NodeContext,
-    runChecks: RunChecks,
+    node: SimulatedNode,
     private readonly localPods: LocalPodAccess,
   ) {
-    super(context, runChecks);
+    super(context, node);
   }
 
   override probing(spec: Container, run: RuntimeContainer): Probing {
@@ -35,18 +35,12 @@ export class LocalExecution extends SimulatedExecution {
     return this.localPods.processOf(run.id) ? undefined : super.unreadyFor(pod, spec, run);
   }
 
-  override startsAnew({ image = '' }: Container): boolean {
-    return this.localPods.isMapped(image);
-  }
-
   isOutdated({ image = '' }: Container, { id }: RuntimeContainer): boolean {
     return this.localPods.isOutdated(id, image);
   }
 
-  reported({ conditions }: PodStatus, runtime: RuntimePod, isEnding: boolean): void {
-    if (!this.localPods.hasMappings) return;
-    const isReady = conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-    this.localPods.reportReady(currentSandbox(runtime)?.ips[0] ?? '', isReady && !isEnding);
+  protected override isSimulated({ image = '' }: Container): boolean {
+    return !this.localPods.isMapped(image);
   }
 
   protected override runCheck(pod: Pod, container: Container): RunCheck | undefined {

@@ -1,9 +1,9 @@
-import type { Container, Pod, PodStatus, Probe } from '@orrery/api/objects';
+import type { Container, Pod, Probe } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
 import type { Host, Milliseconds, Task } from '@orrery/runtime';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import type { ReportedRun } from '../pod-lifecycle/reported-runs.ts';
-import type { RuntimeContainer, RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
+import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { ProbeResult } from '../probes/probe-run.ts';
 
@@ -18,6 +18,8 @@ export interface NodeExecution {
     pods: readonly Pod[],
     hasWorker: (uid: string) => boolean,
   ): Promise<Set<string>>;
+  /** The uids of the pods that a restore must set up again even if their objects stay. */
+  statefulPods?(context: NodeContext): Promise<Set<string>>;
   /** A restore has left none of the containers of these pods, by uid. */
   restartsAll?(uids: readonly string[]): void;
   /** The time in which pods use up memory and disk. Default: the cluster's. */
@@ -42,13 +44,14 @@ export interface PodExecution {
   /** Adds to the annotations with which the container is created. */
   annotate?(pod: Pod, container: Container, annotations: Record<string, string>): void;
   started?(pod: Pod, container: Container, annotations: Record<string, string>): void;
-  reported?(status: PodStatus, runtime: RuntimePod, isEnding: boolean): void;
   /** For how much longer a running container is unready, whatever its probes say. May be `Infinity`. */
   unreadyFor?(pod: Pod, spec: Container, run: RuntimeContainer): Milliseconds | undefined;
   /** Whether a new run would execute another program than this one. */
   isOutdated?(spec: Container, run: RuntimeContainer): boolean;
   /** Whether a restore starts the container's program again, instead of continuing the reported run. */
   startsAnew?(container: Container): boolean;
+  /** For a pod that a restarted runtime has forgotten. True if it has its sandbox back, and its containers are to be resumed. */
+  resumeSandbox?(pod: Pod): Promise<boolean>;
   /** The configuration with which the runtime recreates a reported run. */
   resumed?(config: cri.ContainerConfig, run: ReportedRun): cri.ContainerConfig;
 }

@@ -1,10 +1,7 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { operatorAnnotation, type RunCheck, scriptValues } from '@orrery/api/simulation';
+import { operatorAnnotation, type RunCheck, scriptValues, standInAnnotation } from '@orrery/api/simulation';
 import type { RunChecks } from '@orrery/service';
 import { isTaskPod, runsToCompletion } from '../pod-workers/container-config.ts';
-
-/** `simulated-certificate-controller` does their work. */
-const certManagerImage = /(?:^|\/)cert-manager-(?:controller|cainjector|webhook|startupapicheck|ctl)(?:[:@]|$)/;
 
 /** For the containers of a Job or hook, and the main one of an operator; `undefined` for those that may be simulated silently. */
 export function runCheckOf(runChecks: RunChecks, pod: Pod, container: Container): RunCheck | undefined {
@@ -15,7 +12,16 @@ export function runCheckOf(runChecks: RunChecks, pod: Pod, container: Container)
   const operator = mark?.startsWith(`${name}: `) ? mark.slice(name.length + 2) : undefined;
   const isTask = isTaskPod(pod) && runsToCompletion(pod, container);
   if (!isTask && operator === undefined) return undefined;
-  if (certManagerImage.test(image) || scriptValues(name, annotations)('allow-simulated') === 'true') return undefined;
+  if (isExempt(pod, container)) return undefined;
   const check = { image, isStrict: runChecks === 'strict' };
   return isTask ? check : { ...check, operator };
+}
+
+/** A rule allows the container to be simulated, or a controller does its work. */
+export function isExempt({ metadata: { annotations } }: Pod, { name }: Container): boolean {
+  if (!annotations) return false;
+  return (
+    annotations[standInAnnotation]?.split(',').includes(name) ||
+    scriptValues(name, annotations)('allow-simulated') === 'true'
+  );
 }

@@ -1,5 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import {
+  fileAccessKey,
   hasBegun,
   idleOperatorMessage,
   notRunReason,
@@ -7,18 +8,30 @@ import {
   readRunCheck,
   resumeKey,
   runCheckKey,
+  strictExecKey,
 } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
 import type { Milliseconds, Task } from '@orrery/runtime';
 import type { RunChecks } from '@orrery/service';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
+import { plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
 import type { ReportedRun } from '../pod-lifecycle/reported-runs.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
+import { fileAccessOf } from './file-access.ts';
 import type { PodExecution, Probing } from './pod-execution.ts';
-import { runCheckOf } from './run-check.ts';
+import { removeWrittenFiles, resumeSandbox } from './resume-sandboxes.ts';
+import { isExempt, runCheckOf } from './run-check.ts';
 import { ScriptedProbing, scriptOf } from './scripted-probes.ts';
+import type { SimulationNotices } from './simulation-notices.ts';
 import { SimulationUpdates } from './simulation-updates.ts';
+
+/** What the simulated pods of a node share. */
+export interface SimulatedNode {
+  readonly runChecks: RunChecks;
+  readonly podsOutliveRuntime: boolean;
+  readonly notices: SimulationNotices;
+}
 
 /** A simulated pod, whose behaviour rules and annotations prescribe. */
 export class SimulatedExecution implements PodExecution {
@@ -27,7 +40,7 @@ export class SimulatedExecution implements PodExecution {
 
   constructor(
     protected readonly context: NodeContext,
-    private readonly runChecks: RunChecks,
+    private readonly node: SimulatedNode,
   ) {
     this.updates = new SimulationUpdates(context.cri);
   }
@@ -52,9 +65,16 @@ export class SimulatedExecution implements PodExecution {
   annotate(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const check = this.runCheck(pod, container);
     if (check) annotations[runCheckKey] = JSON.stringify(check);
+    if (this.node.runChecks === 'strict' && !isExempt(pod, container))
+      annotations[strictExecKey] = container.image ?? '';
+    const access = fileAccessOf(pod, container);
+    if (access) annotations[fileAccessKey] = JSON.stringify(access);
   }
 
-  started(pod: Pod, { name }: Container, annotations: Record<string, string>): void {
+  started(pod: Pod, container: Container, annotations: Record<string, string>): void {
+    const { name } = container;
+    if (this.node.runChecks !== 'off' && this.isSimulated(container) && !isExempt(pod, container))
+      this.node.notices.report(this.context.events, pod, container);
     const check = readRunCheck(annotations);
     // The other failed checks are reported with the container's exit.
     if (check?.operator && !check.isStrict)
@@ -68,8 +88,15 @@ export class SimulatedExecution implements PodExecution {
     return after === 'never' ? Number.POSITIVE_INFINITY : after - ranFor;
   }
 
-  startsAnew(_container: Container): boolean {
-    return false;
+  startsAnew(container: Container): boolean {
+    return !this.isSimulated(container);
+  }
+
+  async resumeSandbox(pod: Pod): Promise<boolean> {
+    const continues = this.node.podsOutliveRuntime || pod.spec.restartPolicy === 'Never';
+    if (!continues || !plannedContainersOf(pod).every((one) => this.isSimulated(one))) return false;
+    await removeWrittenFiles(this.context, pod);
+    return resumeSandbox(this.context, pod);
   }
 
   resumed(config: cri.ContainerConfig, { container, restartCount: _, ...run }: ReportedRun): cri.ContainerConfig {
@@ -79,8 +106,12 @@ export class SimulatedExecution implements PodExecution {
     return isReplayed && this.isImported(run.startedAt) ? { ...config, command: [], args: [] } : config;
   }
 
+  protected isSimulated(_container: Container): boolean {
+    return true;
+  }
+
   protected runCheck(pod: Pod, container: Container): RunCheck | undefined {
-    return runCheckOf(this.runChecks, pod, container);
+    return runCheckOf(this.node.runChecks, pod, container);
   }
 
   private isImported(startedAt: Milliseconds): boolean {

@@ -13,6 +13,8 @@ const fileBytesMax = 16 * 1024 * 1024;
 /** The kubelet's view of volumes of which some are on disk. */
 export function mixedVolumes(memory: MemoryVolumes, locate: Locate): VolumeDriver {
   const onDisk = router(locate);
+  /** A link that leads out of its volume counts as a missing file. */
+  const ifAccessible = <T>(path: string, work: (file: ConfinedPath) => T) => onDisk(path, work)?.catch(() => undefined);
   return {
     sockets: memory.sockets,
     makeFolder: (path, options) => onDisk(path, (file) => file.makeDirectory(options?.mode)) ?? memory.makeFolder(path),
@@ -20,17 +22,16 @@ export function mixedVolumes(memory: MemoryVolumes, locate: Locate): VolumeDrive
       onDisk(folder, (file) => writeAtomically(file.resolve(), ownedByUser(files, group))) ??
       memory.writePayload(folder, files),
     writeFile: (path, data, mode) => onDisk(path, (file) => file.write(data, mode)) ?? memory.writeFile(path, data),
-    readFile: (path, bytesMax) =>
-      onDisk(path, (file) => file.read(bytesMax))?.catch(() => undefined) ?? memory.readFile(path, bytesMax),
+    readFile: (path, bytesMax) => ifAccessible(path, (file) => file.read(bytesMax)) ?? memory.readFile(path, bytesMax),
     readInside: (folder, path, bytesMax) =>
-      onDisk(folder, (volume) => inside(volume, path).read(bytesMax))?.catch(() => undefined) ??
+      ifAccessible(folder, (volume) => inside(volume, path).read(bytesMax)) ??
       memory.readInside(folder, path, bytesMax),
     kindOf: (path) => onDisk(path, (file) => file.kind()) ?? memory.kindOf(path),
-    resolveInside: (folder, path) =>
-      onDisk(folder, (volume) => inside(volume, path).resolve())?.then(
-        () => `${folder}/${path}`,
-        () => undefined,
-      ) ?? memory.resolveInside(folder, path),
+    async resolveInside(folder, path) {
+      if (!locate(folder)) return memory.resolveInside(folder, path);
+      const resolved = await ifAccessible(folder, (volume) => inside(volume, path).resolve());
+      return resolved === undefined ? undefined : `${folder}/${path}`;
+    },
     list: (path) => onDisk(path, (file) => file.list()) ?? memory.list(path),
     remove: (path) => onDisk(path, (file) => file.remove()) ?? memory.remove(path),
   };

@@ -1,6 +1,7 @@
 import type { Container, ContainerState, ContainerStatus, Pod, ResourceStatus } from '@orrery/api/objects';
-import { notRunReason } from '@orrery/api/simulation';
+import { isRunCheckReason } from '@orrery/api/simulation';
 import { formatTime } from '@orrery/runtime';
+import { unknownExit } from './lost-runs.ts';
 import { type ProbeVerdicts, runsLost } from './plan-pod.ts';
 import { ephemeralContainersOf, findStatus, initContainersOf, isSidecar, shouldRestart } from './pod-shape.ts';
 import { isSuperseded, newestContainer, type RuntimeContainer, type RuntimePod } from './runtime-pod.ts';
@@ -90,12 +91,7 @@ function hasStarted({ state, lastState }: ContainerStatus): boolean {
 
 function withEnd(status: ContainerStatus): ContainerStatus {
   if (status.state?.terminated) return status;
-  const terminated = {
-    exitCode: 137,
-    reason: 'ContainerStatusUnknown',
-    message: 'The container could not be located when the pod was terminated',
-  };
-  return { ...status, state: { terminated }, ready: false, started: false };
+  return { ...status, state: { terminated: { ...unknownExit } }, ready: false, started: false };
 }
 
 const waitingAfter = {
@@ -224,7 +220,7 @@ function stateOf(input: ContainerStatusInput, container: RuntimeContainer): Cont
 
 function terminatedState(input: ContainerStatusInput, container: RuntimeContainer): ContainerState['terminated'] {
   // A mere warning stays out of the status, whose reason and message controllers parse.
-  const exit = container.reason === notRunReason && container.exitCode === 0 ? undefined : container;
+  const exit = isRunCheckReason(container.reason) && container.exitCode === 0 ? undefined : container;
   const message = input.terminationMessages.get(container.id) || exit?.message;
   return {
     exitCode: container.exitCode,

@@ -86,7 +86,7 @@ export function planPod(observation: PodObservation): PodPlan {
 /** Whether all init containers have done their part, so that the pod's containers may run. */
 export function isInitialized(pod: Pod, runtime: RuntimePod, verdicts: PodObservation['verdicts']): boolean {
   const sandbox = runtime.sandboxes[0];
-  if (!sandbox) return initContainersOf(pod).length === 0;
+  if (!sandbox) return initContainersOf(pod).length === 0 || hasMainContainer(pod, runtime, '');
   if (hasMainContainer(pod, runtime, sandbox.id)) return true;
   return initContainersOf(pod).every((container) => {
     const current = runtime.containers.find((c) => c.name === container.name && c.sandboxId === sandbox.id);
@@ -141,7 +141,7 @@ class PodPlanner {
   private planSandbox(): void {
     const { runtime } = this.observation;
     const previous = runtime.sandboxes[0];
-    if (previous && !this.hasSomethingToStart()) {
+    if ((previous || runtime.containers.length > 0) && !this.hasSomethingToStart()) {
       this.actions.push({ kind: 'killPod' });
       return;
     }

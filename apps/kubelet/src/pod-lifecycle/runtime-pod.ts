@@ -30,7 +30,7 @@ export interface RuntimeContainer {
   /** The runtime's word for how it ended: `Completed`, `Error`, `OOMKilled`; may be empty. */
   readonly reason: string;
   readonly message: string;
-  /** As the pod names it, and as the runtime resolved it. */
+  /** In full, and as the runtime resolved it. */
   readonly image: string;
   readonly imageId: string;
   readonly restartCount: number;

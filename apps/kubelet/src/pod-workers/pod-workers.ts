@@ -30,6 +30,8 @@ export class PodWorkers {
   private unwatchBinaries: (() => void) | undefined;
   private refreshTimer: Timer | undefined;
   /** The uids of restored pods that have no worker yet. */
+  private restored: Set<string> | undefined;
+  /** Those of them that have only their sandbox. */
   private resuming: Set<string> | undefined;
   private isPaused = false;
 
@@ -153,8 +155,9 @@ export class PodWorkers {
     const { context } = this;
     await whenRestored(context.host.disk, async () => {
       const { restartsAll } = context.execution;
-      if (restartsAll && (await context.runtime.podsByUid()).size === 0)
-        restartsAll(this.boundPods().map(({ metadata }) => metadata.uid));
+      const uids = this.boundPods().map(({ metadata }) => metadata.uid);
+      this.restored = new Set(uids.filter((uid) => !this.workers.has(uid)));
+      if (restartsAll && (await context.runtime.podsByUid()).size === 0) restartsAll(uids);
       this.resuming = await context.execution.resumeSandboxes?.(context, this.boundPods(), (uid) =>
         this.workers.has(uid),
       );
@@ -189,6 +192,7 @@ export class PodWorkers {
       admission: wasAdmitted ? undefined : this.admission,
       allocations,
       isResuming: this.resuming?.delete(uid) === true,
+      isRestored: this.restored?.delete(uid) === true,
       finished,
     });
     this.workers.set(uid, worker);

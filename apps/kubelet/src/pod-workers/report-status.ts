@@ -8,7 +8,7 @@ export function reportStatus(worker: WorkerState, runtime: RuntimePod, ended: bo
   if (worker.isGone) return;
   const { runtimeName, nodeIp, nodeIpv6, state, host, statuses } = worker.context;
   const status = podStatus({
-    pod: { ...worker.pod, status: worker.knownStatus() },
+    pod: worker.knownPod(),
     runtime,
     now: host.clock.now(),
     verdicts: (id) => worker.probes.verdicts(id),
@@ -28,7 +28,6 @@ export function reportStatus(worker: WorkerState, runtime: RuntimePod, ended: bo
     failure: worker.failure,
   });
   worker.isOver = isTerminalPhase(status.phase);
-  worker.execution.reported?.(status, runtime, worker.isEnding);
   if (worker.firstSeenAt !== undefined && status.phase !== 'Pending' && !ended) {
     worker.context.durations.podStart.since(worker.firstSeenAt);
     worker.firstSeenAt = undefined;

@@ -43,6 +43,7 @@ export class RunningSync {
       const progress = yield* this.carryOut(plan, runtime);
       if (!progress) break;
       runtime = yield* this.state.readMarked();
+      if (this.state.links.isResuming) return this.state.wake();
     }
     if (yield* this.state.resizer.resize(runtime)) this.state.retries.succeeded('resize');
     else this.state.alarm.after(this.state.retries.failed('resize'));
@@ -53,7 +54,7 @@ export class RunningSync {
   }
 
   private *resume(runtime: RuntimePod, volumes: ReadyVolumes): Task<RuntimePod> {
-    const { pod } = this.state;
+    const pod = this.state.knownPod();
     const sandbox = currentSandbox(runtime);
     this.state.links.isResuming = false;
     if (!sandbox) return runtime;
@@ -65,7 +66,7 @@ export class RunningSync {
   private plan(runtime: RuntimePod): PodPlan {
     const { clock } = this.context.host;
     const plan = planPod({
-      pod: { ...this.state.pod, status: this.state.knownStatus() },
+      pod: this.state.knownPod(),
       runtime,
       now: clock.now(),
       verdicts: (id) => this.state.probes.verdicts(id),

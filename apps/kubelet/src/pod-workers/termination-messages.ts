@@ -1,5 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import { notRunReason } from '@orrery/api/simulation';
+import { isRunCheckReason } from '@orrery/api/simulation';
 import { awaited, SmallMap, type Task } from '@orrery/runtime';
 import { readLogTail } from '../logs/log-tail.ts';
 import { findContainer } from '../pod-lifecycle/pod-shape.ts';
@@ -33,8 +33,8 @@ export class TerminationMessages {
         text = yield* awaited(readLogTail(podLogs, path, logLinesMax, logBytesMax));
       }
       this.byContainer.set(container.id, text);
-      if (container.reason === notRunReason)
-        this.context.events.containerEvent(pod, container.name, 'Warning', notRunReason, container.message);
+      if (isRunCheckReason(container.reason))
+        this.context.events.containerEvent(pod, container.name, 'Warning', container.reason, container.message);
     }
     const present = new Set(containers.map(({ id }) => id));
     for (const id of [...this.byContainer.keys()]) if (!present.has(id)) this.byContainer.delete(id);

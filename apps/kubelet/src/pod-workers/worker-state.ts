@@ -1,13 +1,15 @@
 import type { Pod, PodStatus } from '@orrery/api/objects';
 import type { WriteCause } from '@orrery/client';
-import type { Milliseconds, Task } from '@orrery/runtime';
+import { awaited, type Milliseconds, type Task } from '@orrery/runtime';
 import type { NodeAdmission } from '../admission/node-admission.ts';
 import type { PodExecution } from '../execution/pod-execution.ts';
+import { withLostRuns } from '../pod-lifecycle/lost-runs.ts';
 import type { ProbeVerdicts } from '../pod-lifecycle/plan-pod.ts';
 import { podAddresses } from '../pod-lifecycle/pod-addresses.ts';
 import { isOwnCondition, type ResizeNote } from '../pod-lifecycle/pod-conditions.ts';
 import { adoptedFailure, type PodFailure } from '../pod-lifecycle/pod-failure.ts';
 import { isTerminalPhase, isTerminating, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
+import { reportedRuns } from '../pod-lifecycle/reported-runs.ts';
 import { withPastRounds } from '../pod-lifecycle/restart-rounds.ts';
 import {
   currentSandbox,
@@ -37,6 +39,8 @@ export interface WorkerLinks {
   readonly allocations: PodAllocations;
   /** The pod was restored, and the runtime has only its sandbox yet. */
   isResuming: boolean;
+  /** A restore has written the pod's status, so the runs that it reports may start again. */
+  readonly isRestored: boolean;
   /** Called once, when nothing of the pod is left on the node and in the API. */
   finished(): void;
 }
@@ -71,6 +75,8 @@ export class WorkerState {
   readonly messages: TerminationMessages;
   readonly terminator: PodTerminator;
   readonly alarm: Alarm;
+  /** The ids of restored runs that the runtime does not have. */
+  private readonly rewound: Set<string> | undefined;
 
   /** `wake` asks for a sync. */
   constructor(
@@ -82,6 +88,7 @@ export class WorkerState {
     const { host, release, cri, probeNetwork, probeMetrics: metrics, events } = context;
     const { clock, timers } = host;
     this.latest = pod;
+    if (links.isRestored) this.rewound = new Set(reportedRuns(pod).map(({ id }) => id));
     this.isOver = isTerminalPhase(pod.status.phase);
     if (links.admission) this.firstSeenAt = clock.monotonic();
     this.failure = adoptedFailure(pod);
@@ -114,7 +121,24 @@ export class WorkerState {
   }
 
   *readMarked(): Task<RuntimePod> {
-    return withPastRounds(this.pod, this.marks.on(yield* this.read()));
+    const hadSandbox = currentSandbox(this.inRuntime) !== undefined;
+    let runtime = yield* this.read();
+    if (
+      hadSandbox &&
+      runtime.sandboxes.length === 0 &&
+      (yield* awaited(this.execution.resumeSandbox?.(this.knownPod())))
+    ) {
+      this.links.isResuming = true;
+      runtime = yield* this.read();
+    }
+    for (const { id } of runtime.containers) this.rewound?.delete(id);
+    if (!this.links.isResuming && plannedContainersOf(this.pod).some(({ name }) => !newestContainer(runtime, name)))
+      runtime = withLostRuns(this.knownPod(), runtime, this.context.host.clock.now(), this.rewound);
+    return withPastRounds(this.pod, this.marks.on(runtime));
+  }
+
+  knownPod(): Pod {
+    return { ...this.pod, status: this.knownStatus() };
   }
 
   keepProbes(runtime: RuntimePod): void {

@@ -120,7 +120,10 @@ export class ContainerProbes {
       return this.runAfter((probe.periodSeconds ?? 10) * 1000, kind, probe);
     }
     if (result.kind !== 'success')
-      warn('Unhealthy', `${result.kind === 'failure' ? 'failed' : 'errored'}: ${result.output}`);
+      warn(
+        'Unhealthy',
+        `${result.kind === 'failure' ? 'failed' : 'errored and resulted in unknown state'}: ${result.output}`,
+      );
     if (result.warning) warn('ProbeWarning', `warning: ${result.warning}`);
     const spent = this.context.clock.monotonic() - startedAt;
     if (result.kind !== 'error') {

@@ -33,11 +33,15 @@ export function probeTarget({ pod, container, containerId, podIp }: RequestTarge
   return { podUid: pod.metadata.uid, containerName: container.name, containerId, ...onHost };
 }
 
+/** Worded as upstream's Events have it. */
+export class UnknownPortError extends Error {
+  override readonly name = 'UnknownPortError';
+}
+
 /** A port's number, given by number or by the name of one of the container's ports. */
 export function portNumber(port: number | string, container: Container): number {
   if (typeof port === 'number') return port;
   const named = container.ports?.find(({ name }) => name === port)?.containerPort;
-  const number = named ?? Number.parseInt(port, 10);
-  if (Number.isNaN(number)) throw new Error(`couldn't find port: ${JSON.stringify(port)}`);
-  return number;
+  if (named === undefined) throw new UnknownPortError(`strconv.Atoi: parsing ${JSON.stringify(port)}: invalid syntax`);
+  return named;
 }

@@ -3,7 +3,7 @@ import { CriError } from '@orrery/cri';
 import { errorMessage } from '@orrery/runtime';
 import { expandCommand } from '../environment/container-environment.ts';
 import type { ProbeContext } from './probe-context.ts';
-import { httpProbe, portNumber, probeTarget, type RequestTarget } from './probe-request.ts';
+import { httpProbe, portNumber, probeTarget, type RequestTarget, UnknownPortError } from './probe-request.ts';
 
 /** `error`: the probe itself could not be run, which says nothing of the container. */
 export interface ProbeResult {
@@ -33,7 +33,7 @@ export async function runProbe(context: ProbeContext, probe: Probe, target: Requ
     }
     return { kind: 'success', output: '' };
   } catch (error) {
-    return { kind: 'failure', output: errorMessage(error) };
+    return { kind: error instanceof UnknownPortError ? 'error' : 'failure', output: errorMessage(error) };
   }
 }
 

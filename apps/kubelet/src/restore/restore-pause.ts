@@ -24,8 +24,9 @@ export class RestorePause {
     private readonly registration: NodeRegistration,
   ) {}
 
-  begin({ podUids, namespaces }: controlv1.BeginRestore): Promise<void> {
-    const [uids, changed] = [new Set(podUids), new Set(namespaces)];
+  async begin({ podUids, namespaces }: controlv1.BeginRestore): Promise<void> {
+    const stateful = (await this.context.execution.statefulPods?.(this.context)) ?? [];
+    const [uids, changed] = [new Set([...podUids, ...stateful]), new Set(namespaces)];
     const discarded = this.workers
       .list()
       .filter((pod) => uids.has(pod.metadata.uid) || changed.has(pod.metadata.namespace ?? '') || !isSteady(pod));

@@ -1,6 +1,10 @@
 import { Quantity } from '../quantity/quantity.ts';
 import type { FieldSchema } from './type-schemas.ts';
 
+const decimalExponents: Record<string, number> = { n: -9, u: -6, m: -3, '': 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
+/** Upstream keeps the given text only of an amount that it can parse into 64 bits. */
+const binaryDigitsMax: Record<string, number> = { Ki: 11, Mi: 8, Gi: 5, Ti: 2 };
+
 /** The canonical text, unless upstream takes the given one for canonical (`+1`, `1.250`). Throws `QuantityError`. */
 export function decodeQuantity(text: string): string {
   const canonical = Quantity.parse(text).toString();
@@ -12,10 +16,10 @@ function passesForCanonical(text: string): boolean {
   if (whole === undefined) return false;
   const digits = whole + fraction;
   if (suffix.endsWith('i')) {
-    const digitsMax = 11 - 3 * 'KMGTPE'.indexOf(suffix.charAt(0));
+    const digitsMax = binaryDigitsMax[suffix] ?? 0;
     return fraction === '' && digits.length <= digitsMax && Number(digits) % 8 !== 0;
   }
-  const exponent = suffix.length > 1 ? Number(suffix.slice(1)) : 3 * 'num kMGTPE'.indexOf(suffix || ' ') - 9;
+  const exponent = decimalExponents[suffix] ?? Number(suffix.slice(1));
   const scale = exponent - fraction.length;
   return digits.length <= 18 && scale >= -9 && scale % 3 === 0 && !digits.endsWith('000');
 }

@@ -11,8 +11,8 @@ export interface ContainerScript {
   readonly oomKilled: boolean;
   /** How many first starts of the container end with `exitCode` (1 where not given); later ones run on. */
   readonly crashes: number | undefined;
-  /** From the signal to the end; `never` waits for SIGKILL. */
-  readonly stopAfter: Milliseconds | 'never';
+  /** From the signal to the end; `never` waits for SIGKILL; `undefined` leaves it to the command. */
+  readonly stopAfter: Milliseconds | 'never' | undefined;
   readonly startError: string | undefined;
   readonly waiting: ScriptedWaiting | undefined;
   readonly probeFailures: ProbeFailures | undefined;
@@ -50,7 +50,7 @@ export function readContainerScript(container: string, annotations: Annotations)
     exitCode: count('exit-code'),
     oomKilled: value('oom-killed') === 'true',
     crashes: count('crashes'),
-    stopAfter: timeOrNever('stop-after') ?? 0,
+    stopAfter: timeOrNever('stop-after'),
     startError: value('start-error'),
     waiting: readWaiting(parseJson(given('waiting'))),
     probeFailures: readProbeFailures(parseJson(given('probe-failures'))),

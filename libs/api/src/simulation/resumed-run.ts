@@ -30,3 +30,6 @@ export function resumedSandbox(annotations: Annotations): ResumedSandbox | undef
 export function resumedContainer(annotations: Annotations): ResumedContainer | undefined {
   return parseJson(annotations[resumeKey]) as ResumedContainer | undefined;
 }
+
+/** Key of a simulated runtime's verbose status: the uids, with commas, of the pods that have state which their status does not show. */
+export const statefulPodsKey = 'statefulPods';

@@ -9,6 +9,41 @@ export const runCheckKey = 'orrery.dev/run-check';
 /** The reason of the exit, and of the Warning event, of a container that does not meet its `RunCheck`. */
 export const notRunReason = 'NotRun';
 
+/** The same for one that ran, but whose success rests on another pod that did not. It fails in no mode. */
+export const notVerifiedReason = 'NotVerified';
+
+/** The reason of the Normal event that any other simulated container gets. */
+export const simulatedReason = 'Simulated';
+
+/** The API server writes the names of the containers whose work a controller of Orrery does here, with commas. */
+export const standInAnnotation = `${simulationPrefix}stand-in`;
+
+/** Key of a container's CRI annotations, with its image as the value: an `exec` that did not run fails. */
+export const strictExecKey = 'orrery.dev/strict-exec';
+
+export function isRunCheckReason(reason: string): boolean {
+  return reason === notRunReason || reason === notVerifiedReason;
+}
+
+export function simulatedMessage(image: string): string {
+  return `The image ${JSON.stringify(image)} was not pulled and its programs do not run, so this pod cannot fail because of them. To run it, use --containers runc.`;
+}
+
+/** `assumption` is a clause. */
+export function notVerifiedMessage(assumption: string): string {
+  return `This container's success depends on a program that did not run: ${assumption}. To run it, use --containers runc.`;
+}
+
+export function skippedExecMessage(image: string, gap: string): string {
+  return `--run-strict fails this command: ${gap}. ${advice({ image })}`;
+}
+
+/** For a mapped image whose binary has another name than the container's command. */
+export function replacedProgramMessage({ isStrict }: RunCheck, program: string, binary: string): string {
+  const verdict = isStrict ? '--run-strict fails this container' : 'This container may not have done its work';
+  return `${verdict}: ${JSON.stringify(program)} was not run, because its image is mapped to ${JSON.stringify(binary)}. If that is the same program, give it the same name, or set allowSimulated: true in a SimulatedPodRule. Otherwise use --containers runc.`;
+}
+
 /** Users rely on this container's work, so it must not pass silently where that is only simulated. */
 export interface RunCheck {
   /** As the pod spells it. */
@@ -35,6 +70,6 @@ export function skippedTaskMessage(check: RunCheck, gap: string): string {
   return `${verdict}: ${gap}. ${advice(check)}`;
 }
 
-function advice({ image }: RunCheck): string {
+function advice({ image }: Pick<RunCheck, 'image'>): string {
   return `Run it with --run ${image}=COMMAND, or exempt it with allowSimulated: true in a SimulatedPodRule.`;
 }

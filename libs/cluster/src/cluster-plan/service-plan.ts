@@ -32,3 +32,10 @@ interface PlannedService<Name extends string, Settings> {
 
 /** One service of a cluster that is to run. */
 export type ServicePlan = { [Name in ServiceName]: PlannedService<Name, ServiceSettings[Name]> }[ServiceName];
+
+export function clusterDomainOf(plans: readonly ServicePlan[]): string {
+  const [clusterDomain = 'cluster.local'] = plans.flatMap(
+    (plan) => (plan.service === 'kubelet' && plan.settings.clusterDomain) || [],
+  );
+  return clusterDomain;
+}

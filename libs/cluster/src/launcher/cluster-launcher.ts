@@ -85,6 +85,7 @@ export class ClusterLauncher {
     plans: this.parts.plans,
     subjects: this.subjects,
     logger: this.logger,
+    host: () => this.parts.host,
     connect: () => this.connect('orrery'),
   }));
   private readonly startup = new Startup();
@@ -142,6 +143,7 @@ export class ClusterLauncher {
       async () => this.tap.tapped(await this.connect('orrery'), 'orrery'),
       (bus) => bus.close(),
     );
+    await startup.run(this.links.routing);
     const services: Unit[] = [];
     for (const plan of this.parts.plans) services.push(await this.unitOf(plan, this.links));
     this.units.push(...services);

@@ -1,4 +1,3 @@
-import type { Service } from '@orrery/api/objects';
 import {
   containerRuntimeProcess,
   LocalPods,
@@ -28,7 +27,10 @@ import {
 } from '@orrery/runtime';
 import { configured, type RunningService, type ServiceContext, type Startup, startService } from '@orrery/service';
 import type { AnyService, ServicePlan } from '../cluster-plan/service-plan.ts';
+import { clusterDomainOf } from '../cluster-plan/service-plan.ts';
 import { services } from '../services.ts';
+import { SimulatedRouting } from '../simulated-routing/simulated-routing.ts';
+import { watchRouting } from '../simulated-routing/watch-routing.ts';
 import type { LauncherAccess } from './service-discovery.ts';
 
 /** Up to this size, simulated nodes register step by step as upstream's do, which costs each four more writes. */
@@ -38,14 +40,20 @@ const unassignedNodesMax = 10;
 export class InProcessLinks {
   readonly simulatedNetwork = new SimulatedNetwork();
   readonly localPods: LocalPods = new LocalPods(this);
-  private readonly serviceLists = new Map<string, () => readonly Service[]>();
+  /** Its owner stops it. */
+  readonly routing = new SimulatedRouting(this.simulatedNetwork, async (startup) => {
+    invariant(this.launcher !== undefined, 'simulated Services need a launcher');
+    const { plans, subjects, host, connect } = this.launcher();
+    const bus = await startup.open(connect, (opened) => opened.close());
+    return watchRouting({ bus, subjects, host: host() }, clusterDomainOf(plans), startup);
+  });
   private readonly endpoints = new Map<string, InProcessCriEndpoint>();
   private readonly sockets = new Map<string, PluginSockets>();
   private readonly volumes = new Map<string, SimulatedNodeVolumes>();
   private readonly logDisks = new Map<string, Disk>();
   private assignments = new Map<string, NodeAssignment>();
 
-  /** Without `launcher`, local pods cannot have namespaces. */
+  /** Without `launcher`, local pods cannot have namespaces, and simulated pods know no Service. */
   constructor(private readonly launcher?: () => LauncherAccess) {}
 
   /** For the network of local pods. */
@@ -75,15 +83,6 @@ export class InProcessLinks {
     const assignment = this.assignments.get(node);
     this.assignments.delete(node);
     return assignment;
-  }
-
-  /** The services that a node's kubelet knows: simulated pods look for each other by them. */
-  servicesOf(node: string): readonly Service[] {
-    return this.serviceLists.get(node)?.() ?? [];
-  }
-
-  shareServices(node: string, list: () => readonly Service[]): void {
-    this.serviceLists.set(node, list);
   }
 
   /** Where kubelet and runtime of a node meet. */
@@ -212,7 +211,7 @@ async function runtimeConfig(
     driver: {
       ...driver,
       network,
-      services: () => links.servicesOf(nodeName),
+      routing: links.routing,
       podLogs,
       podVolumes,
       localPods,
@@ -237,6 +236,5 @@ async function kubeletConfig(plan: Extract<ServicePlan, { service: 'kubelet' }>,
     machine: simulatedMachine,
     assignment: links.takeAssignment(nodeName),
     probeNetwork: simulatedProbeNetwork(links.simulatedNetwork),
-    shareServices: (list: () => readonly Service[]) => links.shareServices(nodeName, list),
   };
 }

@@ -3,15 +3,17 @@ import { importTimeOf } from '@orrery/api/simulation';
 import type { ServiceDiscovery } from '@orrery/container-runtime';
 import { loadEmbeddedDns } from '@orrery/dns';
 import { dnsConfig } from '@orrery/kubelet';
-import { type Logger, systemHost } from '@orrery/runtime';
+import { type Host, type Logger, systemHost } from '@orrery/runtime';
 import { Manager, type ServiceContext, type Startup } from '@orrery/service';
 import { clusterNetwork, loadBalancerCidr } from '../cluster-plan/cluster-plan.ts';
-import type { ServicePlan } from '../cluster-plan/service-plan.ts';
+import { clusterDomainOf, type ServicePlan } from '../cluster-plan/service-plan.ts';
 
 /** How a launcher reaches its own cluster. */
 export interface LauncherAccess extends Pick<ServiceContext, 'subjects'> {
   readonly plans: readonly ServicePlan[];
   readonly logger: Logger;
+  /** For a client that runs beside the services. */
+  host(): Host;
   /** A new connection, as the administrator. */
   connect(): Promise<ServiceContext['bus']>;
 }
@@ -26,9 +28,7 @@ export async function discoverServices(
   const host = systemHost({ dataFolder: '', logger: logger.child({ unit: instance }) });
   const bus = await startup.open(connect, (opened) => opened.close());
   const manager = new Manager({ bus, subjects, host, instance }, { user: 'system:admin' });
-  const [clusterDomain = 'cluster.local'] = plans.flatMap(
-    (plan) => (plan.service === 'kubelet' && plan.settings.clusterDomain) || [],
-  );
+  const clusterDomain = clusterDomainOf(plans);
   const EmbeddedDns = await loadEmbeddedDns();
   const dns = new EmbeddedDns({ clusterDomain, serviceIp, resolvConf: '/etc/resolv.conf' }, manager);
   const { services, slices } = dns.caches;

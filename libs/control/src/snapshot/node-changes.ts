@@ -16,11 +16,15 @@ export interface NodeChange {
 export const nodePrefix = '/registry/core/nodes/_/';
 const podPrefix = '/registry/core/pods/';
 
+export function noChange(): NodeChange {
+  return { podUids: new Set(), podKeys: new Set(), needsRestart: false };
+}
+
 /** By node name. `before` are the objects that are deleted or replaced, and `after` those that are written. */
 export function nodeChanges(before: readonly Stored[], after: readonly Stored[]): Map<string, NodeChange> {
   const changes = new Map<string, NodeChange>();
   const changeOf = (node: string): NodeChange => {
-    const change = changes.get(node) ?? { podUids: new Set(), podKeys: new Set(), needsRestart: false };
+    const change = changes.get(node) ?? noChange();
     if (node !== '') changes.set(node, change);
     return change;
   };

@@ -1,7 +1,7 @@
 import { controlv1, encodeMessage, type statev1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
 import type { ControlledCluster, ControlledUnit } from '../cluster/controlled-cluster.ts';
-import { type NodeChange, nodePrefix } from './node-changes.ts';
+import { type NodeChange, noChange, nodePrefix } from './node-changes.ts';
 import type { RestorePlan } from './plan-restore.ts';
 
 type Order = NonNullable<controlv1.Request['order']>;
@@ -24,7 +24,7 @@ export class PausedKubelets {
 
   /** False where the unit has to be stopped instead. Until `forget` it counts as paused even then: its response may have been lost. */
   async pause(one: ControlledUnit, { nodes, volumeNamespaces }: RestorePlan): Promise<boolean> {
-    const change = one.service === 'kubelet' ? nodes.get(one.instance) : undefined;
+    const change = one.service === 'kubelet' ? (nodes.get(one.instance) ?? noChange()) : undefined;
     if (change === undefined || change.needsRestart) return false;
     this.paused.set(one.unit, { one, change });
     const value = { podUids: [...change.podUids], namespaces: [...volumeNamespaces] };

@@ -222,6 +222,9 @@ export class Restoration {
   }
 }
 
-function concerns({ nodes, changesVolumes }: RestorePlan, { service, instance }: ControlledUnit): boolean {
-  return service === 'kubelet' ? nodes.has(instance) : service === 'volume-provisioner' && changesVolumes;
+function concerns({ nodes, changesVolumes }: RestorePlan, { service, instance, settings }: ControlledUnit): boolean {
+  // Scripts, files and backoffs of simulated pods change while their objects do not.
+  return service === 'kubelet'
+    ? nodes.has(instance) || Object(settings).simulated === true
+    : service === 'volume-provisioner' && changesVolumes;
 }

@@ -52,8 +52,6 @@ export interface LocalPodAccess {
   isOutdated(containerId: string, image: string): boolean;
   /** Calls `listener` whenever containers may have become outdated, until the result is called. */
   onChange(listener: () => void): () => void;
-  /** Simulated pods reach a local pod through a Service only while it is ready. */
-  reportReady(ip: string, isReady: boolean): void;
 }
 
 /** A container that runs, or ran, a local binary. */

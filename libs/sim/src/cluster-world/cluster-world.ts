@@ -30,7 +30,13 @@ export type ClusterMachine = Machine<Program>;
 export class ClusterWorld {
   readonly time = new VirtualTime();
   readonly subjects = new Subjects('sim');
-  readonly links = new InProcessLinks();
+  readonly links: InProcessLinks = new InProcessLinks(() => ({
+    plans: [],
+    subjects: this.subjects,
+    logger: this.client.host.logger,
+    host: () => this.client.host,
+    connect: async () => this.client.bus,
+  }));
   readonly objects = new StoredObjects();
   readonly candidates = new Candidates();
   readonly timeline = new Timeline(this.time);

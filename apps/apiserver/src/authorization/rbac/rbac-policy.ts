@@ -17,7 +17,7 @@ import { RoleGrants } from './role-grants.ts';
 
 /** A rule that somebody has, or why a binding gives none. */
 export type GrantedRule =
-  | { readonly rule: PolicyRule; readonly source: string }
+  | { readonly rule: PolicyRule; readonly role: RoleRef; readonly source: string }
   | { readonly rule: undefined; readonly problem: string };
 
 type Binding = ClusterRoleBinding | RoleBinding;
@@ -66,7 +66,7 @@ export class RbacPolicy implements CacheListener {
     for (const { role, namespace: home, source } of this.grants.of(user, namespace)) {
       const rules = this.rulesOfRole(role, home);
       if (typeof rules === 'string') yield { rule: undefined, problem: rules };
-      else for (const rule of rules) yield { rule, source };
+      else for (const rule of rules) yield { rule, role, source };
     }
   }
 

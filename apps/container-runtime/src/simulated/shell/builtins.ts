@@ -1,8 +1,11 @@
 import { pathOf, silently } from './process.ts';
 import { Jump, type Shell } from './shell.ts';
-import { NotUnderstood, type Steps } from './shell-world.ts';
+import { NotUnderstood, type ShellStep, type Steps } from './shell-world.ts';
 
 type Builtin = (args: readonly string[], shell: Shell) => Steps;
+
+/** The status of a `wait` that SIGTERM interrupts. */
+const terminated = 143;
 
 /** A builtin that prints nothing and succeeds. */
 const simple =
@@ -43,7 +46,8 @@ const source: Builtin = async function* ([name = ''], shell) {
 
 /** Commands that change the shell itself. */
 export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
-  ...[':', 'trap', 'umask', 'ulimit', 'shopt'].map((name) => [name, ignored] as const),
+  ...[':', 'umask', 'ulimit', 'shopt'].map((name) => [name, ignored] as const),
+  ['trap', simple(setTrap)],
   ['exit', leave('exit')],
   ['return', leave('return')],
   ['break', leaveLoop('break')],
@@ -75,9 +79,12 @@ export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   ],
   [
     'wait',
-    async function* (args, { jobs }) {
+    async function* (args, shell) {
       let status = 0;
-      for (const job of jobs.splice(args.length === 0 ? 0 : -1)) status = yield* job;
+      for (const job of shell.jobs.splice(args.length === 0 ? 0 : -1)) {
+        status = yield* interruptible(job, shell.interruption);
+        if (shell.interruption?.aborted) return terminated;
+      }
       return args.length === 0 ? 0 : status;
     },
   ],
@@ -117,6 +124,27 @@ async function* deeper(steps: Steps, shell: Shell): Steps {
   } finally {
     shell.depth--;
   }
+}
+
+/** Runs the trap, if SIGTERM has arrived. A shell does that between two commands. */
+export async function* runTrap(shell: Shell): AsyncGenerator<ShellStep, void> {
+  if (shell.onTermination && shell.world.termination?.take())
+    yield* deeper(evaluate(shell.onTermination, shell), shell);
+}
+
+function setTrap(args: readonly string[], shell: Shell): void {
+  const [action, ...signals] = args.filter((arg) => arg !== '--');
+  if (signals.some((name) => /^((SIG)?TERM|15)$/i.test(name)))
+    shell.onTermination = action === '-' ? undefined : action;
+}
+
+async function* interruptible(job: Steps, until: AbortSignal | undefined): Steps {
+  while (!until?.aborted) {
+    const { done, value } = await job.next();
+    if (done) return value;
+    yield value.do === 'sleep' && until ? { ...value, until } : value;
+  }
+  return terminated;
 }
 
 function evaluate(text: string, shell: Shell): Steps {

@@ -31,6 +31,7 @@ export async function unaryHolds(operator: string, operand: string, process: Pro
   if (operand === '') return false;
   const path = pathOf(operand, process);
   const content = await process.world.files.read(path);
+  if (content && operator === '-r') return !process.world.files.denies?.('read', path);
   if (content) return operator === '-s' ? content.length > 0 : 'efr'.includes(operator.charAt(1));
   if (await process.world.files.list(path)) return 'ders'.includes(operator.charAt(1));
   confirmMissing(path, process);

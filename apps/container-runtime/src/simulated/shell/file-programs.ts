@@ -1,4 +1,4 @@
-import { confirmMissing, type Process, type Program, pathOf, silently } from './process.ts';
+import { confirmMissing, fail, type Process, type Program, pathOf } from './process.ts';
 import { NotUnderstood, print, type Steps, unknownOutput } from './shell-world.ts';
 
 /** Programs that read and write the container's files, with the output of busybox. */
@@ -12,7 +12,9 @@ export const filePrograms: Readonly<Record<string, Program>> = {
       }
       if (name.startsWith('-')) throw new NotUnderstood(`cat ${name}`);
       const bytes = await process.world.files.read(pathOf(name, process));
-      if (bytes) yield { do: 'print', to: 'stdout', bytes };
+      if (bytes && process.world.files.denies?.('read', pathOf(name, process)))
+        status = yield* fail(`cat: can't open '${name}': Permission denied\n`, 1);
+      else if (bytes) yield { do: 'print', to: 'stdout', bytes };
       else status = yield* missing(name, `cat: can't open '${name}'`, process);
     }
     return status;
@@ -35,22 +37,35 @@ export const filePrograms: Readonly<Record<string, Program>> = {
     const { files } = process.world;
     for (const name of operands(args)) {
       const path = pathOf(name, process);
-      if ((await files.read(path)) || (await files.write(path, new Uint8Array()))) continue;
+      if ((!files.isReadOnly(path) && (await files.read(path))) || (await files.write(path, new Uint8Array())))
+        continue;
       yield print(`touch: ${name}: Read-only file system\n`, 'stderr');
       return 1;
     }
     return 0;
   },
-  mkdir: (args, process) =>
-    silently(() => {
-      for (const name of operands(args)) process.world.files.makeDirectory(pathOf(name, process));
-      return 0;
-    }),
-  rm: (args, process) =>
-    silently(async () => {
-      for (const name of operands(args)) await process.world.files.remove(pathOf(name, process));
-      return 0;
-    }),
+  async *mkdir(args, process) {
+    const { files } = process.world;
+    for (const name of operands(args.filter((_, at) => !/^-\w*m$/.test(args[at - 1] ?? '')))) {
+      const path = pathOf(name, process);
+      if (!files.isReadOnly(path)) files.makeDirectory(path);
+      else if (!(await files.list(path))) {
+        // Images have nothing in /tmp.
+        if (files.absence(path) !== 'missing' && !path.startsWith('/tmp/')) process.run.needs(`the directory ${path}`);
+        return yield* fail(`mkdir: can't create directory '${name}': Read-only file system\n`, 1);
+      }
+    }
+    return 0;
+  },
+  async *rm(args, process) {
+    const { files } = process.world;
+    for (const name of operands(args)) {
+      const path = pathOf(name, process);
+      if (!files.isReadOnly(path)) await files.remove(path);
+      else if (await files.read(path)) return yield* fail(`rm: can't remove '${name}': Read-only file system\n`, 1);
+    }
+    return 0;
+  },
   async *tail(args) {
     const follows = args.some((arg) => /^-[^-]*[fF]|^--follow/.test(arg));
     yield follows ? { do: 'sleep', duration: 'forever' } : unknownOutput;

@@ -1,6 +1,7 @@
 import { matchesWildcard } from '@orrery/api/simulation';
 import type { AndOr, Case, If, Pipeline, PipelineNode, Statement, TestExpression } from 'unbash';
 import { calculate } from './arithmetic.ts';
+import { runTrap } from './builtins.ts';
 import { binaryHolds, unaryHolds } from './conditions.ts';
 import { expandPattern, expandText } from './expansion.ts';
 import { runArithmeticFor, runFor, runWhile } from './loops.ts';
@@ -28,8 +29,11 @@ export async function* runStatements(statements: readonly Statement[], shell: Sh
 
 async function* runNode(node: PipelineNode | AndOr, shell: Shell): Steps {
   switch (node.type) {
-    case 'Command':
-      return checked(yield* runSimpleCommand(node, shell), shell);
+    case 'Command': {
+      const status = yield* runSimpleCommand(node, shell);
+      if (shell.onTermination) yield* runTrap(shell);
+      return checked(status, shell);
+    }
     case 'AndOr':
       return yield* runAndOr(node, shell);
     case 'Pipeline':

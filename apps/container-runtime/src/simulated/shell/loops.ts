@@ -1,5 +1,6 @@
 import { type ArithmeticFor, type CompoundList, type For, forEachChild, type SyntaxNode, type While } from 'unbash';
 import { calculate } from './arithmetic.ts';
+import { runTrap } from './builtins.ts';
 import { expandWords } from './expansion.ts';
 import { commandCost } from './script-run.ts';
 import { asCondition, Jump, type Shell } from './shell.ts';
@@ -67,8 +68,10 @@ async function* repeatForever(body: CompoundList, shell: Shell): Steps {
     sleeps = shell.run.sleeps;
     yield* shell.executor.statements(body.commands, shell);
   }
-  yield { do: 'sleep', duration: 'forever' };
-  return 0;
+  for (;;) {
+    yield { do: 'sleep', duration: 'forever', until: shell.interruption };
+    yield* runTrap(shell);
+  }
 }
 
 /** `while true`, with nothing in its body that could leave it. */

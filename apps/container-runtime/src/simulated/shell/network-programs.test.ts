@@ -1,28 +1,22 @@
 import { describe, expect, it } from '@jest/globals';
 import { PodNetworkView } from '../pod-network-view.ts';
-import { SimulatedNetwork, type SimulatedService } from '../simulated-network.ts';
-import { testShell } from './shell.fixture.ts';
-
-const service = (name: string, clusterIP: string, selector: Record<string, string>): SimulatedService => ({
-  metadata: { namespace: 'shop', name },
-  spec: { clusterIP, selector, ports: [{ port: 80 }] },
-});
+import { SimulatedNetwork } from '../simulated-network.ts';
+import { tableRouting, testShell } from './shell.fixture.ts';
 
 describe('programs that speak to the simulated network', () => {
   const network = new SimulatedNetwork();
-  const join = (ip: string, hostname: string, app: string, ready = true) =>
-    network.join(ip, { hostname, namespace: 'shop', labels: { app }, answers: () => ready });
-  join('10.244.0.2', 'web-0', 'web');
-  join('10.244.0.3', 'slow-0', 'slow', false);
-  const services = [
-    service('web', '10.96.0.7', { app: 'web' }),
-    service('slow', '10.96.0.8', { app: 'slow' }),
-    service('peers', 'None', { app: 'web' }),
-  ];
+  network.join('10.244.0.2', { hostname: 'web-0', answers: () => true });
+  network.join('10.244.0.3', { hostname: 'slow-0', answers: () => false });
+  const routing = tableRouting({
+    web: { clusterIp: '10.96.0.7', pod: '10.244.0.2', targetPort: (port) => (port === 80 ? 80 : undefined) },
+    slow: { clusterIp: '10.96.0.8', pod: '10.244.0.3', targetPort: (port) => port },
+    peers: { pod: '10.244.0.2' },
+    kubernetes: { clusterIp: '10.96.0.1' },
+  });
+  const pod = { name: 'client', hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
 
-  const run = async (command: string, namespace = 'shop') => {
-    const pod = { hostname: 'client', namespace, ip: '10.244.0.9' };
-    const shell = testShell({ network: new PodNetworkView(network, pod, () => services) });
+  const run = async (command: string) => {
+    const shell = testShell({ network: new PodNetworkView(network, pod, routing) });
     const { outcome, stdout, stderr } = await shell.run(command.split(' '), 'client');
     return { exitCode: outcome === 'forever' ? undefined : outcome, stdout, stderr };
   };
@@ -44,6 +38,7 @@ describe('programs that speak to the simulated network', () => {
     ['curl --output /dev/null --write-out %{http_code} web', 0, '200', ''],
     ['wget --quiet --timeout=5 --tries 1 --header a:b --output-document - web', 0, 'web-0\n', ''],
     ['curl web:81', 7, '', 'curl: (7) Failed to connect to web port 81 after 0 ms: Could not connect to server\n'],
+    ['curl peers:666', 28, '', expect.stringContaining('timed out (a NetworkPolicy drops it)')],
     ['curl -s nobody', 6, '', ''],
     ['nc -zv web 80', 0, '', 'web (10.96.0.7:80) open\n'],
     ['nc -z slow 80', 1, '', "nc: can't connect to remote host (10.96.0.8): Connection refused\n"],
@@ -59,11 +54,6 @@ describe('programs that speak to the simulated network', () => {
     expect(await run(command)).toEqual({ exitCode, stdout, stderr });
   });
 
-  it('resolve the pods of a headless Service by name', async () => {
-    expect(await run('wget -qO- web-0.peers.shop.svc.cluster.local')).toMatchObject({ exitCode: 0, stdout: 'web-0\n' });
-    expect(await run('nc -z web-1.peers 80')).toMatchObject({ exitCode: 1 });
-  });
-
   it.each([
     ['until nc -z web 80; do sleep 1; done', 0],
     ['until nc -z slow 80; do sleep 1; done', 'waiting'],
@@ -74,14 +64,7 @@ describe('programs that speak to the simulated network', () => {
     ['until [ "$(curl -so /dev/null -w %{http_code} web)" = 200 ]; do sleep 1; done', 0],
     ['curl -s --unix-socket /run/app.sock http://app/', 'healthy'],
   ])('in a wait loop: %s', async (script, outcome) => {
-    const pod = { hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
-    const known = [...services, service('kubernetes', '10.96.0.1', {})];
-    const shell = testShell({ network: new PodNetworkView(network, pod, () => known) });
+    const shell = testShell({ network: new PodNetworkView(network, pod, routing) });
     expect((await shell.run(['sh', '-c', script], 'task')).outcome).toBe(outcome);
-  });
-
-  it('find services of other namespaces by their longer names', async () => {
-    expect(await run('wget -qO- web', 'other')).toMatchObject({ exitCode: 1 });
-    expect(await run('wget -qO- web.shop', 'other')).toMatchObject({ exitCode: 0, stdout: 'web-0\n' });
   });
 });

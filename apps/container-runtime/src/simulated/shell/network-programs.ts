@@ -10,14 +10,15 @@ import { output } from './redirection.ts';
 import { type PrintStep, print, type Steps } from './shell-world.ts';
 
 /** Where a program wants to connect to, and who accepts. */
-type Connection = { readonly address: string; readonly peer: Peer | undefined } | undefined;
+type Connection =
+  | { readonly address: string; readonly peer: Peer | undefined; readonly isDropped: boolean }
+  | undefined;
 
 /** Programs that speak to the simulated network, with the output and the exit codes of busybox, and of curl. */
 export const networkPrograms: Readonly<Record<string, Program>> = {
   async *wget(argv, process) {
     const args = readArguments('wget', argv);
-    if (args.rest.some((address) => isLocal(address, process)))
-      return yield* really('wget', realWget(args, process), process);
+    if (await isLocal(args.rest, process)) return yield* really('wget', realWget(args, process), process);
     const { flags, values, rest } = args;
     const url = urlOf(rest[0] ?? '');
     const asked = (rest[0] ?? '').replace(/^\w+:\/\//, '').replace(/\/.*$/, '');
@@ -26,17 +27,15 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
     if (!connection) return yield* fail(`wget: bad address '${asked}'\n`, 1);
     if (!quiet) yield print(`Connecting to ${asked} (${connection.address}:${portOf(url)})\n`, 'stderr');
     if (connection.peer === undefined) {
-      return yield* fail(`wget: can't connect to remote host (${connection.address}): Connection refused\n`, 1);
+      return yield* fail(`wget: can't connect to remote host (${connection.address}): ${problemOf(connection)}\n`, 1);
     }
     const { status, body } = request(connection.peer, values.has('post-data') ? 'POST' : 'GET', url);
     if (status >= 400) return yield* fail(`wget: server returned error: HTTP/1.1 ${status}\n`, 1);
-    yield* saveDownload(body, args, process);
-    return 0;
+    return yield* saveDownload(body, args, process);
   },
   async *curl(argv, process) {
     const args = readArguments('curl', argv);
-    if (args.rest.some((address) => isLocal(address, process)))
-      return yield* really('curl', realCurl(args, process), process);
+    if (await isLocal(args.rest, process)) return yield* really('curl', realCurl(args, process), process);
     const { flags, values, rest } = args;
     const url = urlOf(rest[0] ?? '');
     const complains = !flags.has('s') || flags.has('S');
@@ -44,6 +43,8 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
     if (!connection) return yield* fail(complains ? `curl: (6) Could not resolve host: ${url.hostname}\n` : '', 6);
     if (connection.peer === undefined) {
       const where = `${url.hostname} port ${portOf(url)}`;
+      if (connection.isDropped)
+        return yield* fail(complains ? `curl: (28) Failed to connect to ${where}: ${problemOf(connection)}\n` : '', 28);
       return yield* fail(
         complains ? `curl: (7) Failed to connect to ${where} after 0 ms: Could not connect to server\n` : '',
         7,
@@ -53,7 +54,8 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
     const method = values.get('X') ?? (flags.has('I') ? 'HEAD' : sends ? 'POST' : 'GET');
     const { status, body } = request(connection.peer, method, url);
     const fails = flags.has('f') && status >= 400;
-    if (!fails) yield* output(flags.has('I') ? { ...body, madeUp: true } : body, values.get('o') ?? '-', process);
+    const shown = flags.has('I') ? { ...body, madeUp: true } : body;
+    if (!fails && (yield* output(shown, values.get('o') ?? '-', process)) !== 0) return 23;
     yield print((values.get('w') ?? '').replaceAll('%{http_code}', `${status}`).replaceAll('\\n', '\n'));
     return fails ? yield* fail(complains ? `curl: (22) The requested URL returned error: ${status}\n` : '', 22) : 0;
   },
@@ -61,7 +63,10 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
     const args = readArguments('nc', argv);
     if (
       !args.flags.has('l') &&
-      args.rest.some((host, at) => isLocal(`${host}:${Number.parseInt(args.rest[at + 1] ?? '', 10)}`, process))
+      (await isLocal(
+        args.rest.map((host, at) => `${host}:${Number.parseInt(args.rest[at + 1] ?? '', 10)}`),
+        process,
+      ))
     )
       return yield* really('nc', realNc(args, process), process);
     const { flags, rest } = args;
@@ -70,11 +75,11 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
       return 0;
     }
     const [host = '', port = ''] = rest;
-    const connection = connect(urlOf(`${host}:${port}`), process);
+    const connection = connect(urlOf(`${host}:${port}`), process, flags.has('u') ? 'UDP' : 'TCP');
     if (!connection) return yield* fail(`nc: bad address '${host}'\n`, 1);
     const { address, peer } = connection;
     if (peer === undefined)
-      return yield* fail(`nc: can't connect to remote host (${address}): Connection refused\n`, 1);
+      return yield* fail(`nc: can't connect to remote host (${address}): ${problemOf(connection)}\n`, 1);
     if (flags.has('v')) yield print(`${host} (${address}:${port}) open\n`, 'stderr');
     return 0;
   },
@@ -83,6 +88,7 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
     const resolvConf = new TextDecoder().decode(await process.world.files.read('/etc/resolv.conf'));
     const server = /^nameserver (\S+)/m.exec(resolvConf)?.[1] ?? '127.0.0.1';
     yield print(`Server:\t\t${server}\nAddress:\t${server}:53\n\n`);
+    await process.world.network.prepare(host);
     const addresses = process.world.network.resolve(host);
     if (addresses.length === 0) confirmUnreachable(host, process);
     if (addresses.length === 0) return yield* fail(`** server can't find ${host}: NXDOMAIN\n\n`, 1, 'stdout');
@@ -92,9 +98,12 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
   },
 };
 
-function isLocal(address: string, { world }: Process): boolean {
-  const url = parseUrl(address);
-  return url !== null && world.network.isLocal(url.hostname, portOf(url));
+async function isLocal(addresses: readonly string[], { world: { network } }: Process): Promise<boolean> {
+  for (const url of addresses.flatMap((address) => parseUrl(address) ?? [])) {
+    await network.prepare(url.hostname);
+    if (network.isLocal(url.hostname, portOf(url))) return true;
+  }
+  return false;
 }
 
 /** Runs a command that connects to a pod with a local binary. */
@@ -112,12 +121,21 @@ async function* really(program: string, steps: Steps, { run }: Process): Steps {
   return run.realStatus;
 }
 
-function connect(url: URL, process: Process): Connection {
+function connect(url: URL, process: Process, protocol?: 'TCP' | 'UDP'): Connection {
   const { network } = process.world;
   const [address] = network.resolve(url.hostname);
-  const peer = address === undefined ? undefined : network.connect(address, portOf(url));
+  const peer = address === undefined ? undefined : network.connect(address, portOf(url), protocol);
   if (peer === undefined) confirmUnreachable(url.hostname, process);
-  return address === undefined ? undefined : { address, peer };
+  else if (!peer.pod.respond?.({ method: 'GET', port: peer.port, path: url.pathname }))
+    process.world.noteAssumption?.(
+      `port ${peer.port} of the simulated pod ${peer.pod.hostname} answered, as all its ports do`,
+    );
+  if (address === undefined) return undefined;
+  return { address, peer, isDropped: !peer && network.isDropped(address, portOf(url)) };
+}
+
+function problemOf({ isDropped }: NonNullable<Connection>): string {
+  return isDropped ? 'Connection timed out (a NetworkPolicy drops it)' : 'Connection refused';
 }
 
 /** A host that is not simulated would probably be reachable in a real cluster. */

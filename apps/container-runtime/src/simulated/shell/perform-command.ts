@@ -10,6 +10,8 @@ export interface CommandIo {
   readonly until: AbortSignal;
   /** For how long it has run already: sleeps within that time are skipped. */
   readonly elapsed?: Milliseconds;
+  /** Called before each step that takes time, hence once the skipped sleeps are over. */
+  caughtUp?(): void;
 }
 
 /** A loop that has run for days would take long to catch up. */
@@ -40,7 +42,10 @@ export async function performCommand(
   return undefined;
 }
 
-async function performStep(step: ShellStep, { input, write, timers, until }: CommandIo): Promise<void> {
+async function performStep(step: ShellStep, { input, write, timers, caughtUp, ...io }: CommandIo): Promise<void> {
+  const until = step.do === 'sleep' && step.until ? AbortSignal.any([io.until, step.until]) : io.until;
+  if (step.do !== 'print') caughtUp?.();
+  if (until.aborted) return;
   if (step.do === 'echoInput') for await (const chunk of input ?? []) await write('stdout', chunk);
   else if (step.do === 'print') await (step.bytes.length > 0 ? write(step.to, step.bytes) : undefined);
   else if (step.do === 'await') await step.work({ input, until });

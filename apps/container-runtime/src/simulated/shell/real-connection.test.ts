@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CertificateAuthority } from '@orrery/certificates';
 import { PodNetworkView } from '../pod-network-view.ts';
 import { SimulatedNetwork } from '../simulated-network.ts';
-import { testShell } from './shell.fixture.ts';
+import { tableRouting, testShell } from './shell.fixture.ts';
 
 /** `/404` responds with that status, and `/302` redirects to `/`. The body repeats the request. */
 async function serve(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
@@ -36,18 +36,12 @@ const servers = {
 const portOf = (name: string) => (servers[name as keyof typeof servers].address() as AddressInfo).port;
 const withPorts = (script: string) => script.replace(/\b(HTTP|TLS|ECHO)\b/g, (name) => `${portOf(name)}`);
 
-const pod = { hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
+const pod = { name: 'client', hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
 const network = new SimulatedNetwork();
-for (const [ip, app] of [
-  [pod.ip, 'web'],
-  ['10.244.0.3', 'unready'],
-] as const) {
+for (const ip of [pod.ip, '10.244.0.3']) {
   network.join(ip, {
     ...pod,
-    labels: { app },
     answers: () => true,
-    isReady: () => app === 'web',
-    portNamed: (name) => (name in servers ? portOf(name) : undefined),
     async dial(port) {
       const socket = port === 81 ? connect(join(directory, 'closed')) : connect(port, '127.0.0.1');
       await once(socket, 'connect');
@@ -55,15 +49,15 @@ for (const [ip, app] of [
     },
   });
 }
-const ports = [
-  { port: 80, targetPort: 'HTTP' },
-  { port: 8443, targetPort: 'TLS' },
-];
-const services = ['web', 'unready'].map((app, at) => ({
-  metadata: { namespace: 'shop', name: app },
-  spec: { clusterIP: `10.96.0.${at + 7}`, selector: { app }, ports },
-}));
-const shell = testShell({ network: new PodNetworkView(network, pod, () => services) });
+const routing = tableRouting({
+  web: {
+    clusterIp: '10.96.0.7',
+    pod: pod.ip,
+    targetPort: (port) => ({ 80: portOf('HTTP'), 8443: portOf('TLS') })[port],
+  },
+  unready: { clusterIp: '10.96.0.8', pod: '10.244.0.3' },
+});
+const shell = testShell({ network: new PodNetworkView(network, pod, routing) });
 const run = (script: string, until?: AbortSignal) =>
   shell.run(['sh', '-c', `cd /config; ${withPorts(script)}`], 'task', until);
 let directory = '';

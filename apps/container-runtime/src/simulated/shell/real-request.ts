@@ -13,6 +13,7 @@ export class NotSupported extends Error {
 export async function* sendRequest(request: RealRequest, { world }: Process): AsyncGenerator<ShellStep, Exchange> {
   const { url } = request;
   if (!/^https?:$/.test(url.protocol)) throw new NotSupported(`the protocol ${url.protocol.slice(0, -1)}`);
+  await world.network.prepare(url.hostname);
   const [address] = world.network.resolve(url.hostname);
   if (address === undefined) return unreachable('resolve');
   const peer = world.network.connect(address, portOf(url));

@@ -2,7 +2,7 @@ import { depthMax, takeOptions } from './builtins.ts';
 import { runStatements } from './interpreter.ts';
 import { isEnv, isShell, isUtility, simulatedProgram } from './known-programs.ts';
 import { parseScript } from './parse-script.ts';
-import { type Process, pathOf } from './process.ts';
+import { fail, type Process, pathOf } from './process.ts';
 import { realGrep } from './real-grep.ts';
 import { ScriptRun } from './script-run.ts';
 import { type Executor, Shell, untilExit } from './shell.ts';
@@ -77,6 +77,9 @@ async function* runProgram(argv: readonly string[], caller: Process): Steps {
   const grep = hasRealOutput && /(^|bin\/)grep$/.test(program) && (await realGrep(args, process));
   if (grep) return yield* counted(grep, run);
   const script = program.includes('/') ? await readScript(program, process) : undefined;
+  const obstacle =
+    program.includes('/') && !world.local ? await obstacleTo(pathOf(program, process), world) : undefined;
+  if (obstacle) return yield* fail(`sh: ${program}: ${obstacle}\n`, obstacle === 'permission denied' ? 126 : 127);
   const [, interpreter] = /^#!\s*(?:\S*\/env\s+)?(\S+)/.exec(script ?? '') ?? [];
   if (interpreter !== undefined && isShell(interpreter)) return yield* runShell(argv, process);
   run.name(isUtility(program) ? 'utilities' : 'unknown');
@@ -87,6 +90,12 @@ async function* runProgram(argv: readonly string[], caller: Process): Steps {
   world.files.markUnknownWrites();
   yield unknownOutput;
   return 0;
+}
+
+/** Why the file certainly cannot be executed. */
+export async function obstacleTo(path: string, { files }: Pick<ShellWorld, 'files'>): Promise<string | undefined> {
+  if (await files.read(path)) return files.denies?.('execute', path) ? 'permission denied' : undefined;
+  return files.absence(path) === 'missing' && files.isReadOnly(path) ? 'no such file or directory' : undefined;
 }
 
 async function* runShell(args: readonly string[], process: Process): Steps {
@@ -100,6 +109,8 @@ async function* runShell(args: readonly string[], process: Process): Steps {
   const isInline = options.has('c');
   const text = isInline ? first : await readScript(first, process);
   if (text === undefined) throw new NotUnderstood(`the script ${first}`);
+  if (!isInline && process.world.files.denies?.('read', pathOf(first, process)))
+    return yield* fail(`sh: can't open '${first}': Permission denied\n`, 2);
   const shell = new Shell(executor, process, isInline ? (rest.length > 0 ? rest : ['sh']) : [first, ...rest]);
   shell.options = options;
   return yield* untilExit(runStatements(parseScript(text, process).commands, shell));

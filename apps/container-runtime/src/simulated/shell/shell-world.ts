@@ -1,6 +1,7 @@
 import type { Milliseconds } from '@orrery/runtime';
 import type { PodNetworkView } from '../pod-network-view.ts';
 import type { Process } from './process.ts';
+import type { Termination } from './termination.ts';
 
 /** What a simulated command sees of its container. */
 export interface ShellWorld {
@@ -9,10 +10,14 @@ export interface ShellWorld {
   /** Absolute. */
   readonly workingDir: string;
   readonly files: ShellFiles;
-  readonly network: Pick<PodNetworkView, 'ip' | 'resolve' | 'connect' | 'isSimulated' | 'isLocal'>;
+  readonly network: PodNetworkView;
   now(): Milliseconds;
   /** Called where the command's result rests on something that was not done. `gap` is a clause: `"kubectl" was not run`. */
   noteGap?(gap: string): void;
+  /** Called where it rests on what another pod's program would have done. */
+  noteAssumption?(assumption: string): void;
+  /** Only for the container's own command. */
+  readonly termination?: Termination;
   /** The result that a rule prescribes for a command, if any. */
   respond(argv: readonly string[]): CommandResponse | undefined;
   /** Only where the image is mapped. The exit code then always counts, and `NotUnderstood` reaches the caller. */
@@ -49,6 +54,9 @@ export interface ShellFiles {
   absence(path: string): Absence;
   /** False where the path is on a read-only mount. Throws `NotUnderstood` past the limits on files. */
   write(path: string, content: Uint8Array): Promise<boolean>;
+  isReadOnly(path: string): boolean;
+  /** Whether the mode of an existing file keeps the container's user from this. */
+  denies?(access: 'read' | 'execute', path: string): boolean;
   makeDirectory(path: string): void;
   remove(path: string): Promise<void>;
   /** A program whose effects are not simulated has written `path`; without it, any file that it could. */
@@ -59,7 +67,7 @@ export interface ShellFiles {
 export type ShellStep =
   /** `madeUp`: a placeholder, good for a log but not for a script's decisions. */
   | { readonly do: 'print'; readonly to: Stream; readonly bytes: Uint8Array; readonly madeUp?: boolean }
-  | { readonly do: 'sleep'; readonly duration: Milliseconds | 'forever' }
+  | { readonly do: 'sleep'; readonly duration: Milliseconds | 'forever'; readonly until?: AbortSignal | undefined }
   /** Real I/O, with a pod that runs a local binary. */
   | { readonly do: 'await'; work(io: AwaitedIo): Promise<void> }
   /** Copies stdin to stdout. */

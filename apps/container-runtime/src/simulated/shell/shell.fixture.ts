@@ -2,6 +2,7 @@ import { type ExecResponse, findExecResponse } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
 import { MemoryDisk } from '@orrery/runtime';
 import type { SandboxRecord } from '../../cri-service/records.ts';
+import type { ClusterRouting } from '../cluster-routing.ts';
 import { PodNetworkView } from '../pod-network-view.ts';
 import { SimulatedFiles } from '../simulated-files.ts';
 import { SimulatedNetwork } from '../simulated-network.ts';
@@ -19,18 +20,18 @@ export function testShell(options: { network?: PodNetworkView; responses?: reado
   const disk = new MemoryDisk();
   const sandbox = { ips: ['10.244.0.9'], config: { hostname: 'client', dnsConfig: { servers: ['10.96.0.10'] } } };
   const mounts = [mount('/config', 'configmap'), mount('/temp', 'empty-dir'), mount('/data', 'csi')];
-  const pod = { hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
+  const pod = { name: 'client', hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
   const world: ShellWorld = {
     env: { WHO: 'you', POD: 'db-12' },
     hostname: 'client',
     workingDir: '/',
     files: new SimulatedFiles(
-      mounts,
+      { mounts },
       sandbox as unknown as SandboxRecord,
       { disk, folder: '/node' },
       { hasUnknownWrites: false },
     ),
-    network: options.network ?? new PodNetworkView(new SimulatedNetwork(), pod, () => []),
+    network: options.network ?? new PodNetworkView(new SimulatedNetwork(), pod, undefined),
     now: () => 1_798_277_000_000,
     respond: (argv) => findExecResponse(options.responses ?? [], argv),
   };
@@ -53,5 +54,30 @@ export function testShell(options: { network?: PodNetworkView; responses?: reado
       }
       return result('waiting');
     },
+  };
+}
+
+interface TestService {
+  /** Absent: headless. */
+  readonly clusterIp?: string;
+  readonly pod?: string;
+  /** The pod's port for one of the Service's, where it is an endpoint. */
+  targetPort?(port: number): number | undefined;
+}
+
+/** Routes by a table of Services in the namespace `shop`. Port 666 is closed by a policy. */
+export function tableRouting(services: Readonly<Record<string, TestService>>): ClusterRouting {
+  const named = (host: string) => services[host.replace('.shop.svc.cluster.local', '')];
+  return {
+    synced: async () => {},
+    lookUp: (_, host) =>
+      host.endsWith('.org') ? 'foreign' : [named(host)?.clusterIp ?? named(host)?.pod ?? []].flat(),
+    route(_, target) {
+      const service = Object.values(services).find(({ clusterIp }) => clusterIp === target.ip);
+      const [ip, port] = [service?.pod, service?.targetPort?.(target.port)];
+      return service && { endpoints: ip && port ? [{ ...target, ip, port }] : [], isComplete: ip !== undefined };
+    },
+    members: (_, host) => [named(host)?.pod ?? []].flat(),
+    allows: (_, { port }) => port !== 666,
   };
 }

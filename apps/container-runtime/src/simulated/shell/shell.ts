@@ -40,6 +40,8 @@ export class Shell implements Process {
   /** How many conditions it is inside of; `set -e` applies only outside. */
   conditions = 0;
   status = 0;
+  /** What `trap` has set for SIGTERM. A subshell does not get the signal. */
+  onTermination: string | undefined;
 
   /** `parameters`: `$0`, `$1`, … */
   constructor(
@@ -69,6 +71,11 @@ export class Shell implements Process {
     if (name === 'PWD') return this.workingDir;
     if (!this.variables.has(name) && unpredictable.test(name)) throw new NotUnderstood(`$${name}`);
     return this.variables.get(name);
+  }
+
+  /** Aborts when a trap is due. */
+  get interruption(): AbortSignal | undefined {
+    return this.onTermination ? this.world.termination?.signal : undefined;
   }
 
   subshell(): Shell {

@@ -102,9 +102,9 @@ export async function* withRedirects(steps: Steps, redirects: readonly Redirecti
 async function* openInput(name: string, shell: Shell): AsyncGenerator<ShellStep, boolean> {
   const source = destinationOf(name, false, shell);
   shell.input = source === 'null' ? new Uint8Array() : await shell.world.files.read(pathOf(name, shell));
-  if (shell.input) return true;
-  confirmMissing(pathOf(name, shell), shell);
-  yield print(`sh: can't open ${name}: no such file\n`, 'stderr');
+  if (shell.input && !shell.world.files.denies?.('read', pathOf(name, shell))) return true;
+  if (!shell.input) confirmMissing(pathOf(name, shell), shell);
+  yield print(`sh: can't open ${name}: ${shell.input ? 'Permission denied' : 'no such file'}\n`, 'stderr');
   return false;
 }
 

@@ -26,7 +26,7 @@ export function emptyDirPlugin({ driver, folders }: VolumeTools): VolumePlugin {
 }
 
 /** The least of what volume, pod and node allow; 0 where none has a limit. */
-function memoryBytes({ pod, volume, allocatable }: VolumeOrder): number {
+export function memoryBytes({ pod, volume, allocatable }: VolumeOrder): number {
   const isLimited =
     pod.spec.resources?.limits?.memory ?? containersOf(pod).every(({ resources }) => resources?.limits?.memory);
   const ofPod = isLimited ? podSpecLimits(pod).get('memory')?.toString() : undefined;

@@ -2,7 +2,12 @@ import { createHash } from 'node:crypto';
 import type { Volume } from '@orrery/api/objects';
 import { holdTime, interned, SmallMap } from '@orrery/runtime';
 import type { PayloadFile } from '../volume-driver.ts';
+import { VolumeError } from '../volume-error.ts';
 import type { ReadyFolder, VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts';
+import { memoryBytes } from './empty-dir.ts';
+
+const pageBytes = 4096;
+const payloadBytesMax = 1024 * 1024;
 
 /** A source whose files the node writes. */
 export interface PayloadSource {
@@ -35,6 +40,7 @@ export function payloadPlugin(
   async function refresh(order: VolumeOrder): Promise<void> {
     const { pod, volume } = order;
     const files = await source.files(order);
+    if (source.inMemory && isTight(order)) checkFit(files, memoryBytes(order));
     const digest = digestOf(files);
     const ofPod = written.get(pod.metadata.uid) ?? new SmallMap<string, string>();
     if (ofPod.get(volume.name) === digest) return;
@@ -53,13 +59,28 @@ export function payloadPlugin(
       await refresh(order);
       return readyFolder(order);
     },
-    setUpEmpty: (order) => source.check?.(order)?.then(() => readyFolder(order)),
+    setUpEmpty: (order) => (isTight(order) ? undefined : source.check?.(order)?.then(() => readyFolder(order))),
     refresh,
     tearDown(podUid) {
       written.delete(podUid);
       source.forget?.(podUid);
     },
   };
+}
+
+/** Whether the pod's memory limit may be less than a payload, as one without a unit is. */
+function isTight(order: VolumeOrder): boolean {
+  return (
+    order.pod.spec.containers.every(({ resources }) => resources?.limits?.memory) &&
+    memoryBytes(order) < payloadBytesMax
+  );
+}
+
+/** Upstream keeps the files in a tmpfs of the pod's memory limit. */
+function checkFit(files: readonly PayloadFile[], limitBytes: number): void {
+  const pagesOf = (bytes: number) => Math.ceil(bytes / pageBytes);
+  if (limitBytes > 0 && files.reduce((sum, { data }) => sum + pagesOf(data.length), 0) > pagesOf(limitBytes))
+    throw new VolumeError(`no space left on device: the pod's memory limit is ${limitBytes} bytes`);
 }
 
 function digestOf(files: readonly PayloadFile[]): string {
