@@ -25,6 +25,10 @@ export class SandboxOnNetwork implements SimulatedPod {
     return allAnswer(this.running);
   }
 
+  hasOneProcess(): boolean {
+    return this.running.length === 1;
+  }
+
   respond(request: HttpRequest): ReturnType<typeof findHttpResponse> {
     return scriptedResponse(this.running, request);
   }

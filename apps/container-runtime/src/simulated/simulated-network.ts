@@ -7,6 +7,8 @@ export interface SimulatedPod {
   readonly uid?: string | undefined;
   /** Whether its containers run and are ready to serve. */
   answers(): boolean;
+  /** Whether only one of its containers runs. */
+  hasOneProcess?(): boolean;
   /** The response that a rule prescribes, if any. */
   respond?(request: HttpRequest): HttpResponse | undefined;
   /** Opens a real TCP connection. Only a pod that runs a local binary has it. */

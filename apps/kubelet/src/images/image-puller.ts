@@ -78,6 +78,7 @@ export class ImagePuller {
     if (policy === 'Never') {
       const message = `Container image "${container.image}" is not present with pull policy of Never`;
       this.events.containerEvent(pod, container.name, 'Warning', 'ErrImageNeverPull', message);
+      this.events.containerEvent(pod, container.name, 'Warning', 'Failed', 'Error: ErrImageNeverPull');
       return { kind: 'failed', reason: 'ErrImageNeverPull', message, retryAt: undefined };
     }
     if (pull?.outcome && 'error' in pull.outcome) {

@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod } from '@orrery/api/objects';
-import { asksForRestart, findContainer, initContainersOf, isSidecar } from './pod-shape.ts';
+import { asksForRestart, findContainer, initContainersOf, isSidecar, isTerminating } from './pod-shape.ts';
 
 export type PodPhase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 
@@ -69,4 +69,11 @@ function initializationState(pod: Pod, statuses: readonly ContainerStatus[]): 'd
     else if (!terminated && state !== 'failed') state = 'pending';
   }
   return state;
+}
+
+/** Whether the pod was deleted before all its containers had started. Upstream then changes its phase, and leaves its conditions. */
+export function endedWhilePending({ pod, main, init, ended }: PhaseInput): boolean {
+  if (!ended || !isTerminating(pod) || main.every(({ containerID }) => containerID)) return false;
+  const failed = failedInit(pod, init).filter(({ containerID }) => containerID);
+  return failed.length === 0 || comesBack(pod, failed);
 }

@@ -6,7 +6,7 @@ import { nodeAddresses, podAddresses } from './pod-addresses.ts';
 import { podLimits, podRequests } from './pod-amounts.ts';
 import { isOwnCondition, podConditions, type Resize } from './pod-conditions.ts';
 import type { PodFailure } from './pod-failure.ts';
-import { podPhase } from './pod-phase.ts';
+import { endedWhilePending, podPhase } from './pod-phase.ts';
 import { initContainersOf, isTerminalPhase } from './pod-shape.ts';
 import { qosClass } from './qos-class.ts';
 import { currentSandbox } from './runtime-pod.ts';
@@ -46,7 +46,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
     resize,
     failure,
     isRestartingAll,
-    phase,
+    phase: !failure && endedWhilePending({ pod, main, init, ended: input.ended }) ? 'Pending' : phase,
     main,
     init,
     initialized,
@@ -57,11 +57,13 @@ export function podStatus(input: PodStatusInput): PodStatus {
     (other) => !isOwnCondition(other) && !conditions.some(({ type }) => type === other.type),
   );
   const neverRan = failure !== undefined && runtime.containers.length === 0 && !pod.status.containerStatuses;
+  // A pod that the kubelet has rejected loses even PodScheduled.
+  const reported = [...conditions.filter(({ type }) => !neverRan || type === 'DisruptionTarget'), ...foreign];
   const text = failure ?? { reason: pod.status.reason, message: pod.status.message };
   return {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase,
-    conditions: [...conditions, ...foreign],
+    ...(reported.length > 0 && { conditions: reported }),
     ...(text.message ? { message: text.message } : {}),
     ...(text.reason ? { reason: text.reason } : {}),
     hostIP: input.nodeIp,

@@ -1,6 +1,6 @@
 import { awaited, type Milliseconds, type Task } from '@orrery/runtime';
 import { type KillAction, type PodAction, type PodPlan, planPod } from '../pod-lifecycle/plan-pod.ts';
-import { gracePeriodSeconds, podText } from '../pod-lifecycle/pod-shape.ts';
+import { asksForRestart, gracePeriodSeconds, podText } from '../pod-lifecycle/pod-shape.ts';
 import { reportedRuns } from '../pod-lifecycle/reported-runs.ts';
 import { currentSandbox, type RuntimePod, runningContainers } from '../pod-lifecycle/runtime-pod.ts';
 import type { ReadyVolumes } from '../volumes/volume-plugin.ts';
@@ -142,7 +142,12 @@ export class RunningSync {
     const { pod } = this.state;
     const probe = cause === 'startup' || cause === 'liveness' ? spec[`${cause}Probe`] : undefined;
     const grace = cause === 'restartAll' ? 0 : (probe?.terminationGracePeriodSeconds ?? gracePeriodSeconds(pod));
-    if (restarts) this.state.marks.set(container.id, 'replaced');
+    // Upstream restarts it within the same sync, unless a backoff is due. Then its exit code and the restart policy decide.
+    const backOff = probe && container.restartCount > 1 ? this.state.starts.backOffs.get(spec.name) : undefined;
+    const ranFor = this.context.host.clock.now() - container.startedAt;
+    const mayEnd = backOff !== undefined && backOff.delay > ranFor && !asksForRestart(pod, spec, 0);
+    if (mayEnd) this.tellBackOff(spec.name);
+    else if (restarts) this.state.marks.set(container.id, 'replaced');
     this.state.killer.kill({
       pod,
       spec,

@@ -28,7 +28,7 @@ const combined = '(combined)';
 /** More different messages than this within the interval become one combined event. */
 const similarMax = 10;
 const similarInterval: Milliseconds = 600_000;
-/** Events of one object: a burst, then one every five minutes. */
+/** Events of one object and type: a burst, then one every five minutes. */
 const burst = 25;
 const refillPerMs = 1 / 300_000;
 
@@ -78,7 +78,7 @@ export class EventCorrelator {
   /** `undefined` where the object has had too many events lately. */
   correlate(observation: Observation): EventWrite | undefined {
     const { object, at } = observation;
-    const key = objectId(object);
+    const key = observation.type === 'Warning' ? `${objectId(object)}\nWarning` : objectId(object);
     const subject = this.subjects.useOrCreate(key, () => ({ tokens: burst, at, groups: [], sent: [] }));
     if (!admit(subject, at)) return undefined;
     const group = groupOf(subject, observation);

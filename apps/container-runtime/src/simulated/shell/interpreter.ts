@@ -18,6 +18,7 @@ export async function* runStatements(statements: readonly Statement[], shell: Sh
   let status = 0;
   for (const { command, background } of statements) {
     if (background) {
+      shell.run.hasJobs = true;
       const job = untilExit(runNode(command, shell.subshell()));
       shell.jobs = [...shell.jobs.slice(1 - jobsMax), shell.world.local?.defer(job) ?? job];
     }

@@ -124,7 +124,8 @@ async function* really(program: string, steps: Steps, { run }: Process): Steps {
 function connect(url: URL, process: Process, protocol?: 'TCP' | 'UDP'): Connection {
   const { network } = process.world;
   const [address] = network.resolve(url.hostname);
-  const peer = address === undefined ? undefined : network.connect(address, portOf(url), protocol);
+  const found = address === undefined ? undefined : network.connect(address, portOf(url), protocol);
+  const peer = found && address === network.ip && isOnlyProcess(found, process) ? undefined : found;
   if (peer === undefined) confirmUnreachable(url.hostname, process);
   else if (!peer.pod.respond?.({ method: 'GET', port: peer.port, path: url.pathname }))
     process.world.noteAssumption?.(
@@ -132,6 +133,17 @@ function connect(url: URL, process: Process, protocol?: 'TCP' | 'UDP'): Connecti
     );
   if (address === undefined) return undefined;
   return { address, peer, isDropped: !peer && network.isDropped(address, portOf(url)) };
+}
+
+/** Nothing can listen in a pod where only this script runs. */
+function isOnlyProcess({ pod }: Peer, { world, run }: Process): boolean {
+  return (
+    world.termination !== undefined &&
+    !run.ranUnknown &&
+    !run.hasJobs &&
+    !world.network.isReplaying &&
+    pod.hasOneProcess?.() === true
+  );
 }
 
 function problemOf({ isDropped }: NonNullable<Connection>): string {

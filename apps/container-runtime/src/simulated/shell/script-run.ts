@@ -10,6 +10,8 @@ export class ScriptRun {
   names: 'simulated' | 'utilities' | 'unknown' = 'simulated';
   /** A program that may be a server was started. */
   ranUnknown = false;
+  /** A command was put into the background. */
+  hasJobs = false;
   /** A condition has decided what runs. */
   branched = false;
   /** How often a result was assumed. */
