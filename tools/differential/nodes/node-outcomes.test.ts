@@ -1,0 +1,48 @@
+import { expect, it } from '@jest/globals';
+import { share } from '../../test/rotation.ts';
+import { readRecord } from '../controllers/record.ts';
+import { verdictOf } from './compare/verdict.ts';
+import { recorded } from './recorded.ts';
+import { generateScenarios } from './scenarios/scenarios.ts';
+import { batchSize } from './sides/run-stages.ts';
+import { runSimulated } from './sides/simulated-side.ts';
+
+const record = readRecord(recorded.file);
+const all = generateScenarios(recorded.seed, recorded.count);
+/** These run with every seed. */
+const constant = [
+  'liveness port name unknown',
+  'targetPort name unknown',
+  'targetPort number wrong',
+  'waits for a missing Service',
+  'all ingress denied',
+  'egress without DNS',
+  'write to a read-only root',
+  'Secret only for root',
+  'memory without a unit',
+  'loop ignores SIGTERM',
+].flatMap((mistake) => all.find(({ name }) => name.includes(mistake)) ?? []);
+const chosen = [...new Set([...constant, ...share(all, 10, 'nodes')])];
+const batches = [...Map.groupBy(chosen, (_, index) => Math.floor(index / batchSize))];
+
+it('the record has every scenario (run `npm run differential:nodes -- --record`)', () => {
+  expect(Object.keys(record)).toEqual(all.map(({ name }) => name));
+  expect(constant).toHaveLength(10);
+});
+
+it.each(batches)(
+  "simulated pods end as upstream's did, or say that they cannot know: batch %d",
+  async (_, scenarios) => {
+    const observations = await runSimulated(scenarios);
+    const verdicts = scenarios.map(({ name, needsImage }) => {
+      const [expected = [], observed = []] = [record[name], observations[name]];
+      const verdict = verdictOf({ needsImage }, expected, observed);
+      const unreported = observed.map((one) => ({ ...one, events: [] }));
+      if (verdict.kind === 'cannot judge')
+        expect(verdictOf({ needsImage }, expected, unreported).kind).not.toBe('cannot judge');
+      return { name, ...verdict };
+    });
+    expect(verdicts.filter(({ kind }) => kind !== 'same' && kind !== 'cannot judge')).toEqual([]);
+  },
+  180_000,
+);
