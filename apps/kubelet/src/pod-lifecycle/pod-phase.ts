@@ -73,7 +73,7 @@ function initializationState(pod: Pod, statuses: readonly ContainerStatus[]): 'd
 
 /** Whether the pod was deleted before all its containers had started. Upstream then changes its phase, and leaves its conditions. */
 export function endedWhilePending({ pod, main, init, ended }: PhaseInput): boolean {
-  if (!ended || !isTerminating(pod) || main.every(({ containerID }) => containerID)) return false;
+  if (!ended || !isTerminating(pod) || pod.status.reason || main.every(({ containerID }) => containerID)) return false;
   const failed = failedInit(pod, init).filter(({ containerID }) => containerID);
   return failed.length === 0 || comesBack(pod, failed);
 }

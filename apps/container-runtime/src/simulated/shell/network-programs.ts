@@ -137,13 +137,9 @@ function connect(url: URL, process: Process, protocol?: 'TCP' | 'UDP'): Connecti
 
 /** Nothing can listen in a pod where only this script runs. */
 function isOnlyProcess({ pod }: Peer, { world, run }: Process): boolean {
-  return (
-    world.termination !== undefined &&
-    !run.ranUnknown &&
-    !run.hasJobs &&
-    !world.network.isReplaying &&
-    pod.hasOneProcess?.() === true
-  );
+  // After a restore the pod's other containers may be yet to resume, which only a script that checks can wait for.
+  if (world.network.isReplaying && !run.branched) return false;
+  return world.termination !== undefined && !run.ranUnknown && !run.hasJobs && pod.hasOneProcess?.() === true;
 }
 
 function problemOf({ isDropped }: NonNullable<Connection>): string {
