@@ -1,7 +1,6 @@
 /** How simulated containers are scripted: shared by the API server, the kubelet and the container runtime. */
 
 export * from './simulation/applied-rules.ts';
-export * from './simulation/cert-manager-image.ts';
 export * from './simulation/container-script.ts';
 export * from './simulation/control-kinds.ts';
 export * from './simulation/file-access.ts';
@@ -12,4 +11,5 @@ export * from './simulation/rule-definition.ts';
 export * from './simulation/run-check.ts';
 export * from './simulation/scripted-responses.ts';
 export * from './simulation/simulation-annotations.ts';
+export * from './simulation/stand-ins.ts';
 export * from './simulation/wildcard.ts';

@@ -80,7 +80,7 @@ export function restoresAsForks(seeds: readonly number[]): void {
 function podOf(name: string, { main, init, restartPolicy, annotations }: Record<string, unknown>) {
   const container = (containerName: string, fields: unknown) => ({
     name: containerName,
-    image: 'app',
+    image: 'docker.io/app',
     volumeMounts,
     ...Object(fields),
   });

@@ -26,7 +26,6 @@ import { ObjectStore } from '../registry/object-store.ts';
 import { OperatorAdmission } from '../simulated-pods/operator-admission.ts';
 import { PodRuleAdmission } from '../simulated-pods/pod-rule-admission.ts';
 import { PodRules } from '../simulated-pods/pod-rules.ts';
-import { StandInAdmission } from '../simulated-pods/stand-in-admission.ts';
 import { ObjectLeases } from '../storage/object-leases.ts';
 import { AuthorizationModule } from './authorization.module.ts';
 import { SERVER_CONFIG } from './server-config.ts';
@@ -122,9 +121,7 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
           ...selectPlugins(plugins, config.admission, release),
           // Last: webhooks may have changed images and labels.
           ...(podRules ? [new PodRuleAdmission(podRules, cache, host.clock)] : []),
-          ...(config.marksOperators
-            ? [new OperatorAdmission(rbac, ResourceTable.ofAnyVersion(release)), new StandInAdmission()]
-            : []),
+          ...(config.marksOperators ? [new OperatorAdmission(rbac, ResourceTable.ofAnyVersion(release))] : []),
         ]);
       },
     ),

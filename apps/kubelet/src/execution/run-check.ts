@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { operatorAnnotation, type RunCheck, scriptValues, standInAnnotation } from '@orrery/api/simulation';
+import { hasStandIn, operatorAnnotation, type RunCheck, scriptValues } from '@orrery/api/simulation';
 import type { RunChecks } from '@orrery/service';
 import { isTaskPod, runsToCompletion } from '../pod-workers/container-config.ts';
 
@@ -18,10 +18,6 @@ export function runCheckOf(runChecks: RunChecks, pod: Pod, container: Container)
 }
 
 /** A rule allows the container to be simulated, or a controller does its work. */
-export function isExempt({ metadata: { annotations } }: Pod, { name }: Container): boolean {
-  if (!annotations) return false;
-  return (
-    annotations[standInAnnotation]?.split(',').includes(name) ||
-    scriptValues(name, annotations)('allow-simulated') === 'true'
-  );
+export function isExempt({ metadata: { annotations = {} } }: Pod, { name, image }: Container): boolean {
+  return hasStandIn(image) || scriptValues(name, annotations)('allow-simulated') === 'true';
 }

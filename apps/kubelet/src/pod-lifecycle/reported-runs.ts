@@ -24,7 +24,7 @@ export function reportedRuns(pod: Pod): ReportedRun[] {
       const times = timesOf(one);
       if (!spec || !id || !times || restartCount < age) return [];
       // A spec whose image has just changed still restarts the container.
-      const container = image && !image.includes(spec.image ?? '') ? { ...spec, image } : spec;
+      const container = image && !image.includes(withoutDockerHub(spec.image)) ? { ...spec, image } : spec;
       return { container, restartCount: restartCount - age, id, imageRef, ...times };
     });
     return runs.reverse();
@@ -41,6 +41,11 @@ export function runsAsReported(pod: Pod, runtime: RuntimePod): boolean {
     runs.every((run) => runtime.containers.some(({ id }) => id === run.id)) &&
     runtime.containers.every(({ id, state }) => isReported(id, state === 'exited'))
   );
+}
+
+/** A status has `docker.io/library/nginx` for a spec's `docker.io/nginx`. */
+function withoutDockerHub(image = ''): string {
+  return image.replace(/^(index\.)?docker\.io\//, '');
 }
 
 function timesOf({ running, terminated }: ContainerState): Pick<ResumedContainer, 'startedAt' | 'exit'> | undefined {

@@ -15,9 +15,6 @@ export const notVerifiedReason = 'NotVerified';
 /** The reason of the Normal event that any other simulated container gets. */
 export const simulatedReason = 'Simulated';
 
-/** The API server writes the names of the containers whose work a controller of Orrery does here, with commas. */
-export const standInAnnotation = `${simulationPrefix}stand-in`;
-
 /** Key of a container's CRI annotations, with its image as the value: an `exec` that did not run fails. */
 export const strictExecKey = 'orrery.dev/strict-exec';
 

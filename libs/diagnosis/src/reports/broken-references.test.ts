@@ -50,6 +50,7 @@ const binding = {
 
 it.each([
   [[], []],
+  [[], [{ ...workload('Job'), status: { completionTime: '2030-01-01T00:00:00Z' } }]],
   [['UndeclaredTargetPort'], [service(81)]],
   [['BlockedByNetworkPolicy'], [policy({ policyTypes: ['Ingress'] })]],
   [['NoClusterDns'], [policy({ policyTypes: ['Egress'] })]],

@@ -50,7 +50,7 @@ function trafficNotes({ metadata, spec }: Service, view: ClusterView): Finding[]
     .map((field) => note('LocalTraffic', `has the ${field} Local, so nodes without one of its pods drop that traffic`));
   const selected =
     Object.keys(spec.selector ?? {}).length > 0
-      ? selectedWorkloads(view, metadata.namespace, labelSetMatcher(spec.selector))
+      ? selectedWorkloads(view, metadata.namespace, labelSetMatcher(spec.selector)).filter((one) => !hasFinished(one))
       : [];
   if (selected.length > 1)
     notes.push(
@@ -60,6 +60,12 @@ function trafficNotes({ metadata, spec }: Service, view: ClusterView): Finding[]
   if (proxies.length > 0)
     notes.push(note('ProxyStopped', `is not kept up to date by the stopped ${listText(proxies)}`));
   return notes;
+}
+
+/** A Helm test often has its chart's labels, and stays after it has run. */
+function hasFinished(workload: ApiObject): boolean {
+  const { phase, completionTime } = Object((workload as Pod).status);
+  return phase === 'Succeeded' || phase === 'Failed' || completionTime !== undefined;
 }
 
 function policyNotes(policy: NetworkPolicy, view: ClusterView): Finding[] {
