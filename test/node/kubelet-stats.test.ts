@@ -83,9 +83,9 @@ describe('a node tells what its pods use [ordered]', () => {
     const container =
       /^container_cpu_usage_seconds_total\{container="web",id="(\S+)",image="(\S+)",name="(\w+)",namespace="default",pod="busy",cpu="total"\} /m;
     const [, id = '', image, name = ''] = container.exec(text) ?? [];
-    expect(image).toBe('hello:1');
+    expect(image).toBe('docker.io/library/hello:1');
     expect(id).toMatch(new RegExp(`/kubepods/pod[-\\w]+/${name}$`));
-    const labels = `{container="web",id="${id}",image="hello:1",name="${name}",namespace="default",pod="busy"}`;
+    const labels = `{container="web",id="${id}",image="docker.io/library/hello:1",name="${name}",namespace="default",pod="busy"}`;
     expect(valueIn(text, `container_memory_working_set_bytes${labels}`)).toBe(20 * mebibyte);
     expect(valueIn(text, `container_spec_memory_limit_bytes${labels}`)).toBe(64 * mebibyte);
     expect(valueIn(text, `container_spec_cpu_quota${labels}`)).toBe(50_000);

@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { SeededRandom } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
+import { closingAfterEach } from '../../support/closing-after-each.ts';
 
 const sh = (script: string) => ({ command: ['sh', '-ec', script] });
 const volumeMounts = [{ name: 'work', mountPath: '/work' }];
@@ -48,9 +49,10 @@ const detours: Record<string, (cluster: TestCluster) => Promise<unknown>> = {
 };
 
 export function restoresAsForks(seeds: readonly number[]): void {
+  const closing = closingAfterEach();
   it.each(seeds)('a restore ends as a fork of its snapshot does, with seed %d', async (seed) => {
     const random = new SeededRandom(seed);
-    await using cluster = await startCluster({ nodes: 2, seed, skipIdle: true });
+    const cluster = await closing(startCluster({ nodes: 2, seed, skipIdle: true }));
     await cluster.apply({
       apiVersion: 'v1',
       kind: 'Service',
@@ -61,7 +63,7 @@ export function restoresAsForks(seeds: readonly number[]): void {
     // Between the moments at which something happens in a pod.
     await cluster.clock.advance(`${15 + 10 * random.integer(14)}s`);
     const snapshot = await cluster.snapshot();
-    await using fork = await startCluster({ from: snapshot, skipIdle: true });
+    const fork = await closing(startCluster({ from: snapshot, skipIdle: true }));
     const expected = await futureOf(fork);
     expect(expected[0]).toMatchObject({ sleeper: { phase: 'Running' }, prepared: { restartCount: 0, log: 'ok\n' } });
     expect(expected.at(-1)).toMatchObject({
