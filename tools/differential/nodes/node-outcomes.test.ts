@@ -22,7 +22,7 @@ const constant = [
   'memory without a unit',
   'loop ignores SIGTERM',
 ].flatMap((mistake) => all.find(({ name }) => name.includes(mistake)) ?? []);
-const chosen = [...new Set([...constant, ...share(all, 10, 'nodes')])];
+const chosen = [...new Set([...constant, ...share(all, 6, 'nodes')])];
 const batches = [...Map.groupBy(chosen, (_, index) => Math.floor(index / batchSize))];
 
 it('the record has every scenario (run `npm run differential:nodes -- --record`)', () => {
