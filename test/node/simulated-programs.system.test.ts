@@ -75,7 +75,7 @@ describe('programs that a simulated node does not know', () => {
     const data = { 'run.sh': '#!/bin/sh\ncat /temp/reason > /dev/termination-log\nexit 7\n' };
     await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'scripts' }, data });
     const volumes = [
-      { name: 'scripts', configMap: { name: 'scripts' } },
+      { name: 'scripts', configMap: { name: 'scripts', defaultMode: 0o755 } },
       { name: 'temp', emptyDir: {} },
     ];
     const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
@@ -93,7 +93,8 @@ describe('programs that a simulated node does not know', () => {
     await create('marker', { command, livenessProbe: exec('cat', '/tmp/healthy') });
     await cluster.time.advance('25s');
     expect(await statusOf('marker')).toMatchObject({ restartCount: 0 });
-    await cluster.time.advance('25s');
+    // The script ignores SIGTERM, so its grace period passes too.
+    await cluster.time.advance('55s');
     expect(await statusOf('marker')).toMatchObject({ restartCount: 1 });
   });
 });

@@ -22,7 +22,10 @@ export const deploymentCommands: readonly Command[] = [
     operands: ['DIR'],
     summary: 'write keys and manifests that deploy each service separately, on Kubernetes or Docker',
     examples: ['orrery deployment write inner --topology ha --registry registry.example/team'],
-    flags: deploymentFlags,
+    flags: {
+      ...deploymentFlags,
+      service: { value: 'FILE', multiple: true, about: 'your own service; needs npm run deployment in a checkout' },
+    },
     run: async (call) => (await deployment()).write(call),
   }),
   command({
