@@ -102,7 +102,7 @@ describe('a static pod', () => {
 
   it('follows its file', async () => {
     write('hello:2');
-    expect(await container()).toMatchObject({ image: 'hello:2', ready: true, restartCount: 0 });
+    expect(await container()).toMatchObject({ image: 'docker.io/library/hello:2', ready: true, restartCount: 0 });
     rmSync(`${folder}/web.yaml`);
     await cluster.time.advance('5s');
     expect(await pods.get('web-node-1')).toBeUndefined();
