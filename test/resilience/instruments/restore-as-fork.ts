@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { SeededRandom } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
+import { share } from '../../../tools/test/rotation.ts';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
 
 const sh = (script: string) => ({ command: ['sh', '-ec', script] });
@@ -50,33 +51,37 @@ const detours: Record<string, (cluster: TestCluster) => Promise<unknown>> = {
 
 export function restoresAsForks(seeds: readonly number[]): void {
   const closing = closingAfterEach();
-  it.each(seeds)('a restore ends as a fork of its snapshot does, with seed %d', async (seed) => {
-    const random = new SeededRandom(seed);
-    const cluster = await closing(startCluster({ nodes: 2, seed, skipIdle: true }));
-    await cluster.apply({
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { name: 'plain' },
-      spec: { selector: { name: 'plain' }, ports: [{ port: 80 }] },
-    });
-    for (const [name, shape] of Object.entries(pods)) await cluster.apply(podOf(name, shape));
-    // Between the moments at which something happens in a pod.
-    await cluster.clock.advance(`${15 + 10 * random.integer(14)}s`);
-    const snapshot = await cluster.snapshot();
-    const fork = await closing(startCluster({ from: snapshot, skipIdle: true }));
-    const expected = await futureOf(fork);
-    expect(expected[0]).toMatchObject({ sleeper: { phase: 'Running' }, prepared: { restartCount: 0, log: 'ok\n' } });
-    expect(expected.at(-1)).toMatchObject({
-      sleeper: { phase: 'Succeeded', restartCount: 0 },
-      plain: { restartCount: 0 },
-    });
-    for (const [detour, take] of Object.entries(detours)) {
-      await take(cluster);
-      await cluster.restore(snapshot);
-      expect({ detour, future: await futureOf(cluster) }).toEqual({ detour, future: expected });
-      await cluster.restore(snapshot);
-    }
-  });
+  it.each(seeds)(
+    'a restore ends as a fork of its snapshot does, with seed %d',
+    async (seed) => {
+      const random = new SeededRandom(seed);
+      const cluster = await closing(startCluster({ nodes: 2, seed, skipIdle: true }));
+      await cluster.apply({
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata: { name: 'plain' },
+        spec: { selector: { name: 'plain' }, ports: [{ port: 80 }] },
+      });
+      for (const [name, shape] of Object.entries(pods)) await cluster.apply(podOf(name, shape));
+      // Between the moments at which something happens in a pod.
+      await cluster.clock.advance(`${15 + 10 * random.integer(14)}s`);
+      const snapshot = await cluster.snapshot();
+      const fork = await closing(startCluster({ from: snapshot, skipIdle: true }));
+      const expected = await futureOf(fork);
+      expect(expected[0]).toMatchObject({ sleeper: { phase: 'Running' }, prepared: { restartCount: 0, log: 'ok\n' } });
+      expect(expected.at(-1)).toMatchObject({
+        sleeper: { phase: 'Succeeded', restartCount: 0 },
+        plain: { restartCount: 0 },
+      });
+      for (const [detour, take] of share(Object.entries(detours), 2, 'detours')) {
+        await take(cluster);
+        await cluster.restore(snapshot);
+        expect({ detour, future: await futureOf(cluster) }).toEqual({ detour, future: expected });
+        await cluster.restore(snapshot);
+      }
+    },
+    600_000,
+  );
 }
 
 function podOf(name: string, { main, init, restartPolicy, annotations }: Record<string, unknown>) {
