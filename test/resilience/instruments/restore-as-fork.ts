@@ -6,16 +6,16 @@ import { share } from '../../../tools/test/rotation.ts';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
 
 const sh = (script: string) => ({ command: ['sh', '-ec', script] });
-const volumeMounts = [{ name: 'work', mountPath: '/work' }];
+const volumeMounts = [{ name: 'data', mountPath: '/data' }];
 
 /** Each keeps state that its status does not show. */
 const pods = {
   plain: {},
   sleeper: { main: sh('sleep 360; echo done'), restartPolicy: 'Never' },
-  counter: { main: sh('while true; do printf x >> /work/n; echo "$(cat /work/n)"; sleep 50; done') },
+  counter: { main: sh('while true; do printf x >> /data/n; echo "$(cat /data/n)"; sleep 50; done') },
   prepared: {
-    init: sh('until nc -z plain 80; do sleep 1; done; echo ok >> /work/a'),
-    main: sh('cat /work/a; nc -z plain 80; sleep 1d'),
+    init: sh('until nc -z plain 80; do sleep 1; done; echo ok >> /data/a'),
+    main: sh('cat /data/a; nc -z plain 80; sleep 1d'),
   },
   crashing: { main: sh('sleep 70; exit 1') },
   timed: { annotations: { 'simulation.orrery.dev/main.exit-after': '5m' } },
@@ -93,7 +93,7 @@ function podOf(name: string, { main, init, restartPolicy, annotations }: Record<
   });
   const spec = {
     restartPolicy,
-    volumes: [{ name: 'work', emptyDir: {} }],
+    volumes: [{ name: 'data', emptyDir: {} }],
     initContainers: init ? [container('init', init)] : [],
     containers: [container('main', main)],
   };

@@ -16,9 +16,9 @@ mounted settings:
   volume: {name: settings, configMap: {name: settings}}
   first: cat /settings/MODE
 prepared file:
-  volume: {name: work, emptyDir: {}}
-  init: {name: prepare, run: echo ready > /work/state}
-  first: cat /work/state
+  volume: {name: staged, emptyDir: {}}
+  init: {name: prepare, run: echo ready > /staged/state}
+  first: cat /staged/state
 sidecar:
   init: {name: proxy, restartPolicy: Always, run: "trap 'exit 0' TERM; sleep 9999 & wait"}
 limits:
