@@ -208,7 +208,8 @@ describe('a cluster', () => {
     const readinessProbe = { exec: { command: ['pg_isready'] } };
     await pods.create('db');
     await pods.create('allowed', {}, {}, script({ 'web.allow-simulated': 'true' }));
-    await pods.create('other', { image: 'tool', command: ['/no/such/program', '-v'] }, once, helmTest);
+    await pods.create('other', { command: ['/no/such/program'] }, once, helmTest);
+    await pods.create('renamed', { image: 'tool', command: ['/app', '-v'] }, once, helmTest);
     await pods.create('probed', { image: 'tool', args: ['-e', 'setInterval(() => {}, 1000)'], readinessProbe });
     for (const name of ['db', 'allowed']) await until(name, 'Running');
     expect(await execInPod(strict, 'db', 'web', ['psql'])).toEqual({
@@ -224,6 +225,8 @@ describe('a cluster', () => {
     expect(problems.map(({ diagnosis }) => diagnosis.sentence)).toContain(
       `Pod other has failed: container web did not run: ${message}`,
     );
+    await until('renamed', 'Succeeded');
+    await strict.waitForAll(Event, (all) => all.some(({ reason }) => reason === 'NotVerified'));
     const events = await strict.informer(Event);
     const isFailure = (event: Event | undefined) =>
       /Readiness probe failed.*pg_isready did not run/.test(event?.message ?? '');

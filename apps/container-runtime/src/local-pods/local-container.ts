@@ -1,11 +1,5 @@
 import type { Duplex } from 'node:stream';
-import {
-  notRunReason,
-  notVerifiedReason,
-  readRunCheck,
-  replacedProgramMessage,
-  strictExecKey,
-} from '@orrery/api/simulation';
+import { notVerifiedReason, readRunCheck, replacedProgramMessage, strictExecKey } from '@orrery/api/simulation';
 import { runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { type Host, holdTime, type InterfaceCounters, type Milliseconds } from '@orrery/runtime';
@@ -178,8 +172,7 @@ export class LocalContainer implements LocalProcess {
       .then(() => this.main.process?.exited)
       .then(() => 137);
     const replaced = this.replacedProgram;
-    if (replaced?.isStrict) output.notify(replaced.message);
-    const status = replaced?.isStrict ? notFound : await Promise.race([this.main.perform(argv), killed]);
+    const status = await Promise.race([this.main.perform(argv), killed]);
     const skipped = status === 0 && this.main.skipped;
     const message = skipped ? `the command counts as failed, because ${skipped} did not run` : '';
     if (skipped) output.notify(message);
@@ -192,18 +185,17 @@ export class LocalContainer implements LocalProcess {
       message,
       reason: exitCode === 0 ? 'Completed' : 'Error',
       finishedAt: nowNanoseconds(this.host),
-      ...(replaced?.isStrict && { reason: notRunReason, message: replaced.message }),
-      ...(replaced && exitCode === 0 && { reason: notVerifiedReason, message: replaced.message }),
+      ...(replaced && exitCode === 0 && { reason: notVerifiedReason, message: replaced }),
     };
     void Promise.all([output.flush(), this.isShutDown && this.signalled.promise]).then(() => this.exit.resolve(exit));
   }
 
-  /** Of a Job or hook that asks for a program which the mapping does not provide. */
-  private get replacedProgram(): { readonly isStrict: boolean; readonly message: string } | undefined {
+  /** The warning for a Job or hook whose command has another name than the binary. It may be the same program, so it never fails. */
+  private get replacedProgram(): string | undefined {
     const { config, replaces, names } = this.parts;
     const check = readRunCheck(config.annotations);
     if (!check || replaces === undefined) return undefined;
-    return { isStrict: check.isStrict, message: replacedProgramMessage(check, replaces, names[0] ?? '') };
+    return replacedProgramMessage(replaces, names[0] ?? '');
   }
 
   /** A real process needs real time. */

@@ -36,9 +36,8 @@ export function skippedExecMessage(image: string, gap: string): string {
 }
 
 /** For a mapped image whose binary has another name than the container's command. */
-export function replacedProgramMessage({ isStrict }: RunCheck, program: string, binary: string): string {
-  const verdict = isStrict ? '--run-strict fails this container' : 'This container may not have done its work';
-  return `${verdict}: ${JSON.stringify(program)} was not run, because its image is mapped to ${JSON.stringify(binary)}. If that is the same program, give it the same name, or set allowSimulated: true in a SimulatedPodRule. Otherwise use --containers runc.`;
+export function replacedProgramMessage(program: string, binary: string): string {
+  return `This container may not have done its work: ${JSON.stringify(program)} was not run, because its image is mapped to ${JSON.stringify(binary)}. If that is the same program, give it the same name, or set allowSimulated: true in a SimulatedPodRule. Otherwise use --containers runc.`;
 }
 
 /** Users rely on this container's work, so it must not pass silently where that is only simulated. */
