@@ -210,6 +210,9 @@ describe('a cluster', () => {
     await pods.create('allowed', {}, {}, script({ 'web.allow-simulated': 'true' }));
     await pods.create('other', { command: ['/no/such/program'] }, once, helmTest);
     await pods.create('renamed', { image: 'tool', command: ['/app', '-v'] }, once, helmTest);
+    await strict.simulate({ match: { name: 'exact-*' }, requireProgram: true });
+    await pods.create('exact-other', { image: 'tool', command: ['/app', '-v'] }, once);
+    await pods.create('exact-same', { image: 'tool', command: ['/bin/node', '-v'] }, once);
     await pods.create('probed', { image: 'tool', args: ['-e', 'setInterval(() => {}, 1000)'], readinessProbe });
     for (const name of ['db', 'allowed']) await until(name, 'Running');
     expect(await execInPod(strict, 'db', 'web', ['psql'])).toEqual({
@@ -225,7 +228,11 @@ describe('a cluster', () => {
     expect(problems.map(({ diagnosis }) => diagnosis.sentence)).toContain(
       `Pod other has failed: container web did not run: ${message}`,
     );
-    await until('renamed', 'Succeeded');
+    for (const name of ['renamed', 'exact-same']) await until(name, 'Succeeded');
+    expect((await until('exact-other', 'Failed'))?.status.containerStatuses?.[0]?.state?.terminated).toMatchObject({
+      exitCode: 127,
+      message: expect.stringContaining('"/app" was not found'),
+    });
     await strict.waitForAll(Event, (all) => all.some(({ reason }) => reason === 'NotVerified'));
     const events = await strict.informer(Event);
     const isFailure = (event: Event | undefined) =>

@@ -1,5 +1,12 @@
 import type { Duplex } from 'node:stream';
-import { notVerifiedReason, readRunCheck, replacedProgramMessage, strictExecKey } from '@orrery/api/simulation';
+import {
+  missingProgramMessage,
+  notVerifiedReason,
+  readRunCheck,
+  replacedProgramMessage,
+  requireProgramKey,
+  strictExecKey,
+} from '@orrery/api/simulation';
 import { runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { type Host, holdTime, type InterfaceCounters, type Milliseconds } from '@orrery/runtime';
@@ -172,10 +179,11 @@ export class LocalContainer implements LocalProcess {
       .then(() => this.main.process?.exited)
       .then(() => 137);
     const replaced = this.replacedProgram;
-    const status = await Promise.race([this.main.perform(argv), killed]);
+    const missing = this.missingProgram;
+    const status = missing ? notFound : await Promise.race([this.main.perform(argv), killed]);
     const skipped = status === 0 && this.main.skipped;
-    const message = skipped ? `the command counts as failed, because ${skipped} did not run` : '';
-    if (skipped) output.notify(message);
+    const message = skipped ? `the command counts as failed, because ${skipped} did not run` : missing;
+    if (message) output.notify(message);
     const exitCode = skipped ? notFound : status;
     this.over.abort();
     this.input?.end();
@@ -190,7 +198,12 @@ export class LocalContainer implements LocalProcess {
     void Promise.all([output.flush(), this.isShutDown && this.signalled.promise]).then(() => this.exit.resolve(exit));
   }
 
-  /** The warning for a Job or hook whose command has another name than the binary. It may be the same program, so it never fails. */
+  private get missingProgram(): string {
+    const { config, replaces, names } = this.parts;
+    return replaces && config.annotations[requireProgramKey] ? missingProgramMessage(replaces, names[0] ?? '') : '';
+  }
+
+  /** The warning for a Job or hook whose command has another name than the binary. It may be the same program. */
   private get replacedProgram(): string | undefined {
     const { config, replaces, names } = this.parts;
     const check = readRunCheck(config.annotations);

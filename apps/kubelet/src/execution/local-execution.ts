@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import type { RunCheck } from '@orrery/api/simulation';
+import { type RunCheck, requireProgramKey, scriptValues } from '@orrery/api/simulation';
 import type { Milliseconds } from '@orrery/runtime';
 import type { LocalPodAccess } from '@orrery/service';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
@@ -25,6 +25,12 @@ export class LocalExecution extends SimulatedExecution {
     // A process starts no faster when the cluster's clock is advanced, and does not stop when it is paused.
     const time = this.context.host.real ?? this.context.host;
     return { time, startedAt: time.clock.now(), isRebuilt: local.isRebuilt, isInDebugger: () => local.isSuspended() };
+  }
+
+  override annotate(pod: Pod, container: Container, annotations: Record<string, string>): void {
+    super.annotate(pod, container, annotations);
+    if (scriptValues(container.name, pod.metadata.annotations ?? {})('require-program') === 'true')
+      annotations[requireProgramKey] = 'true';
   }
 
   override waiting(pod: Pod, container: Container): WaitingReason | undefined {

@@ -36,12 +36,13 @@ export function appliedRules(
   return names.length === 0 ? undefined : { names, containers: Object.fromEntries(containers) };
 }
 
-/** An exemption also covers the init containers that the rule does not name. */
+/** What a rule allows or requires also covers the init containers that the rule does not name. */
 function effectsOn(pod: Pod, spec: SimulatedPodRuleSpec): (readonly [Container, SimulatedPodRuleSpec])[] {
-  const { match, allowSimulated } = spec;
-  const exempted = allowSimulated === undefined ? [] : selectedContainers({ container: '*', ...match }, pod);
+  const { match, allowSimulated, requireProgram } = spec;
+  const exempted =
+    (allowSimulated ?? requireProgram) === undefined ? [] : selectedContainers({ container: '*', ...match }, pod);
   return [
-    ...exempted.map((container) => [container, { match, allowSimulated }] as const),
+    ...exempted.map((container) => [container, { match, allowSimulated, requireProgram }] as const),
     ...selectedContainers(match, pod).map((container) => [container, spec] as const),
   ];
 }
@@ -84,6 +85,7 @@ function merged(earlier: Values, spec: SimulatedPodRuleSpec): Values {
     waiting: JSON.stringify(spec.waiting),
     'probe-failures': JSON.stringify(spec.probeFailures),
     'allow-simulated': spec.allowSimulated,
+    'require-program': spec.requireProgram,
     'exit-code': spec.oomKilled ? 137 : spec.exitCode,
     'exit-after': spec.exitAfter,
     'oom-killed': spec.oomKilled,

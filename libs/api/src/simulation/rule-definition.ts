@@ -115,6 +115,9 @@ const spec = object<SimulatedPodRuleSpec>(
     }),
     exec: list('Results of commands in exec, probes, hooks and scripts; the first that matches counts.', execResponse),
     http: list('Responses to probes, port-forward and other pods; the first that matches counts.', httpResponse),
+    requireProgram: flag(
+      'true: a container of a mapped image exits with 127 if its command has another name than the binary.',
+    ),
     allowSimulated: flag(
       'true: a Job, hook or operator that does not really run gets no warning, and passes --run-strict.',
     ),

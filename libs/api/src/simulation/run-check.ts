@@ -18,6 +18,9 @@ export const simulatedReason = 'Simulated';
 /** Key of a container's CRI annotations, with its image as the value: an `exec` that did not run fails. */
 export const strictExecKey = 'orrery.dev/strict-exec';
 
+/** Key of a container's CRI annotations: a mapped binary does not stand in for a command of another name. */
+export const requireProgramKey = 'orrery.dev/require-program';
+
 export function isRunCheckReason(reason: string): boolean {
   return reason === notRunReason || reason === notVerifiedReason;
 }
@@ -37,7 +40,11 @@ export function skippedExecMessage(image: string, gap: string): string {
 
 /** For a mapped image whose binary has another name than the container's command. */
 export function replacedProgramMessage(program: string, binary: string): string {
-  return `This container may not have done its work: ${JSON.stringify(program)} was not run, because its image is mapped to ${JSON.stringify(binary)}. If that is the same program, give it the same name, or set allowSimulated: true in a SimulatedPodRule. Otherwise use --containers runc.`;
+  return `This container may not have done its work: ${JSON.stringify(program)} was not run, because its image is mapped to ${JSON.stringify(binary)}. If that is the same program, give it the same name, or set allowSimulated: true in a SimulatedPodRule. Otherwise use --containers runc, or make it fail with requireProgram: true.`;
+}
+
+export function missingProgramMessage(program: string, binary: string): string {
+  return `${JSON.stringify(program)} was not found: its image is mapped to ${JSON.stringify(binary)}, and a rule sets requireProgram`;
 }
 
 /** Users rely on this container's work, so it must not pass silently where that is only simulated. */

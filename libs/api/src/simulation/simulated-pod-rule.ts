@@ -59,6 +59,8 @@ export interface SimulatedPodRuleSpec {
   http?: HttpResponse[];
   /** No `NotRun` warning or failure. */
   allowSimulated?: boolean;
+  /** A container of a mapped image exits with 127 if its `command` has another name than the binary. */
+  requireProgram?: boolean;
 }
 
 /** Says how the simulated containers that it selects behave. Cluster-scoped. */
