@@ -9,6 +9,7 @@ import type { ControlledCluster } from './cluster/controlled-cluster.ts';
 import { type OperationOptions, OperationQueue } from './cluster/operation-queue.ts';
 import type { RunningOperation } from './cluster/running-operation.ts';
 import { FaultTable } from './faults/fault-table.ts';
+import { readExecWrites } from './snapshot/exec-writes.ts';
 import { interruptedRestore } from './snapshot/restore-intent.ts';
 import { Restorer } from './snapshot/restorer.ts';
 import type { Snapshot } from './snapshot/snapshot-file.ts';
@@ -208,6 +209,7 @@ export class ClusterControl {
       objects,
       kubernetesVersion,
       followsRealTime: this.clock?.followsRealTime ?? true,
+      ...(await readExecWrites(this.cluster)),
     };
   }
 

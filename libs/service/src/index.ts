@@ -9,6 +9,7 @@ export type {
   SupervisedProcess,
 } from './cluster/local-pods.ts';
 export * from './cluster/planned-cluster.ts';
+export * from './exec-writes.ts';
 export { type ActiveFault, ActiveFaults } from './faults/active-faults.ts';
 export { FaultEffects, type Injector, type Revert } from './faults/fault-effects.ts';
 export { faultLimits } from './faults/fault-limits.ts';

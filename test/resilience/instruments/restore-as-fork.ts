@@ -4,6 +4,7 @@ import { SeededRandom } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { share } from '../../../tools/test/rotation.ts';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
+import { execInPod } from '../../support/exec-in-pod.ts';
 
 const sh = (script: string) => ({ command: ['sh', '-ec', script] });
 const volumeMounts = [{ name: 'data', mountPath: '/data' }];
@@ -82,6 +83,40 @@ export function restoresAsForks(seeds: readonly number[]): void {
     },
     600_000,
   );
+
+  it('a restore and a fork have the files that execs wrote before the snapshot, and no later ones', async () => {
+    const cluster = await closing(startCluster({ https: true }));
+    const waiter = sh('until test -f /data/go; do sleep 10; done; sleep 300');
+    await cluster.apply(podOf('plain', {}));
+    await cluster.apply(podOf('waiter', { main: waiter, restartPolicy: 'Never' }));
+    await cluster.clock.advance('100s');
+    const run = async (on: TestCluster, script: string, pod = 'plain') =>
+      (await execInPod(on, pod, 'main', ['sh', '-c', script])).output;
+    const empty = await cluster.snapshot();
+    await run(cluster, 'echo one > /etc/a; echo two > /data/b; touch /data/gone; rm /data/gone');
+    await run(cluster, 'touch /data/go', 'waiter');
+    await cluster.clock.advance('100s');
+    const filled = await cluster.snapshot();
+    const expectFilled = async (on: TestCluster) => {
+      const phase = async () =>
+        (await on.settle(on.api.get(Pod, { namespace: 'default', name: 'waiter' })))?.status.phase;
+      await on.clock.advance('170s');
+      expect(await run(on, 'cat /etc/a /data/b; ls /data')).toBe('one\ntwo\nb\n');
+      expect(await phase()).toBe('Running');
+      await on.clock.advance('60s');
+      expect(await phase()).toBe('Succeeded');
+    };
+    await run(cluster, 'echo later >> /etc/a; touch /data/c');
+    await cluster.restore(filled);
+    const again = await cluster.snapshot();
+    await expectFilled(cluster);
+    await cluster.restore(empty);
+    await cluster.clock.advance('2m');
+    expect(await run(cluster, 'ls /data')).toBe('');
+    await cluster.restore(filled);
+    await expectFilled(cluster);
+    await expectFilled(await closing(startCluster({ from: again, https: true })));
+  });
 }
 
 function podOf(name: string, { main, init, restartPolicy, annotations }: Record<string, unknown>) {

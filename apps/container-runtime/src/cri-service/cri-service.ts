@@ -58,6 +58,8 @@ export class CriService implements Cri {
 
   async status({ verbose }: cri.StatusRequest): Promise<cri.StatusResponse> {
     const problem = await this.context.driver.networkProblem();
+    const stateful =
+      verbose && (await this.context.driver.statefulPods?.([...this.context.records.sandboxes.values()]));
     return {
       status: {
         conditions: [
@@ -72,17 +74,10 @@ export class CriService implements Cri {
               },
         ],
       },
-      info: verbose && this.context.driver.hasState ? { [statefulPodsKey]: this.statefulPods().join() } : {},
+      info: stateful ? { [statefulPodsKey]: stateful.join() } : {},
       runtimeHandlers: this.context.driver.handlers,
       features: { supplementalGroupsPolicy: true, userNamespacesHostNetwork: false },
     };
-  }
-
-  private statefulPods(): string[] {
-    const { driver, records } = this.context;
-    return [...records.sandboxes.values()]
-      .filter((one) => driver.hasState?.(one))
-      .map(({ config }) => config.metadata?.uid ?? '');
   }
 
   async runtimeConfig(_request: cri.RuntimeConfigRequest): Promise<cri.RuntimeConfigResponse> {

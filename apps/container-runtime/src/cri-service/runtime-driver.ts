@@ -75,8 +75,8 @@ export interface RuntimeDriver {
 
   /** Runs a command in a running container and resolves with its exit code; `signal` kills it. */
   exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number>;
-  /** Whether a simulated pod has files, a running script or timers, so that a restore must set it up again. */
-  hasState?(sandbox: SandboxRecord): boolean;
+  /** The uids of the pods that differ from what their status and a snapshot's files would recreate. */
+  statefulPods?(sandboxes: readonly SandboxRecord[]): Promise<string[]>;
   /** What times out its commands, if not the host's timers. */
   timersOf?(container: ContainerRecord): Timers | undefined;
   /** Connects to the container's own process until it ends, `signal` aborts, or the client's input ends (see `endsWithInput`). */

@@ -20,6 +20,7 @@ import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
 import type { ExecCommand, ProcessIo } from '../cri-service/runtime-driver.ts';
+import type { ExecWrites } from './exec-writes.ts';
 import { isSimulated, isUtility } from './shell/known-programs.ts';
 import { aborted, performCommand } from './shell/perform-command.ts';
 import { notRun, type Outcome } from './shell/run-command.ts';
@@ -56,15 +57,18 @@ export class SimulatedContainer {
   /** While its command runs. */
   private termination: Termination | undefined;
   private isSignalled = false;
+  /** Of a resumed run: writes what execs had written by then. Default: all. */
+  private repeatExecs: ((ranFor?: Milliseconds) => Promise<void>) | undefined;
   /** Processor time used up to the last change of the limit, and the pace since. */
   private cpu = { nanoseconds: 0, at: 0, milliCores: 0 };
 
   constructor(
     private readonly host: Host,
-    private readonly record: Pick<ContainerRecord, 'config'>,
+    private readonly record: Pick<ContainerRecord, 'id' | 'config'>,
     public script: ContainerScript,
     private readonly surroundings: Pick<ShellWorld, 'hostname' | 'network'> & { readonly files: SimulatedFiles },
     private readonly log: SimulatedLog | undefined,
+    private readonly execWrites: ExecWrites,
   ) {
     if (record.config.stdin) this.input = new SimulatedInput(record.config);
   }
@@ -104,17 +108,30 @@ export class SimulatedContainer {
     return this.running && (this.command !== 'healthy' || this.timers.length > 0 || this.isSignalled);
   }
 
-  /** Repeats at once what a run of this length has written to its log and its volumes. */
-  async replay(ranFor: Milliseconds): Promise<void> {
+  /** Repeats at once what a run that is over has written to its log and its volumes. */
+  async replay(startedAt: Milliseconds, finishedAt: Milliseconds): Promise<void> {
+    await this.resumeFiles(startedAt);
     if (this.script.logEvery === undefined) this.writeScriptedLines();
     if (!this.hasCommand) this.surroundings.files.markUnknownWrites();
     else if (this.scriptedExit === undefined && !this.surroundings.files.hasRealFiles) {
       const over = new AbortController();
       // A status has whole seconds.
-      const outcome = await this.perform(ranFor + 1000, over.signal, () => over.abort());
+      const outcome = await this.perform(finishedAt - startedAt + 1000, over.signal, () => over.abort());
       if (outcome === 'healthy') this.surroundings.files.markUnknownWrites();
     }
+    await this.repeatExecs?.();
     await this.log?.close();
+  }
+
+  private async resumeFiles(startedAt: Milliseconds): Promise<void> {
+    if (this.execWrites.isEmpty) return;
+    this.repeatExecs = (ranFor = Number.POSITIVE_INFINITY) =>
+      this.execWrites.repeat(this.run, this.surroundings.files, startedAt, startedAt + ranFor);
+    await this.repeatExecs(0);
+  }
+
+  private get run() {
+    return { containerId: this.record.id, container: this.record.config.metadata?.name ?? '' };
   }
 
   /** With `resumedFrom`, it goes on as if it had started at that time. Resolves with the exit of one that must never be seen running. */
@@ -125,6 +142,7 @@ export class SimulatedContainer {
     const startError = scripted ?? (asking && (await asking));
     if (startAfter > 0) await this.host.timers.sleep(startAfter);
     if (startError !== undefined) throw new CriError('unknown', `failed to create containerd task: ${startError}`);
+    if (resumedFrom !== undefined) await this.resumeFiles(resumedFrom);
     this.startedMs = resumedFrom ?? this.host.clock.now();
     this.startedAt = BigInt(Math.floor(this.startedMs)) * 1_000_000n;
     this.writeScriptedLines();
@@ -138,6 +156,7 @@ export class SimulatedContainer {
     }
     if (check?.operator) this.warn(idleOperatorMessage(check));
     this.planExit(resumedFrom === undefined ? 0 : Math.max(0, this.ranFor));
+    if (this.repeatExecs && this.command !== 'running') await this.repeatExecs();
     return undefined;
   }
 
@@ -197,13 +216,15 @@ export class SimulatedContainer {
       await (to === 'stdout' ? io.stdout?.(bytes) : io.stderr?.(bytes));
     };
     const gaps: string[] = [];
-    const world = { ...this.world(), noteGap: (gap: string) => void (gaps.length === 0 && gaps.push(gap)) };
+    const files = this.execWrites.recording(this.run, this.surroundings.files);
+    const world = { ...this.world(), files, noteGap: (gap: string) => void (gaps.length === 0 && gaps.push(gap)) };
     const outcome = await performCommand(argv, world, isSync ? 'task' : 'client', {
       input: io.stdin,
       write,
       timers: this.host.timers,
       until: AbortSignal.any([signal, this.endSignal]),
     });
+    await this.execWrites.save();
     const strictImage = isSync ? undefined : this.record.config.annotations[strictExecKey];
     if (strictImage !== undefined && gaps[0] !== undefined && (outcome === 0 || outcome === 'healthy')) {
       await write(io.stderr ? 'stderr' : 'stdout', encode(`orrery: ${skippedExecMessage(strictImage, gaps[0])}\n`));
@@ -341,7 +362,9 @@ export class SimulatedContainer {
       until,
       elapsed,
       caughtUp,
+      skippedTo: this.repeatExecs,
     });
+    if (this.repeatExecs) await this.repeatExecs();
     caughtUp();
     return outcome;
   }

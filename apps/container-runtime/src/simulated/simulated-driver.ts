@@ -10,7 +10,7 @@ import type { Fault } from '@orrery/proto/chaos';
 import type * as cri from '@orrery/proto/cri';
 import { type Host, type InterfaceCounters, interned, noteChange } from '@orrery/runtime';
 import type { Revert } from '@orrery/service';
-import { ORRERY_VERSION } from '@orrery/service';
+import { execWritesFolders, ORRERY_VERSION } from '@orrery/service';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import type {
   ContainerPlan,
@@ -22,6 +22,7 @@ import type {
 } from '../cri-service/runtime-driver.ts';
 import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handlers.ts';
 import type { ClusterRouting } from './cluster-routing.ts';
+import { ExecWrites } from './exec-writes.ts';
 import { type HostFolder, pathOnDisk } from './host-folder.ts';
 import { PodAddressPool } from './pod-address-pool.ts';
 import { PodNetworkView } from './pod-network-view.ts';
@@ -64,7 +65,7 @@ export class SimulatedDriver implements RuntimeDriver {
   readonly images: SimulatedImages;
   private readonly containers = new Map<string, SimulatedContainer>();
   private readonly containersOfSandbox = new Map<string, readonly string[]>();
-  private readonly podEffects = new Map<string, PodEffects>();
+  private readonly podEffects = new Map<string, PodEffects & { readonly execWrites: ExecWrites }>();
   private readonly faults = new SimulatedFaults();
   private addresses: PodAddressPool | undefined;
   /** Beside the pool, which may not exist yet when they are taken. */
@@ -128,6 +129,7 @@ export class SimulatedDriver implements RuntimeDriver {
 
   async removeSandbox(sandbox: SandboxRecord): Promise<void> {
     this.containersOfSandbox.delete(sandbox.id);
+    await this.podEffects.get(sandbox.id)?.execWrites.remove();
     this.podEffects.delete(sandbox.id);
   }
 
@@ -142,11 +144,18 @@ export class SimulatedDriver implements RuntimeDriver {
     if (!image) throw new CriError('notFound', `failed to get image from containerd "${reference}": not found`);
     const name = plan.config.metadata?.name ?? '';
     const script = readContainerScript(name, { ...podAnnotations, ...plan.config.annotations });
-    const effects = this.podEffects.get(sandbox.id) ?? { hasUnknownWrites: false };
+    const effects = this.podEffects.get(sandbox.id) ?? {
+      hasUnknownWrites: false,
+      execWrites: new ExecWrites(this.host, uidOf(sandbox)),
+    };
     this.podEffects.set(sandbox.id, effects);
+    if (resumed) await effects.execWrites.load();
     const files = new SimulatedFiles(plan.config, sandbox, this.options.volumes, effects, this.noteChange);
     const world = { hostname: hostnameOf(sandbox), files, network: this.networkOf(sandbox) };
-    this.containers.set(plan.id, new SimulatedContainer(this.host, plan, script, world, this.openLog(plan.logPath)));
+    this.containers.set(
+      plan.id,
+      new SimulatedContainer(this.host, plan, script, world, this.openLog(plan.logPath), effects.execWrites),
+    );
     this.containersOfSandbox.set(sandbox.id, (this.containersOfSandbox.get(sandbox.id) ?? []).concat(plan.id));
     const context = plan.config.linux?.securityContext;
     return {
@@ -163,7 +172,12 @@ export class SimulatedDriver implements RuntimeDriver {
     };
   }
 
-  hasState({ id }: SandboxRecord): boolean {
+  async statefulPods(sandboxes: readonly SandboxRecord[]): Promise<string[]> {
+    const awaitingFiles = await this.host.disk.list(execWritesFolders.restored);
+    return [...sandboxes.filter((one) => this.hasState(one)).map(uidOf), ...awaitingFiles];
+  }
+
+  private hasState({ id }: SandboxRecord): boolean {
     const containers = this.containersOfSandbox.get(id) ?? [];
     return this.podEffects.get(id)?.hasState === true || containers.some((one) => this.containers.get(one)?.hasState);
   }
@@ -176,7 +190,7 @@ export class SimulatedDriver implements RuntimeDriver {
     const simulated = this.container(container);
     const resumed = resumedContainer(container.config.annotations);
     if (resumed?.exit) {
-      await simulated.replay(resumed.exit.finishedAt - resumed.startedAt);
+      await simulated.replay(resumed.startedAt, resumed.exit.finishedAt);
       const exit = { ...resumed.exit, finishedAt: BigInt(resumed.exit.finishedAt) * 1_000_000n };
       return { startedAt: BigInt(resumed.startedAt) * 1_000_000n, exit };
     }
@@ -321,4 +335,8 @@ export class SimulatedDriver implements RuntimeDriver {
       ? undefined
       : new SimulatedLog(logs?.disk as HostFolder['disk'], interned(path), this.host.clock, this.host.logger);
   }
+}
+
+function uidOf({ config }: SandboxRecord): string {
+  return config.metadata?.uid ?? '';
 }

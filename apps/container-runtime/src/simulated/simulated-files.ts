@@ -56,6 +56,12 @@ export class SimulatedFiles implements ShellFiles {
     return this.config.mounts;
   }
 
+  /** With whom a written file goes. `host`: a local binary shares it, and no restore touches it. */
+  ownerOf(path: string): 'container' | 'pod' | 'host' {
+    if (this.withRealFile(path, () => true)) return 'host';
+    return this.placeOf(path)?.kind === 'pod' ? 'pod' : 'container';
+  }
+
   isReadOnly(path: string): boolean {
     const isOfRoot = this.config.linux?.securityContext?.readonlyRootfs === true && !kernelDirectories.test(path);
     return this.placeOf(path)?.isReadOnly ?? isOfRoot;

@@ -4,6 +4,7 @@ import { isMarkedRestored, markRestored } from '@orrery/service';
 import { batchesOf, type ClusterState } from '../cluster/cluster-state.ts';
 import type { ControlledCluster, ControlledUnit } from '../cluster/controlled-cluster.ts';
 import type { RunningOperation } from '../cluster/running-operation.ts';
+import { installExecWrites, withExecWrites } from './exec-writes.ts';
 import { PausedKubelets } from './paused-kubelets.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
 import { beginRestore, endRestore } from './restore-intent.ts';
@@ -119,12 +120,13 @@ export class Restoration {
     const { cluster, state } = this;
     for (let pass = 0; pass < passesMax; pass++) {
       const { current, saved } = await state.compare(snapshot.objects, operation);
-      const plan = planRestore(current, saved, overlay);
+      const plan = withExecWrites(planRestore(current, saved, overlay), snapshot);
       const localPods = cluster.localPods?.hasProcesses ? cluster.localPods : undefined;
       const isConcerned = (one: ControlledUnit) =>
         concerns(plan, one) || ((localPods || snapshot.volumes) && one.service === 'kubelet');
       const concerned = cluster.units().filter((one) => isConcerned(one) && !this.marked.has(one.unit));
       await prepare(concerned, plan);
+      if (pass === 0) await installExecWrites(cluster, snapshot);
       await Promise.all(concerned.map(({ unit }) => markRestored(cluster.diskOf(unit))));
       for (const { unit } of concerned) this.marked.add(unit);
       if (localPods) await operation.wait('the local binaries to exit', localPods.terminateProcesses());

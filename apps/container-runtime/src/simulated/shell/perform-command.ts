@@ -12,6 +12,8 @@ export interface CommandIo {
   readonly elapsed?: Milliseconds;
   /** Called before each step that takes time, hence once the skipped sleeps are over. */
   caughtUp?(): void;
+  /** Lets happen what others had done by this time since its start. */
+  readonly skippedTo?: ((time: Milliseconds) => Promise<void>) | undefined;
 }
 
 /** A loop that has run for days would take long to catch up. */
@@ -37,6 +39,7 @@ export async function performCommand(
     if (elapsed > 0 && step.do === 'sleep' && step.duration !== 'forever' && skippedSleeps++ < skippedSleepsMax) {
       elapsed -= step.duration;
       if (elapsed < 0) await performStep({ ...step, duration: -elapsed }, io);
+      else await io.skippedTo?.((io.elapsed ?? 0) - elapsed);
     } else await performStep(step, io);
   }
   return undefined;
@@ -44,6 +47,7 @@ export async function performCommand(
 
 async function performStep(step: ShellStep, { input, write, timers, caughtUp, ...io }: CommandIo): Promise<void> {
   const until = step.do === 'sleep' && step.until ? AbortSignal.any([io.until, step.until]) : io.until;
+  if (step.do !== 'print' && io.skippedTo) await io.skippedTo(Number.POSITIVE_INFINITY);
   if (step.do !== 'print') caughtUp?.();
   if (until.aborted) return;
   if (step.do === 'echoInput') for await (const chunk of input ?? []) await write('stdout', chunk);
