@@ -154,10 +154,11 @@ export const commands: readonly Command[] = [
     operands: ['NAME', '[DIR]'],
     summary: 'scaffold an operator: kind, reconciler, test, manifests, Dockerfile',
     examples: ['orrery new controller website'],
-    run: async ({ operands: [name = '', folder = name], terminal }) => {
+    flags: { events: { about: 'add a webhook, a finalizer, and a second Nest service that consumes protobuf events' } },
+    run: async ({ operands: [name = '', folder = name], values, terminal }) => {
       const { newController } = await import('./new-controller/new-controller.driver.ts');
       const lines: string[] = [];
-      await newController(name, folder, (line) => lines.push(line));
+      await newController(name, folder, (line) => lines.push(line), values.events);
       terminal.result({ folder }, lines.join('\n'));
     },
   }),

@@ -1,3 +1,5 @@
+import type { Streams } from './streams/streams.ts';
+
 /**
  * How services talk. Two implementations pass one contract suite: NATS (`NatsBus`) and in memory (`MemoryBus`).
  *
@@ -37,6 +39,9 @@ export interface Bus {
 
   /** Like `serve`, for `requestMany`. `signal` aborts when the requester is gone. */
   serveMany(subject: string, handler: StreamHandler, options?: ServeOptions): Promise<Subscription>;
+
+  /** Streams of users' events. Absent on a bus that has none. */
+  readonly streams?: Streams | undefined;
 
   /** The append-only log of that name, made on first use. */
   log(name: string, options: LogOptions): Promise<Log>;
@@ -126,8 +131,11 @@ export interface FollowOptions {
   readonly behindPatienceMs?: number;
 }
 
+/** What a handler on the bus gets. */
 export interface Message {
+  /** With the cluster's name. */
   readonly subject: string;
+  /** The payload. */
   readonly data: Uint8Array;
 }
 
@@ -168,7 +176,14 @@ export interface StreamRequestOptions extends RequestOptions {
   readonly readsWhole?: boolean;
 }
 
+/** The result of `bus.subscribe`, `serve` and `serveMany`. */
 export interface Subscription {
   /** Ends the subscription; messages already being handled are finished. May be called twice. */
   stop(): Promise<void>;
+}
+
+/** Subjects and patterns of them. */
+export interface BusRights {
+  readonly publish: readonly string[];
+  readonly subscribe: readonly string[];
 }

@@ -11,6 +11,7 @@ import {
   ServiceFileError,
   withOverrides,
 } from './service-file.ts';
+import { surplusReason } from './service-file-problems.ts';
 
 const usage = 'usage: main.js [FILE] [--set FIELD=VALUE]…';
 
@@ -36,7 +37,11 @@ export function serviceFileOfProcess<Settings>(given?: ServiceFile<Settings>): S
 }
 
 function readFile(path: string): object {
-  if (!existsSync(path)) throw new ServiceFileError(`there is no configuration file ${path}`);
+  if (!existsSync(path)) {
+    const file = surplusNodeFile(path);
+    if (file) return file;
+    throw new ServiceFileError(`there is no configuration file ${path}`);
+  }
   try {
     const file: unknown = JSON.parse(decodeText(readFileSync(path), { fatal: true }));
     if (isFields(file)) return file;
@@ -44,6 +49,14 @@ function readFile(path: string): object {
     throw new ServiceFileError(`${path} is not JSON: ${String(error)}`, { cause: error });
   }
   throw new ServiceFileError(`${path} holds no object`);
+}
+
+/** A deployed node beyond the limit has no file. It needs only the port for its probes, and the reason. */
+function surplusNodeFile(path: string): object | undefined {
+  const [, start, instance] = /^(.*-)(node-\d+)\.json$/.exec(path) ?? [];
+  if (instance === undefined || !existsSync(`${start}node-1.json`)) return undefined;
+  const file = { ...readFile(`${start}node-1.json`), instance, bus: undefined, settings: {} } as ServiceFile<object>;
+  return surplusReason(file) ? file : undefined;
 }
 
 function end(message: string, status: number): never {

@@ -21,8 +21,19 @@ export interface ServiceFile<Settings> {
   readonly metricsPort?: number;
   /** Where `metricsPort` listens. Left out: on all addresses. */
   readonly metricsAddress?: string;
+  /** Where a user's service serves its webhooks. Left out: on loopback. */
+  readonly address?: string;
+  /** A numbered replica beyond it logs the reason, and stays idle and not ready. Left out: every replica starts. */
+  readonly replicaLimit?: ReplicaLimit;
   /** The service's own part, as plain data. */
   readonly settings: Settings;
+}
+
+export interface ReplicaLimit {
+  /** The highest number that starts. */
+  readonly count: number;
+  /** Why, and what to do instead. */
+  readonly reason: string;
 }
 
 /** The configuration cannot be used; the message names the source and the field. */
@@ -54,6 +65,8 @@ const rules: Record<keyof ServiceFile<unknown>, readonly [(value: unknown) => bo
   probePort: [isPort, 'a number from 0 to 65535'],
   metricsPort: [isPort, 'a number from 0 to 65535'],
   metricsAddress: [isText, 'text'],
+  address: [isText, 'text'],
+  replicaLimit: [isFields, 'an object'],
   settings: [isFields, 'an object'],
 };
 

@@ -10,10 +10,12 @@ import {
   useCompilerTiers,
 } from '@orrery/runtime';
 import { passToImporter } from './import-service.ts';
+import { answerRollCalls } from './roll-call.ts';
 import { type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
 import { serviceFileOfProcess } from './service-file.driver.ts';
 import type { ServiceFile } from './service-file.ts';
+import { surplusReason, unknownSettings } from './service-file-problems.ts';
 import { onUncaughtError } from './uncaught-errors.driver.ts';
 import { ORRERY_VERSION } from './version.ts';
 
@@ -52,18 +54,27 @@ export async function runService<Settings, Config>(
   if (file.metricsPort !== undefined)
     (await import('./metrics/metrics-port.driver.ts')).serveMetrics(file, (path) => running?.metricsPage(path));
 
+  const service = 'service' in definition ? definition.service : definition;
+  for (const problem of unknownSettings(service.name, file)) logger.warn(problem);
+  const surplus = surplusReason(file);
+  if (surplus) {
+    for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => process.exit(0));
+    logger.error(surplus);
+    return;
+  }
+
   const { timers, clock, ids, random } = host;
   const sharesConsumer = 'follows' in definition && definition.follows === 'everything';
   const bus = file.bus
     ? await NatsBus.connect({ ...file.bus, timers, clock, ids, random, logger, sharesConsumer })
     : new MemoryBroker({ timers, logger }).connect();
-  const service = 'service' in definition ? definition.service : definition;
   const config = await configured(definition, file.settings, host);
-  const context = { host, bus, subjects: new Subjects(file.cluster), instance: file.instance };
+  const context = { host, bus, subjects: new Subjects(file.cluster), instance: file.instance, address: file.address };
   const facts = { processId: process.pid, version: ORRERY_VERSION, ownProcess: true };
   const stopping = new AbortController();
   const asked = new Promise<void>((resolve) => stopping.signal.addEventListener('abort', () => resolve()));
   for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => stopping.abort());
+  if (file.bus?.user === service.name) await answerRollCalls(context, service.name);
   running = await startService(service, config, context, facts, stopping.signal).catch((error: unknown) => {
     if (!stopping.signal.aborted) throw error;
     return undefined;

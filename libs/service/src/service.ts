@@ -1,4 +1,5 @@
 import type { DynamicModule } from '@nestjs/common';
+import type { ModulesContainer, NestFactory } from '@nestjs/core';
 import type { Bus, BusService, Subjects } from '@orrery/bus';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ApiRights, PlannedCluster, PlannedInstance } from './cluster/planned-cluster.ts';
@@ -16,6 +17,8 @@ export interface ServiceContext {
   readonly subjects: Subjects;
   /** Unique among the instances of one service: `storage-1`, `node-1`. */
   readonly instance: string;
+  /** The IP address at which other services reach this one. Left out: loopback. */
+  readonly address?: string | undefined;
   /** The process that is played for the service, as in a test cluster. Left out: faults act on the real one. */
   readonly process?: ProcessControl;
   /** The instance's registry, which `startService` creates. It has the metrics of the bus and the process; the service adds its own. */
@@ -24,6 +27,14 @@ export interface ServiceContext {
   faults?(): Pick<ActiveFaults, 'strikingClients'> | undefined;
   /** For a container runtime: names what injects the faults of its pods. `startService` provides it. */
   injectsPodFaults?(injector: Injector): void;
+}
+
+/** A project's own Nest packages, as `import * as core from '@nestjs/core'` gives them. */
+export interface OwnNest {
+  /** `@nestjs/core`. */
+  readonly core: { readonly NestFactory: typeof NestFactory; readonly ModulesContainer: typeof ModulesContainer };
+  /** `@nestjs/microservices`. */
+  readonly microservices: { readonly ClientProxy: abstract new () => object };
 }
 
 /** How faults reach the process of a service. */
@@ -44,6 +55,10 @@ export interface ProcessControl {
 export interface Service<Config, Settings = Config> extends BusService {
   /** Its Nest module, usually from `serviceModule`. */
   module(config: Config, context: ServiceContext): DynamicModule | Promise<DynamicModule>;
+  /** The Nest that runs it. Left out: Orrery's. */
+  readonly nest?: OwnNest | undefined;
+  /** API servers connect to it. */
+  readonly servesWebhooks?: boolean;
   /** What its `user` may do in the API. Left out: what every user may. */
   readonly apiRights?: ApiRights;
   /** It deals with clients or devices outside the cluster: its timers stay real when the cluster's clock is advanced or paused, and do not keep virtual time from skipping. */
@@ -59,7 +74,7 @@ export interface Service<Config, Settings = Config> extends BusService {
 }
 
 /** As much of a service as is needed to start it where its configuration is at hand. */
-export type Startable<Config> = Pick<Service<Config, unknown>, 'name' | 'module' | 'tracing'>;
+export type Startable<Config> = Pick<Service<Config, unknown>, 'name' | 'module' | 'tracing' | 'nest'>;
 
 /** A provider that takes part in the service's health, found by this token-less contract: `health()` on any provider. */
 export interface HealthCheck {

@@ -13,9 +13,8 @@ import {
   rule,
   warnOfOptions,
 } from '@orrery/runtime';
-import { tracingTo } from '@orrery/service';
+import { settingNames, tracingTo } from '@orrery/service';
 import { ClusterSnapshot } from './cluster-snapshot.ts';
-import { settingNames } from './setting-names.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
 const { warn } = rule;

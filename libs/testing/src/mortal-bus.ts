@@ -1,4 +1,4 @@
-import type { Bus, Log } from '@orrery/bus';
+import { type Bus, type Log, streamsThrough } from '@orrery/bus';
 import { eagerIterator, type Life, pull } from '@orrery/runtime';
 
 /** A connection that ends with its process: a dead one says nothing, and no answer reaches it, nor the news that the connection is gone. */
@@ -14,6 +14,9 @@ export function mortalBus(bus: Bus, life: Life): Bus {
     serve: (subject, handler, options) => life.ask(() => bus.serve(subject, handler, options)),
     serveMany: (subject, handler, options) => life.ask(() => bus.serveMany(subject, handler, options)),
     log: async (name, options) => mortalLog(await life.ask(() => bus.log(name, options)), life),
+    get streams() {
+      return streamsThrough(bus.streams, (call) => life.ask(call));
+    },
     consumedPosition: () => bus.consumedPosition?.(),
     onReconnect: (listener) => bus.onReconnect(() => life.run(listener)),
     flush: () => life.ask(() => bus.flush()),

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { settingNames } from '@orrery/service';
 import { planTestCluster } from './plan-test-cluster.ts';
-import { settingNames } from './setting-names.ts';
 import { silentClusterCertificates } from './silent-cluster-certificates.ts';
 import type { TestServiceName, TestSettings } from './test-cluster-options.ts';
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import {
   type BrokerCertificates,
   type Bus,
+  type BusRights,
   type BusService,
   MemoryBroker,
   NatsBus,
@@ -15,7 +16,7 @@ import { createLogger, FileDisk, type Host, type Logger, Reaper, systemProcesses
 /** Where the services of a test cluster meet. */
 export interface TestBroker {
   /** A connection as this user of the broker (`storage`, `kubelet-node-1`). */
-  connect(user: string): Promise<Bus>;
+  connect(user: string, rightsInMemory?: BusRights): Promise<Bus>;
   /**
    * Ends it at once (`kill -9`, or the power): what is under way is lost, and up to `lostEntriesMax` entries at each log's end. A NATS server loses all
    * that it has taken since its last start, unless this is 0.
@@ -30,7 +31,7 @@ export interface TestBroker {
 export function memoryBroker(timers: Timers, logger?: Logger): TestBroker {
   const broker = new MemoryBroker({ timers, logger });
   return {
-    connect: async (user) => broker.connect({ user }),
+    connect: async (user, rights) => broker.connect({ user, rights }),
     crash: async (lostEntriesMax) => broker.crash(lostEntriesMax),
     start: async () => broker.start(),
     stop: async () => broker.stop(),

@@ -1,5 +1,5 @@
 import { type Bus, busUserName, type Subjects } from '@orrery/bus';
-import { hostInTime, InProcessLinks, launchInProcess, type ServicePlan } from '@orrery/cluster';
+import { hostInTime, InProcessLinks, launchInProcess, rightsInMemory, type ServicePlan } from '@orrery/cluster';
 import {
   AdjustableTime,
   adjustableHost,
@@ -158,7 +158,10 @@ export class TestLauncher {
     const machine = this.hostOf(unit, plan);
     const life = new Life(machine.timers);
     this.lives.set(unit, life);
-    const connection = await this.parts.broker.connect(busUserName(plan.role));
+    const connection = await this.parts.broker.connect(
+      busUserName(plan.role),
+      rightsInMemory([plan], this.parts.subjects, plan.role),
+    );
     if (life.isOver) return connection.close();
     const host = mortalHost(machine, life);
     const bus = mortalBus(connection, life);

@@ -1,12 +1,16 @@
 /** Operators as Nest applications, and message patterns on the bus. A door of its own, so that other operators load none of it. */
 
 export type {
+  Bus,
+  DeliveryOptions,
   LogOptions,
+  Message,
   NatsBusOptions,
   RequestOptions,
   ServeOptions,
   StreamRequestOptions,
   SubscribeOptions,
+  Subscription,
 } from '@orrery/bus';
 export { NatsBus, Subjects } from '@orrery/bus';
 export {
@@ -20,10 +24,18 @@ export {
   BusSubscribe,
 } from '@orrery/bus/nest';
 export {
+  CLIENT,
+  defineMessages,
+  type EventContext,
+  type MessageClient,
+  type MessageRoles,
+  type Messages,
+  type MessageType,
   type ModuleParts,
   OPERATOR,
   OperatorModule,
   type OperatorServiceOptions,
   operatorService,
 } from '@orrery/operator/nest';
-export { BUS, CONFIG, HOST, runService, SUBJECTS } from '@orrery/service';
+export type { Clock, Disk, Host, Logger, Timers } from '@orrery/runtime';
+export { BUS, CONFIG, HOST, type OwnNest, runService, SUBJECTS } from '@orrery/service';

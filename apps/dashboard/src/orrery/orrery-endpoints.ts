@@ -1,6 +1,8 @@
-import { ChaosError, clusterOnBus } from '@orrery/chaos';
+import { recentEventsPage, type ShownEvent } from '@orrery/bus';
+import { askOnBus, ChaosError, clusterOnBus } from '@orrery/chaos';
 import { createInformers } from '@orrery/client';
 import { RemoteOperationLog } from '@orrery/history';
+import { statusv1 } from '@orrery/proto';
 import { type Milliseconds, plain, plainFields, SystemClock, sleepOrStop } from '@orrery/runtime';
 import {
   apiOf,
@@ -57,6 +59,20 @@ export const orreryEndpoints = {
     if (!readLog)
       return { lines: [], unavailable: 'Deployed services log to their standard output: use kubectl logs.' };
     return { lines: (await readLog(unit)).slice(-logLinesMax).map(logLineOf) };
+  }),
+
+  /** The service decodes them, since only it has its messages. */
+  'orrery.events': call({ unit: text }, async ({ unit }, context): Promise<string[]> => {
+    const { units, bus, subjects } = clusterOf(context);
+    const found = units?.find((one) => one.unit === unit);
+    if (!found) throw new RequestError('not-found', `There is no instance ${unit}.`);
+    const request = statusv1.StatusRequest.encode({ metricsPath: recentEventsPage }).finish();
+    const { data } = await askOnBus(bus, subjects.status(found.service, found.instance), request);
+    if (!data) throw new RequestError('not-found', `${unit} does not respond with its events.`);
+    const events: ShownEvent[] = JSON.parse(statusv1.StatusResponse.decode(data).metrics ?? '[]');
+    return events.map(({ sequence, subject, message }) =>
+      plain(`#${sequence} ${subject} ${JSON.stringify(message)}`).slice(0, logLineLengthMax),
+    );
   }),
 
   'orrery.inject': call(faultRequest, async (request, context) =>

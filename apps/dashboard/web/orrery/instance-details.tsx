@@ -30,7 +30,7 @@ export function Facts({ rows }: { rows: readonly (readonly [string, ComponentChi
   );
 }
 
-export function InstanceFacts({ instance: { status, health } }: { instance: InstanceView }) {
+export function InstanceFacts({ instance: { status, health, unit } }: { instance: InstanceView }) {
   if (!status) return null;
   const { checks, progress, uptimeMs, version, processId } = status;
   const rows: [string, ComponentChildren][] = checks.map(({ name, healthy, message }) => [
@@ -41,8 +41,29 @@ export function InstanceFacts({ instance: { status, health } }: { instance: Inst
   if (health !== 'silent') rows.push(['uptime', durationText(uptimeMs)]);
   rows.push(['version', processId > 0 ? `${version}, process ${processId}` : version]);
   return (
-    <Section title={health === 'silent' ? 'Health, as last reported' : 'Health'}>
-      <Facts rows={rows} />
+    <>
+      <Section title={health === 'silent' ? 'Health, as last reported' : 'Health'}>
+        <Facts rows={rows} />
+      </Section>
+      {checks.some(({ name }) => name === 'events') && <RecentEvents unit={unit} />}
+    </>
+  );
+}
+
+function RecentEvents({ unit }: { unit: string }) {
+  const { data, problem } = useCall('orrery.events', { unit }, useTicks(logIntervalMs));
+  return (
+    <Section title="Events">
+      {data?.length && !problem ? (
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls
+        <div class="orrery-log mono" role="log" aria-label={`Events of ${unit}`} aria-live="off" tabIndex={0}>
+          {data.toReversed().map((line) => (
+            <div key={line}>{line}</div>
+          ))}
+        </div>
+      ) : (
+        <p class="muted">{problem?.message ?? (data && 'Its streams are empty.')}</p>
+      )}
     </Section>
   );
 }

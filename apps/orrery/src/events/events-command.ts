@@ -1,9 +1,11 @@
 import { beginsWith, topicOf, topics, UsageError } from '@orrery/cluster/basics';
 import { eventText } from '@orrery/cluster/events';
+import { plain } from '@orrery/runtime';
 import { followAdmin } from '../admin/admin-socket.driver.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Following } from '../command-line/follow-flags.ts';
 import type { EventQuery, FeedLine } from '../launcher/verbs/event-feed.ts';
+import type { StreamLine } from '../launcher/verbs/stream-feed.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { messageDecoder } from './message-decoder.driver.ts';
 
@@ -15,6 +17,7 @@ export async function events(
   terminal: Terminal,
 ): Promise<void> {
   const query: EventQuery = { pattern: subject ?? '*', ...following };
+  if (topicOf(query.pattern) === 'events') return printStreams(adminSocket, query, terminal);
   checkQuery(query);
   const decode = messageDecoder();
   for await (const line of followAdmin<FeedLine>(adminSocket, `/events/${encodeURIComponent(JSON.stringify(query))}`)) {
@@ -27,12 +30,23 @@ export async function events(
   }
 }
 
+/** The stored events of the users' services. */
+async function printStreams(adminSocket: string, query: EventQuery, terminal: Terminal): Promise<void> {
+  for await (const line of followAdmin<StreamLine>(
+    adminSocket,
+    `/streams/${encodeURIComponent(JSON.stringify(query))}`,
+  )) {
+    if (line === 'following') terminal.warn('following; press Ctrl-C to stop');
+    else terminal.result(line, plain(`#${line.sequence} ${line.subject} ${JSON.stringify(line.message)}`));
+  }
+}
+
 function checkQuery({ pattern, follow }: EventQuery): void {
   const topic = topicOf(pattern);
   if (beginsWith('registry', topic)) return;
   if (!topics.has(topic)) {
     throw new UsageError(
-      `a subject begins with one of ${[...topics.keys()].join(', ')}, as in registry.core.pods; not with "${topic}"`,
+      `a subject begins with one of ${[...topics.keys(), 'events'].join(', ')}, as in registry.core.pods; not with "${topic}"`,
     );
   }
   if (!follow) throw new UsageError(`messages on ${topic} are not kept: add --follow to see new ones`);

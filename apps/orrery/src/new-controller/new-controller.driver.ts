@@ -7,19 +7,25 @@ import { projectFiles } from './project-files.ts';
 import { NewControllerError, projectNames } from './project-names.ts';
 
 /** Writes the project of an operator for the kind `name` into `folder`, which is new or empty. Throws `NewControllerError`, and then leaves nothing. */
-export async function newController(name: string, folder: string, say: (line: string) => void): Promise<void> {
+export async function newController(
+  name: string,
+  folder: string,
+  say: (line: string) => void,
+  hasEvents = false,
+): Promise<void> {
   const names = projectNames(name);
   const root = resolve(folder);
   if (existsSync(root) && !isEmptyFolder(root)) {
     throw new NewControllerError(`${root} exists and is not an empty directory: choose another name`);
   }
-  const files = projectFiles(names, `vendor/orrery-${ORRERY_VERSION}.tgz`);
+  const files = projectFiles(names, `vendor/orrery-${ORRERY_VERSION}.tgz`, hasEvents);
   await write(root, files);
   say(`wrote ${names.operator} to ${root}`);
   say(`  src/kind.ts              the kind ${names.kind}`);
   say('  src/reconciler.ts        what becomes of each');
   say('  src/reconciler.test.ts   its test, in a whole cluster');
   say('  src/service.ts           the operator as a service, for orrery up --service');
+  if (hasEvents) say('  src/ledger.ts            a second service, which consumes the events of proto/changes.proto');
   say('  README.md                how to run it, with manifests.yaml and Dockerfile');
   say('next, in that directory: npm install && npm test');
 }

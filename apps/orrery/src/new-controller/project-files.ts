@@ -1,28 +1,36 @@
+import { eventDependencies, eventDevDependencies, eventSources, eventsReadme } from './project-events.ts';
 import { projectManifests } from './project-manifests.ts';
 import type { ProjectNames } from './project-names.ts';
 import { projectSources } from './project-sources.ts';
 
 /** All text files of a new project, by path. `archive` is the path of Orrery's package in it. */
-export function projectFiles(names: ProjectNames, archive: string): Record<string, string> {
+export function projectFiles(names: ProjectNames, archive: string, hasEvents = false): Record<string, string> {
+  const build = hasEvents ? 'buf generate && tsc' : 'tsc';
   const manifest = {
     name: names.operator,
     private: true,
     type: 'module',
     scripts: {
-      build: 'tsc',
+      build,
       test: 'vitest run --dir src',
-      start: 'tsc && node dist/main.js',
-      manifests: 'tsc >&2 && node dist/main.js manifests',
+      start: `${build} && node dist/main.js`,
+      manifests: `${build} >&2 && node dist/main.js manifests`,
     },
-    dependencies: { orrery: `file:${archive}` },
+    dependencies: { ...(hasEvents && eventDependencies), orrery: `file:${archive}` },
     // Vitest 5 needs Node 22: on Node 20 its reporter crashes at the first failure.
-    devDependencies: { '@types/node': '24.19.2', typescript: '7.0.2', vitest: '4.1.12' },
+    devDependencies: {
+      ...(hasEvents && eventDevDependencies),
+      '@types/node': '24.19.2',
+      typescript: '7.0.2',
+      vitest: '4.1.12',
+    },
   };
   return {
     ...projectSources(names),
+    ...(hasEvents && eventSources(names)),
     'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
     'manifests.yaml': projectManifests(names),
-    'README.md': readme(names),
+    'README.md': readme(names) + (hasEvents ? eventsReadme : ''),
     Dockerfile: dockerfile,
     '.dockerignore': 'node_modules\ndist\n.orrery\n.git\n',
     '.gitignore': 'node_modules\ndist\n.orrery\n',

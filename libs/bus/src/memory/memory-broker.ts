@@ -1,5 +1,5 @@
 import { eventLoop, type Logger, MemoryLogger, type Timers } from '@orrery/runtime';
-import type { LogOptions } from '../bus.ts';
+import type { BusRights, LogOptions } from '../bus.ts';
 import { RequestTimeoutError } from '../bus-errors.ts';
 import { SubjectTree } from '../matching/subject-tree.ts';
 import { REQUEST_TIMEOUT_MS } from '../messaging/requester.ts';
@@ -8,6 +8,7 @@ import { PAYLOAD_BYTES_MAX } from '../payload-limit.ts';
 import { subjectToken } from '../subjects.ts';
 import { MemoryBus } from './memory-bus.ts';
 import { MemoryLogStore } from './memory-log-store.ts';
+import type { MemoryStream } from './memory-stream.ts';
 import { MemoryWire } from './memory-wire.ts';
 
 export interface MemoryBrokerOptions {
@@ -37,6 +38,8 @@ const NOTHING = new Uint8Array(0);
  */
 export class MemoryBroker {
   readonly payloadBytesMax: number;
+  /** By their names in JetStream. */
+  readonly streams = new Map<string, MemoryStream>();
   private readonly receivers = new SubjectTree<Receiver>();
   private readonly logs = new Map<string, MemoryLogStore>();
   /** How many messages each queue group of a subject has had: its members take turns. */
@@ -53,17 +56,19 @@ export class MemoryBroker {
     this.payloadBytesMax = options.payloadBytesMax ?? PAYLOAD_BYTES_MAX;
   }
 
-  connect(options: { readonly user?: string } = {}): MemoryBus {
+  /** Without `rights`, the connection may use every subject. */
+  connect(options: { readonly user?: string; readonly rights?: BusRights | undefined } = {}): MemoryBus {
     this.connectionCount += 1;
     const inbox = `_INBOX.${subjectToken(options.user ?? 'anybody')}.${this.connectionCount}`;
     const { timers, logger = new MemoryLogger([], {}, 100) } = this.options;
-    return new MemoryBus({ wire: new MemoryWire(this, inbox), timers, logger }, this);
+    return new MemoryBus({ wire: new MemoryWire(this, inbox, options.rights), timers, logger }, this);
   }
 
   /** The broker is gone: messages under way and sent from now on are lost, logs stay as they are. */
   stop(): void {
     this.isUp = false;
     this.deliveries = [];
+    for (const stream of this.streams.values()) stream.suspend();
   }
 
   /** As the loss of power does: stops, and each log has lost up to `lostEntriesMax` of its last entries, which were not on disk yet. */

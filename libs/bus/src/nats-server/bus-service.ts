@@ -1,5 +1,7 @@
+import type { BusRights } from '../bus.ts';
 import { catchUpSubject } from '../catch-up/catch-up.ts';
 import { STREAM_ADVISORY } from '../nats/nats-log-conventions.ts';
+import type { DeclaredStream } from '../streams/declared-stream.ts';
 import { Subjects, subjectToken } from '../subjects.ts';
 
 /** A service as the broker has to know it. */
@@ -14,6 +16,8 @@ export interface BusService {
   readonly actsAs?: readonly string[];
   /** What it follows in the registry log. Left out: nothing. */
   readonly follows?: 'everything' | readonly FollowedResource[];
+  /** The streams of events that it emits to or consumes. */
+  readonly streams?: readonly DeclaredStream[] | undefined;
   /** What else it may use on the bus; `node` for one that runs on each. */
   rights?(subjects: Subjects, node?: string): BusRights;
 }
@@ -24,12 +28,6 @@ export interface FollowedResource {
   readonly resource: string;
   /** Only the objects that are routed to its own node. */
   readonly ofNode?: boolean;
-}
-
-/** Subjects and patterns of them. */
-export interface BusRights {
-  readonly publish: readonly string[];
-  readonly subscribe: readonly string[];
 }
 
 const NOTHING: BusRights = { publish: [], subscribe: [] };

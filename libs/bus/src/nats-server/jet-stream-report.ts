@@ -1,3 +1,5 @@
+import { isEventStream } from '../streams/stream-subjects.ts';
+
 /** What one server says of its own JetStream. */
 export interface JetStreamReport {
   /** False after the server has disabled it, as it does when its disk is full. Only a restart enables it again. */
@@ -6,6 +8,7 @@ export interface JetStreamReport {
   readonly hasMetaLeader: boolean;
   /** What its streams may grow to. */
   readonly reservedBytes: number;
+  /** Without streams of users' events, which do not follow storage's revision. */
   readonly replicas: readonly StreamReplica[];
 }
 
@@ -44,11 +47,13 @@ export function jetStreamReport(jsz: Jsz, memberName: string | undefined): JetSt
     isEnabled: jsz.disabled !== true,
     hasMetaLeader: memberName === undefined || Boolean(jsz.meta_cluster?.leader),
     reservedBytes: jsz.reserved_storage ?? 0,
-    replicas: streams.map((stream) => ({
-      stream: stream.name,
-      lastSequence: stream.state?.last_seq ?? 0,
-      leader: leaderOf(stream),
-      peers: (stream.cluster?.replicas ?? []).map(({ name }) => name),
-    })),
+    replicas: streams
+      .filter(({ name }) => !isEventStream(name))
+      .map((stream) => ({
+        stream: stream.name,
+        lastSequence: stream.state?.last_seq ?? 0,
+        leader: leaderOf(stream),
+        peers: (stream.cluster?.replicas ?? []).map(({ name }) => name),
+      })),
   };
 }

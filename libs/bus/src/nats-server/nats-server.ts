@@ -10,10 +10,13 @@ import {
   type Timers,
 } from '@orrery/runtime';
 import type { NatsTls } from '../nats/nats-tls.driver.ts';
+import { isEventStream } from '../streams/stream-subjects.ts';
 import { type BrokerCertificates, clientTls, serverTls, writeCertificates } from './broker-certificates.ts';
 import { type JetStreamReport, jetStreamReport } from './jet-stream-report.ts';
 import { type BrokerMember, type BusUser, natsServerConfiguration } from './nats-server-configuration.ts';
 import { BrokerReloadError, BrokerStartError, NatsServerMissingError, PortTakenError } from './nats-server-errors.ts';
+
+const streamsFolder = 'jetstream/jetstream/$G/streams';
 
 /** Generous: a server that is killed while it recovers its streams begins again from the start. */
 const START_TIMEOUT_MS = 300_000;
@@ -119,9 +122,19 @@ export class NatsServer {
     return (await probes()).freeBytesIn(`${this.options.folder}/jetstream`);
   }
 
-  /** Removes all streams of a server that does not run. The store folder stays: it may be a mount point. */
+  async hasEventStreams(): Promise<boolean> {
+    return (await this.options.disk.list(streamsFolder).catch(() => [])).some(isEventStream);
+  }
+
+  /** Removes the streams of a server that does not run; a single server keeps those of users' events. The store folder stays: it may be a mount point. */
   async discardStreams(): Promise<void> {
-    await this.options.disk.remove('jetstream/jetstream');
+    const { disk, member, logger } = this.options;
+    const hasEvents = await this.hasEventStreams();
+    if (hasEvents && member)
+      logger.warn('replicas of event streams discarded: only the other servers have these events now');
+    if (!hasEvents || member) return disk.remove('jetstream/jetstream');
+    for (const name of await disk.list(streamsFolder))
+      if (!isEventStream(name)) await disk.remove(`${streamsFolder}/${name}`);
   }
 
   /**

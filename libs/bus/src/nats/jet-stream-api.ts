@@ -164,7 +164,7 @@ export class JetStreamApi {
     return answerOf<{ seq: number }>(subject, answer).seq;
   }
 
-  private call<Answer>(subject: string, body?: object, timeoutMs = this.timeouts.usualMs): Promise<Answer> {
+  call<Answer>(subject: string, body?: object, timeoutMs = this.timeouts.usualMs): Promise<Answer> {
     return this.ask(subject, body === undefined ? NOTHING : Buffer.from(JSON.stringify(body)), timeoutMs);
   }
 

@@ -2,9 +2,11 @@ import type { Clock, Ids, Logger, Random, Timers } from '@orrery/runtime';
 import type { Log, LogOptions } from '../bus.ts';
 import { SharedFeed } from '../messaging/shared-feed.ts';
 import { WireBus, type WireBusParts } from '../messaging/wire-bus.ts';
+import type { Streams } from '../streams/streams.ts';
 import { subjectToken } from '../subjects.ts';
 import { JetStreamApi } from './jet-stream-api.ts';
 import { NatsLog } from './nats-log.ts';
+import { NatsStreams } from './nats-streams.ts';
 import type { NatsTls } from './nats-tls.driver.ts';
 import type { NatsWire } from './nats-wire.ts';
 
@@ -36,6 +38,8 @@ export interface NatsBusOptions {
 
 /** A bus on one NATS server or a cluster of them, 2.9 or later, with JetStream. */
 export class NatsBus extends WireBus {
+  /** Streams of users' events. */
+  readonly streams: Streams;
   private readonly closed = new AbortController();
   private readonly jetStream: JetStreamApi;
   /** By the name of the log. */
@@ -48,6 +52,7 @@ export class NatsBus extends WireBus {
   ) {
     super(parts);
     this.jetStream = new JetStreamApi(this.requester, parts.timers, options.random, natsWire.isClustered);
+    this.streams = new NatsStreams(natsWire, this.jetStream, parts.timers, this.closed.signal);
   }
 
   /**

@@ -1,5 +1,6 @@
 import type {
   Bus,
+  BusRights,
   Log,
   LogOptions,
   LogPosition,
@@ -13,6 +14,7 @@ import type {
   Subscription,
 } from '../bus.ts';
 import { LogConsumers } from '../messaging/log-consumers.ts';
+import type { Streams } from '../streams/streams.ts';
 import { NearFirstLog } from './near-first-log.ts';
 import type { ProcessBroker } from './process-broker.ts';
 
@@ -26,13 +28,18 @@ export class NearFirstBus implements Bus {
   private readonly nearConsumers = new LogConsumers();
   private readonly closed = new AbortController();
 
-  /** `broker` is shared by all services of the process; `user` as in its `connect`. */
+  /** `broker` is shared by all services of the process; `user` and `rights` as in its `connect`. */
   constructor(
     private readonly broker: ProcessBroker,
     private readonly far: Bus,
     user: string,
+    rights?: BusRights,
   ) {
-    this.near = broker.connect({ user });
+    this.near = broker.connect({ user, rights });
+  }
+
+  get streams(): Streams | undefined {
+    return this.far.streams;
   }
 
   request(subject: string, data: Uint8Array, options?: RequestOptions): Promise<Uint8Array> {

@@ -1,10 +1,21 @@
-import { type BusService, endsStreamsOf, repliesTo } from '@orrery/bus';
+import {
+  type BusRights,
+  type BusRole,
+  type BusService,
+  type DeclaredStream,
+  endsStreamsOf,
+  mergedRights,
+  readerSubjects,
+  repliesTo,
+  rightsOf,
+  type Subjects,
+} from '@orrery/bus';
 import type { ServicePlan } from '../cluster-plan/service-plan.ts';
 import { withSimulatedMetricsRights } from '../cluster-plan/simulated-metrics-rights.ts';
 import { services } from '../services.ts';
 
 /** The launcher itself, on the bus: it may ask every service, and the API as administrator. */
-const launcher: BusService = {
+const launcher = {
   name: 'orrery',
   user: 'system:admin',
   follows: 'everything',
@@ -19,11 +30,31 @@ const launcher: BusService = {
     ],
     subscribe: [subjects.controlApi(), subjects.fork()],
   }),
-};
+} satisfies BusService;
 
 /** All who use the bus of a cluster: Orrery's services, those that the plans bring along, and the launcher. */
 export function busServices(plans: readonly ServicePlan[]): BusService[] {
   const brought = new Set(plans.flatMap(({ definition }) => definition ?? []));
   const own = Object.values(services).map((service) => withSimulatedMetricsRights(service, plans));
-  return [...own, ...brought, launcher];
+  const rights = (subjects: Subjects) => {
+    const publish = declaredStreams(plans).flatMap(({ name }) => readerSubjects({ cluster: subjects.cluster, name }));
+    return mergedRights(launcher.rights(subjects), { publish, subscribe: [] });
+  };
+  return [...own, ...brought, { ...launcher, rights }];
+}
+
+/** The streams of the users' services, each once. */
+export function declaredStreams(plans: readonly ServicePlan[]): DeclaredStream[] {
+  const all = plans.flatMap(({ definition }) => definition?.streams ?? []);
+  return [...new Map(all.map((stream) => [stream.name, stream])).values()];
+}
+
+/** What the in-memory bus holds a service to. It checks only those that run on their own Nest: others may rely on it not to. */
+export function rightsInMemory(
+  plans: readonly ServicePlan[],
+  subjects: Subjects,
+  role: BusRole,
+): BusRights | undefined {
+  const definition = plans.find((plan) => plan.role === role)?.definition;
+  return definition?.nest && rightsOf(subjects, definition);
 }

@@ -63,6 +63,7 @@ export class BusTap {
       serve: bus.serve.bind(bus),
       serveMany: bus.serveMany.bind(bus),
       log: bus.log.bind(bus),
+      streams: bus.streams,
       consumedPosition: () => bus.consumedPosition?.(),
       onReconnect: bus.onReconnect.bind(bus),
       flush: bus.flush.bind(bus),

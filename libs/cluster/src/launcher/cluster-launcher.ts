@@ -3,6 +3,7 @@ import {
   type BrokerCertificates,
   type Bus,
   busUserName,
+  type DeclaredStream,
   MemoryBroker,
   NatsBus,
   NearFirstBus,
@@ -32,7 +33,7 @@ import { machineOf } from '../cluster-plan/ha-topology.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
 import { services } from '../services.ts';
 import type { BrokerFaults } from './broker-faults.ts';
-import { busServices } from './bus-services.ts';
+import { busServices, declaredStreams, rightsInMemory } from './bus-services.ts';
 import { BusTap, busObserver } from './bus-tap.ts';
 import { ChildProcesses } from './child-processes.ts';
 import { InProcessUnit } from './in-process-unit.ts';
@@ -289,6 +290,10 @@ export class ClusterLauncher {
     return carried.length > 0 && this.isStarted ? new MachineUnit(carried) : this.unit(name);
   }
 
+  get streams(): DeclaredStream[] {
+    return declaredStreams(this.parts.plans);
+  }
+
   private async startBroker(): Promise<void> {
     if (this.parts.bus === 'memory') await this.startMemoryBroker();
     else await this.startNats();
@@ -297,7 +302,8 @@ export class ClusterLauncher {
   private async startMemoryBroker(): Promise<void> {
     const { timers, logger } = this.parts.host;
     const broker = new MemoryBroker({ timers, logger });
-    this.connect = async (role) => broker.connect({ user: busUserName(role) });
+    this.connect = async (role) =>
+      broker.connect({ user: busUserName(role), rights: rightsInMemory(this.parts.plans, this.subjects, role) });
     await this.expireLogsOf(broker);
   }
 
@@ -340,7 +346,8 @@ export class ClusterLauncher {
       return;
     }
     const near = new ProcessBroker({ timers, logger });
-    this.connect = async (role) => new NearFirstBus(near, await connect(role), busUserName(role));
+    this.connect = async (role) =>
+      new NearFirstBus(near, await connect(role), busUserName(role), rightsInMemory(plans, this.subjects, role));
     await this.expireLogsOf(near);
   }
 

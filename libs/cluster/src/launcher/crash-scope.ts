@@ -28,6 +28,7 @@ export class CrashScope {
       request: bus.request.bind(bus),
       requestMany: bus.requestMany.bind(bus),
       log: bus.log.bind(bus),
+      streams: bus.streams,
       consumedPosition: () => bus.consumedPosition?.(),
       onReconnect: bus.onReconnect.bind(bus),
       flush: bus.flush.bind(bus),

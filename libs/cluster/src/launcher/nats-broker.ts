@@ -73,11 +73,12 @@ export class NatsBroker {
     if (server?.clientTls) await predecessor?.bridgeTo({ port: server.port, tls: server.clientTls });
   }
 
-  /** Servers in trouble leave no data, so that the next start does not inherit it. */
+  /** Servers in trouble leave no data, so that the next start does not inherit it, unless users' events are among it. */
   async stop(): Promise<void> {
     this.isStopped = true;
     this.supervisor.stop();
-    if (this.supervisor.isTroubled) await this.discardData();
+    const holdEvents = () => Promise.all(this.units.map(({ server }) => server.hasEventStreams()));
+    if (this.supervisor.isTroubled && !(await holdEvents()).includes(true)) await this.discardData();
     else await Promise.all(this.units.map((unit) => unit.stop()));
   }
 

@@ -43,9 +43,14 @@ export function homeRules(operator: Operator): Rule[] {
 }
 
 /** What it may do as a service on the bus, whose rules know neither names nor namespaces. */
-export function serviceRules({ reconcilers, kinds }: Operator): Rule[] {
+export function serviceRules(operator: Operator): Rule[] {
+  const { reconcilers, kinds, admissions } = operator;
+  const admits = [
+    ...admissions.flatMap(({ rights = [] }) => rights),
+    ...configurationsOf(operator).map(({ type }) => may(['create', 'patch'], type)),
+  ];
   const defines = kinds.length > 0 ? [may(['create', 'patch'], CustomResourceDefinition)] : [];
-  return rulesOf([...reconcilers.flatMap(rightsOf), may(['get', 'create', 'update'], Lease), ...defines]);
+  return rulesOf([...reconcilers.flatMap(rightsOf), may(['get', 'create', 'update'], Lease), ...defines, ...admits]);
 }
 
 function rightsOf({ settings, syncs, finalizes }: DeclaredReconciler): Right[] {

@@ -20,23 +20,37 @@ export function webhookManifests(operator: Operator, url: string | undefined): M
   return [
     manifest(Secret, { metadata: { namespace, name: certificateSecretName(operator) } }),
     ...(url === undefined ? [manifest(Service, { metadata: { namespace, name }, spec })] : []),
-    ...configurationsOf(operator).map(({ type, method, hooks }) =>
-      manifest(type, {
-        metadata: { name },
-        webhooks: hooks.map((hook) => ({
-          ...entryOf(operator, hook),
-          clientConfig: clientConfig(operator, admissionPath(method, hook), url),
-        })),
-      }),
+    ...configurationsOf(operator).map((one) =>
+      manifest(one.type, { metadata: { name }, webhooks: webhookEntries(operator, one, url) }),
     ),
   ];
 }
 
+export function webhookEntries(
+  operator: Operator,
+  { method, hooks }: Configuration,
+  url: string | undefined,
+  caBundle?: string,
+): ValidatingWebhookConfiguration['webhooks'] {
+  return hooks.map((hook) => ({
+    ...entryOf(operator, hook),
+    clientConfig: clientConfig(operator, admissionPath(method, hook), url, caBundle),
+  }));
+}
+
 /** The kind's definition, which names the operator where that converts it. */
-export function definitionOf(kind: Kind, operator: Operator, url: string | undefined): Kind['definition'] {
+export function definitionOf(
+  kind: Kind,
+  operator: Operator,
+  url: string | undefined,
+  caBundle?: string,
+): Kind['definition'] {
   const { definition } = kind;
   if (!convertedKinds(operator).includes(resourceName(kind))) return definition;
-  const webhook = { conversionReviewVersions: ['v1'], clientConfig: clientConfig(operator, conversionPath, url) };
+  const webhook = {
+    conversionReviewVersions: ['v1'],
+    clientConfig: clientConfig(operator, conversionPath, url, caBundle),
+  };
   return { ...definition, spec: { ...definition.spec, conversion: { strategy: 'Webhook', webhook } } };
 }
 
@@ -88,6 +102,8 @@ function entryOf(operator: Operator, hook: AdmissionSettings) {
   };
 }
 
-function clientConfig({ namespace, name }: Operator, path: string, url: string | undefined) {
-  return url === undefined ? { service: { namespace, name, path } } : { url: new URL(path, url).href };
+function clientConfig({ namespace, name }: Operator, path: string, url: string | undefined, caBundle?: string) {
+  return url === undefined
+    ? { service: { namespace, name, path } }
+    : { url: new URL(path, url).href, ...(caBundle && { caBundle }) };
 }

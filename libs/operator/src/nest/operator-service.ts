@@ -1,10 +1,13 @@
 import type { DynamicModule } from '@nestjs/common';
 import { CustomResourceDefinition } from '@orrery/api/objects';
-import { repliesTo } from '@orrery/bus';
+import { mergedRights, PLAIN_HANDLERS, type PlainHandlers, repliesTo } from '@orrery/bus';
 import { type ApiClient, BusApiClient, resourceName } from '@orrery/client';
-import { DeclarationError, followedTypes } from '@orrery/controller';
-import { contextProviders, type Service } from '@orrery/service';
+import { followedTypes } from '@orrery/controller';
+import { contextProviders, type Service, type ServiceContext } from '@orrery/service';
 import { serviceRules } from '../manifests/rights.ts';
+import { CLIENT, messageClient } from '../messages/message-client.ts';
+import { checkRoles, declaredStreamsOf, type MessageRoles, messageRights } from '../messages/message-roles.ts';
+import { MessageServer } from '../messages/message-server.ts';
 import type { Operator } from '../operator/operator.ts';
 import type { RunOptions } from '../running/run-operator.driver.ts';
 import { type ModuleParts, operatorModule } from './operator.module.ts';
@@ -12,6 +15,7 @@ import { type ModuleParts, operatorModule } from './operator.module.ts';
 /** The second argument of `operatorService`. */
 export interface OperatorServiceOptions
   extends ModuleParts,
+    MessageRoles,
     Omit<RunOptions, 'cluster' | 'kubeconfig' | 'logger' | 'webhookUrl'> {
   /** The subjects of its controllers' message patterns, which the broker has to allow. */
   readonly serves?: readonly string[];
@@ -27,41 +31,67 @@ export interface OperatorServiceOptions
  */
 export function operatorService(operator: Operator, options: OperatorServiceOptions = {}): Service<unknown> {
   const { name, reconcilers } = operator;
-  if (operator.webhooks.length > 0) {
-    throw new DeclarationError(
-      `${name} has webhooks, which need its manifests: run it with OperatorModule or runOperator`,
-    );
-  }
+  const servesWebhooks = operator.webhooks.length > 0;
+  const { nest, emits, consumes, calls, answers, delivery, ...ofModule } = options;
+  const roles = { nest, emits, consumes, calls, answers, delivery };
+  checkRoles(name, roles);
   const user = `operator:${name}`;
-  const { serves = [], sends = [], imports = [], providers = [], settings = {}, ...others } = options;
+  const { serves = [], sends = [], imports = [], providers = [], settings = {}, ...others } = ofModule;
   return {
     name,
     user,
+    nest,
+    servesWebhooks,
+    streams: declaredStreamsOf(name, roles),
     settings: () => settings,
     apiRights: serviceRules(operator),
     follows: reconcilers
       .flatMap(({ settings }) => followedTypes(settings))
       .map(({ group, resource }) => ({ group, resource })),
-    rights: ({ cluster }) => ({
-      publish: [...(serves.length > 0 ? [repliesTo()] : []), ...sends.map((subject) => `${cluster}.${subject}`)],
-      subscribe: serves.map((subject) => `${cluster}.${subject}`),
-    }),
+    rights: ({ cluster }) =>
+      mergedRights(messageRights(cluster, name, roles), {
+        publish: [...(serves.length > 0 ? [repliesTo()] : []), ...sends.map((subject) => `${cluster}.${subject}`)],
+        subscribe: serves.map((subject) => `${cluster}.${subject}`),
+      }),
     module(config, context) {
-      const { bus, subjects, host, instance } = context;
+      const { bus, subjects, host, instance, address = '127.0.0.1' } = context;
       const api = new BusApiClient(bus, subjects, user, { timers: host.timers, fieldManager: name });
       return operatorModule(
         { ...operator, namespace: 'kube-system' },
         {
           ...others,
-          imports: [definitionsModule(operator, api), ...imports],
+          imports: [
+            // With webhooks, the kinds are defined once those are served.
+            ...(servesWebhooks ? [] : [definitionsModule(operator, api)]),
+            ...messagesModules(name, roles, config, context),
+            ...imports,
+          ],
           providers: [...contextProviders(config, context), ...providers],
           cluster: { api, bus, subjects, host },
         },
         // A restarted instance takes its Lease back at once. A standby would see it expire during an advance of the clock.
-        { identity: instance, renewsInRealTime: this?.replicas === undefined },
+        { address, identity: instance, renewsInRealTime: this?.replicas === undefined },
       );
     },
   };
+}
+
+class MessagesModule {}
+
+/** On the user's own Nest, every module can inject the client and the service's context. */
+function messagesModules(name: string, roles: MessageRoles, config: unknown, context: ServiceContext): DynamicModule[] {
+  if (roles.nest === undefined) return [];
+  const shared = [
+    ...contextProviders(config, context),
+    { provide: CLIENT, useValue: messageClient(roles.nest, roles, context) },
+  ];
+  const useFactory = (delegate: (serve: PlainHandlers) => void) => {
+    const server = new MessageServer(name, roles, context);
+    delegate((handlers) => server.serve(handlers));
+    return server;
+  };
+  const providers = [...shared, { provide: MessageServer, inject: [PLAIN_HANDLERS], useFactory }];
+  return [{ module: MessagesModule, global: true, providers, exports: shared.map(({ provide }) => provide) }];
 }
 
 class DefinitionsModule {}

@@ -1,8 +1,7 @@
 import type { DynamicModule, ModuleMetadata } from '@nestjs/common';
 import type { AnyReconciler } from '@orrery/controller';
 import { isClass, type Operator } from '../operator/operator.ts';
-import type { Candidate } from '../running/leading-controllers.ts';
-import { OperatorInstance, type RunOptions } from '../running/run-operator.driver.ts';
+import { OperatorInstance, type RunOptions, type ServiceIdentity } from '../running/run-operator.driver.ts';
 
 /** The token under which an application finds its `RunningOperator`. */
 export const OPERATOR = Symbol('OPERATOR');
@@ -32,12 +31,12 @@ export class OperatorModule {
 export function operatorModule(
   operator: Operator,
   options: RunOptions & ModuleParts,
-  candidate?: Candidate,
+  service?: ServiceIdentity,
 ): DynamicModule {
   const { imports = [], providers = [], controllers = [], ...run } = options;
   const classes = [...operator.reconcilers.map(({ source }) => source), ...operator.webhooks].filter(isClass);
   const useFactory = (...made: object[]) =>
-    new NestOperator(withInstances(operator, new Map(classes.map((one, index) => [one, made[index]]))), run, candidate);
+    new NestOperator(withInstances(operator, new Map(classes.map((one, index) => [one, made[index]]))), run, service);
   return {
     module: OperatorModule,
     imports,

@@ -1,6 +1,6 @@
 import { HttpApiClient } from '@orrery/client';
 import { checkOptionNames } from '@orrery/controller';
-import { createLogger, type Logger, systemHost } from '@orrery/runtime';
+import { createLogger, holdTime, type Logger, systemHost } from '@orrery/runtime';
 import { clientMetrics, MetricsRegistry, registerProcessMetrics, Startup } from '@orrery/service';
 import { ports } from '../manifests/deployment-manifest.ts';
 import type { Operator } from '../operator/operator.ts';
@@ -57,6 +57,9 @@ export async function runOperator(operator: Operator, options: RunOptions = {}):
   return instance;
 }
 
+/** Of an operator that runs as a service on the bus. API servers reach it at `address`. */
+export type ServiceIdentity = Candidate & { readonly address: string };
+
 /** The parts of a running operator: connection, webhooks, monitoring, reconcilers. */
 export class OperatorInstance implements RunningOperator {
   readonly metrics = new MetricsRegistry();
@@ -66,7 +69,7 @@ export class OperatorInstance implements RunningOperator {
   constructor(
     private readonly operator: Operator,
     private readonly options: RunOptions,
-    private readonly candidate?: Candidate,
+    private readonly service?: ServiceIdentity,
   ) {
     checkOptionNames('runOperator', options, optionNames);
     if (operator?.user === undefined)
@@ -116,7 +119,10 @@ export class OperatorInstance implements RunningOperator {
     const { operator, options, startup, metrics } = this;
     const { cluster, inPod } = options.cluster ? { cluster: options.cluster, inPod: false } : await this.connect();
     const hasWebhooks = operator.webhooks.length > 0;
-    if (hasWebhooks) {
+    if (hasWebhooks && this.service) {
+      const { serveOwnWebhooks } = await holdTime(cluster.host.timers, import('./service-webhooks.driver.ts'));
+      await serveOwnWebhooks(startup, operator, cluster, this.service.address);
+    } else if (hasWebhooks) {
       // Loaded only where there are webhooks, with all that makes certificates.
       const { serveWebhooks } = await import('./webhook-server.driver.ts');
       await serveWebhooks(startup, operator, cluster, this.webhookUrl(inPod));
@@ -128,7 +134,7 @@ export class OperatorInstance implements RunningOperator {
       const server = monitoringServer(metrics, () => (hasWebhooks ? undefined : this.health()));
       await startup.run(listening(server, monitoringPort, inPod ? undefined : '127.0.0.1', 'monitoringPort'));
     }
-    this.controllers = new LeadingControllers(operator, cluster, { ...options, ...this.candidate }, metrics);
+    this.controllers = new LeadingControllers(operator, cluster, { ...options, ...this.service }, metrics);
     await startup.run(this.controllers);
     cluster.host.logger.info('operator started', { operator: operator.name, leading: this.leading });
   }

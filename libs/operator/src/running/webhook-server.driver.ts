@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
-import { createServer } from 'node:https';
+import { createServer, type Server } from 'node:https';
+import type { KeyPair } from '@orrery/certificates';
 import type { Milliseconds } from '@orrery/runtime';
 import { modernCiphers, type Startup } from '@orrery/service';
 import { ports } from '../manifests/deployment-manifest.ts';
@@ -21,12 +22,27 @@ export async function serveWebhooks(
   cluster: ClusterConnection,
   url: URL | undefined,
 ): Promise<void> {
+  const address = url?.hostname.replace(/^\[|\]$/g, '');
+  const certificate = () =>
+    ensureWebhookCertificate(operator, cluster, address ?? `${operator.name}.${operator.namespace}.svc`);
+  await serveReviews(startup, operator, cluster, {
+    address,
+    port: url ? Number(url.port || 443) : ports.webhooks,
+    certificate,
+  });
+}
+
+/** `endpoint.certificate` is called again and again, and renews it when that is due. */
+export async function serveReviews(
+  startup: Startup,
+  operator: Operator,
+  cluster: ClusterConnection,
+  endpoint: { readonly address: string | undefined; readonly port: number; certificate(): Promise<KeyPair> },
+): Promise<Server> {
   const { logger, timers } = cluster.host;
   const reviews = new WebhookReviews(operator.webhooks, cluster.api, logger);
-  const address = url?.hostname.replace(/^\[|\]$/g, '');
   const tls = async () => {
-    const serverName = address ?? `${operator.name}.${operator.namespace}.svc`;
-    const { certificate, key } = await ensureWebhookCertificate(operator, cluster, serverName);
+    const { certificate, key } = await endpoint.certificate();
     return { cert: certificate, key, ciphers: modernCiphers };
   };
   const server = createServer(await tls(), async (request, response) => {
@@ -38,7 +54,7 @@ export async function serveWebhooks(
       response.writeHead(400, { 'content-type': 'text/plain' }).end(`${String(error)}\n`);
     }
   });
-  await startup.run(listening(server, url ? Number(url.port || 443) : ports.webhooks, address, 'webhookUrl'));
+  await startup.run(listening(server, endpoint.port, endpoint.address, 'webhookUrl'));
   const renew = () =>
     tls()
       .then((context) => server.setSecureContext(context))
@@ -47,6 +63,7 @@ export async function serveWebhooks(
     async () => timers.every(certificateInterval, renew),
     (timer) => timer.cancel(),
   );
+  return server;
 }
 
 async function reviewOf(request: IncomingMessage): Promise<unknown> {

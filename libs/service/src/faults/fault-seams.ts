@@ -1,4 +1,4 @@
-import type { Bus, Log, LogEntry } from '@orrery/bus';
+import { type Bus, type Log, type LogEntry, streamsThrough } from '@orrery/bus';
 import { type Disk, type DiskFile, eagerIterator, holdTime, isPending, pull } from '@orrery/runtime';
 import { BusMetrics } from '../metrics/bus-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
@@ -80,7 +80,15 @@ export class FaultSeams {
       this.traffic.countSent(subject);
       return this.hooks?.bus ?? bus;
     };
+    // A consumer may have begun to wait before the fault did.
+    const crossing = async <T>(call: () => Promise<T>): Promise<T> => {
+      if (this.hooks) return this.hooks.bus.askBroker('JetStream', call);
+      return call().then((result) => this.hooks?.bus.askBroker('JetStream', async () => result) ?? result);
+    };
     return {
+      get streams() {
+        return streamsThrough(bus.streams, crossing);
+      },
       publish: (subject, data) => {
         busMetrics.countPublished(subject);
         sender(subject).publish(subject, data);

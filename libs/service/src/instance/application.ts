@@ -1,6 +1,7 @@
 import type { DynamicModule } from '@nestjs/common';
 import type { Logger } from '@orrery/runtime';
 import type { FaultSeams } from '../faults/fault-seams.ts';
+import type { OwnNest } from '../service.ts';
 import type { InstanceFacts, InstanceStatus } from './instance-status.ts';
 
 /** The providers of one instance, created and not yet started. */
@@ -17,4 +18,5 @@ export interface ApplicationParts {
   readonly seams: FaultSeams;
   readonly facts: InstanceFacts;
   readonly logger: Logger;
+  readonly nest?: OwnNest | undefined;
 }

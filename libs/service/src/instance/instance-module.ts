@@ -1,5 +1,6 @@
 import type { DynamicModule } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
+import { PLAIN_HANDLERS } from '@orrery/bus';
 import { BusServer } from '@orrery/bus/nest';
 import type { Logger } from '@orrery/runtime';
 import { FaultSeams } from '../faults/fault-seams.ts';
@@ -17,24 +18,26 @@ export function instanceModule(
   facts: InstanceFacts,
   logger: Logger,
   seams: FaultSeams,
+  container = ModulesContainer,
 ): DynamicModule {
   return {
     module: InstanceModule,
     global: true,
     imports: [service],
     controllers: [InstanceController],
-    exports: [BusServer],
+    exports: [BusServer, PLAIN_HANDLERS],
     providers: [
       { provide: BusServer, useValue: server },
+      { provide: PLAIN_HANDLERS, useValue: server.delegate.bind(server) },
       { provide: FaultSeams, useValue: seams },
       {
         provide: InstanceStatus,
-        inject: [ModulesContainer],
+        inject: [container],
         useFactory: (modules: ModulesContainer) => new InstanceStatus(facts, () => providersOf(modules), seams),
       },
       {
         provide: InstanceOrders,
-        inject: [ModulesContainer],
+        inject: [container],
         useFactory: (modules: ModulesContainer) => new InstanceOrders(logger, () => providersOf(modules)),
       },
     ],

@@ -7,12 +7,14 @@ import { instanceModule } from './instance-module.ts';
 import { InstanceStatus } from './instance-status.ts';
 
 /** An instance as a Nest microservice on the bus. */
-export async function nestApplication({ module, seams, facts, logger }: ApplicationParts): Promise<Application> {
+export async function nestApplication({ module, seams, facts, logger, nest }: ApplicationParts): Promise<Application> {
   const { bus, subjects, instance, host } = seams.context;
   const strategy = new BusServer(bus, subjects, { service: facts.service, instance });
-  const app = await NestFactory.createMicroservice(instanceModule(module, strategy, facts, host.logger, seams), {
+  const root = instanceModule(module, strategy, facts, host.logger, seams, nest?.core.ModulesContainer);
+  const app = await (nest?.core.NestFactory ?? NestFactory).createMicroservice(root, {
     strategy,
-    logger: new NestLogger(logger),
+    // Nest's logger is global, and that of a user's Nest is theirs.
+    ...(!nest && { logger: new NestLogger(logger) }),
     abortOnError: false,
   });
   // Nest would look for its package for web sockets at each start, on the disk, while the cluster's time goes on.

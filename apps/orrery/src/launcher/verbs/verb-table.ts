@@ -56,6 +56,9 @@ const verbs: Readonly<Record<string, Verb>> = {
     (await import('./relay-sign-in.driver.ts')).relaySignIn(launcher, kubeconfig, user),
 
   events: withJson<EventQuery>(({ launcher, host }, query) => eventFeed(launcher, host.clock, query)),
+  streams: withJson<EventQuery>(async ({ launcher, host }, query) =>
+    (await import('./stream-feed.ts')).streamFeed(launcher, host, query),
+  ),
   logs: withJson<RelayedSearch>(async ({ launcher, host }, search) =>
     (await import('./relay-search.ts')).relaySearch(launcher, host, search),
   ),

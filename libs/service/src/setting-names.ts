@@ -1,6 +1,4 @@
-import type { TestServiceName } from './test-cluster-options.ts';
-
-/** The names in each service's settings, for plain JavaScript. The type check of this file's test fails when they differ from the settings' types. */
+/** The names in each service's settings, for plain JavaScript and configuration files. The type check of libs/testing fails when they differ from the settings' types. */
 export const settingNames = {
   storage: [
     'member',
@@ -186,4 +184,4 @@ export const settingNames = {
     'serviceLogsFolder',
     'kubeconfig',
   ],
-} as const satisfies Record<TestServiceName, readonly string[]>;
+} as const;

@@ -1,0 +1,160 @@
+import type { Timers } from '@orrery/runtime';
+import { BusClosedError, NoResponderError, NotPermittedError, RequestTimeoutError } from '../bus-errors.ts';
+import { mustFit } from '../messaging/requester.ts';
+import type { WireMessage } from '../messaging/wire.ts';
+import { jetStreamName, streamSubjects } from '../streams/stream-subjects.ts';
+import {
+  type Acknowledgement,
+  type ConsumerKey,
+  type Delivery,
+  type StoredEvent,
+  StreamFullError,
+  type StreamKey,
+  type Streams,
+  unacknowledgedMax,
+} from '../streams/streams.ts';
+import { isJetStreamError, type JetStreamApi, type StreamConfig, type StreamInfo } from './jet-stream-api.ts';
+import type { NatsWire } from './nats-wire.ts';
+
+const nanoseconds = 1_000_000;
+/** The broker ends a pull after so long. One that it has forgotten, as in a restart, is noticed a little later. */
+const pullMs = 2_000;
+const pullTimeoutMs = 2 * pullMs;
+
+interface ConsumerList {
+  readonly consumers: readonly { readonly name: string; readonly ack_floor: { readonly stream_seq: number } }[] | null;
+  /** Those of a server that did not respond. */
+  readonly missing?: readonly string[];
+}
+
+/** JetStream streams with durable pull consumers. */
+export class NatsStreams implements Streams {
+  /** The subject of each waiting pull, by the function that fails it. */
+  private readonly pulls = new Map<(error: Error) => void, string>();
+  private pullCount = 0;
+
+  constructor(
+    private readonly wire: NatsWire,
+    private readonly api: JetStreamApi,
+    private readonly timers: Timers,
+    private readonly closed: AbortSignal,
+  ) {
+    wire.onRefusal((refused) => {
+      for (const [fail, subject] of this.pulls) if (subject === refused) fail(new NotPermittedError(subject));
+    });
+    closed.addEventListener('abort', () => {
+      for (const fail of this.pulls.keys()) fail(new BusClosedError());
+    });
+  }
+
+  async ensure(key: StreamKey, bytesMax: number, resizes: boolean): Promise<void> {
+    const found = await this.info(key);
+    if (found) {
+      if (resizes && found.config.max_bytes !== bytesMax)
+        await this.api.updateStream({ ...found.config, max_bytes: bytesMax });
+      return;
+    }
+    await this.api.createStream({
+      name: jetStreamName(key),
+      subjects: [streamSubjects.event(key, '>')],
+      retention: 'limits',
+      discard: 'new',
+      storage: 'file',
+      num_replicas: this.wire.isClustered ? 3 : 1,
+      max_bytes: bytesMax,
+    });
+  }
+
+  async append(key: StreamKey, event: string, data: Uint8Array, id: string): Promise<number> {
+    const subject = streamSubjects.event(key, event);
+    mustFit(this.wire, subject, data);
+    // nats-server may remember the id of a message that it has rejected, and acknowledge the retry without storing it.
+    const tryAs = (messageId: string) =>
+      this.api.publish(subject, data, { 'Nats-Msg-Id': messageId }).catch((error: unknown) => {
+        if (isJetStreamError(error, 'storeFailed') && error.description.includes('maximum bytes')) return undefined;
+        throw error;
+      });
+    const sequence = await tryAs(id);
+    if (sequence) return sequence;
+    const slowest = await this.removeAcknowledged(key);
+    return (await tryAs(`${id}+`)) || Promise.reject(new StreamFullError(key.name, slowest));
+  }
+
+  async ensureConsumer(key: ConsumerKey, ackWaitMs: number): Promise<void> {
+    const config = {
+      durable_name: key.consumer,
+      deliver_policy: 'all',
+      ack_policy: 'explicit',
+      ack_wait: ackWaitMs * nanoseconds,
+      max_ack_pending: unacknowledgedMax,
+    };
+    await this.api.call(streamSubjects.consumer(key, 'DURABLE.CREATE'), { stream_name: jetStreamName(key), config });
+  }
+
+  async next(key: ConsumerKey, signal: AbortSignal): Promise<Delivery | undefined> {
+    if (this.closed.aborted) throw new BusClosedError();
+    const subject = streamSubjects.consumer(key, 'MSG.NEXT');
+    const message = signal.aborted ? undefined : await this.pull(subject, signal);
+    if (message?.isNoResponders) throw new NoResponderError(subject);
+    if (message?.reply === undefined) return undefined;
+    // $JS.ACK.<stream>.<consumer>.<deliveries>.<stream sequence>.…
+    const [attempt = 1, sequence = 0] = message.reply.split('.').slice(4).map(Number);
+    return { event: eventOf(key, message.subject), data: message.data, sequence, attempt, receipt: message.reply };
+  }
+
+  async acknowledge(_key: ConsumerKey, { receipt }: Delivery, how: Acknowledgement): Promise<void> {
+    const text =
+      typeof how === 'number' ? `-NAK {"delay":${how * nanoseconds}}` : { done: '+ACK', working: '+WPI' }[how];
+    this.wire.send(receipt, Buffer.from(text));
+  }
+
+  async read(key: StreamKey, after: number, count: number): Promise<StoredEvent[]> {
+    const { first_seq: first = 1, last_seq: last = 0 } = (await this.info(key))?.state ?? {};
+    const events: StoredEvent[] = [];
+    for (let sequence = Math.max(first, after + 1, last - count + 1); sequence <= last; sequence++) {
+      const found = await this.api.messageAt(jetStreamName(key), sequence);
+      if (found)
+        events.push({ event: eventOf(key, found.subject), data: Buffer.from(found.data ?? '', 'base64'), sequence });
+    }
+    return events;
+  }
+
+  private pull(subject: string, signal: AbortSignal): Promise<WireMessage | undefined> {
+    const { promise, resolve, reject } = Promise.withResolvers<WireMessage | undefined>();
+    const inbox = `${this.wire.inbox}.p.${++this.pullCount}`;
+    const subscription = this.wire.receive(inbox, undefined, resolve);
+    const timer = this.timers.after(pullTimeoutMs, () => reject(new RequestTimeoutError(subject, pullTimeoutMs)));
+    const end = () => resolve(undefined);
+    const forgetReconnects = this.wire.onReconnect(end);
+    signal.addEventListener('abort', end);
+    this.pulls.set(reject, subject);
+    this.wire.send(subject, Buffer.from(JSON.stringify({ batch: 1, expires: pullMs * nanoseconds })), inbox);
+    return promise.finally(() => {
+      subscription.stop();
+      timer.cancel();
+      forgetReconnects();
+      signal.removeEventListener('abort', end);
+      this.pulls.delete(reject);
+    });
+  }
+
+  /** Returns the consumer that is furthest behind. */
+  private async removeAcknowledged(key: StreamKey): Promise<string | undefined> {
+    const { consumers, missing } = await this.api.call<ConsumerList>(streamSubjects.consumers(key));
+    if (missing?.length) return missing[0];
+    const [slowest] = (consumers ?? []).toSorted((a, b) => a.ack_floor.stream_seq - b.ack_floor.stream_seq);
+    // A purge up to 1 would remove everything.
+    if (slowest?.ack_floor.stream_seq) await this.api.purge(jetStreamName(key), slowest.ack_floor.stream_seq + 1);
+    return slowest?.name;
+  }
+
+  private info(key: StreamKey): Promise<(StreamInfo & { config: StreamConfig }) | undefined> {
+    return this.api
+      .call<StreamInfo & { config: StreamConfig }>(streamSubjects.stream(key, 'INFO'))
+      .catch((error: unknown) => (isJetStreamError(error, 'streamNotFound') ? undefined : Promise.reject(error)));
+  }
+}
+
+function eventOf(key: StreamKey, subject: string): string {
+  return subject.slice(streamSubjects.event(key, '').length);
+}

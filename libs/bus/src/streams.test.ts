@@ -1,0 +1,150 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { MemoryLogger, systemHost } from '@orrery/runtime';
+import type { Bus } from './bus.ts';
+import { NotPermittedError } from './bus-errors.ts';
+import { bytes, text } from './bus-world.contract.ts';
+import { MemoryBroker } from './memory/memory-broker.ts';
+import { type ConsumerWork, StreamConsumer } from './streams/stream-consumer.ts';
+import { StreamProducer } from './streams/stream-producer.ts';
+import { consumerSubjects, producerSubjects } from './streams/stream-subjects.ts';
+import type { Delivery, Streams } from './streams/streams.ts';
+import { natsTestServer } from './testing/nats-test-server.ts';
+
+const host = systemHost({ dataFolder: '.', logger: new MemoryLogger() });
+const keyOf = (name: string) => ({ cluster: 'c', name, consumer: 'reader' });
+const keys = ['kept', 'failing', 'silent', 'full', 'guarded'].map(keyOf);
+const users = Object.entries({ writer: producerSubjects, reader: consumerSubjects }).map(([name, subjects]) => ({
+  name,
+  password: name,
+  publish: keys.flatMap(subjects),
+  subscribe: [`_INBOX.${name}.>`],
+}));
+const bytesMax = 1 << 20;
+const { signal } = new AbortController();
+
+const brokers = {
+  memory: async () => {
+    const broker = new MemoryBroker(host);
+    return {
+      connect: async (user: string): Promise<Bus> =>
+        broker.connect({ user, rights: users.find(({ name }) => name === user) }),
+      restart: async () => {
+        broker.crash(0);
+        broker.start();
+      },
+      destroy: async () => broker.stop(),
+    };
+  },
+  NATS: async () => {
+    const { server, connect, destroy } = await natsTestServer(users);
+    const restart = async () => {
+      await server.kill();
+      await server.discardStreams();
+      await server.start();
+    };
+    return { connect, restart, destroy };
+  },
+};
+
+describe.each(Object.entries(brokers))('streams on %s', (_, start) => {
+  let broker: Awaited<ReturnType<typeof brokers.memory>>;
+  const cleanups: (() => Promise<void>)[] = [];
+  beforeAll(async () => {
+    broker = await start();
+  });
+  afterEach(async () => {
+    for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+  });
+  afterAll(() => broker.destroy());
+
+  async function connect(user: string) {
+    const bus = await broker.connect(user);
+    cleanups.push(() => bus.close());
+    return bus;
+  }
+  const streamsOf = async (user: string) => (await connect(user)).streams as Streams;
+  const producerOf = async (name: string, size = bytesMax) =>
+    new StreamProducer(await streamsOf('writer'), host, keyOf(name), size);
+  /** Resolves with the first event that it gives up. */
+  async function consume(name: string, work: Partial<ConsumerWork> & Pick<ConsumerWork, 'handle'>) {
+    const { promise, resolve } = Promise.withResolvers<Delivery>();
+    const consumer = new StreamConsumer(await streamsOf('reader'), host, {
+      key: keyOf(name),
+      bytesMax,
+      giveUp: async (one) => resolve(one),
+      ...work,
+    });
+    cleanups.push(() => consumer.stop());
+    return promise;
+  }
+
+  it('keep events in order for a later consumer, through a killed and repaired broker, and each id once', async () => {
+    const key = keyOf('kept');
+    await (await producerOf('kept')).append('a', bytes('one'));
+    await broker.restart();
+    const [writer, reader] = [await streamsOf('writer'), await streamsOf('reader')];
+    for (const _ of [1, 2]) expect(await writer.append(key, 'b.c', bytes(''), 'same')).toBe(2);
+    await reader.ensureConsumer(key, 10_000);
+    expect(text((await reader.next(key, signal))?.data ?? bytes(''))).toBe('one');
+    expect(await reader.next(key, signal)).toMatchObject({ event: 'b.c', sequence: 2, attempt: 1 });
+    expect(await reader.read(key, 0, 1)).toMatchObject([{ event: 'b.c', sequence: 2 }]);
+    expect(await reader.read(key, 2, 5)).toEqual([]);
+  });
+
+  it('redeliver a failing event up to the limit, and go on with the others', async () => {
+    const producer = await producerOf('failing');
+    for (const event of ['bad', 'good']) await producer.append(event, bytes(event));
+    const seen: string[] = [];
+    const handle = async ({ event, attempt }: Delivery) => {
+      seen.push(`${event} ${attempt}`);
+      if (event === 'bad') throw new Error('no');
+    };
+    expect(await consume('failing', { handle, deliveriesMax: 3, backoffMs: 200 })).toMatchObject({ event: 'bad' });
+    expect(seen.sort()).toEqual(['bad 1', 'bad 2', 'bad 3', 'good 1']);
+  });
+
+  it('count the deliveries to a consumer that dies of an event', async () => {
+    const [key, reader] = [keyOf('silent'), await streamsOf('reader')];
+    await (await producerOf('silent')).append('poison', bytes('x'));
+    await reader.ensureConsumer(key, 100);
+    for (const attempt of [1, 2]) expect(await reader.next(key, signal)).toMatchObject({ sequence: 1, attempt });
+    const handle = async () => undefined;
+    expect(await consume('silent', { handle, deliveriesMax: 2, ackWaitMs: 100 })).toMatchObject({ attempt: 3 });
+  });
+
+  it('make room only by removing acknowledged events', async () => {
+    const [key, reader, producer] = [keyOf('full'), await streamsOf('reader'), await producerOf('full', 25_000)];
+    const append = () => producer.append('big', new Uint8Array(10_000));
+    await append().then(append);
+    await expect(append()).rejects.toThrow('the stream full is full, and it has no consumer');
+    await reader.ensureConsumer(key, 10_000);
+    const first = (await reader.next(key, signal)) as Delivery;
+    await expect(append()).rejects.toThrow('reader has not acknowledged its oldest event');
+    await reader.acknowledge(key, first, 'done');
+    await reader.next(key, signal);
+    await reader.read(key, 0, 2);
+    expect(await append()).toBe(3);
+    expect(await reader.read(key, 0, 9)).toMatchObject([{ sequence: 2 }, { sequence: 3 }]);
+  });
+
+  it('deny what a user has not declared', async () => {
+    const [key, writer, reader, bus] = [
+      keyOf('guarded'),
+      await streamsOf('writer'),
+      await streamsOf('reader'),
+      await connect('reader'),
+    ];
+    await writer.ensure(key, bytesMax, true);
+    for (const call of [
+      () => reader.append(key, 'a', bytes(''), 'id'),
+      () => reader.ensure(key, 2 * bytesMax, true),
+      () => reader.ensureConsumer({ ...key, consumer: 'other' }, 1_000),
+      () => reader.read(keyOf('foreign'), 0, 1),
+      () => writer.next(key, signal),
+      () => writer.ensure(keyOf('foreign'), bytesMax, true),
+      () => bus.request('c.kv', bytes('')),
+      () => bus.subscribe('c.events.>', () => undefined),
+    ])
+      await expect(call()).rejects.toThrow(NotPermittedError);
+  });
+});

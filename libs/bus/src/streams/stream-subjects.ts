@@ -1,0 +1,36 @@
+import type { ConsumerKey, StreamKey } from './streams.ts';
+
+const infix = '_events_';
+
+export function jetStreamName({ cluster, name }: StreamKey): string {
+  return cluster + infix + name;
+}
+
+/** Unlike the registry log, such a stream is no copy of storage. */
+export function isEventStream(jetStream: string): boolean {
+  return jetStream.includes(infix);
+}
+
+/** What a client publishes to for each operation on a stream. Both brokers check these against its permissions. */
+export const streamSubjects = {
+  event: ({ cluster, name }: StreamKey, event: string) => `${cluster}.events.${name}.${event}`,
+  stream: (key: StreamKey, verb: string) => `$JS.API.STREAM.${verb}.${jetStreamName(key)}`,
+  consumers: (key: StreamKey) => `$JS.API.CONSUMER.LIST.${jetStreamName(key)}`,
+  consumer: (key: ConsumerKey, verb: string) => `$JS.API.CONSUMER.${verb}.${jetStreamName(key)}.${key.consumer}`,
+  acknowledgements: (key: ConsumerKey) => `$JS.ACK.${jetStreamName(key)}.${key.consumer}.>`,
+};
+
+export function readerSubjects(key: StreamKey): string[] {
+  return ['INFO', 'MSG.GET'].map((verb) => streamSubjects.stream(key, verb));
+}
+
+export function producerSubjects(key: StreamKey): string[] {
+  const changes = ['CREATE', 'UPDATE', 'PURGE'].map((verb) => streamSubjects.stream(key, verb));
+  return [...readerSubjects(key), ...changes, streamSubjects.consumers(key), streamSubjects.event(key, '>')];
+}
+
+/** A consumer may start before the first producer, so it may create the stream. */
+export function consumerSubjects(key: ConsumerKey): string[] {
+  const calls = ['DURABLE.CREATE', 'MSG.NEXT'].map((verb) => streamSubjects.consumer(key, verb));
+  return [...readerSubjects(key), streamSubjects.stream(key, 'CREATE'), ...calls, streamSubjects.acknowledgements(key)];
+}

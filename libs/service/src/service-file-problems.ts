@@ -1,0 +1,18 @@
+import { didYouMean } from '@orrery/runtime';
+import type { ServiceFile } from './service-file.ts';
+import { settingNames } from './setting-names.ts';
+
+/** A sentence for each setting that a built-in service does not have. */
+export function unknownSettings(service: string, { settings }: ServiceFile<unknown>): string[] {
+  const [, known] = Object.entries<readonly string[]>(settingNames).find(([name]) => name === service) ?? [];
+  if (known === undefined) return [];
+  const unknown = Object.keys(Object(settings)).filter((name) => !known.includes(name));
+  return unknown.map((name) => `the setting "${name}" is unknown, and ignored${didYouMean(name, known)}`);
+}
+
+/** Why this replica of a workload that was scaled too far must not start. */
+export function surplusReason({ instance, replicaLimit, settings }: ServiceFile<unknown>): string | undefined {
+  const ordinal = Number(/-(\d+)$/.exec(instance)?.[1]);
+  const isSurplus = replicaLimit !== undefined && ordinal > replicaLimit.count && Object(settings).join !== true;
+  return isSurplus ? `${instance} stays idle: ${replicaLimit.reason}` : undefined;
+}
