@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
@@ -9,7 +11,7 @@ const user = new User();
 const state = () => JSON.parse(readFileSync(join(user.home, 'inner/deployment.json'), 'utf8'));
 
 beforeAll(async () => {
-  await user.orrery('deployment', 'write', 'inner', '--nodes', '2');
+  await user.orrery('deployment', 'write', 'inner', '--nodes', '2', '--spare-nodes', '1');
 });
 afterAll(() => user.leave());
 
@@ -29,10 +31,35 @@ it('keeps the keys when a second run cannot write', async () => {
 });
 
 it.each([
+  ['kubelet', 'node/config/kubelet-node-4.json', [], /node-4 stays idle: .*--spare-nodes/],
+  [
+    'storage',
+    'storage/config/storage.json',
+    ['instance=storage-2', 'settings.quotaByte=1'],
+    /did you mean .*quotaBytes.*\n.*storage-2 stays idle/,
+  ],
+])('a %s that was scaled too far says so, and waits', async (program, file, fields, expected) => {
+  expect(readFileSync(join(user.home, 'inner/nats/config/nats.conf'), 'utf8')).toContain('kubelet-node-3');
+  const flags = [...fields, 'probePort=0', 'metricsPort=null', `folder=${user.home}`].map((field) => `--set=${field}`);
+  const child = spawn(process.execPath, [
+    join(orreryScript, `../../dist/programs/${program}.js`),
+    join(user.home, 'inner', file),
+    ...flags,
+  ]);
+  let log = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (chunk) => {
+      log += chunk;
+      if (log.includes('stays idle')) child.kill();
+    });
+  expect([(await once(child, 'close'))[0], log]).toEqual([0, expect.stringMatching(expected)]);
+});
+
+it.each([
   ['write .', '. is not empty and holds no deployment'],
   ['write inner --topology ha', 'inner has the topology dev'],
   ['write other --nodes many', '--nodes is 0 to 20, not "many"'],
-  ['write other --service mine.js', 'use npm run deployment in a checkout'],
+  ['write other --service mine.js', 'mine.js: there is no such file'],
   ['images other', 'other holds no deployment'],
   ['images inner --push', '--push needs a registry'],
   ['images inner', 'in a checkout, use npm run images'],

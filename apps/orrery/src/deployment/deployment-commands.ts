@@ -5,6 +5,10 @@ const deployment = () => import('./deployment.driver.ts');
 /** Without defaults here: a directory keeps the flags of its last run. */
 export const deploymentFlags = {
   nodes: { value: 'N', about: 'number of nodes, up to 20 (default 1)' },
+  'spare-nodes': {
+    value: 'N',
+    about: 'write credentials for so many more nodes, which kubectl scale starts (default 0)',
+  },
   containers: { value: 'simulated|runc', about: 'runc: real nodes, in privileged pods (default simulated)' },
   topology: {
     value: 'dev|ha',
@@ -14,6 +18,12 @@ export const deploymentFlags = {
   server: { value: 'URL', about: "the API's external URL, for its certificate (default https://127.0.0.1:16443)" },
   registry: { value: 'HOST[/PATH]', about: 'where the images are (default orrery.local)' },
   'node-folder': { value: 'DIR', about: 'host directory of real nodes (default /var/lib/orrery-nodes/NAMESPACE)' },
+  service: {
+    value: 'FILE',
+    multiple: true,
+    about: 'also deploy your own service, with the dependencies of its project',
+  },
+  reset: { value: 'service', about: 'drop the services of the last run' },
 } satisfies Flags;
 
 export const deploymentCommands: readonly Command[] = [
@@ -22,10 +32,7 @@ export const deploymentCommands: readonly Command[] = [
     operands: ['DIR'],
     summary: 'write keys and manifests that deploy each service separately, on Kubernetes or Docker',
     examples: ['orrery deployment write inner --topology ha --registry registry.example/team'],
-    flags: {
-      ...deploymentFlags,
-      service: { value: 'FILE', multiple: true, about: 'your own service; needs npm run deployment in a checkout' },
-    },
+    flags: deploymentFlags,
     run: async (call) => (await deployment()).write(call),
   }),
   command({

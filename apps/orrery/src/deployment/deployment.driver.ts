@@ -1,13 +1,15 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '@orrery/cluster/basics';
 import {
   choicesOf,
   chosenComponents,
   defaultFlags,
+  deployedService,
   imageRecipes,
   localRegistry,
+  projectFilesOf,
   readState,
   sbomFile,
   writeDeployment,
@@ -15,18 +17,21 @@ import {
 } from '@orrery/deploy';
 import type { Call } from '../command-line/command.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { importUserServices } from '../user-services/import-user-services.driver.ts';
 import type { deploymentFlags } from './deployment-commands.ts';
 
 /** The package's `dist`, or the root of a checkout. */
 const programs = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** `orrery deployment write`. */
-export async function write({ operands: [folder = ''], given = {}, terminal }: Call<typeof deploymentFlags>) {
+export async function write({ operands: [folder = ''], given = {}, values, terminal }: Call<typeof deploymentFlags>) {
   const flags = Object.fromEntries(Object.entries(given).filter(([name]) => name in defaultFlags));
-  await writeDeployment({ folder, flags, serviceFiles: undefined }, async (files) => {
-    if (files.length === 0 && !('service' in given)) return [];
-    throw new UsageError('a deployment with --service needs a bundler: use npm run deployment in a checkout of Orrery');
-  });
+  const { service, reset } = values;
+  if (reset !== undefined && reset !== 'service') throw new UsageError(`--reset takes service, not "${reset}"`);
+  const serviceFiles = service?.length ? service.map((file) => resolve(file)) : reset && [];
+  await writeDeployment({ folder, flags, serviceFiles }, async (files) =>
+    (await importUserServices(files)).map((one) => deployedService(one, projectFilesOf(one.file).digest)),
+  );
   terminal.result({ directory: folder }, `written to ${folder}, with the cluster's keys`);
 }
 

@@ -8,7 +8,13 @@ export interface State {
   readonly flags: Flags;
   readonly passwordKey: string;
   /** Of `--service`, with the absolute path of each and the tag of its image. */
-  readonly services?: readonly { readonly name: string; readonly file: string; readonly tag: string | undefined }[];
+  readonly services?: readonly {
+    readonly name: string;
+    readonly file: string;
+    readonly tag: string | undefined;
+    /** Its image has the files of its project, and not a bundle. */
+    readonly isUnbundled?: boolean;
+  }[];
 }
 
 const stateFile = 'deployment.json';

@@ -8,12 +8,12 @@ import { composeFile } from '../manifests/compose.ts';
 import { baseFiles, overlayFiles } from '../manifests/kustomizations.ts';
 import { yamlOf } from '../manifests/yaml-of.ts';
 import { type Command, choicesOf, defaultFlags } from '../plan/choices.ts';
-import { brokerHostsOf, type Choices, componentsOf, replicasOf } from '../plan/components.ts';
+import { brokerHostsOf, type Choices, componentsOf, nodesOf } from '../plan/components.ts';
 import { apiServiceIp, chaosFiles, partsOf, type Secrets } from '../plan/configuration.ts';
 import { bundleFileOf, readState, writeState } from './deployment-state.driver.ts';
 import { writeFiles } from './write-files.driver.ts';
 
-/** Bundles the files of `--service`. */
+/** Loads the files of `--service`. */
 export type ServiceBundler = (files: readonly string[]) => Promise<Choices['services']>;
 
 /**
@@ -49,7 +49,12 @@ async function claimFolder(
   const passwordKey = last?.passwordKey ?? randomBytes(32).toString('hex');
   mkdirSync(folder, { recursive: true });
   chmodSync(folder, 0o700);
-  const services = choices.services.map(({ definition: { name, file }, component: { tag } }) => ({ name, file, tag }));
+  const services = choices.services.map(({ definition: { name, file }, component: { tag }, bundle }) => ({
+    name,
+    file,
+    tag,
+    ...(!bundle && { isUnbundled: true }),
+  }));
   await writeState(folder, { flags, passwordKey, services });
   return { choices, passwordKey };
 }
@@ -61,7 +66,7 @@ async function certificatesIn(folder: string, choices: Choices): Promise<Omit<Se
   const certificates = await ensureClusterCertificates(new FileDisk(folder), {
     apiserver: [...new Set([...apiServerNames(), ...names])],
     hasMetricsServer: isReal,
-    nodes: Object.fromEntries(replicasOf('node', choices).map((node) => [node, []])),
+    nodes: Object.fromEntries(nodesOf(choices).map((node) => [node, []])),
     broker: [...brokerHostsOf(choices), '127.0.0.1'],
   });
   invariant(certificates.broker, 'a broker with a name has certificates');
@@ -77,7 +82,9 @@ function writeParts(folder: string, choices: Choices, secrets: Secrets): void {
   writeFiles(folder, {
     '.gitignore': '*\n',
     ...overlayFiles(parts, choices),
-    ...Object.fromEntries(choices.services.map(({ definition, bundle }) => [bundleFileOf(definition.name), bundle])),
+    ...Object.fromEntries(
+      choices.services.flatMap(({ definition, bundle }) => (bundle ? [[bundleFileOf(definition.name), bundle]] : [])),
+    ),
     ...chaosFiles(resolve(folder), choices, secrets),
     'values.yaml': yamlOf(chartValues(parts, choices)),
     'compose.yaml': yamlOf(composeFile(parts, choices)),

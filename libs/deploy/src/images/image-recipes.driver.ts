@@ -4,7 +4,9 @@ import { UsageError } from '@orrery/cluster/basics';
 import { buildImages, busyboxFiles, type ImageRecipe } from '@orrery/container-runtime';
 import { ORRERY_VERSION } from '@orrery/service';
 import { bundleFileOf, readState } from '../directory/deployment-state.driver.ts';
+import { projectFilesOf } from '../directory/project-files.driver.ts';
 import { components, dataFolder, imageOf, localRegistry, nodeHost, programFileOf, userId } from '../plan/components.ts';
+import { tagOf } from '../plan/deployed-service.ts';
 import { helloImages } from './hello-images.ts';
 import { machineProgramFiles } from './machine-program.driver.ts';
 
@@ -87,23 +89,37 @@ export async function imageRecipes(
   const recipes: ImageRecipe[] = [];
   for (const program of only ?? all) {
     const own = ofUser.get(program);
-    recipes.push({ ...recipeOf(program, own ? [...node, own.files] : await layersOf(program)), ...own });
+    recipes.push({ ...recipeOf(program, own ? [...node, ...own.layers] : await layersOf(program)), ...own?.image });
   }
   return recipes;
 }
 
 /** What the images of a deployment's `--service` have of their own, by name. */
-function userImagesIn(folder?: string): Map<string, Pick<ImageRecipe, 'reference' | 'files' | 'entrypoint'>> {
+function userImagesIn(
+  folder?: string,
+): Map<string, { layers: Files[]; image: Pick<ImageRecipe, 'reference' | 'entrypoint'> }> {
   if (folder === undefined) return new Map();
   const state = readState(folder);
   if (state === undefined) throw new UsageError(`--deployment: ${folder} holds no deployment`);
-  const main = `${home}/main.mjs`;
   return new Map(
-    state.services?.map(({ name, tag }) => {
-      const files = { [main]: { content: readFileSync(join(folder, bundleFileOf(name))) } };
-      return [name, { reference: imageOf(name, localRegistry, tag), files, entrypoint: ['node', main] }];
+    state.services?.map(({ name, tag, file, isUnbundled }) => {
+      const main = `${home}/${isUnbundled ? '.start' : 'main'}.mjs`;
+      const layers = isUnbundled
+        ? projectLayers(file, tag, main)
+        : [{ [main]: { content: readFileSync(join(folder, bundleFileOf(name))) } }];
+      return [name, { layers, image: { reference: imageOf(name, localRegistry, tag), entrypoint: ['node', main] } }];
     }),
   );
+}
+
+/** The packages are a layer of their own, which a project's services and builds share. */
+function projectLayers(file: string, tag: string | undefined, mainPath: string): Files[] {
+  const { own, packages, main, digest } = projectFilesOf(file);
+  if (tagOf(digest) !== tag)
+    throw new UsageError(`the project of ${file} has changed: run orrery deployment write again`);
+  const atHome = (files: Files) =>
+    Object.fromEntries(Object.entries(files).map(([path, one]) => [`${home}/${path}`, one]));
+  return [atHome(packages), { ...atHome(own), [mainPath]: { content: main } }];
 }
 
 function recipeOf(program: string, layers: readonly Files[]): ImageRecipe {

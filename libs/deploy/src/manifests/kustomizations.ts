@@ -33,7 +33,9 @@ export function baseFiles(all = components): Files {
 /** By path below a deployment's folder, where `bases` holds `baseFiles`: an overlay for each part, one for all, and one for the monitors. */
 export function overlayFiles(parts: readonly Part[], choices: Choices): Files {
   const { namespace, topology, registry } = choices;
-  const controlPlane = parts.filter(({ component }) => controlPlaneOf(topology).includes(component));
+  const controlPlane = parts.filter(({ component }) =>
+    controlPlaneOf(topology).some(({ name }) => name === component.name),
+  );
   const others = parts.filter((part) => !controlPlane.includes(part)).map(({ component }) => component.name);
   const monitors = parts
     .map(({ component }) => component)

@@ -28,6 +28,7 @@ export interface Variables {
 export const baseVariables: Variables = { replicas: 1, registry: localRegistry, nodeFolder: `${nodesFolder}/orrery` };
 
 const partOf = { 'app.kubernetes.io/part-of': 'orrery' };
+const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '4Gi' } } };
 const podIndex = 'apps.kubernetes.io/pod-index';
 
 /** All objects of a component but the Secret of its name. */
@@ -47,6 +48,7 @@ export function objectsOf(component: Component, variables: Variables): object[] 
     object('v1', 'ServiceAccount', { automountServiceAccountToken: false }),
     object('apps/v1', workloadKindOf(component), { spec: workloadOf(component, variables) }),
     ...(service ? [object('v1', 'Service', { spec: service })] : []),
+    ...(hasOwnClaim(component) ? [object('v1', 'PersistentVolumeClaim', { spec: claim })] : []),
     object('policy/v1', 'PodDisruptionBudget', { spec: { selector, maxUnavailable: 1 } }),
     object('networking.k8s.io/v1', 'NetworkPolicy', {
       spec: { podSelector: selector, policyTypes: ['Ingress'], ingress: ingressOf(component) },
@@ -56,6 +58,11 @@ export function objectsOf(component: Component, variables: Variables): object[] 
 
 export function workloadKindOf({ isNumbered }: Component): string {
   return isNumbered ? 'StatefulSet' : 'Deployment';
+}
+
+/** A Deployment has no claim templates. */
+function hasOwnClaim({ isDurable, isNumbered }: Component): boolean {
+  return isDurable === true && !isNumbered;
 }
 
 export function selectorOf(name: string): { readonly matchLabels: Record<string, string> } {
@@ -110,7 +117,6 @@ function ingressOf({ name, serves }: Component): object[] | undefined {
 function workloadOf(component: Component, variables: Variables): object {
   const { name, isNumbered, isDurable, haReplicas = 1 } = component;
   const selector = selectorOf(name);
-  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '4Gi' } } };
   const metadata = { labels: selector.matchLabels, annotations: variables.annotations };
   return {
     replicas: variables.replicas,
@@ -120,7 +126,7 @@ function workloadOf(component: Component, variables: Variables): object {
     // Two brokers behind one Service would be two buses, and two name servers would fight over one EndpointSlice.
     ...(!isNumbered && haReplicas === 1 && { strategy: { type: 'Recreate' } }),
     template: { metadata, spec: podOf(component, variables) },
-    ...(isDurable && { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }),
+    ...(isDurable && isNumbered && { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }),
   };
 }
 
@@ -137,6 +143,7 @@ function podOf(component: Component, variables: Variables): object {
       ...(onNode ? [{ name: 'nodes', hostPath: { path: variables.nodeFolder, type: 'DirectoryOrCreate' } }] : []),
       ...(name === nodeHost ? [] : [{ name: 'config', secret: { secretName: name } }]),
       { name: 'tmp', emptyDir: {} },
+      ...(hasOwnClaim(component) ? [{ name: 'data', persistentVolumeClaim: { claimName: name } }] : []),
       ...(isDurable ? [] : [{ name: 'data', emptyDir: {} }]),
     ],
   };

@@ -3,12 +3,15 @@ import { UsageError } from '@orrery/cluster/basics';
 import { type Choices, localRegistry, nodesFolder } from './components.ts';
 
 /** The flags of a deployment as they are typed; a folder keeps those of its last run. */
-export type Flags = Readonly<Record<Exclude<keyof Choices, 'nodeFolder' | 'services'> | 'node-folder', string>>;
+export type Flags = Readonly<
+  Record<Exclude<keyof Choices, 'nodeFolder' | 'services' | 'spareNodes'> | 'node-folder' | 'spare-nodes', string>
+>;
 
 export const defaultFlags: Flags = {
   topology: 'dev',
   containers: 'simulated',
   nodes: '1',
+  'spare-nodes': '0',
   namespace: 'orrery',
   server: 'https://127.0.0.1:16443',
   registry: localRegistry,
@@ -33,6 +36,9 @@ export function choicesOf(flags: Flags, services: Choices['services'] = []): Cho
   if (topology !== 'dev' && topology !== 'ha') throw new UsageError(`--topology is dev or ha, not "${topology}"`);
   if (!/^\d+$/.test(nodes) || Number(nodes) > nodesMax)
     throw new UsageError(`--nodes is 0 to ${nodesMax}, not "${nodes}"`);
+  const spare = flags['spare-nodes'];
+  if (!/^\d+$/.test(spare) || Number(nodes) + Number(spare) > nodesMax)
+    throw new UsageError(`--spare-nodes is 0 to ${nodesMax - Number(nodes)} with --nodes ${nodes}, not "${spare}"`);
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace))
     throw new UsageError(`--namespace takes up to 63 lower-case letters, digits and inner hyphens, not "${namespace}"`);
   const url = URL.parse(server);
@@ -45,7 +51,17 @@ export function choicesOf(flags: Flags, services: Choices['services'] = []): Cho
   if (!isAbsolute(nodeFolder) || /[:$]/.test(nodeFolder) || nodeFolder.split('/').includes('..'))
     throw new UsageError(`--node-folder is an absolute path without "..", ":" and "$", not "${nodeFolder}"`);
   const registry = registryOf('--registry', flags.registry);
-  return { topology, containers, nodes: Number(nodes), namespace, server: url, registry, nodeFolder, services };
+  return {
+    topology,
+    containers,
+    nodes: Number(nodes),
+    spareNodes: Number(spare),
+    namespace,
+    server: url,
+    registry,
+    nodeFolder,
+    services,
+  };
 }
 
 /** What stands in front of an image's name. Throws an error that names `flag`. */

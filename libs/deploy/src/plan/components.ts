@@ -114,6 +114,8 @@ export interface Choices {
   readonly topology: 'dev' | 'ha';
   readonly containers: 'runc' | 'simulated';
   readonly nodes: number;
+  /** Further nodes that have credentials, and start when their workloads are scaled. */
+  readonly spareNodes: number;
   readonly namespace: string;
   /** Where clients reach the API. */
   readonly server: URL;
@@ -128,13 +130,16 @@ export interface Choices {
 export interface DeployedService {
   readonly definition: UserService;
   readonly component: Component;
-  /** The one file of its program. */
-  readonly bundle: string;
+  /** The one file of its program. Left out: its image has the files of its project. */
+  readonly bundle?: string;
 }
 
 /** Orrery's components, and the user's. */
 export function componentsOf(choices: Choices): Component[] {
-  return [...components, ...choices.services.map(({ component }) => component)];
+  // The registry log can be written again, but users' events cannot.
+  const hasEvents = choices.services.some(({ definition }) => definition.streams?.length);
+  const own = components.map((one) => (hasEvents && one.name === 'nats' ? { ...one, isDurable: true } : one));
+  return [...own, ...choices.services.map(({ component }) => component)];
 }
 
 /** Those that belong to the chosen topology and kind of containers. */
@@ -150,6 +155,11 @@ export function replicasOf(name: string, { topology, nodes }: Pick<Choices, 'top
   const { haReplicas = 1, perNode } = components.find((component) => component.name === name) ?? {};
   const usual = topology === 'ha' ? haReplicas : 1;
   return Array.from({ length: perNode ? nodes : usual }, (_, index) => `${name}-${index + 1}`);
+}
+
+/** With the spare ones. */
+export function nodesOf({ topology, nodes, spareNodes }: Choices): string[] {
+  return replicasOf('node', { topology, nodes: nodes + spareNodes });
 }
 
 /** The names by which services reach the servers of the broker. */

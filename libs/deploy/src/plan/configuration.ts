@@ -27,6 +27,7 @@ import {
   dataFolder,
   nodeHost,
   nodesFolder,
+  nodesOf,
   ports,
   portsOf,
   replicasOf,
@@ -85,7 +86,7 @@ export function partsOf(choices: Choices, secrets: Secrets): Part[] {
 
 /** What `orrery chaos --bus-file` needs, for NATS forwarded to loopback. `folder` is absolute. */
 export function chaosFiles(folder: string, choices: Choices, secrets: Secrets): Record<string, string> {
-  const plans = plansOf(choices, secrets).filter(({ service }) =>
+  const plans = plansOf({ ...choices, spareNodes: 0 }, secrets).filter(({ service }) =>
     componentsOf(choices).some(
       ({ programs, containers }) =>
         programs.includes(service) && (containers ?? choices.containers) === choices.containers,
@@ -107,7 +108,7 @@ function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
   const isReal = containers === 'runc';
   const shape = {
     containers,
-    nodes: replicasOf('node', choices),
+    nodes: nodesOf(choices),
     storageReplicas: replicasOf('storage', choices).length,
     apiPort: ports.api,
     recorder: {},
@@ -136,7 +137,7 @@ function busFiles({ certificate, key }: BrokerCertificates['client'], { broker }
 }
 
 function brokerFile(choices: Choices, secrets: Secrets): string {
-  const nodes = replicasOf('node', choices);
+  const nodes = nodesOf(choices);
   const users = serviceUsers({
     cluster,
     nodes,
@@ -172,8 +173,24 @@ function serviceFile(component: Component, plan: ServicePlan, choices: Choices, 
     ...portsOf(component, plan.service),
     // Inner pods reach the node's other addresses. `on-node` relays to this one.
     ...(component.onNode && { metricsAddress: '127.0.0.1' }),
+    ...(plan.definition?.servesWebhooks && { address: '$(ADDRESS)' }),
+    replicaLimit: replicaLimitOf(component, choices),
     settings: { ...plan.settings, ...inContainer(plan, choices) },
   };
+}
+
+function replicaLimitOf({ name, perNode }: Component, choices: Choices): ServiceFile<object>['replicaLimit'] {
+  if (perNode)
+    return {
+      count: nodesOf(choices).length,
+      reason: 'it has no credentials; run orrery deployment write with more --spare-nodes, and apply the result',
+    };
+  const reasons: Record<string, string> = {
+    storage: 'scaling does not add a Raft member; --topology ha has three',
+    recorder: 'a cluster has one history',
+  };
+  const reason = reasons[name];
+  return reason === undefined ? undefined : { count: replicasOf(name, choices).length, reason };
 }
 
 /** The settings that differ from those on one machine, where all services meet on loopback. */
