@@ -249,6 +249,7 @@ spec:
                           - leader
                           - nodes
                           - services
+                          - replacement
                         description: What is asked.
                       url:
                         type: string
@@ -272,7 +273,7 @@ spec:
                       podLabels:
                         type: string
                         maxLength: 253
-                        description: "budget: the pods that count."
+                        description: "budget: the pods that count. replacement: the pods of which one is deleted whenever all are ready."
                       minAvailable:
                         type: integer
                         minimum: 1
@@ -305,6 +306,9 @@ spec:
                   pattern: ^-?([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
                   description: How long all probes may take to hold, before the faults and after them. Default 2m.
+                strict:
+                  type: boolean
+                  description: The run is inconclusive if a probe may have missed a failure that it does not tolerate.
                 schedule:
                   type: string
                   maxLength: 253

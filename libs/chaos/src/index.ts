@@ -22,3 +22,5 @@ export { strikesText } from './description/result.ts';
 export { readyExperiment, readyExperiments } from './library/ready-experiments.ts';
 export { html } from './report/markup.ts';
 export { reportPage } from './report/report-page.ts';
+export { sweep } from './sweep/sweep.ts';
+export { type SweepRow, sweepCells, sweepHeadings, sweepPage } from './sweep/sweep-table.ts';

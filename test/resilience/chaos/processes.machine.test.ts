@@ -20,7 +20,8 @@ describe('orrery chaos against processes', () => {
     const instances = {
       storage: ['storage-1'],
       apiserver: ['apiserver-1'],
-      scheduler: ['scheduler-1'],
+      // As for the pods of a Deployment, the name is discovered.
+      scheduler: [user === 'orrery' ? 'unknown' : 'scheduler-1'],
       kubelet: ['node-1'],
     };
     writeFileSync(

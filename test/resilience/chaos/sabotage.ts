@@ -96,3 +96,22 @@ export function missesDeadlines(context: ServiceContext): ServiceContext {
     host: { ...context.host, clock: { now: () => clock.now(), monotonic: () => clock.monotonic() / 100 } },
   };
 }
+
+/** An API server that, once it has been restarted, acknowledges updates of ConfigMaps without storing them. */
+export function forgetsAfterRestart(): (context: ServiceContext) => ServiceContext {
+  let starts = 0;
+  const asDryRun = (data: Uint8Array) => {
+    const request = apiv1.Request.decode(data);
+    if (request.method !== 'PUT' || !request.path.includes('/configmaps/')) return data;
+    return apiv1.Request.encode({ ...request, path: `${request.path.split('?')[0]}?dryRun=All` }).finish();
+  };
+  return (context) => {
+    const serveMany: Bus['serveMany'] = (subject, handler, options) =>
+      context.bus.serveMany(
+        subject,
+        (got, signal) => handler(subject.includes('.api.') ? { ...got, data: asDryRun(got.data) } : got, signal),
+        options,
+      );
+    return starts++ === 0 ? context : { ...context, bus: { ...context.bus, serveMany } };
+  };
+}

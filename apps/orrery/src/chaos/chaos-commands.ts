@@ -1,5 +1,5 @@
 import { type Command, command } from '../command-line/command.ts';
-import { controllerFlags, experimentFlags, reachFlags, seedFlags } from './chaos-flags.ts';
+import { controllerFlags, experimentFlags, reachFlags, seedFlags, sweepFlags } from './chaos-flags.ts';
 
 const faults = () => import('./fault-commands.ts');
 const experiments = () => import('./experiment-commands.driver.ts');
@@ -43,6 +43,14 @@ export const chaosCommands: readonly Command[] = [
     examples: ['orrery chaos run scheduler-gone --report report.html', 'orrery chaos run ./mine.yaml --seed 7'],
     flags: experimentFlags,
     run: async (call) => (await experiments()).run(call),
+  }),
+  command({
+    name: 'chaos sweep',
+    operands: ['[SERVICE...]'],
+    summary: 'kill, freeze and partition each service in turn, and list what stopped or was lost',
+    examples: ['orrery chaos sweep --report report.html', 'orrery chaos sweep storage scheduler --duration 5s'],
+    flags: sweepFlags,
+    run: async (call) => (await import('./sweep-command.driver.ts')).sweepCommand(call),
   }),
   command({
     name: 'chaos controller',

@@ -13,6 +13,13 @@ export const experimentFlags = {
   ...seedFlags,
   recording: { value: 'FILE', about: "afterwards, save the cluster's history for orrery dashboard FILE" },
   report: { value: 'FILE', about: 'write an HTML report' },
+  strict: { about: 'a run is inconclusive if a probe may have missed a failure' },
+} satisfies Flags;
+
+export const sweepFlags = {
+  ...reachFlags,
+  duration: { value: 'DURATION', default: '20s', about: 'how long each freeze and partition lasts' },
+  report: experimentFlags.report,
 } satisfies Flags;
 
 export const controllerFlags = {

@@ -20,7 +20,7 @@ import {
 } from '@orrery/chaos';
 import { UsageError } from '@orrery/cluster/basics';
 import { saveRecording } from '@orrery/history';
-import { type Clock, type Milliseconds, plain } from '@orrery/runtime';
+import { type Clock, formatDuration, type Milliseconds, plain } from '@orrery/runtime';
 import { stringify } from 'yaml';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
@@ -72,7 +72,12 @@ export async function run(call: Call<typeof experimentFlags>): Promise<void> {
     // A cluster without a recorder fails here, and not after the run.
     if (values.recording !== undefined) await history.span();
     for (const { metadata, spec } of experiments) {
-      await runOne(chaos, { metadata, spec: { ...spec, seed: seed ?? spec.seed } }, call, signal);
+      await runOne(
+        chaos,
+        { metadata, spec: { ...spec, seed: seed ?? spec.seed, strict: values.strict || spec.strict } },
+        call,
+        signal,
+      );
       if (signal.aborted) break;
     }
     if (values.recording === undefined) return;
@@ -90,6 +95,8 @@ async function runOne(
   const listener = progressLines(chaos.cluster.host.clock, (line) => terminal.note(plain(line)));
   terminal.note(plain(experiment.spec.question));
   const result = await chaos.run(experiment, { signal, listener });
+  for (const { claim, unanswered } of result.probes)
+    if (unanswered) terminal.note(plain(`"${claim}" had no answer for ${formatDuration(unanswered)}`));
   const isPassed = result.verdict === 'Passed';
   terminal.result(
     result,

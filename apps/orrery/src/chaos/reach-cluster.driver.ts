@@ -1,18 +1,11 @@
 import { type BusService, NatsBus, Subjects, subjectToken } from '@orrery/bus';
-import {
-  brokerInstance,
-  Chaos,
-  type ChaosCluster,
-  clusterOnBus,
-  type ServiceInstance,
-  serviceInstance,
-} from '@orrery/chaos';
+import { brokerInstance, Chaos, type ChaosCluster, clusterOnBus, serviceInstance } from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
 import type { UnitStatus } from '@orrery/cluster/basics';
 import { type History, RemoteHistory, RemoteOperationLog } from '@orrery/history';
 import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
-import type { ServiceFile } from '@orrery/service';
+import { callRoll, type ServiceFile } from '@orrery/service';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
@@ -101,16 +94,23 @@ async function overBus(path: string, host: Host): Promise<Reached> {
   if (typeof cluster !== 'string' || !Array.isArray(access?.servers) || !names) {
     throw new UsageError(`${path} needs cluster, bus with servers, and instances`);
   }
-  const instances = Object.entries(names).flatMap(([name, list]): ServiceInstance[] => {
+  const planned = Object.entries(names).map(([name, list]) => {
     const service = serviceNamed(name, serves?.[name]);
     if (!service)
       throw new UsageError(`${path}: there is no service "${name}"; there are ${Object.keys(services).join(', ')}`);
     if (!Array.isArray(list)) throw new UsageError(`${path}: instances.${name} must be a list of names`);
-    return list.map((one) => serviceInstance(service, service.perNode ? `${name}-${one}` : `${one}`, true));
+    return { service, listed: list.map(String) };
   });
   const { timers, clock, ids, random, logger } = host;
   const bus = await NatsBus.connect({ ...access, timers, clock, ids, random, logger });
   const subjects = new Subjects(cluster);
+  const discoveries = planned.map(async ({ service, listed }) => {
+    if (service.perNode) return listed.map((node) => serviceInstance(service, `${service.name}-${node}`, true));
+    const isCalled = listed.length > 0 && access.user === 'orrery';
+    const found = isCalled ? await callRoll({ bus, subjects, host }, service.name, listed) : listed;
+    return found.map((name) => serviceInstance(service, name, true));
+  });
+  const instances = (await Promise.all(discoveries)).flat();
   return {
     cluster: {
       ...clusterOnBus({ host, bus, subjects }, instances),

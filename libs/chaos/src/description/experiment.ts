@@ -42,6 +42,10 @@ const spec = {
   probes: field.array(probeField, { maxItems: 20 }).describe('The steady state: asked before, during and after.'),
   interval: durationField('Between two questions of a probe. Default 1s.'),
   recovery: durationField('How long all probes may take to hold, before the faults and after them. Default 2m.'),
+  strict: field
+    .boolean()
+    .optional()
+    .describe('The run is inconclusive if a probe may have missed a failure that it does not tolerate.'),
   schedule: textField('For the controller: runs at these times, written as for a CronJob. Default: once.'),
 };
 const specField = field.object(spec);

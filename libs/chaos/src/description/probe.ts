@@ -14,6 +14,7 @@ const needs = {
   leader: ['service'],
   nodes: [],
   services: [],
+  replacement: ['podLabels'],
 } as const;
 
 export const probeField = field.object({
@@ -25,7 +26,9 @@ export const probeField = field.object({
     .describe('command: a binary and its arguments, without a shell; it exits with 0.'),
   query: textField('prometheus: this PromQL expression returns a sample, or a scalar other than 0.', 4096),
   deployment: textField('rollout: all replicas of this Deployment are up to date and available.'),
-  podLabels: textField('budget: the pods that count.'),
+  podLabels: textField(
+    'budget: the pods that count. replacement: the pods of which one is deleted whenever all are ready.',
+  ),
   minAvailable: field.integer({ minimum: 1, maximum: 100_000 }).optional().describe('budget: so many are ready.'),
   service: textField('leader: only the instance that holds the Lease of this service writes to the API.'),
   namespace: textField("Of the Deployment or the pods. Default: the experiment's own."),

@@ -40,6 +40,10 @@ export interface ProbeRecord {
   /** Each holds until the next one. */
   readonly answers: readonly (ProbeAnswer & { readonly at: Milliseconds })[];
   readonly longestFailure: Milliseconds;
+  /** For how long it had no answer, in all. Left out: it always had one. */
+  readonly unanswered?: Milliseconds;
+  /** The longest time without an answer, with the failures before and after it. */
+  readonly longestUnconfirmed?: Milliseconds;
   /** The longest failure that is allowed. Left out: any that ends within `recovery`. */
   readonly tolerance?: Milliseconds;
   /** Why it counts against the experiment. Left out: it does not. */
@@ -75,7 +79,7 @@ export interface ExperimentResult {
   readonly to: Milliseconds;
   /** Each round of each fault. */
   readonly rounds: readonly FaultRound[];
-  /** About faults that never struck, or whose strikes or resource are unknown. Left out: there are none. */
+  /** About faults that never struck, or whose strikes or resource are unknown, and about probes that may have missed a failure. Left out: there are none. */
   readonly warnings?: readonly string[];
   /** Of a failed or inconclusive run: the sentences of `orrery why` at its first failure and at its end. Left out: there are none. */
   readonly problems?: readonly string[];

@@ -1,15 +1,16 @@
 import { recordOperation } from '@orrery/history';
 import { formatDuration, type Milliseconds, sleepOrStop } from '@orrery/runtime';
-import { type ChaosCluster, userOf } from '../cluster/chaos-cluster.ts';
+import { type ChaosCluster, type ServiceInstance, userOf } from '../cluster/chaos-cluster.ts';
 import { endFaults } from '../cluster/instance-orders.ts';
 import { ChaosError, messageOf } from '../description/chaos-error.ts';
 import { millisecondsOf } from '../description/check-value.ts';
 import type { NamedExperiment } from '../description/experiment.ts';
-import { kindOf } from '../description/fault.ts';
+import { type Fault, kindOf } from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
 import type { ExperimentResult, FaultRound, Happening, ProbeRecord, Verdict } from '../description/result.ts';
 import { playFault } from '../faults/injection.ts';
 import { RunningProbes } from '../probes/running-probes.ts';
+import { mayHideFrom } from '../probes/stale-statuses.ts';
 import { Happenings } from './happenings.ts';
 import { ProgressReports } from './progress-reports.ts';
 import { RunProblems } from './run-problems.ts';
@@ -24,6 +25,8 @@ export interface RunOptions {
   readonly id?: string;
   /** An experiment with a command probe ends as `Inconclusive`. */
   readonly rejectsCommands?: boolean;
+  /** Recovery is judged no sooner after the faults. Default: the interval, or a second. */
+  readonly settleTime?: Milliseconds;
 }
 
 /** Of each round; a result goes into an object's status. */
@@ -138,8 +141,9 @@ export class ExperimentRun {
 
     happenings.note('step', 'faults and changes are over');
     // A kill is over before anybody has noticed it.
-    await sleepOrStop(cluster.host.timers, pace, signal);
+    await sleepOrStop(cluster.host.timers, this.options.settleTime ?? pace, signal);
     if (await probes.allHold(recovery, signal)) happenings.note('step', 'steady state again');
+    for (const doubt of this.doubts) this.warn(doubt);
     const isCutShort = probes.tracks.some((track) => track.isViolated);
     return this.judged('Failed', isCutShort ? undefined : `does not hold ${formatDuration(recovery)} after the faults`);
   }
@@ -147,7 +151,12 @@ export class ExperimentRun {
   /** Plays faults and changes side by side. The first one that cannot be carried out ends the others. */
   private async disturb(): Promise<void> {
     const { cluster, stage, happenings } = this;
-    const { faults, changes = [], seed = 1 } = this.experiment.spec;
+    const { faults, changes = [], seed = 1, strict } = this.experiment.spec;
+    const struck = new Map<Fault, ServiceInstance[]>();
+    this.probes.staleness = (probe) => {
+      const hiding = strict && [...struck].find((one) => mayHideFrom(probe, ...one));
+      return hiding ? `statuses may be out of date during ${faultText(hiding[0])}` : undefined;
+    };
     const failed = new AbortController();
     const signal = AbortSignal.any([this.signal, failed.signal]);
     const played = faults.map((fault, index) =>
@@ -155,16 +164,19 @@ export class ExperimentRun {
         cluster,
         { fault, id: `${this.id}/${index}/`, seed: `${seed}/${index}`, namespace: stage.namespace, signal },
         {
-          begun: (targets, at) =>
-            happenings.note('step', `${faultText(fault)} begins: ${targets.join(', ') || 'chance spares all'}`, { at }),
+          begun: (targets, at) => {
+            struck.set(
+              fault,
+              cluster.instances.filter(({ unit }) => targets.includes(unit)),
+            );
+            happenings.note('step', `${faultText(fault)} begins: ${targets.join(', ') || 'chance spares all'}`, { at });
+          },
           ended: (round) => {
+            struck.delete(fault);
             this.rounds.push({ ...round, targets: shortened(round.targets) });
             this.hasStruck ||= round.strikes > 0 && kindOf(fault) !== 'clock';
           },
-          warned: (warning) => {
-            this.warnings.push(warning);
-            happenings.note('step', `warning: ${warning}`);
-          },
+          warned: (warning) => this.warn(warning),
         },
       ),
     );
@@ -180,6 +192,15 @@ export class ExperimentRun {
     if (failed.signal.aborted) throw failed.signal.reason;
   }
 
+  private warn(warning: string): void {
+    this.warnings.push(warning);
+    this.happenings.note('step', `warning: ${warning}`);
+  }
+
+  private get doubts(): string[] {
+    return this.probes.tracks.flatMap(({ doubt }) => doubt ?? []);
+  }
+
   /** `verdict` is that of a run against which a probe objects. */
   private judged(verdict: Verdict, missed: string | undefined) {
     const probes = this.probes.tracks.map((track) => track.record(missed));
@@ -191,6 +212,8 @@ export class ExperimentRun {
       const reason = isUnknown ? 'it is unknown whether the faults have struck' : 'the faults have struck nothing';
       return this.ended('Inconclusive', reason, probes);
     }
+    if (this.experiment.spec.strict && this.doubts.length > 0)
+      return this.ended('Inconclusive', this.doubts.join('; '), probes);
     return this.ended('Passed', 'all probes held, within what they tolerate', probes);
   }
 

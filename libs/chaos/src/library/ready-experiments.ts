@@ -7,7 +7,7 @@ const rollout: Probe = { kind: 'rollout', deployment: 'web' };
 const budget = (minAvailable: number): Probe => ({ kind: 'budget', podLabels, minAvailable });
 
 /** A Deployment of the example image, which every cluster of `orrery up` has. It leaves a lost node after 10 s instead of five minutes. */
-function web(replicas: number, release = 1): Manifest {
+export function web(replicas: number, release = 1): Manifest {
   const labels = { app: 'web' };
   const container = { name: 'web', image: 'orrery.local/hello:1', env: [{ name: 'RELEASE', value: `${release}` }] };
   const leavesSoon = {

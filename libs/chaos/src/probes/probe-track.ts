@@ -4,6 +4,8 @@ import type { ProbeAnswer, ProbeRecord, ProbeState } from '../description/result
 /** Changes of its answer that a probe keeps; after them only the newest is replaced. They go into an object's status. */
 const answersMax = 100;
 const messageLengthMax = 200;
+/** Waiting for an answer for longer counts as time without one. */
+const latencyMax: Milliseconds = 1_000;
 
 /** The answers of one probe over time, and what they mean for the verdict. */
 export class ProbeTrack {
@@ -12,6 +14,10 @@ export class ProbeTrack {
   private failure: { readonly since: Milliseconds; readonly message: string } | undefined;
   private longest: { readonly length: Milliseconds; readonly message: string } | undefined;
   private violation: string | undefined;
+  private lastAnsweredAt: Milliseconds = 0;
+  private unanswered: Milliseconds = 0;
+  private unconfirmedSince: Milliseconds | undefined;
+  private longestUnconfirmed: Milliseconds | undefined;
 
   /** `tolerance`: the longest failure that does not count against the experiment. */
   constructor(
@@ -23,6 +29,7 @@ export class ProbeTrack {
   note({ state, message: whole }: ProbeAnswer, askedAt: Milliseconds, at: Milliseconds): void {
     const message = whole.slice(0, messageLengthMax);
     const last = this.answers.at(-1);
+    this.noteGap(state, askedAt, at);
     if (last?.state !== state || last.message !== message) {
       this.answers[Math.min(this.answers.length, answersMax - 1)] = {
         state,
@@ -37,6 +44,13 @@ export class ProbeTrack {
       this.longest = { length: at - this.failure.since, message: this.failure.message };
     }
     if (state === 'ok') this.failure = undefined;
+  }
+
+  /** A warning if a failure that it does not tolerate may have gone unseen. */
+  get doubt(): string | undefined {
+    const { claim, longestUnconfirmed: longest, tolerance } = this;
+    if (longest === undefined || (longest <= tolerance && tolerance > 0)) return undefined;
+    return `"${claim}" was not known to hold for ${formatDuration(longest)}, with ${formatDuration(tolerance)} tolerated`;
   }
 
   get isViolated(): boolean {
@@ -61,19 +75,34 @@ export class ProbeTrack {
   beginAt(at: Milliseconds): void {
     this.answers = this.answers.slice(-1).map((answer) => ({ ...answer, at }));
     this.longest = undefined;
+    this.longestUnconfirmed = undefined;
+    this.unanswered = 0;
   }
 
   /** `missed` says what it means that the probe does not hold now; `undefined` where it means nothing. */
   record(missed: string | undefined): ProbeRecord {
     const objection = this.objection(missed);
-    const { claim, answers, tolerance } = this;
+    const { claim, answers, tolerance, unanswered, longestUnconfirmed } = this;
     return {
       claim,
       answers: [...answers],
       longestFailure: this.longest?.length ?? 0,
+      ...(longestUnconfirmed !== undefined && { unanswered, longestUnconfirmed }),
       ...(Number.isFinite(tolerance) && { tolerance }),
       ...(objection && { objection }),
     };
+  }
+
+  private noteGap(state: ProbeState, askedAt: Milliseconds, at: Milliseconds): void {
+    const wasUnknown = this.answers.at(-1)?.state === 'unknown';
+    if (wasUnknown || state === 'unknown' || (state === 'ok' && at - askedAt > latencyMax)) {
+      this.unanswered += at - (wasUnknown ? this.lastAnsweredAt : askedAt);
+      this.unconfirmedSince ??= this.failure?.since ?? askedAt;
+    }
+    if (this.unconfirmedSince !== undefined)
+      this.longestUnconfirmed = Math.max(this.longestUnconfirmed ?? 0, at - this.unconfirmedSince);
+    if (state === 'ok') this.unconfirmedSince = undefined;
+    this.lastAnsweredAt = at;
   }
 
   private objection(missed: string | undefined): string | undefined {

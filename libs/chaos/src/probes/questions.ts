@@ -11,6 +11,7 @@ import { commandAnswer } from './command-answer.driver.ts';
 import { leaderQuestion } from './leader-question.ts';
 import { prometheusAnswer } from './prometheus-answer.driver.ts';
 import { failing, ok, type Question } from './question.ts';
+import { replacementQuestion } from './replacement-question.ts';
 import { statusOfUrl } from './url-answer.driver.ts';
 import { writesQuestion } from './writes-question.ts';
 
@@ -50,6 +51,8 @@ export function questionOf(cluster: ChaosCluster, probe: Probe, place: ProbePlac
         claim: `at least ${minAvailable} pods with ${podLabels} are ready`,
         ask: () => askBudget(cluster, namespace, podLabels, minAvailable),
       };
+    case 'replacement':
+      return replacementQuestion(cluster, namespace, podLabels);
     case 'writes':
       return writesQuestion(cluster.api, place.namespace, `probe-${place.index}`);
     case 'leader':

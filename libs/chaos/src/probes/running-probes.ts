@@ -16,6 +16,8 @@ export class RunningProbes {
   readonly tracks: ProbeTrack[] = [];
   /** Called after each answer of a probe that has failed for good. */
   onObjection: (() => void) | undefined;
+  /** Why what a probe reads now may be out of date. */
+  staleness: ((probe: Probe) => string | undefined) | undefined;
   private readonly stopping = new AbortController();
   private loops: Promise<void>[] = [];
   private onAnswer: (() => void) | undefined;
@@ -32,7 +34,7 @@ export class RunningProbes {
       const isStrict = ['url', 'command', 'prometheus', 'budget'].includes(probe.kind);
       const track = new ProbeTrack(question.claim, millisecondsOf(probe.tolerate, isStrict ? 0 : Infinity));
       this.tracks.push(track);
-      this.loops.push(this.keepAsking(question, track));
+      this.loops.push(this.keepAsking(probe, question, track));
     }
   }
 
@@ -55,14 +57,15 @@ export class RunningProbes {
     await Promise.all(this.loops.splice(0));
   }
 
-  private async keepAsking(question: Question, track: ProbeTrack): Promise<void> {
+  private async keepAsking(probe: Probe, question: Question, track: ProbeTrack): Promise<void> {
     const { clock, timers } = this.cluster.host;
     const { signal } = this.stopping;
     while (!signal.aborted) {
       const askedAt = clock.now();
       const answer = await this.answerTo(question);
       if (signal.aborted) return;
-      track.note(answer, askedAt, clock.now());
+      const message = answer.state === 'ok' && this.staleness?.(probe);
+      track.note(message ? { state: 'unknown', message } : answer, askedAt, clock.now());
       if (track.hasObjection) this.onObjection?.();
       this.onAnswer?.();
       await sleepOrStop(timers, this.interval, signal);

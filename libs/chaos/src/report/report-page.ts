@@ -12,18 +12,29 @@ const markedSources = { change: 'change', service: 'health', event: 'event' } as
 
 /** A page without scripts or other files: verdict, time line, and everything in the order in which it happened. */
 export function reportPage(result: ExperimentResult): string {
-  const { name, question, lesson, verdict, reason, seed, from, to } = result;
+  return page(`${result.name}: ${result.verdict}`, reportBody(result));
+}
+
+export function page(title: string, body: Markup): string {
   return html`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${name}: ${verdict}</title>
+<title>${title}</title>
 <style>${reportStyle}</style>
-<h1>${name}</h1>
+${body}
+</html>
+`.text;
+}
+
+export function reportBody(result: ExperimentResult): Markup {
+  const { name, question, lesson, verdict, reason, seed, from, to } = result;
+  return html`<h1>${name}</h1>
 <div class="dim">${formatTime(from)}, ${formatDuration(Math.round((to - from) / 1_000) * 1_000)}, seed ${seed}</div>
 <p>${question}</p>
 <p class="verdict ${verdict}"><strong>${verdict}</strong>: ${reason}</p>
+${(result.warnings ?? []).map((text) => html`<p><strong>Warning:</strong> ${text}</p>`)}
 ${lesson ? html`<p><strong>What it is meant to show.</strong> ${lesson}</p>` : ''}
 ${result.problems ? html`<h2>Problems in the cluster</h2><ul>${result.problems.map((text) => html`<li>${text}`)}</ul>` : ''}
 <h2>Time line</h2>
@@ -36,9 +47,7 @@ ${result.probes.map(probeRow)}
 <h2>What happened</h2>
 <table class="story"><tr><th>time<th>source<th>what</tr>
 ${story(result)}
-</table>
-</html>
-`.text;
+</table>`;
 }
 
 function timeLine({ from, to, rounds, probes, happenings }: ExperimentResult): Markup[] {
@@ -80,11 +89,11 @@ function timeLine({ from, to, rounds, probes, happenings }: ExperimentResult): M
   ];
 }
 
-function probeRow({ claim, longestFailure, tolerance, objection }: ProbeRecord): Markup {
+function probeRow({ claim, longestFailure, tolerance, objection, unanswered }: ProbeRecord): Markup {
   const failure = longestFailure > 0 ? formatDuration(longestFailure) : '–';
   const tolerated = tolerance === undefined ? 'any, if it recovers' : formatDuration(tolerance);
   const result = objection ?? (longestFailure > 0 ? 'failed within its tolerance' : 'did not fail');
-  return html`<tr class="${objection ? 'failing' : ''}"><td>${claim}<td>${failure}<td>${tolerated}<td>${result}</tr>`;
+  return html`<tr class="${objection ? 'failing' : ''}"><td>${claim}<td>${failure}<td>${tolerated}<td>${result}${unanswered ? `; no answer for ${formatDuration(unanswered)}` : ''}</tr>`;
 }
 
 function story({ from, rounds, probes, happenings }: ExperimentResult): Markup[] {

@@ -1,0 +1,70 @@
+import { statusv1 } from '@orrery/proto';
+import type { Chaos } from '../chaos.ts';
+import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
+import { ChaosError } from '../description/chaos-error.ts';
+import { checkDurations } from '../description/check-value.ts';
+import type { NamedExperiment } from '../description/experiment.ts';
+import { instancesNamed } from '../faults/targets.ts';
+import { web } from '../library/ready-experiments.ts';
+import { replacementTime } from '../probes/replacement-question.ts';
+import { hasLostWrite, type SweepRow } from './sweep-table.ts';
+
+export interface SweepOptions {
+  /** Default: all. */
+  readonly services?: readonly string[];
+  /** Of each freeze and partition. */
+  readonly duration: string;
+  readonly signal?: AbortSignal;
+}
+
+/** Kills, freezes and partitions one instance of each service in turn, under writes and pod starts. Throws `ChaosError`. */
+export async function* sweep(
+  chaos: Chaos,
+  { services = [], duration, signal }: SweepOptions,
+): AsyncGenerator<SweepRow> {
+  const { cluster } = chaos;
+  checkDurations({ duration }, 1_000);
+  const chosen =
+    services.length > 0
+      ? [...new Set(services)].flatMap((name) => instancesNamed(cluster, name, 'service'))
+      : cluster.instances;
+  if (chosen.some(({ ownProcess }) => !ownProcess))
+    throw new ChaosError('a sweep kills processes: start the cluster with --processes or --topology ha');
+  for (const [service, instances] of Map.groupBy(chosen, (one) => one.service.name)) {
+    for (const fault of ['kill', 'freeze', 'partition'] as const) {
+      // A single NATS server has no others to be cut off from.
+      if (fault === 'partition' && service === 'nats' && instances.length === 1) continue;
+      const instance = await leaderOrFirst(cluster, instances);
+      const result = await chaos.run(experimentOf(instance, fault, duration), {
+        signal,
+        settleTime: replacementTime + 1_000,
+      });
+      yield { instance, fault, result };
+      // The faults of a cluster that has not recovered would be blamed on the next service.
+      const isUnsteady = !hasLostWrite(result) && result.probes.some(({ objection }) => objection);
+      if (isUnsteady || signal?.aborted)
+        throw new ChaosError(`the sweep has ended early, at ${result.name}: ${result.reason}`);
+    }
+  }
+}
+
+async function leaderOrFirst(cluster: ChaosCluster, instances: readonly ServiceInstance[]): Promise<string> {
+  for (const one of instances) {
+    const { data } = await cluster.ask('status', one, new Uint8Array());
+    if (data && statusv1.StatusResponse.decode(data).leader) return one.unit;
+  }
+  return instances[0]?.unit ?? '';
+}
+
+function experimentOf(instance: string, kind: SweepRow['fault'], duration: string): NamedExperiment {
+  return {
+    metadata: { name: `${kind} ${instance}` },
+    spec: {
+      question: `What stops after a ${kind} of ${instance}, and is a write lost?`,
+      setup: [web(1)],
+      faults: [{ kind, instance, ...(kind !== 'kill' && { duration }) }],
+      probes: [{ kind: 'writes' }, { kind: 'replacement', podLabels: 'app=web' }, { kind: 'services' }],
+      interval: '500ms',
+    },
+  };
+}

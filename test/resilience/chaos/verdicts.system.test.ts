@@ -1,0 +1,80 @@
+import { describe, expect, it } from '@jest/globals';
+import { type Fault, sweep, sweepCells, sweepPage } from '@orrery/chaos';
+import { startCluster, type TestClusterOptions } from '@orrery/testing';
+import fc from 'fast-check';
+import { repetitions } from '../../../tools/test/rotation.ts';
+import { closingAfterEach } from '../../support/closing-after-each.ts';
+import { forgetsAfterRestart, sabotaged } from './sabotage.ts';
+
+const closing = closingAfterEach();
+
+describe('a pod that is unready for longer than its probe tolerates', () => {
+  const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 1, failureThreshold: 1 };
+  const metadata = { name: 'shop', labels: { app: 'shop' } };
+  const setup = [
+    {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata,
+      spec: { containers: [{ name: 'shop', image: 'shop', readinessProbe }] },
+    },
+  ];
+  async function run(more: readonly Fault[], strict: boolean) {
+    const cluster = await closing(startCluster());
+    const faults: Fault[] = [{ kind: 'partition', pod: 'shop', duration: '12s' }, ...more];
+    const probes = [{ kind: 'budget', podLabels: 'app=shop', minAvailable: 1, tolerate: '4s' } as const];
+    return cluster.chaos.run({ metadata, spec: { question: 'Is it ready?', setup, faults, probes, strict } });
+  }
+  const outage = (service: string): Fault => ({ kind: 'partition', service, after: '10ms', duration: '40s' });
+
+  it('fails, and passes only with a warning while storage is away', async () => {
+    expect((await run([], true)).verdict).toBe('Failed');
+    const { verdict, warnings, probes } = await run([outage('storage')], false);
+    expect([verdict, warnings]).toEqual([
+      'Passed',
+      [expect.stringMatching(/not known to hold for .*s, with 4s tolerated/)],
+    ]);
+    expect(probes[0]?.unanswered).toBeGreaterThan(35_000);
+  });
+
+  it('never passes a strict run through more damage', async () => {
+    const fault = fc.record({
+      kind: fc.constantFrom('partition', 'freeze', 'lose', 'delay'),
+      service: fc.constantFrom('storage', 'apiserver', 'kubelet', 'container-runtime', 'controller-manager'),
+      after: fc.integer({ min: 10, max: 6_000 }).map((ms) => `${ms}ms`),
+      duration: fc.integer({ min: 1, max: 30 }).map((seconds) => `${seconds}s`),
+    }) as fc.Arbitrary<Fault>;
+    await fc.assert(
+      fc.asyncProperty(fc.array(fault, { minLength: 1, maxLength: 2 }), async (more) => {
+        const { verdict, rounds } = await run(more, true);
+        expect([verdict, rounds.length > 0]).toEqual([expect.stringMatching(/Failed|Inconclusive/), true]);
+      }),
+      { numRuns: repetitions(3, 60), endOnFailure: true, examples: [[[outage('storage')]], [[outage('kubelet')]]] },
+    );
+  }, 300_000);
+});
+
+describe('a sweep', () => {
+  async function rowsOf(service: string, options: TestClusterOptions = {}) {
+    const cluster = await closing(startCluster(options));
+    return cluster.settle(
+      Array.fromAsync(sweep(await cluster.chaos.connection(), { services: [service], duration: '8s' })),
+    );
+  }
+
+  it('shows that pods wait for the scheduler, and that writes do not', async () => {
+    const rows = await rowsOf('scheduler');
+    const seconds = expect.stringMatching(/^[\d.]+s$/);
+    expect(rows.map(({ fault }) => fault)).toEqual(['kill', 'freeze', 'partition']);
+    expect(rows.map(sweepCells)[2]).toEqual(['scheduler-1', 'partition', '-', seconds, seconds, 'no', 'Passed']);
+    expect(sweepPage(rows)).toContain('Sweep: 3 of 3 passed');
+  });
+
+  it('is red for an API server that loses an acknowledged write', async () => {
+    const cluster = await closing(startCluster(sabotaged('apiserver', forgetsAfterRestart())));
+    const { value } = await cluster.settle(
+      sweep(await cluster.chaos.connection(), { services: ['apiserver'], duration: '8s' }).next(),
+    );
+    expect(sweepCells(value).slice(-2)).toEqual(['yes', 'Failed']);
+  });
+});
