@@ -1,3 +1,4 @@
+/** @needs nats-server */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { MemoryLogger, systemHost } from '@orrery/runtime';
 import type { Bus } from './bus.ts';
