@@ -1,3 +1,4 @@
+/** @rotates installers and campaigns */
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +10,7 @@ import { eventually } from '../support/eventually.ts';
 const modules = ['schedule@12.0.4', 'event-emitter@12.0.3', 'config@12.1.1', 'terminus@12.2.0'];
 const [total, kills] = [repetitions(400, 10_000), repetitions(2, 10)];
 
-it('the scaffolded services lose no event while their consumer and NATS are killed [1 in 3] [needs nats-server]', async () => {
+it('the scaffolded services lose no event while their consumer and NATS are killed [needs nats-server]', async () => {
   const home = new UserProject(mkdtempSync(join(tmpdir(), 'orrery-events-')));
   await home.installOrrery();
   await home.run('orrery', ['new', 'controller', 'website', '--events']);

@@ -37,7 +37,7 @@ async function startPair() {
   class SenderModule {}
   @Controller()
   class Receiver {
-    @EventPattern('levels.set')
+    @EventPattern<string>('levels.set')
     async set(@Payload() { level }: Level, @Ctx() { attempt }: EventContext) {
       seen.push(`${level} ${attempt}`);
       if (level === 'bad') throw new Error('no such level');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Fault, sweep, sweepCells, sweepPage } from '@orrery/chaos';
+import { type Fault, type SweepRow, sweep, sweepCells, sweepPage } from '@orrery/chaos';
 import { startCluster, type TestClusterOptions } from '@orrery/testing';
 import fc from 'fast-check';
 import { repetitions } from '../../../tools/test/rotation.ts';
@@ -57,9 +57,13 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
 describe('a sweep', () => {
   async function rowsOf(service: string, options: TestClusterOptions = {}) {
     const cluster = await closing(startCluster(options));
-    return cluster.settle(
-      Array.fromAsync(sweep(await cluster.chaos.connection(), { services: [service], duration: '8s' })),
-    );
+    const chaos = await cluster.chaos.connection();
+    const rows: SweepRow[] = [];
+    const collect = async () => {
+      for await (const row of sweep(chaos, { services: [service], duration: '8s' })) rows.push(row);
+    };
+    await cluster.settle(collect());
+    return rows;
   }
 
   it('shows that pods wait for the scheduler, and that writes do not', async () => {
