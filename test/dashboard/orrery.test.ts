@@ -96,6 +96,7 @@ it('rejects a user who is no administrator, on the server', async () => {
     'orrery.inject': { kind: 'cut', instance: 'scheduler-1' },
     'orrery.end': { units: ['scheduler-1'] },
     'orrery.log': { unit: 'apiserver-1' },
+    'orrery.events': { unit: 'apiserver-1' },
     'orrery.past': { revision: beforePods },
     'experiments.past': { revision: beforePods },
   };
