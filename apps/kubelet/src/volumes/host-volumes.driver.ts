@@ -128,6 +128,10 @@ export class HostVolumes implements VolumeDriver {
     return (await root?.resolve(hostPath)) ?? hostPath;
   }
 
+  async ownEntryOf(hostPath: string): Promise<{ name: string; path: string } | undefined> {
+    return this.options.root?.ownEntryOf(hostPath);
+  }
+
   mounted(hostPath: string): { path: string; readOnly: boolean } | undefined {
     return inNodeMount(hostPath, this.options.mounts ?? []);
   }

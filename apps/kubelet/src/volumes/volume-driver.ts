@@ -57,6 +57,8 @@ export interface VolumeDriver {
   kindOf(path: string): Promise<PathKind>;
   /** Where a hostPath is stored, which differs for a node with a root directory of its own. */
   locate?(hostPath: string): Promise<string>;
+  /** The node's own entry in a directory of the host. */
+  ownEntryOf?(hostPath: string): Promise<{ name: string; path: string } | undefined>;
   /** Where the owner has mounted a path of the host into the node. */
   mounted?(hostPath: string): { path: string; readOnly: boolean } | undefined;
   /** Where `path` below `folder` really is; undefined where symbolic links lead out of `folder`. */

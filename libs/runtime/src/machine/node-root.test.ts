@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
@@ -36,4 +36,12 @@ it('an entry that the host has lost becomes available to the node', async () => 
 it('an alias follows a data directory that was moved', async () => {
   for (const name of ['old', 'new']) await new NodeRoot({ folder, aliases: { '/var/log': join(data, name) } }).enter();
   expect(readlinkSync(join(folder, 'var/log'))).toBe(`/.host${data}/new`);
+});
+
+it('each node keeps a machine ID of its own', async () => {
+  const idOf = async (node: string) =>
+    readFileSync(await new NodeRoot({ folder: join(data, node) }).resolve('/etc/machine-id'), 'utf8');
+  const first = await idOf('a');
+  expect(first).toMatch(/^[0-9a-f]{32}\n$/);
+  expect([await idOf('a'), await idOf('b')]).toEqual([first, expect.not.stringContaining(first)]);
 });

@@ -1,4 +1,5 @@
-import { lstat, mkdir, readdir, readlink, symlink, unlink } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import { lstat, mkdir, readdir, readlink, symlink, unlink, writeFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { hasCode } from '../disk/system-error.ts';
 
@@ -39,11 +40,21 @@ export class NodeRoot {
   /** Where a hostPath of the node is stored on the host. */
   async resolve(hostPath: string): Promise<string> {
     const path = posix.normalize(hostPath).replace(/^\/var\/run(?=\/)/, '/run');
+    if (path === '/etc/machine-id') return this.machineIdFile();
     const [entry] = ownEntry.exec(path) ?? [];
     if (entry === undefined) return hostPath;
     await this.update();
     const found = await lstat(this.folder + entry).catch(ignoring('ENOENT'));
     return found?.isSymbolicLink() ? hostPath : this.folder + path;
+  }
+
+  /** What to mount over `cni` in a hostPath of all of `/etc` or `/opt`. It leaves an empty mount point on the host. */
+  async ownEntryOf(hostPath: string): Promise<{ name: string; path: string } | undefined> {
+    const entry = posix.join(hostPath, 'cni');
+    if (entry !== '/etc/cni' && entry !== '/opt/cni') return undefined;
+    await mkdir(entry).catch(ignoring('EEXIST', 'EACCES', 'EROFS', 'ENOENT'));
+    const hasMountPoint = (await lstat(entry).catch(ignoring('ENOENT')))?.isDirectory();
+    return hasMountPoint ? { name: 'cni', path: await this.resolve(entry) } : undefined;
   }
 
   /** Where a process in the root finds a path of the host. */
@@ -55,6 +66,14 @@ export class NodeRoot {
   async enter(): Promise<string[]> {
     await this.update();
     return ['unshare', '--mount', '--propagation', 'private', 'sh', '-ec', enterScript, this.folder];
+  }
+
+  /** Plugins derive a node's identity from it. */
+  private async machineIdFile(): Promise<string> {
+    const file = `${this.folder}/.machine-id`;
+    await mkdir(this.folder, { recursive: true });
+    await writeFile(file, `${randomBytes(16).toString('hex')}\n`, { flag: 'wx' }).catch(ignoring('EEXIST'));
+    return file;
   }
 
   /** Follows what the host has gained and lost. */

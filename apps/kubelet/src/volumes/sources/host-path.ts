@@ -26,7 +26,14 @@ export function hostPathPlugin({ driver, folders, logFolder }: VolumeTools): Vol
       // Plugins count on these, which a node without pods and plugins has not made yet.
       if (path === folders.pods() || path === `${folders.root}/plugins`) await driver.makeFolder(path);
       if (type !== '') await checkType(driver, path, type);
-      return { ...logs, kind: 'folder', path, readOnly: Boolean(mounted?.readOnly || order.claimed?.readOnly) };
+      const below = await driver.ownEntryOf?.(path);
+      return {
+        ...(below && { below }),
+        ...logs,
+        kind: 'folder',
+        path,
+        readOnly: Boolean(mounted?.readOnly || order.claimed?.readOnly),
+      };
     },
   };
 }
