@@ -70,7 +70,7 @@ describe('a sweep', () => {
     const rows = await rowsOf('scheduler');
     const seconds = expect.stringMatching(/^[\d.]+s$/);
     expect(rows.map(({ fault }) => fault)).toEqual(['kill', 'freeze', 'partition']);
-    expect(rows.map(sweepCells)[2]).toEqual(['scheduler-1', 'partition', '-', seconds, seconds, 'no', 'Passed']);
+    expect(rows.map(sweepCells)[2]).toEqual(['scheduler-1', 'partition', '<1.5s', seconds, seconds, 'no', 'Passed']);
     expect(sweepPage(rows)).toContain('Sweep: 3 of 3 passed');
   });
 

@@ -37,7 +37,8 @@ ${rows.map(({ result }, at) => html`<section id="run-${at}" style="margin-top:4r
   );
 }
 
+/** A shorter stop can fall between two questions, or count as latency. */
 function stopText(probe: ProbeRecord | undefined): string {
   const longest = Math.max(probe?.longestFailure ?? 0, probe?.longestUnconfirmed ?? 0);
-  return longest > 0 ? `${(longest / 1_000).toFixed(1)}s` : '-';
+  return longest > 0 ? `${(longest / 1_000).toFixed(1)}s` : '<1.5s';
 }
