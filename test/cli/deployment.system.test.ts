@@ -33,10 +33,10 @@ it('keeps the keys when a second run cannot write', async () => {
 it.each([
   ['kubelet', 'node/config/kubelet-node-4.json', [], /node-4 stays idle: .*--spare-nodes/],
   [
-    'storage',
-    'storage/config/storage.json',
-    ['instance=storage-2', 'settings.quotaByte=1'],
-    /did you mean .*quotaBytes.*\n.*storage-2 stays idle/,
+    'recorder',
+    'recorder/config/recorder.json',
+    ['instance=recorder-2', 'settings.byteMax=1'],
+    /did you mean .*bytesMax.*\n.*recorder-2 stays idle/,
   ],
 ])('a %s that was scaled too far says so, and waits', async (program, file, fields, expected) => {
   expect(readFileSync(join(user.home, 'inner/nats/config/nats.conf'), 'utf8')).toContain('kubelet-node-3');
@@ -60,6 +60,7 @@ it.each([
   ['write inner --topology ha', 'inner has the topology dev'],
   ['write other --nodes many', '--nodes is 0 to 20, not "many"'],
   ['write other --service mine.js', 'mine.js: there is no such file'],
+  ['scale-storage inner 6', 'takes 1 to 5 storage members, not "6"'],
   ['images other', 'other holds no deployment'],
   ['images inner --push', '--push needs a registry'],
   ['images inner', 'in a checkout, use npm run images'],

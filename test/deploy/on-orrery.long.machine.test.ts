@@ -49,6 +49,15 @@ describe('a cluster with real containers whose services are pods of another', ()
     ).toBe('ok');
   });
 
+  it('lets the API server reach pods, and lists every API server for them', async () => {
+    expect(await inner.kubectl('get', '--raw', '/api/v1/namespaces/default/services/hello/proxy/')).toMatch(/^Hello/);
+    await outer('scale', 'deployment/apiserver', '--replicas=2');
+    await inner.findApiIn('orrery');
+    const listed = await inner.kubectl('get', 'endpointslice/kubernetes', '-o=jsonpath={..addresses[0]}');
+    expect(listed.split(' ')).toHaveLength(2);
+    await outer('scale', 'deployment/apiserver', '--replicas=1');
+  });
+
   it('serves the metrics of a service that runs on a node', async () => {
     const { stdout } = await machine.run(['cat', `${inner.folder}/kube-proxy/config/kube-proxy-node-1.json`]);
     const address = await outer('get', 'pod/kube-proxy-1', '-o=jsonpath={.status.podIP}');

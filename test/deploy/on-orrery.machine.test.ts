@@ -43,6 +43,12 @@ describe('in a namespace that allows only restricted pods', () => {
 
     expect(await inner.priceTicket()).toBe('24 EUR');
     expect(await inner.chaos(nats, 'inject', 'kill', 'service=prices')).toMatchObject({ strikes: 1 });
+
+    for (const count of [2, 1]) {
+      succeeded(await machine.orrery('deployment', 'scale-storage', inner.folder, String(count)));
+      expect((await outer('get', 'pvc', '-o=name')).match(/storage/g)).toHaveLength(count);
+    }
+    expect(await inner.scaleExample(2)).toBe(2);
   });
 
   it('the overlay single is a whole cluster', async () => {

@@ -26,6 +26,8 @@ export interface KubeletConfig extends ReleaseChoice {
   readonly networkNamespace?: string;
   /** All probes connect from `networkNamespace`, at the cost of a process each. Default: only those of loopback addresses. */
   readonly probesFromNode?: boolean;
+  /** Connects API servers with `dialsThroughKubelets` to the node's pods, which must be real. Default false. */
+  readonly tunnelsToPods?: boolean;
   /** The cgroup below which the node's pods are. Default `/orrery`. */
   readonly cgroupRoot?: string;
   /** Labels of the node besides the standard ones; kept up to date on an existing node. */

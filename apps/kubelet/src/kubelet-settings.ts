@@ -30,6 +30,7 @@ export interface KubeletSettings
     | 'cgroupRoot'
     | 'networkNamespace'
     | 'probesFromNode'
+    | 'tunnelsToPods'
     | 'clusterDns'
     | 'clusterDomain'
     | 'nodeStatusIntervalMs'

@@ -86,7 +86,14 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
     );
     const configuration = kubeletConfiguration(config, Number(context.capacity.pods));
     const servicePods = new ServicePodLogs(pods.lister, config.serviceLogsFolder);
-    const kubeletApi: KubeletApi = new KubeletApi(context, workers, stats, configuration, servicePods);
+    const kubeletApi: KubeletApi = new KubeletApi(
+      context,
+      workers,
+      stats,
+      configuration,
+      servicePods,
+      config.tunnelsToPods,
+    );
     this.api = kubeletApi;
     const access = new ClientAccess(api, host.clock, host.logger, config.nodeName);
     const server = this.https && (await kubeletServer(this.https, kubeletApi, config, host, access));

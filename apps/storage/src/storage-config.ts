@@ -6,6 +6,8 @@ export interface StorageConfig {
   readonly members: readonly string[];
   /** The cluster exists and has added this member, or will: it begins with nothing and waits to be told everything. Default false. */
   readonly join?: boolean;
+  /** `join` for a member that `members` does not name, so that all replicas can share one file. Default false. */
+  readonly joinsIfUnlisted?: boolean;
   /** As leader: make learners voters as soon as they have caught up. Default false: somebody promotes them. */
   readonly autoPromote?: boolean;
   /** Time without a leader after which a member asks for votes; randomised up to half as much again. Default 1,000. */
@@ -56,9 +58,14 @@ export class StorageConfigError extends Error {
   override readonly name = 'StorageConfigError';
 }
 
+export function joins({ member, members, join, joinsIfUnlisted }: StorageConfig): boolean {
+  return join === true || (joinsIfUnlisted === true && !members.includes(member));
+}
+
 /** Throws `StorageConfigError`. */
-export function checkStorageConfig({ member, members, join }: StorageConfig): void {
-  if (join === true || members.includes(member)) return;
+export function checkStorageConfig(config: StorageConfig): void {
+  const { member, members } = config;
+  if (joins(config) || members.includes(member)) return;
   throw new StorageConfigError(
     `${member} is not among the members ${members.join(', ')}: name it there, or let it join`,
   );

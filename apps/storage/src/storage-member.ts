@@ -27,6 +27,7 @@ import {
   checkStorageConfig,
   ELECTION_TIMEOUT_MS,
   HEARTBEAT_MS,
+  joins,
   KEPT_ENTRIES_MAX,
   SNAPSHOT_AFTER_BYTES,
   type StorageConfig,
@@ -189,7 +190,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
 
   #openData(state: StateMachine): Promise<DataFolder> {
     const { config, host, subjects } = this;
-    const { member, members, join, dataFolder, log = {} } = config;
+    const { member, members, dataFolder, log = {} } = config;
     const { segmentBytesMax, allocateBytes } = log;
     return openDataFolder({
       disk: host.disk,
@@ -201,7 +202,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
         ...(segmentBytesMax !== undefined && { segmentBytesMax }),
         ...(allocateBytes !== undefined && { allocateBytes }),
       },
-      firstConfiguration: join === true ? undefined : votersOnly(members),
+      firstConfiguration: joins(config) ? undefined : votersOnly(members),
       restore: (chunks) => state.restore(chunks),
     });
   }

@@ -1,6 +1,7 @@
 /** Manifests, keys and images for a cluster whose services are deployed separately. */
 export { readState } from './directory/deployment-state.driver.ts';
 export { projectFilesOf } from './directory/project-files.driver.ts';
+export { recordStorageReplicas } from './directory/storage-replicas.driver.ts';
 export { writeDeployment } from './directory/write-deployment.driver.ts';
 export { writeFiles } from './directory/write-files.driver.ts';
 export { helloImages } from './images/hello-images.ts';

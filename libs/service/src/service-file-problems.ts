@@ -11,8 +11,8 @@ export function unknownSettings(service: string, { settings }: ServiceFile<unkno
 }
 
 /** Why this replica of a workload that was scaled too far must not start. */
-export function surplusReason({ instance, replicaLimit, settings }: ServiceFile<unknown>): string | undefined {
+export function surplusReason({ instance, replicaLimit }: ServiceFile<unknown>): string | undefined {
   const ordinal = Number(/-(\d+)$/.exec(instance)?.[1]);
-  const isSurplus = replicaLimit !== undefined && ordinal > replicaLimit.count && Object(settings).join !== true;
+  const isSurplus = replicaLimit?.count !== undefined && ordinal > replicaLimit.count;
   return isSurplus ? `${instance} stays idle: ${replicaLimit.reason}` : undefined;
 }

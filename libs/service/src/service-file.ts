@@ -30,8 +30,8 @@ export interface ServiceFile<Settings> {
 }
 
 export interface ReplicaLimit {
-  /** The highest number that starts. */
-  readonly count: number;
+  /** The highest number that starts. Left out: replicas have no numbers, and each logs that there should be only one. */
+  readonly count?: number;
   /** Why, and what to do instead. */
   readonly reason: string;
 }

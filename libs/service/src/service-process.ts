@@ -49,8 +49,12 @@ export async function runService<Settings, Config>(
   });
 
   let running: RunningService | undefined;
-  if (file.probePort !== undefined)
-    (await import('./health/probe-port.driver.ts')).serveProbes(file.probePort, () => running?.status());
+  const isSingle = file.replicaLimit !== undefined && file.replicaLimit.count === undefined;
+  if (isSingle) logger.info(`this service does not scale beyond one replica: ${file.replicaLimit?.reason}`);
+  if (file.probePort !== undefined) {
+    const { serveProbes } = await import('./health/probe-port.driver.ts');
+    await serveProbes(file.probePort, () => running?.status(), isSingle ? logger : undefined);
+  }
   if (file.metricsPort !== undefined)
     (await import('./metrics/metrics-port.driver.ts')).serveMetrics(file, (path) => running?.metricsPage(path));
 

@@ -10,7 +10,15 @@ import {
   type Service,
   type ServiceCIDR,
 } from '@orrery/api';
-import { type Host, invariant, type Milliseconds, parseTime, WorkLoop } from '@orrery/runtime';
+import {
+  type Host,
+  invariant,
+  type Milliseconds,
+  parseTime,
+  unlessAborted,
+  WorkLoop,
+  withDeadline,
+} from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemObject, SystemWriter } from '../registry/system-writer.ts';
 import {
@@ -23,6 +31,7 @@ import {
   serviceCidrReady,
   systemNamespaces,
 } from './cluster-objects.ts';
+import { EndpointLeases } from './endpoint-leases.ts';
 
 /** How long, in all, another API server may take between having the API's address and having made the service. */
 const addressAttemptsMax = 50;
@@ -32,6 +41,7 @@ type Purpose = 'announce' | 'restore';
 
 export interface BootstrapOptions {
   readonly advertiseAddress: string;
+  readonly usesLeases: boolean;
   readonly port: () => number;
   /** Where cluster IPs come from; the API's own is the first address of the first range. */
   readonly serviceCidrs: readonly Cidr[];
@@ -41,6 +51,7 @@ export interface BootstrapOptions {
 
 /** What has been deleted or changed comes back after this time at most, as with upstream's controllers. */
 const keepInterval: Milliseconds = 10_000;
+const withdrawalTimeout: Milliseconds = 2_000;
 const retryDelay: Milliseconds = 1_000;
 /** Name under which API servers own fields. */
 const serverManager = 'kube-apiserver';
@@ -48,6 +59,7 @@ const serverManager = 'kube-apiserver';
 /** What every cluster has, from its first second on and for ever. Safe to run by several API servers at once. */
 export class ClusterBootstrap {
   private readonly keeping: WorkLoop;
+  private readonly leases: EndpointLeases | undefined;
 
   constructor(
     private readonly table: ResourceTable,
@@ -58,6 +70,9 @@ export class ClusterBootstrap {
   ) {
     const pace = { name: 'cluster objects', interval: keepInterval, retryDelay };
     this.keeping = new WorkLoop(() => this.keep(), pace, host.timers, host.logger);
+    if (!options.usesLeases) return;
+    const leases = this.resource('coordination.k8s.io', 'v1', 'leases');
+    this.leases = new EndpointLeases(leases, writer, cache, host.clock, options.advertiseAddress);
   }
 
   /** Resolves when everything is there. From then on it is kept. */
@@ -66,8 +81,16 @@ export class ClusterBootstrap {
     this.keeping.startLater();
   }
 
-  stop(): Promise<void> {
-    return this.keeping.stop();
+  async stop(): Promise<void> {
+    await this.keeping.stop();
+    const { leases, host } = this;
+    if (!leases) return;
+    const withdrawn = leases
+      .release()
+      .then((others) => (others.length > 0 ? this.publishApi(others, 'announce') : undefined));
+    await withDeadline(host.timers, withdrawalTimeout, (late) => unlessAborted(withdrawn, late)).catch(
+      (error: unknown) => host.logger.warn('the endpoint stays until its lease expires', { error }),
+    );
   }
 
   private async keep(): Promise<boolean> {
@@ -83,29 +106,25 @@ export class ClusterBootstrap {
       ...priorityClasses.map((object) => this.writer.ensure(classes, object)),
     ]);
     if (made.includes(true)) await this.cache.waitUntilFresh();
-    await this.publishApi(purpose);
+    if (this.leases) await this.publishApi(await this.leases.renew(), 'announce');
+    else await this.publishApi([this.options.advertiseAddress], purpose);
     await this.publishServiceCidr();
     await this.trackLegacyTokens();
     await this.publishExtensionAuthentication();
   }
 
   /** `default/kubernetes`: how pods find the API. */
-  private async publishApi(purpose: Purpose): Promise<void> {
-    const { advertiseAddress, serviceCidrs, port } = this.options;
+  private async publishApi(addresses: readonly string[], purpose: Purpose): Promise<void> {
+    const { serviceCidrs, port } = this.options;
     const [primary] = serviceCidrs;
     invariant(primary !== undefined, 'there is a range of cluster IPs');
     const services = this.resource('', 'v1', 'services');
     await Promise.all([
       this.ensureService(services, kubernetesService(addressInCidr(primary, 1), port()), purpose),
-      this.publish(
-        this.resource('', 'v1', 'endpoints'),
-        kubernetesEndpoints(advertiseAddress, port()),
-        'subsets',
-        purpose,
-      ),
+      this.publish(this.resource('', 'v1', 'endpoints'), kubernetesEndpoints(addresses, port()), 'subsets', purpose),
       this.publish(
         this.resource('discovery.k8s.io', 'v1', 'endpointslices'),
-        kubernetesEndpointSlice(advertiseAddress, port()),
+        kubernetesEndpointSlice(addresses, port()),
         'endpoints',
         purpose,
       ),

@@ -36,19 +36,19 @@ export function kubernetesService(clusterIP: string, targetPort: number): System
   } as SystemObject;
 }
 
-export function kubernetesEndpoints(ip: string, port: number): SystemObject {
+export function kubernetesEndpoints(ips: readonly string[], port: number): SystemObject {
   const skipMirror = { 'endpointslice.kubernetes.io/skip-mirror': 'true' };
   return {
     metadata: { ...key, labels: skipMirror },
-    subsets: [{ addresses: [{ ip }], ports: [{ name: 'https', port, protocol: 'TCP' }] }],
+    subsets: [{ addresses: ips.map((ip) => ({ ip })), ports: [{ name: 'https', port, protocol: 'TCP' }] }],
   } as SystemObject;
 }
 
-export function kubernetesEndpointSlice(ip: string, port: number): SystemObject {
+export function kubernetesEndpointSlice(ips: readonly string[], port: number): SystemObject {
   return {
     metadata: { ...key, labels: { 'kubernetes.io/service-name': 'kubernetes' } },
     addressType: 'IPv4',
-    endpoints: [{ addresses: [ip], conditions: { ready: true } }],
+    endpoints: ips.map((ip) => ({ addresses: [ip], conditions: { ready: true } })),
     ports: [{ name: 'https', port, protocol: 'TCP' }],
   } as SystemObject;
 }

@@ -17,6 +17,10 @@ export interface ApiServerConfig extends ReleaseChoice {
   readonly https?: HttpsConfig;
   /** The IP address under which nodes and pods reach the HTTPS port: the endpoint of `default/kubernetes`. */
   readonly advertiseAddress: string;
+  /** `lease`: `default/kubernetes` lists every API server with this setting, all on one port. Default: only the one that started last. */
+  readonly endpointReconciler?: 'lease';
+  /** Connects to pods through their kubelets, which need `tunnelsToPods`. Default false: directly. */
+  readonly dialsThroughKubelets?: boolean;
   /**
    * CIDR of the pods of a cluster whose containers are simulated. Nothing has their addresses, nor `advertiseAddress`: whoever asks for a connection
    * to them hears that there is no route. Default: pods are real.

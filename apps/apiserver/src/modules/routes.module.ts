@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
 import { ResourceTable } from '@orrery/api';
-import { CONTEXT, HOST, MetricsRegistry, provide, token } from '@orrery/service';
+import { CONTEXT, HOST, MetricsRegistry, provide } from '@orrery/service';
 import { AdmissionChain } from '../admission/admission.ts';
 import { ApiAggregation } from '../aggregation/api-aggregation.ts';
 import { ServiceAccountTokens } from '../authentication/service-account-tokens.driver.ts';
@@ -9,7 +9,6 @@ import { Authorizer } from '../authorization/authorizer.ts';
 import { ObjectCache } from '../cache/object-cache.ts';
 import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import { registerServerMetrics } from '../metrics/server-metrics.ts';
-import { NodeConnection } from '../node-proxy/node-connection.driver.ts';
 import { FieldTracker } from '../registry/field-tracker.ts';
 import { ObjectDecoder } from '../registry/object-decoder.ts';
 import { ObjectDeleter } from '../registry/object-deleter.ts';
@@ -38,16 +37,12 @@ import { AuthorizationModule } from './authorization.module.ts';
 import { RegistryModule } from './registry.module.ts';
 import { httpsPortDefault, SERVER_CONFIG } from './server-config.ts';
 import { ENCRYPTION, STORE, StorageModule } from './storage.module.ts';
-import { WebhooksModule } from './webhooks.module.ts';
-
-/** How logs, exec and port-forward reach nodes. */
-export const KUBELETS = token<NodeConnection | undefined>('KUBELETS');
+import { KUBELETS, WebhooksModule } from './webhooks.module.ts';
 
 /** What serves a request: a handler for each resource, the other paths, and extension API servers. */
 @Module({
   imports: [StorageModule, WebhooksModule, AuthorizationModule, AdmissionModule, RegistryModule, AuthenticationModule],
   providers: [
-    provide(KUBELETS, [SERVER_CONFIG], ({ kubelet }) => kubelet && new NodeConnection(kubelet)),
     provide(
       MetricsHandler,
       [DefinitionCatalog, ObjectReader, CONTEXT],
@@ -121,6 +116,6 @@ export const KUBELETS = token<NodeConnection | undefined>('KUBELETS');
         new ApiAggregation({ ...others, paths: (request) => paths.answer(request), proxyClient: config.proxyClient }),
     ),
   ],
-  exports: [KUBELETS, ResourceRoutes, HealthRoutes, ApiAggregation],
+  exports: [ResourceRoutes, HealthRoutes, ApiAggregation],
 })
 export class RoutesModule {}

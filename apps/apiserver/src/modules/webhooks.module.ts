@@ -4,6 +4,7 @@ import { HOST, provide, provideClass, token } from '@orrery/service';
 import { ObjectCache } from '../cache/object-cache.ts';
 import { ConversionWebhook } from '../custom-resources/conversion-webhook.ts';
 import { ObjectVersions } from '../custom-resources/object-versions.ts';
+import { NodeConnection } from '../node-proxy/node-connection.driver.ts';
 import { SystemWriter } from '../registry/system-writer.ts';
 import { BackendWarnings } from '../simulated-backends/backend-warnings.ts';
 import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
@@ -11,11 +12,15 @@ import { withSimulatedWebhooks } from '../simulated-backends/simulated-webhooks.
 import { simulatedMetricsVersions } from '../simulated-metrics/metrics-rows.ts';
 import { HttpsWebhookClient } from '../webhooks/https-webhook-client.driver.ts';
 import { withLocalWebhooks } from '../webhooks/local-webhooks.ts';
+import { PodRoutes } from '../webhooks/pod-routes.ts';
 import { ServiceResolver } from '../webhooks/service-resolver.ts';
 import { SimulatedAddresses } from '../webhooks/simulated-addresses.ts';
 import type { WebhookClient } from '../webhooks/webhook-client.ts';
 import { SERVER_CONFIG } from './server-config.ts';
 import { StorageModule } from './storage.module.ts';
+
+/** How logs, exec and port-forward reach nodes. */
+export const KUBELETS = token<NodeConnection | undefined>('KUBELETS');
 
 /** Calls a webhook wherever it is: in this process, in a simulated pod, or over HTTPS. */
 export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
@@ -24,11 +29,13 @@ export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
 @Module({
   imports: [StorageModule],
   providers: [
+    provide(KUBELETS, [SERVER_CONFIG], ({ kubelet }) => kubelet && new NodeConnection(kubelet)),
+    provideClass(PodRoutes, [ObjectCache, SERVER_CONFIG, KUBELETS]),
     provideClass(SimulatedAddresses, [ObjectCache, SERVER_CONFIG]),
     provide(
       ServiceResolver,
-      [ObjectCache, SimulatedAddresses, HOST],
-      (cache, simulated, { random }) => new ServiceResolver(cache, random, simulated),
+      [ObjectCache, SimulatedAddresses, PodRoutes, HOST],
+      (cache, simulated, routes, { random }) => new ServiceResolver(cache, random, simulated, routes),
     ),
     provide(
       HttpsWebhookClient,
@@ -52,6 +59,14 @@ export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
       (webhooks, host) => new ObjectVersions(new ConversionWebhook(webhooks, host)),
     ),
   ],
-  exports: [SimulatedAddresses, ServiceResolver, HttpsWebhookClient, SimulatedBackends, WEBHOOKS, ObjectVersions],
+  exports: [
+    KUBELETS,
+    SimulatedAddresses,
+    ServiceResolver,
+    HttpsWebhookClient,
+    SimulatedBackends,
+    WEBHOOKS,
+    ObjectVersions,
+  ],
 })
 export class WebhooksModule {}

@@ -47,7 +47,7 @@ export class HttpProxyHandler {
     if (!podIP) throw badRequest('address not allowed');
     const number = podPort(pod, port);
     const simulated = this.simulatedAddresses.isOfPod(podIP);
-    return { host: podIP, port: number, simulated, ...this.simulatedAddresses.localRoute(podIP, number) };
+    return { host: podIP, port: number, simulated, ...this.services.routes.to(podIP, number) };
   }
 }
 

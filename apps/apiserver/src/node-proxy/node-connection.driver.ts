@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { badRequest, hostAndPort, internal, notFound, serviceUnavailable } from '@orrery/api';
 import type { KubeletClientConfig } from '../config/api-server-config.ts';
@@ -45,6 +46,36 @@ export class NodeConnection {
     } catch (error) {
       throw unreachable(address, error as Error);
     }
+  }
+
+  /** A TCP connection to a pod of the kubelet's node. Where the pod does not accept it, the error is that of `net.connect`. */
+  dial(kubelet: KubeletAddress, address: string, port: number, signal: AbortSignal): Promise<Duplex> {
+    const { connection, secure, path } = this.target(
+      kubelet,
+      `/tunnel?${new URLSearchParams({ address, port: `${port}` })}`,
+    );
+    const request = openRequest(kubelet, {
+      ...connection,
+      secure,
+      path,
+      headers: { connection: 'Upgrade', upgrade: 'tcp' },
+    });
+    const abort = () => request.destroy(signal.reason);
+    signal.addEventListener('abort', abort);
+    return new Promise<Duplex>((resolve, reject) => {
+      request.on('error', (error) => reject(unreachable(kubelet, error)));
+      request.once('upgrade', (_, socket, head) => {
+        socket.unshift(head);
+        resolve(socket);
+      });
+      request.once('response', async (response) => {
+        const code = await textOf(response).catch(String);
+        reject(
+          Object.assign(new Error(`the kubelet of ${kubelet.node} opens no tunnel: ${code}`), { code, address, port }),
+        );
+      });
+      request.end();
+    }).finally(() => signal.removeEventListener('abort', abort));
   }
 
   private async open(address: KubeletAddress, path: string, signal: AbortSignal): Promise<IncomingMessage> {

@@ -1,7 +1,6 @@
 import {
   badRequest,
   hostAndPort,
-  internal,
   type Node,
   notFound,
   type Pod,
@@ -17,12 +16,12 @@ import type { SimulatedAddresses } from '../webhooks/simulated-addresses.ts';
 import type { ConnectAdmission } from './connect-admission.ts';
 import type { ConnectOptions } from './connect-options.ts';
 import { chooseContainer, waitingText } from './container-choice.ts';
+import { kubeletAddressOf } from './kubelet-address.ts';
 import { checkLogOptions } from './log-options.ts';
 import type { KubeletAddress, NodeConnection } from './node-connection.driver.ts';
 import { behindProxy } from './proxied-page.ts';
 import { readDestination } from './proxy-destination.ts';
 
-const kubeletPortDefault = 10_250;
 const logParameters = [
   'follow',
   'previous',
@@ -120,12 +119,8 @@ export class PodConnectHandler {
   private async addressOf(name: string): Promise<KubeletAddress> {
     const node = (await runTask(this.lookup.find(this.nodes, '', name)))?.object as Node | undefined;
     if (node === undefined) throw notFound(this.nodes, name);
-    const addresses = node.status.addresses ?? [];
-    const byType = (type: string): string | undefined => addresses.find((address) => address.type === type)?.address;
-    const host = byType('InternalIP') ?? byType('Hostname');
-    if (host === undefined) throw internal(new Error(`no preferred addresses found; known addresses: []`));
-    const port = node.status.daemonEndpoints?.kubeletEndpoint?.Port || kubeletPortDefault;
-    return { node: name, host, port, simulated: this.simulatedAddresses.isOfKubelet(host, node) };
+    const address = kubeletAddressOf(node);
+    return { ...address, simulated: this.simulatedAddresses.isOfKubelet(address.host, node) };
   }
 }
 

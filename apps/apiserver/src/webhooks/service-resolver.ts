@@ -3,6 +3,7 @@ import { type Endpoint, type EndpointSlice, notFound, type Service, serviceUnava
 import type { Random } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import { selectsLocalPods } from './local-backends.ts';
+import type { PodRoutes } from './pod-routes.ts';
 import type { SimulatedAddresses } from './simulated-addresses.ts';
 
 /** Where a TCP connection goes. */
@@ -12,7 +13,7 @@ export interface Authority {
   readonly port: number;
   /** The address exists in the API only: `openRequest` does not connect to it. */
   readonly simulated: boolean;
-  /** Where a pod runs a local binary at the address: `openRequest` connects by this. */
+  /** Where the host has no route to the pod: `openRequest` connects by this. */
   readonly connect?: (signal: AbortSignal) => Promise<Duplex>;
 }
 
@@ -29,6 +30,7 @@ export class ServiceResolver {
     private readonly cache: ObjectCache,
     private readonly random: Random,
     private readonly simulatedAddresses: SimulatedAddresses,
+    readonly routes: PodRoutes,
   ) {}
 
   /** One of the ready endpoints of the Service's port. Throws `NotFound`, or `ServiceUnavailable` in upstream's words. */
@@ -44,7 +46,7 @@ export class ServiceResolver {
     if (chosen === undefined) throw serviceUnavailable(`no endpoints available for service ${JSON.stringify(name)}`);
     const { host, targetRef } = chosen;
     const simulated = this.simulatedAddresses.isOfEndpoint(host, targetRef);
-    return { host, port: chosen.port, simulated, ...this.simulatedAddresses.localRoute(host, chosen.port) };
+    return { host, port: chosen.port, simulated, ...this.routes.to(host, chosen.port) };
   }
 
   /**

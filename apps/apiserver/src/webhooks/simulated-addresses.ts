@@ -1,4 +1,3 @@
-import type { Duplex } from 'node:stream';
 import { type Cidr, type Endpoint, type Node, offsetInCidr, type Pod, parseCidrs, podAddress } from '@orrery/api';
 import { importTimeOf } from '@orrery/api/simulation';
 import type { LocalPodAccess } from '@orrery/service';
@@ -35,12 +34,6 @@ export class SimulatedAddresses {
 
   get hasSimulatedPods(): boolean {
     return this.podCidrs !== undefined;
-  }
-
-  /** The way to an address at which a local binary listens; undefined for all others. */
-  localRoute(ip: string, port: number): { connect(signal: AbortSignal): Promise<Duplex> } | undefined {
-    const { localPods } = this;
-    return localPods?.isLocal(ip) ? { connect: (signal) => localPods.connect(ip, port, signal) } : undefined;
   }
 
   /** Whether the address in a pod's status is simulated. One outside of the range was written by hand, and is real, unless it was imported. */

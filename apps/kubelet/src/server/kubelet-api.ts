@@ -54,6 +54,7 @@ export class KubeletApi {
     /** As `/configz` shows it. */
     readonly configuration: object,
     private readonly servicePods: ServicePodLogs,
+    private readonly tunnelsToPods = false,
   ) {}
 
   /** Its items are without `kind` and `apiVersion`, as in every list. */
@@ -66,6 +67,15 @@ export class KubeletApi {
   currentPods(): Pod[] {
     const { statuses } = this.context;
     return this.workers.list().map((pod) => ({ ...pod, status: statuses.current(pod.metadata.uid) ?? pod.status }));
+  }
+
+  /** Only to the node's pods, by the kubelet's own statuses, since anybody with the permission can write an IP into those of the API. */
+  tunnelsTo(address: string): boolean {
+    const { statuses } = this.context;
+    if (!this.tunnelsToPods) return false;
+    return this.workers
+      .list()
+      .some(({ metadata }) => statuses.current(metadata.uid)?.podIPs?.some(({ ip }) => ip === address));
   }
 
   /**

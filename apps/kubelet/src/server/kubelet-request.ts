@@ -28,6 +28,7 @@ export type KubeletRequest =
   | { readonly kind: 'nodeLogs'; readonly path: string; readonly query: URLSearchParams }
   | { readonly kind: 'run'; readonly path: ContainerPath; readonly command: readonly string[] }
   | { readonly kind: 'checkpoint'; readonly path: ContainerPath; readonly timeout: string }
+  | { readonly kind: 'tunnel'; readonly address: string; readonly port: number }
   | { readonly kind: 'stream'; readonly request: StreamRequest };
 
 /** Where a request goes once `..` is resolved: who checks the client and who answers must see the same path. */
@@ -42,6 +43,8 @@ export function parseKubeletRequest(url: URL, now: number): KubeletRequest | und
   const [area, namespace, pod, ...rest] = url.pathname.split('/').slice(1).map(decodeURIComponent);
   const query = url.searchParams;
   if (area === 'logs') return { kind: 'nodeLogs', path: [namespace, pod, ...rest].filter(Boolean).join('/'), query };
+  if (area === 'tunnel')
+    return { kind: 'tunnel', address: query.get('address') ?? '', port: Number(query.get('port')) };
   if (!namespace || !pod) return undefined;
   if (area === 'portForward') {
     const ports = query

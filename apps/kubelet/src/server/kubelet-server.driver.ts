@@ -19,6 +19,7 @@ import { KubeletApiError } from './kubelet-api-error.ts';
 import { type KubeletRequest, parseKubeletRequest, requestUrl } from './kubelet-request.ts';
 import { sendNodeLogs } from './node-logs.driver.ts';
 import { passThrough, refuse, streamingUrl } from './pass-through.driver.ts';
+import { tunnelToPod } from './pod-tunnel.driver.ts';
 
 const textMediaType = 'text/plain; charset=utf-8';
 const metricsMediaType = 'text/plain; version=0.0.4; charset=utf-8';
@@ -136,6 +137,7 @@ export class KubeletServer {
         return end(response, 200, await this.api.run(wanted.path, wanted.command));
       case 'checkpoint':
         return endJson(response, { items: [await this.api.checkpoint(wanted.path, wanted.timeout)] });
+      case 'tunnel':
       case 'stream':
         end(response, 400, 'Upgrade request required');
         return;
@@ -161,6 +163,11 @@ export class KubeletServer {
     try {
       await this.authorize(request);
       const wanted = parseKubeletRequest(requestUrl(request.url), this.host.clock.now());
+      if (wanted?.kind === 'tunnel') {
+        if (this.api.tunnelsTo(wanted.address)) tunnelToPod(socket, head, wanted.address, wanted.port);
+        else refuse(socket, 502, 'EHOSTUNREACH');
+        return;
+      }
       if (wanted?.kind !== 'stream') {
         refuse(socket, 404, 'not found');
         return;

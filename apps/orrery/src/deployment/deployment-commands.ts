@@ -43,4 +43,12 @@ export const deploymentCommands: readonly Command[] = [
     run: async ({ operands: [directory = ''], values, terminal }) =>
       (await deployment()).images(directory, values.push, terminal),
   }),
+  command({
+    name: 'deployment scale-storage',
+    operands: ['DIR', 'N'],
+    summary: "add or remove storage members in kubectl's cluster, with their PVCs",
+    examples: ['orrery deployment scale-storage inner 3'],
+    run: async ({ operands: [directory = '', count = ''], terminal }) =>
+      (await import('./scale-storage.driver.ts')).scaleStorage(directory, count, terminal),
+  }),
 ];

@@ -44,6 +44,8 @@ export class MemberFaces {
   readonly backups: BackupService;
   readonly #quota: Quota;
   #leaderSeen = '';
+  /** It would fail its share of the API servers' requests. */
+  #awaitsMembership = false;
   readonly #executor: RequestExecutor;
   readonly #bus: KeyValueService;
   readonly #etcd: EtcdFace | undefined;
@@ -121,6 +123,10 @@ export class MemberFaces {
       this.metrics.leaderChanges.add();
     }
     this.watches.wake();
+    if (this.#awaitsMembership && this.parts.node.configuration.voters.length > 0) {
+      this.#awaitsMembership = false;
+      this.#bus.joinQueue().catch((error: unknown) => this.parts.logger.warn('takes no share of requests', { error }));
+    }
   }
 
   renewCertificates(tls: NonNullable<EtcdFaceConfig['tls']>): void {
@@ -129,10 +135,17 @@ export class MemberFaces {
 
   async start(): Promise<void> {
     await this.#bus.start();
+    this.#awaitsMembership = this.parts.node.configuration.voters.length === 0;
+    if (this.#awaitsMembership)
+      this.parts.logger.warn(
+        'stays idle until etcdctl member add or orrery deployment scale-storage makes it a member',
+      );
+    else await this.#bus.joinQueue();
     await this.#etcd?.start();
   }
 
   async stop(): Promise<void> {
+    this.#awaitsMembership = false;
     this.#executor.stop();
     await this.#etcd?.stop();
     await this.#bus.stop();

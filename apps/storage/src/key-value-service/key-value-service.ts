@@ -40,7 +40,12 @@ export class KeyValueService {
       concurrencyMax,
     });
     this.#subscriptions.push(own);
-    const shared = { queue: 'kv', concurrencyMax };
+  }
+
+  /** Takes a share of the requests for any member. */
+  async joinQueue(): Promise<void> {
+    const { bus, subjects } = this.parts;
+    const shared = { queue: 'kv', concurrencyMax: CONCURRENCY_MAX };
     this.#subscriptions.push(await bus.serve(subjects.kv(), ({ data }) => runTask(this.#serve(data, true)), shared));
   }
 

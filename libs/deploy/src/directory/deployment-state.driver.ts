@@ -7,6 +7,8 @@ import type { Flags } from '../plan/choices.ts';
 export interface State {
   readonly flags: Flags;
   readonly passwordKey: string;
+  /** From `orrery deployment scale-storage`. */
+  readonly storageReplicas?: number;
   /** Of `--service`, with the absolute path of each and the tag of its image. */
   readonly services?: readonly {
     readonly name: string;

@@ -11,6 +11,7 @@ import { type Command, choicesOf, defaultFlags } from '../plan/choices.ts';
 import { brokerHostsOf, type Choices, componentsOf, nodesOf } from '../plan/components.ts';
 import { apiServiceIp, chaosFiles, partsOf, type Secrets } from '../plan/configuration.ts';
 import { bundleFileOf, readState, writeState } from './deployment-state.driver.ts';
+import { recordStorageReplicas } from './storage-replicas.driver.ts';
 import { writeFiles } from './write-files.driver.ts';
 
 /** Loads the files of `--service`. */
@@ -24,6 +25,8 @@ export async function writeDeployment(command: Command, deployedServices: Servic
   const { folder } = command;
   const { choices, passwordKey } = await claimFolder(command, deployedServices);
   writeParts(folder, choices, { passwordKey, ...(await certificatesIn(folder, choices)) });
+  const state = readState(folder);
+  if (state?.storageReplicas) await recordStorageReplicas(folder, state, state.storageReplicas);
   return choices;
 }
 
@@ -55,7 +58,7 @@ async function claimFolder(
     tag,
     ...(!bundle && { isUnbundled: true }),
   }));
-  await writeState(folder, { flags, passwordKey, services });
+  await writeState(folder, { ...last, flags, passwordKey, services });
   return { choices, passwordKey };
 }
 

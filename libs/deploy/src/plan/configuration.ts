@@ -185,12 +185,15 @@ function replicaLimitOf({ name, perNode }: Component, choices: Choices): Service
       count: nodesOf(choices).length,
       reason: 'it has no credentials; run orrery deployment write with more --spare-nodes, and apply the result',
     };
+  if (name === 'recorder') return { count: 1, reason: 'a cluster has one history' };
   const reasons: Record<string, string> = {
-    storage: 'scaling does not add a Raft member; --topology ha has three',
-    recorder: 'a cluster has one history',
+    dns: 'only one is the endpoint of kube-dns',
+    'metrics-server': 'only one is the endpoint of the metrics API',
+    'ingress-controller': 'it listens on the first node',
+    'cloud-controller-manager': 'it has no leader election',
   };
   const reason = reasons[name];
-  return reason === undefined ? undefined : { count: replicasOf(name, choices).length, reason };
+  return reason === undefined ? undefined : { reason };
 }
 
 /** The settings that differ from those on one machine, where all services meet on loopback. */
@@ -200,11 +203,14 @@ function inContainer({ service, settings, instance }: ServicePlan, choices: Choi
   const cgroup = `/orrery-in-${namespace}/${instance}`;
   switch (service) {
     case 'storage':
-      return { member: '$(HOSTNAME)', dataFolder: `${dataFolder}/${service}` };
+      return { member: '$(HOSTNAME)', joinsIfUnlisted: true, dataFolder: `${dataFolder}/${service}` };
     case 'apiserver':
-      return { https: { ...settings.https, bindAddress: '0.0.0.0' } };
+      return {
+        https: { ...settings.https, bindAddress: '0.0.0.0' },
+        ...(containers === 'runc' && { dialsThroughKubelets: true, endpointReconciler: 'lease' }),
+      };
     case 'kubelet':
-      if (containers === 'runc') return { cgroupRoot: cgroup };
+      if (containers === 'runc') return { cgroupRoot: cgroup, tunnelsToPods: true };
       return { nodeIp: '$(ADDRESS)', https: { ...settings.https, bindAddress: '0.0.0.0', port: ports.kubelet } };
     case 'dashboard': {
       const apiServer = {

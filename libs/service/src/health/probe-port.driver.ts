@@ -1,18 +1,29 @@
 import { createServer } from 'node:http';
 import type { statusv1 } from '@orrery/proto';
+import type { Logger } from '@orrery/runtime';
 import { HealthEndpoints } from './health-endpoints.ts';
 
 /**
  * Answers a kubelet's probes for the life of the process; `status` is `undefined` until the service has started. Only readiness depends on the
- * service's checks: a restart does not bring back a broker or an API server that is away.
+ * service's checks: a restart does not bring back a broker or an API server that is away. With `standby`, it waits while another replica has the port.
  */
-export function serveProbes(port: number, status: () => statusv1.StatusResponse | undefined): void {
+export function serveProbes(
+  port: number,
+  status: () => statusv1.StatusResponse | undefined,
+  standby?: Logger,
+): Promise<void> {
   const endpoints = new HealthEndpoints([{ name: 'service', readinessOnly: true, problem: () => problemOf(status()) }]);
-  createServer(async ({ url = '' }, response) => {
+  const server = createServer(async ({ url = '' }, response) => {
     const [path = '', query] = url.split('?');
     const answer = (await endpoints.answer(path, new URLSearchParams(query))) ?? { status: 404, text: 'not found\n' };
     response.writeHead(answer.status, { 'content-type': 'text/plain; charset=utf-8' }).end(answer.text);
-  }).listen(port);
+  });
+  server.on('error', (error: NodeJS.ErrnoException) => {
+    if (!standby || error.code !== 'EADDRINUSE') throw error;
+    setTimeout(() => server.listen(port), 1_000);
+  });
+  server.once('error', () => standby?.warn(`stays idle while another replica has port ${port}`));
+  return new Promise((resolve) => server.listen(port, resolve));
 }
 
 /** Names the failing checks without their messages, because the port asks for no credentials. */
