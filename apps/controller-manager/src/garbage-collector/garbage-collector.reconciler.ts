@@ -1,9 +1,11 @@
 import {
   type ApiObject,
   apiVersionOf,
+  isNotFound,
   type ObjectKey,
   type OwnerReference,
   parseApiVersion,
+  resourceType,
   semanticEqual,
 } from '@orrery/api/objects';
 import { type ApiClient, type EventRecorder, portableType } from '@orrery/client';
@@ -71,7 +73,7 @@ export class GarbageCollectorReconciler {
       if (!signal.aborted) await this.apply(node, plan, api);
       return done();
     }
-    const owners = await Promise.all(node.owners.map((owner) => this.ownerState(owner, node, api)));
+    const owners = await Promise.all(node.owners.map((owner) => this.servedOwnerState(owner, node, api)));
     const states = owners.map((state) => (state === 'unresolved' ? 'solid' : state));
     if (!signal.aborted) await this.apply(node, planOwned(node, states, dependents), api);
     if (!owners.includes('unresolved')) return done();
@@ -82,7 +84,8 @@ export class GarbageCollectorReconciler {
   private readonly enqueueAround: GraphListener = ({ previous, current }) => {
     if (current !== undefined) {
       if (previous !== undefined && isSameForOwners(previous, current)) return;
-      this.enqueue(current.uid);
+      // As upstream, a dependent that is created during a foreground deletion stays until its owner is looked at again.
+      if (previous !== undefined || current.deleting || !this.knowsOwners(current)) this.enqueue(current.uid);
       if (current.deleting && previous?.deleting !== true) this.enqueueDependents(current.uid);
       for (const uid of blockedOwners(previous)) if (!blockedOwners(current).includes(uid)) this.enqueue(uid);
       return;
@@ -99,8 +102,34 @@ export class GarbageCollectorReconciler {
     });
   }
 
+  private knowsOwners(node: GraphNode): boolean {
+    return node.owners.every((owner) => {
+      const known = this.graph.get(owner.uid);
+      return known !== undefined && isOwner(known, owner, node);
+    });
+  }
+
   private enqueueDependents(uid: string): void {
     for (const dependent of this.graph.dependents(uid)) this.enqueue(dependent.uid);
+  }
+
+  /** Upstream looks an owner up in the version that the reference names, and keeps the dependent while that is not served. */
+  private async servedOwnerState(
+    owner: OwnerReference,
+    node: GraphNode,
+    api: ApiClient,
+  ): Promise<OwnerState | 'unresolved'> {
+    const state = await this.ownerState(owner, node, api);
+    const { group = '', version = '' } = parseApiVersion(owner.apiVersion) ?? {};
+    const resource = state === 'solid' ? undefined : this.graph.resourceOfKind(group, owner.kind);
+    if (resource === undefined || resource.version === version) return state;
+    try {
+      await api.list(resourceType(group, version, resource.resource), { fieldSelector: `metadata.name=${owner.name}` });
+      return state;
+    } catch (error) {
+      if (isNotFound(error)) return 'unresolved';
+      throw error;
+    }
   }
 
   /** The graph answers for an owner that is what the reference says. Otherwise the API has the last word. */
@@ -172,7 +201,10 @@ function blockedOwners(node: GraphNode | undefined): string[] {
 /** The node is the owner that the reference of `dependent` names, and not only one with its uid. */
 function isOwner(known: GraphNode, owner: OwnerReference, dependent: GraphNode): boolean {
   const { group = '' } = parseApiVersion(owner.apiVersion) ?? {};
-  const isNamed = known.type.group === group && known.kind === owner.kind && known.key.name === owner.name;
+  const isNamed =
+    known.type.group === group &&
+    [known.kind, known.kind.toLowerCase()].includes(owner.kind) &&
+    known.key.name === owner.name;
   return isNamed && sharesNamespace(known, dependent);
 }
 

@@ -117,10 +117,10 @@ export class ObjectGraph {
     return this.lister ? this.revision > 0 : this.resources.size > 0;
   }
 
-  /** The resource of a kind; `undefined` where none is known to be served. */
+  /** The resource of a kind, which may be in lower case as for upstream's REST mapper; `undefined` where none is known to be served. */
   resourceOfKind(group: string, kind: string): GraphResource | undefined {
     for (const resource of this.resources.values()) {
-      if (resource.group === group && resource.kind === kind) return resource;
+      if (resource.group === group && [resource.kind, resource.kind.toLowerCase()].includes(kind)) return resource;
     }
     return undefined;
   }
