@@ -3,8 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { kubernetesVersions } from '../../libs/api/src/version/versioned-fact.ts';
 import { factFiles } from './fact-files.ts';
+import { gateFacts } from './gate-facts.ts';
 import { readGoApi } from './go-api.ts';
 
 const files = factFiles(new Map(kubernetesVersions.map((version) => [version, readGoApi(version)])));
-for (const [name, text] of Object.entries(files))
+for (const [name, text] of Object.entries({ ...files, 'gates.txt': gateFacts() }))
   writeFileSync(join(import.meta.dirname, '../../libs/api/facts', name), text);

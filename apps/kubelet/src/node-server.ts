@@ -1,7 +1,8 @@
 import { usagePagePath } from '@orrery/api/metrics';
+import { KubernetesRelease, missingGateWarnings } from '@orrery/api/objects';
 import { timeLeft } from '@orrery/certificates';
 import type { Host } from '@orrery/runtime';
-import type { CertificateHolder, MetricsPages } from '@orrery/service';
+import { type CertificateHolder, type MetricsPages, ZPages } from '@orrery/service';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 import type { NodeBase } from './node-parts.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
@@ -84,6 +85,7 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
     metrics.computed('gauge', servingCertificateTtl, () =>
       this.https ? [[[], timeLeft(this.https, (host.real ?? host).clock.now()) / 1000]] : [],
     );
+    for (const warning of missingGateWarnings(Object.keys(config.configuration ?? {}))) host.logger.warn(warning);
     const configuration = kubeletConfiguration(config, Number(context.capacity.pods));
     const servicePods = new ServicePodLogs(pods.lister, config.serviceLogsFolder);
     const kubeletApi: KubeletApi = new KubeletApi(
@@ -107,10 +109,20 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
 async function kubeletServer(
   https: KubeletHttpsConfig,
   api: KubeletApi,
-  { folder, podLogsFolder, networkNamespace }: KubeletConfig,
+  config: KubeletConfig,
   host: Host,
   access: ClientAccess,
 ): Promise<KubeletServer> {
   const { KubeletServer: Server } = await import('./server/kubelet-server.driver.ts');
-  return new Server(https, api, new NodeLogFolder(folder, podLogsFolder), host, access, networkNamespace);
+  const { folder, podLogsFolder, networkNamespace, nodeName, nodeIp } = config;
+  const flags = {
+    address: https.bindAddress,
+    port: https.port,
+    'hostname-override': nodeName,
+    'node-ip': nodeIp,
+    'root-dir': folder,
+  };
+  const paths = ['/configz', '/healthz', '/metrics'];
+  const zPages = new ZPages({ name: 'kubelet', release: KubernetesRelease.of(config), paths, flags }, host.clock);
+  return new Server(https, api, new NodeLogFolder(folder, podLogsFolder), host, access, zPages, networkNamespace);
 }

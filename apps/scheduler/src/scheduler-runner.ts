@@ -1,3 +1,4 @@
+import { KubernetesRelease, type ReleaseChoice } from '@orrery/api/objects';
 import type { HealthCheck, Leadership, Manager } from '@orrery/service';
 import type { SchedulerConfiguration } from './configuration/configuration-types.ts';
 import { shownConfiguration } from './configuration/shown-configuration.ts';
@@ -12,11 +13,15 @@ export class SchedulerRunner implements HealthCheck {
     private readonly manager: Manager,
     private readonly leadership: Leadership,
     private readonly scheduler: Scheduler,
+    private readonly choice: ReleaseChoice,
   ) {}
 
   async onApplicationBootstrap(): Promise<void> {
     const { manager, scheduler } = this;
-    await manager.serveMonitoring(this, shownConfiguration(this.configuration));
+    await manager.serveMonitoring(this, shownConfiguration(this.configuration), {
+      name: 'kube-scheduler',
+      release: KubernetesRelease.of(this.choice),
+    });
     await manager.startup.run(scheduler);
     await manager.lead(this.leadership, (signal) => scheduler.lead(signal));
   }

@@ -95,7 +95,7 @@ const PROFILES = token<Profile[]>('PROFILES');
           backOffMax: configuration.podMaxBackoffSeconds * 1_000,
         }),
     ),
-    provideClass(SchedulerRunner, [CONFIGURATION, Manager, Leadership, Scheduler]),
+    provideClass(SchedulerRunner, [CONFIGURATION, Manager, Leadership, Scheduler, SCHEDULER_CONFIG]),
   ],
 })
 export class SchedulerModule {}

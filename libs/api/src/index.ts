@@ -64,6 +64,7 @@ export * from './quota/quota-evaluator.ts';
 export { isInScopes } from './quota/quota-scopes.ts';
 export * from './release/current-release.ts';
 export * from './release/kubernetes-release.ts';
+export { leniencyWarning, unservedWarning } from './release/leniency-warnings.ts';
 export * from './release/release-choice.ts';
 export * from './request/boolean-parameter.ts';
 export * from './resource/custom-kind.ts';
@@ -92,6 +93,7 @@ export * from './simulation/simulated-pod-rule.ts';
 export { validateWebhookClient } from './strategy/admission-registration/webhook-client-validation.ts';
 export { type AccessReview, validateAccessReview } from './strategy/authorization/access-review-validation.ts';
 export { validateBindingTarget } from './strategy/binding/binding-rules.ts';
+export { validateDomainPrefixedPath } from './strategy/domain-name/domain-name-validation.ts';
 export { GenericStrategy } from './strategy/generic-strategy.ts';
 export type { KindRules } from './strategy/kind-rules.ts';
 export {

@@ -31,6 +31,7 @@ export * from './release/current-release.ts';
 export { disabledFields } from './release/disabled-fields.ts';
 export { keptFields } from './release/kept-fields.ts';
 export * from './release/kubernetes-release.ts';
+export { missingGateWarnings } from './release/missing-gates.ts';
 export * from './release/release-choice.ts';
 export * from './request/boolean-parameter.ts';
 export * from './resource/custom-kind.ts';

@@ -8,4 +8,10 @@ export {
 export { cleanupFinalizer, definitionRules } from './definition/definition-rules.ts';
 export { byAge, definitionStatus } from './definition/definition-status.ts';
 export { definedResources, storedResource } from './kind/defined-resources.ts';
+export {
+  mayHaveForeignFields,
+  needsLeniency,
+  strictDecodingAnnotation,
+  versionNamedBy,
+} from './kind/strict-decoding.ts';
 export { byVersionPriority } from './kind/version-priority.ts';

@@ -30,6 +30,7 @@ export * from './modules/providers.ts';
 export * from './modules/service-module.ts';
 export * from './monitoring/monitoring.ts';
 export * from './monitoring/planned-monitoring.ts';
+export { ZPages } from './monitoring/z-pages.ts';
 export { OrderRefusedError } from './order-refused-error.ts';
 export * from './restore-mark.ts';
 export { callRoll } from './roll-call.ts';

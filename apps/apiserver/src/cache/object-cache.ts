@@ -1,4 +1,11 @@
-import { areWritesShared, forgetWrites, spliceResourceVersion, storageKeyOf } from '@orrery/api';
+import {
+  areWritesShared,
+  CustomResourceDefinition,
+  deepEqual,
+  forgetWrites,
+  spliceResourceVersion,
+  storageKeyOf,
+} from '@orrery/api';
 import { type Bus, type Log, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import { type RegistryEvent, readRegistryEvent } from '@orrery/client';
 import { registryv1 } from '@orrery/proto';
@@ -250,9 +257,19 @@ export class ObjectCache {
       // All versions of an object use one string.
       const object = new CachedObject(part.get(key)?.key ?? key, revision, event.object, false, written);
       this.trimSoon(object);
+      const redefined = event.group === CustomResourceDefinition.group && part.get(key);
       part.apply(type, object);
+      if (redefined) this.endStaleWatches(redefined, type === 'DELETED' ? undefined : object, revision);
     }
     this.waiters.advance(revision);
+  }
+
+  /** Their clients must list again, to get the objects in the CRD's new schema. */
+  private endStaleWatches(previous: CachedObject, current: CachedObject | undefined, revision: number): void {
+    const { spec, status } = previous.object as CustomResourceDefinition;
+    const next = current?.object as CustomResourceDefinition | undefined;
+    if (!deepEqual([spec, status?.acceptedNames], [next?.spec, next?.status?.acceptedNames]))
+      this.resource(spec.group, spec.names.plural).cutOff(revision);
   }
 
   /** Watches and the writer's next GET want the bytes of a new version, which a shared object would have to print again. */

@@ -128,10 +128,15 @@ export class ResourceCache {
     this.objects.clear();
     this.lastRange = undefined;
     this.keys = new SortedKeys();
+    this.changedAt = revision;
+    this.cutOff(revision);
+  }
+
+  /** Ends every watch, and lets none resume from before `revision`. */
+  cutOff(revision: number): void {
     this.history = [];
     this.historyBytes = 0;
     this.historyStart = revision;
-    this.changedAt = revision;
     const cutOff = [...this.listeners];
     this.listeners.clear();
     for (const listener of cutOff) listener.onReset();

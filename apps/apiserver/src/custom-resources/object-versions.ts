@@ -6,10 +6,11 @@ import {
   copyJson,
   deepEqual,
   encodeObject,
-  parseApiVersion,
   type ResourceInfo,
   spliceResourceVersion,
+  unknownFailure,
 } from '@orrery/api';
+import { mayHaveForeignFields, versionNamedBy } from '@orrery/custom-resource';
 import { andThen, type Eventually } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ConversionWebhook } from './conversion-webhook.ts';
@@ -21,11 +22,25 @@ import type { ConversionWebhook } from './conversion-webhook.ts';
 export class ObjectVersions {
   private readonly served = new WeakMap<ResourceInfo, WeakMap<object, unknown>>();
 
+  /** For the served forms of what an earlier release left in a removed version. */
+  private readonly warnings = new WeakMap<CachedObject, string>();
+
   constructor(private readonly webhook: ConversionWebhook) {}
 
   serveOne(info: ResourceInfo, object: CachedObject): Eventually<CachedObject> {
     if (info.custom === undefined) return object;
     return andThen(this.prepare(info, [object]), () => servedForm(this.keptFor(info), object));
+  }
+
+  /** Where upstream reads from etcd it calls the conversion webhook again, and so fails while that is down. */
+  async checkWebhook(info: ResourceInfo, cached: CachedObject): Promise<void> {
+    const { custom } = info;
+    if (custom?.conversion.strategy === 'Webhook' && this.keptFor(info).has(versionOf(cached)))
+      await this.convertCustom(custom, decodedInOwnVersion(custom, cached.object), apiVersionOf(info));
+  }
+
+  warningOf(served: CachedObject): string | undefined {
+    return this.warnings.get(served);
   }
 
   /** In the order of `objects`; the same array where nothing changes. */
@@ -88,6 +103,8 @@ export class ObjectVersions {
         const object = converted[i] as ApiObject;
         custom.prune(object);
         this.keep(info, cached, object);
+        if (!versionNamedBy(custom, cached.object))
+          this.warnings.set(servedForm(kept, cached), removedVersionWarning(cached.object));
       }
     };
     if (custom.conversion.strategy === 'None') return keepAll(sources.map((object) => ({ ...object, apiVersion })));
@@ -126,15 +143,17 @@ function servedForm(kept: WeakMap<object, unknown>, cached: CachedObject): Cache
   return (kept.get(versionOf(cached)) as CachedObject | undefined) ?? cached;
 }
 
-/**
- * A copy with the defaults of the version that the object is stored in. Without a webhook it is not pruned if it may have been written in
- * another version: earlier releases stored fields that only another version has, and that version still serves them.
- */
+function removedVersionWarning({ kind, metadata, apiVersion }: ApiObject): string {
+  return `${kind} ${metadata.name} is stored as ${apiVersion}, which its CRD no longer has; Kubernetes could not read it: update the object to migrate it`;
+}
+
+/** A copy with the fields and defaults of the version that the object is stored in. */
 function decodedInOwnVersion(custom: CustomKind, object: ApiObject): ApiObject {
-  const own = custom.inVersion(parseApiVersion(object.apiVersion)?.version ?? '');
+  const own = versionNamedBy(custom, object);
+  if (!own && custom.decodesStrictly)
+    throw unknownFailure(`request to convert CR from an invalid group/version: ${object.apiVersion}`);
   const copy = copyJson(object);
-  const hasOneVersion = object.metadata.managedFields?.every(({ apiVersion }) => apiVersion === object.apiVersion);
-  if (custom.conversion.strategy === 'Webhook' || hasOneVersion) own?.prune(copy);
+  if (!mayHaveForeignFields(custom, object)) own?.prune(copy);
   own?.defaultStored(copy);
   return copy;
 }

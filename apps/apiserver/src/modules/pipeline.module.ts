@@ -97,7 +97,7 @@ const ROUTES = token<RequestRoutes>('ROUTES');
         const stages = {
           authenticator: authentication.requests,
           audit: audit && auditTrail(config.audit, audit, registry, host),
-          impersonation: new Impersonation(authorizer),
+          impersonation: new Impersonation(authorizer, resources.table.release),
           interceptor: config.interceptor,
           clockLinks: new ClockLinks(config.controlApi ? host.clockFollowers : undefined, cache, host.timers),
           flowGate: new FlowGate(flowController, new RequestWidth(resources, cache)),

@@ -6,6 +6,7 @@ import { Authorizer } from '../authorization/authorizer.ts';
 import { ObjectCache } from '../cache/object-cache.ts';
 import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import { ObjectVersions } from '../custom-resources/object-versions.ts';
+import { StrictDecodingHook } from '../custom-resources/strict-decoding-hook.ts';
 import { WatchMetrics } from '../metrics/watch-metrics.ts';
 import { BuiltInCreator } from '../registry/built-in-creator.ts';
 import { FieldTracker } from '../registry/field-tracker.ts';
@@ -47,11 +48,11 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
       ({ serviceCidr, nodePortRange }, claims, cache, { random }) => {
         const cidrs = parseCidrs(serviceCidr);
         const allocator = new AddressAllocator(claims, cidrs, nodePortRange, random, () => usableCidrs(cache, cidrs));
-        return [new ServiceAddressHook(allocator, claims)];
+        return [new ServiceAddressHook(allocator, claims), new StrictDecodingHook(cache)];
       },
     ),
     provideClass(ObjectDecoder, [DefinitionCatalog, ObjectLookup]),
-    provideClass(ObjectReader, [ObjectCache, STORE, ObjectVersions]),
+    provideClass(ObjectReader, [ObjectCache, STORE, ObjectVersions, DefinitionCatalog]),
     provide(
       WatchHandler,
       [ObjectReader, ObjectCache, ObjectVersions, MetricsRegistry, HOST],

@@ -23,6 +23,7 @@ import { IssuerDiscovery } from '../server-info/issuer-discovery.ts';
 import { OpenApiEndpoints } from '../server-info/open-api-endpoints.ts';
 import { PathRoutes } from '../server-info/path-routes.ts';
 import { type CheckedParts, serverChecks } from '../server-info/server-checks.ts';
+import { serverZPages } from '../server-info/server-z-pages.ts';
 import { SERVER_PARTS } from '../server-parts.ts';
 import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { KubeletUsages } from '../simulated-metrics/kubelet-usages.ts';
@@ -96,7 +97,15 @@ import { KUBELETS, WebhooksModule } from './webhooks.module.ts';
         const address = `${config.advertiseAddress}:${config.https?.port ?? httpsPortDefault}`;
         const openApi = new OpenApiEndpoints(catalog, host.clock);
         const issuer = new IssuerDiscovery(tokens, authentication.serviceAccountKeys, address);
-        return new PathRoutes(catalog, address, health, openApi, issuer, () => metrics.text());
+        return new PathRoutes(
+          catalog,
+          address,
+          health,
+          openApi,
+          issuer,
+          () => metrics.text(),
+          serverZPages(config, host.clock),
+        );
       },
     ),
     provide(

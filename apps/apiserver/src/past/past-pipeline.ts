@@ -61,7 +61,7 @@ export function pastPipeline(state: PastState, authorities?: TrustedAuthorities)
   const steps: PipelineSteps = {
     authenticator: new RequestAuthenticator({ ...methods, ...(authorities && { authorities }) }),
     audit: undefined,
-    impersonation: new Impersonation(authorizer),
+    impersonation: new Impersonation(authorizer, catalog.table.release),
     flowGate: { pass: (_request, _target, _user, _headers, work) => work() },
     authorizer,
     deadline: new RequestDeadline(host.timers),
@@ -79,7 +79,7 @@ function routesOf(
 ): RequestRoutes {
   const moment = `revision ${revision} (${formatTime(timeMs)})`;
   const versions = new ObjectVersions(new ConversionWebhook(noWebhooks(moment), host));
-  const reader = new ObjectReader(cache, store, versions);
+  const reader = new ObjectReader(cache, store, versions, catalog);
   const resources = new ReadOnlyRoutes({
     moment,
     encrypted: store.encrypted,

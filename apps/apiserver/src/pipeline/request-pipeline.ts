@@ -1,4 +1,4 @@
-import { forbidden, type ResourceCatalog, type ResourceInfo, storedRowOf } from '@orrery/api';
+import { forbidden, type ResourceCatalog, type ResourceInfo, storedRowOf, unservedWarning } from '@orrery/api';
 import { awaited, type Eventually, type Host, runTask, type Task, taskPromise, type Work } from '@orrery/runtime';
 import type { AuditRecord, AuditTrail } from '../audit/audit-trail.ts';
 import type { Impersonation } from '../authentication/impersonation.ts';
@@ -184,7 +184,7 @@ export class RequestPipeline {
   }
 
   private impersonate(request: ApiRequest, exchange: Exchange, authenticated: UserInfo): Work<ApiResponse> {
-    const impersonating = this.steps.impersonation.apply(authenticated, request);
+    const impersonating = this.steps.impersonation.apply(authenticated, request, exchange.authorizedAs);
     if (impersonating === undefined) return this.enqueue(request, exchange, authenticated);
     return impersonating.then((user) => {
       exchange.record?.actsAs(user);
@@ -229,6 +229,7 @@ export class RequestPipeline {
     if (info === undefined) throw unknownPath(request.path);
     checkRoute(info, target, request);
     if (info.deprecationWarning !== undefined) notes.warn(info.deprecationWarning);
+    if (info.gate) notes.warn(unservedWarning(info) ?? '');
     for (const warning of info.custom?.warnings ?? []) notes.warn(warning);
     const stored = this.storedForm(info);
     const onSent = this.steps.causes?.watcher(request, target, user);

@@ -16,6 +16,27 @@ const ownSchemes: ReadonlyMap<string, string> = new Map([
   ['apiregistration.k8s.io', 'pkg/apiserver/scheme/scheme.go:28'],
 ]);
 
+/** Removed versions that upstream can still decode, and whose fields are those of the stable kind. */
+const removedVersions: Readonly<Record<string, readonly string[]>> = {
+  'apps/v1beta1': ['Deployment', 'StatefulSet'],
+  'apps/v1beta2': ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet'],
+  'extensions/v1beta1': ['Deployment', 'DaemonSet', 'ReplicaSet', 'NetworkPolicy'],
+  'batch/v1beta1': ['CronJob'],
+  'policy/v1beta1': ['PodDisruptionBudget'],
+  'rbac.authorization.k8s.io/v1beta1': ['Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'],
+};
+
+/** A patch that is made from an old manifest sets such a version. */
+export function isInRemovedVersion(value: unknown, expected: ExpectedKind): boolean {
+  const got = claimedKind(value, expected);
+  return (
+    typeof got !== 'string' &&
+    got.kind === expected.kind &&
+    got.group !== '' &&
+    removedVersions[apiVersionOf(got)]?.includes(got.kind) === true
+  );
+}
+
 /** A body may leave out kind and version. */
 export function kindProblem(
   value: unknown,

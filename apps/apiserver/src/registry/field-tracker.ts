@@ -1,4 +1,5 @@
 import {
+  ApiError,
   type ApiObject,
   apiVersionOf,
   convertVersion,
@@ -7,6 +8,7 @@ import {
   FieldManager,
   invalid,
   type ManagedFieldsEntry,
+  ManagedFieldsError,
   managedFieldsProblem,
   type ResourceInfo,
   ResourceTable,
@@ -90,8 +92,11 @@ export class FieldTracker {
       subresource,
       versions: new ResourceVersions(
         info,
-        (group, version, kind) => kinds.byKind(group, version, kind),
-        (object, from, to) => this.versions.convert(object, from, to),
+        (group, version, kind) => kinds.byKind(group, version, kind) ?? unservedRow(info, group, version),
+        (object, from, to) => {
+          const converted = this.versions.convert(object, from, to);
+          return converted instanceof Promise ? converted.catch(failTracking) : converted;
+        },
       ),
       settable: settableFields(info, subresource),
       release: info.release,
@@ -103,6 +108,20 @@ export class FieldTracker {
   private now(): string {
     return formatTime(this.clock.now());
   }
+}
+
+/** Throws `ManagedFieldsError` for a version that the CRD has lost. */
+function unservedRow(info: ResourceInfo, group: string, version: string): ResourceInfo | undefined {
+  if (group !== info.group) return undefined;
+  const custom = info.custom?.inVersion(version);
+  if (!custom && info.custom?.decodesStrictly)
+    throw new ManagedFieldsError(`request to convert CR to an invalid group/version: ${group}/${version}`);
+  return custom && { ...info, version, custom };
+}
+
+/** A failing conversion webhook fails an apply, but costs an update only its managed fields. */
+function failTracking(error: unknown): never {
+  throw error instanceof ApiError ? new ManagedFieldsError(error.message) : error;
 }
 
 /** Nothing but the order of fields, and the times of managers, tells the objects apart: there is nothing to write. */

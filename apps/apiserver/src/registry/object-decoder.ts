@@ -26,7 +26,7 @@ import {
 import { awaited, type Task } from '@orrery/runtime';
 import { type DecodedBody, decodeBody, mediaTypeOf, unrecognized } from '../negotiation/request-body.ts';
 import { typeMetaPrefix } from '../type-meta/type-meta.ts';
-import { type ExpectedKind, kindProblem } from './built-in-kind-check.ts';
+import { type ExpectedKind, isInRemovedVersion, kindProblem } from './built-in-kind-check.ts';
 import { checkCustomKind, checkPatchedCustomKind, MissingKindError } from './custom-kind-check.ts';
 import type { ObjectLookup } from './object-lookup.ts';
 import { type FieldValidation, fieldValidationOf, type ResourceContext } from './resource-context.ts';
@@ -155,7 +155,7 @@ export class ObjectDecoder {
     if (info.custom === undefined || !isRecord(value)) {
       // A strategic merge patch is converted to the path's type, whatever kind it names.
       const problem = patched.decoding?.isUnstructured ? undefined : kindProblem(value, info, this.resources);
-      if (problem) throw invalidPatch(patched, problem.detail);
+      if (problem && !isInRemovedVersion(value, info)) throw invalidPatch(patched, problem.detail);
       return value as Record<string, unknown>;
     }
     try {

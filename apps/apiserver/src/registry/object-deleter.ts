@@ -36,7 +36,7 @@ export class ObjectDeleter {
   ): Promise<ChangeResult> {
     const { stored, target } = context;
     warnOfDefaultPolicy(context, options);
-    const write = writeOptionsOf(context);
+    const write = { ...writeOptionsOf(context), isDeletion: true };
     const address = { stored, namespace: target.namespace, name: target.name };
     let deleted: ApiObject | undefined;
     let removesNext = false;

@@ -5,6 +5,8 @@ import {
   notFound,
   parseFieldSelector,
   parseLabelSelector,
+  type ResourceCatalog,
+  type ResourceInfo,
   releaseOf,
   requireSupportedFields,
   storageKey,
@@ -40,16 +42,28 @@ export class ObjectReader {
     private readonly cache: ObjectCache,
     store: KeyValueStore,
     private readonly versions: ObjectVersions,
+    private readonly catalog: Pick<ResourceCatalog, 'find'>,
   ) {
     this.past = new PastObjects(store);
   }
 
   async get(context: ResourceContext): Promise<CachedObject> {
     const { stored, target } = context;
-    await this.reach(getStateOf(context.request.query.get('resourceVersion') ?? ''));
+    const state = getStateOf(context.request.query.get('resourceVersion') ?? '');
+    await this.reach(state);
     const found = this.resource(context).get(storageKey(stored, target.namespace, target.name));
     if (found === undefined) throw notFound(context.info, target.name);
-    return this.versions.serveOne(stored, found);
+    if (!stored.custom) return found;
+    const row = this.currentRow(stored) ?? stored;
+    if (state.kind === 'newest') await this.versions.checkWebhook(row, found);
+    const served = await this.versions.serveOne(row, found);
+    context.notes.warn(this.versions.warningOf(served) ?? '');
+    return served;
+  }
+
+  /** A CRD can change while a request waits for the cache. A client that got a newer object in the older schema would erase its new fields. */
+  currentRow(stored: ResourceInfo): ResourceInfo | undefined {
+    return stored.custom ? this.catalog.find(stored.group, stored.version, stored.resource) : stored;
   }
 
   async list(context: ResourceContext, representation: Representation): Promise<ApiResponse> {
@@ -74,11 +88,13 @@ export class ObjectReader {
     if (state.kind === 'exactly' && resource.lastChange <= revision) {
       await unexpired(this.past.requireReadable(filter.prefix, revision), filter, token);
     }
-    const serve = (objects: readonly CachedObject[]) => this.versions.serve(context.stored, objects);
+    const row = this.currentRow(context.stored) ?? context.stored;
+    const serve = (objects: readonly CachedObject[]) => this.versions.serve(row, objects);
     const page =
       resource.lastChange <= revision
         ? pageOf(await serve(resource.range(filter.prefix, from)), filter, limit)
         : await unexpired(this.past.page(filter, from, revision, limit, serve), filter, token);
+    if (row.custom) for (const served of page.objects) context.notes.warn(this.versions.warningOf(served) ?? '');
     return { objects: page.objects, metadata: metadataOf(page, filter, revision) };
   }
 
@@ -133,7 +149,9 @@ function metadataOf({ objects, more, remaining }: ObjectPage, filter: ObjectFilt
 }
 
 /** The objects that the path and the selectors of a request speak of. Throws `BadRequest` for a selector that is none. */
-export function filterOf({ stored, info, target, request }: ResourceContext): ObjectFilter {
+export function filterOf({ stored, info, target, request, notes }: ResourceContext): ObjectFilter {
+  if (request.query.has('shardSelector'))
+    notes.warn('shardSelector has no effect: Orrery lacks the feature gate ShardedListAndWatch');
   return readingSelectors(releaseOf(info), () => {
     const labels = parseLabelSelector(request.query.get('labelSelector') ?? '');
     const fields = parseFieldSelector(fieldSelectorOf(request.query, target.name));

@@ -78,11 +78,13 @@ export class ObjectStore {
   *create(address: ObjectAddress, object: ApiObject, options: WriteOptions): Task<CachedObject> {
     const { stored, namespace, name } = address;
     const key = storageKey(stored, namespace, name);
-    const converted = yield* awaited(this.versions.toStorage(stored, object));
-    const value = encodeObject(converted);
     if (options.dryRun) {
       const { stored: existing } = yield* awaited(this.store.get(key));
       if (existing !== undefined) throw alreadyExists(stored, name, isTerminating(existing));
+    }
+    const converted = yield* awaited(this.versions.toStorage(stored, object));
+    const value = encodeObject(converted);
+    if (options.dryRun) {
       const { metadata } = converted;
       const echoed = metadata.resourceVersion
         ? Buffer.from(JSON.stringify({ ...storedForm(converted), metadata }))
@@ -155,11 +157,15 @@ export class ObjectStore {
   private *tryDecide(
     stored: ResourceInfo,
     current: CachedObject | undefined,
-    { takesFrozen }: WriteOptions,
+    { takesFrozen, dryRun, isDeletion }: WriteOptions,
     decide: (current: CurrentObject | undefined) => Work<Change>,
   ): Task<Change | ApiError> {
     try {
+      if (current && stored.custom && (dryRun || isDeletion))
+        yield* awaited(this.versions.checkWebhook(stored, current));
       const served = current && (yield* awaited(this.versions.serveOne(stored, current)));
+      if (served && !dryRun && stored.custom?.conversion.strategy === 'Webhook')
+        yield* awaited(this.checkEncodable(stored, served));
       const change = yield* awaited(decide(served && currentOf(stored, served, takesFrozen)));
       return change.kind === 'put'
         ? { ...change, object: yield* awaited(this.versions.toStorage(stored, change.object)) }
@@ -167,6 +173,16 @@ export class ObjectStore {
     } catch (error) {
       if (error instanceof ApiError) return error;
       throw error;
+    }
+  }
+
+  /** Before any change, upstream converts its watch cache's copy to the storage version. It has no copy while another object is unreadable. */
+  private async checkEncodable(stored: ResourceInfo, served: CachedObject): Promise<void> {
+    try {
+      await this.versions.toStorage(stored, served.object);
+    } catch (error) {
+      const all = async () => this.versions.serve(stored, this.cache.resource(stored.group, stored.resource).range(''));
+      if (await all().catch(() => undefined)) throw error;
     }
   }
 
@@ -237,6 +253,7 @@ export class ObjectStore {
 export interface WriteOptions extends WriteOrigin {
   /** Do everything but write. */
   readonly dryRun: boolean;
+  readonly isDeletion?: boolean;
   /** The change leaves the current object as it is, so that it need not be a copy. */
   readonly takesFrozen?: boolean;
   /** The object goes by itself about this long after its last write. */

@@ -140,7 +140,9 @@ export class ResourceHandler {
 
   private *patched(context: ResourceContext, patch: PatchRequest, current: ApiObject): Task<ApiObject> {
     const { info, stored, target } = context;
-    const patched = applyPatch(patch, convertVersion(current, stored, info), context, info.typeName);
+    // A custom resource is defaulted in place, and the current one lacks the defaults of a version that it is not stored in.
+    const base = info.custom ? copyJson(current) : convertVersion(current, stored, info);
+    const patched = applyPatch(patch, base, context, info.typeName);
     yield* awaited(context.notes.yieldIfBusy());
     const decoded = this.parts.decoder.decodePatched(patched, context);
     checkSameAddress(decoded, context);
@@ -159,7 +161,7 @@ export class ResourceHandler {
     const { object, outcome } = await runTask(
       updater.apply(context, async (current) => {
         if (current === undefined) await this.parts.mayCreate(context);
-        const applied = await request.appliedTo(current?.object);
+        const applied = await request.appliedTo(stored.custom ? copyJson(current?.object) : current?.object);
         if (current === undefined) checkNoUid(applied, context);
         checkSameAddress(applied, context);
         if (overlay === undefined || current === undefined) return applied;

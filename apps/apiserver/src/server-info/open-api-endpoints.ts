@@ -6,6 +6,7 @@ import {
   openApiV3,
   openApiV3Hash,
   openApiV3Index,
+  openApiV3Protobuf,
   type ResourceCatalog,
   type ResourceTable,
 } from '@orrery/api';
@@ -16,6 +17,7 @@ import { withEntityTag } from './entity-tag.ts';
 
 /** How long a client may keep a document whose hash it knows. */
 const keepMs = 365 * 24 * 60 * 60_000;
+const v3ProtobufType = 'application/com.github.proto-openapi.spec.v3.v1.0+protobuf';
 
 /** `/openapi/v2` and `/openapi/v3`. The documents are made on first use; written answers are kept until the resources change. */
 export class OpenApiEndpoints {
@@ -64,7 +66,9 @@ export class OpenApiEndpoints {
       this.answers = new Map();
     }
     const { answers } = this;
-    const binary = path === '/openapi/v2' && (request.header('accept') ?? '').includes('proto-openapi.spec.v2');
+    const accept = request.header('accept') ?? '';
+    const binary =
+      path === '/openapi/v2' ? accept.includes('proto-openapi.spec.v2') : /^[^,]*proto-openapi\.spec\.v3/.test(accept);
     const key = `${path}${binary ? ' binary' : ''}`;
     const known = answers.get(key);
     if (known !== undefined) return known;
@@ -79,6 +83,7 @@ async function render(table: ResourceTable, path: string, binary: boolean): Prom
   if (path === '/openapi/v3') return jsonResponse(await openApiV3Index(table));
   const groupVersion = groupVersionOf(path);
   const document = groupVersion && (await openApiV3(table, groupVersion));
+  if (document && binary) return { status: 200, contentType: v3ProtobufType, body: await openApiV3Protobuf(document) };
   return document === undefined ? undefined : jsonResponse(document);
 }
 

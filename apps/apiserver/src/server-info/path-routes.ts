@@ -8,7 +8,7 @@ import {
   type ResourceTable,
   unknownResource,
 } from '@orrery/api';
-import { versionInfo } from '@orrery/service';
+import { versionInfo, type ZPages } from '@orrery/service';
 import type { ApiRequest } from '../http/api-request.ts';
 import { type ApiResponse, jsonResponse, textResponse } from '../http/api-response.ts';
 import { parseAccept } from '../negotiation/accept.ts';
@@ -32,10 +32,13 @@ export class PathRoutes {
     private readonly openApi: OpenApiEndpoints,
     private readonly issuer: Pick<IssuerDiscovery, 'answer'>,
     private readonly metricsText: () => string,
+    private readonly zPages?: ZPages,
   ) {}
 
   async answer(request: ApiRequest): Promise<ApiResponse> {
     const path = request.path.length > 1 ? request.path.replace(/\/+$/, '') : request.path;
+    const page = this.zPages?.answer(path, request.header('accept'));
+    if (page) return textResponse(page.text, page.status, page.mediaType);
     const found =
       this.health.answer(path, request.query) ??
       this.fixed(path, request) ??
@@ -118,7 +121,8 @@ export class PathRoutes {
       issuerDiscoveryPaths[1],
       '/readyz',
       '/version',
-    ];
+      ...(this.zPages?.paths ?? []),
+    ].sort();
     return [issuerDiscoveryPaths[0], '/api', '/api/v1', '/apis', ...[...names, ...versions].sort(), ...others];
   }
 }

@@ -1,4 +1,4 @@
-import { apiVersionOf, expired, releaseOf } from '@orrery/api';
+import { ApiError, apiVersionOf, expired, notFound, type ResourceInfo, releaseOf, tooManyRequests } from '@orrery/api';
 import { includesNodeLeases } from '@orrery/api/objects';
 import type { Host } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
@@ -46,13 +46,16 @@ export class WatchHandler {
   }
 
   private async start(context: ResourceContext, representation: Representation): Promise<ApiResponse> {
-    const { request, info, stored } = context;
+    const { request, info } = context;
     const release = releaseOf(info);
     const options = listOptionsOf(request.query, 'watch', release);
     const filter = filterOf(context);
     const revision = parseResourceVersion(options.resourceVersion);
     const sendInitial = options.sendInitialEvents === true;
     await this.reader.reach(beginning(revision, sendInitial));
+    if (info.custom) await this.requireConvertible(this.reader.currentRow(context.stored));
+    const stored = this.reader.currentRow(context.stored);
+    if (stored === undefined) throw notFound(info, context.target.name);
     const fromNow = revision === undefined || revision === 0 || sendInitial;
     const resource = this.cache.resource(stored.storage.group, stored.storage.resource);
     const withInitial = fromNow && options.sendInitialEvents !== false;
@@ -86,6 +89,16 @@ export class WatchHandler {
       cutOff: stream.cutOff,
       isCompressibleStream: isWatchList && release.has('WatchListCompression'),
     };
+  }
+
+  /** Upstream's watch cache of a version is not ready until it has converted every object, in all namespaces. */
+  private async requireConvertible(row: ResourceInfo | undefined): Promise<void> {
+    if (!row?.custom?.decodesStrictly && row?.custom?.conversion.strategy !== 'Webhook') return;
+    try {
+      await this.versions.serve(row, this.cache.resource(row.storage.group, row.storage.resource).range(''));
+    } catch (error) {
+      throw error instanceof ApiError ? tooManyRequests(`storage is (re)initializing: ${error.message}`, 1) : error;
+    }
   }
 
   private timeoutMs({ timeoutSeconds = 0 }: ListOptions): number {

@@ -38,7 +38,10 @@ export class ControllerManager implements HealthCheck {
   }
 
   async onApplicationBootstrap(): Promise<void> {
-    await this.manager.serveMonitoring(this, shownConfiguration(this.config));
+    await this.manager.serveMonitoring(this, shownConfiguration(this.config), {
+      name: 'kube-controller-manager',
+      release: KubernetesRelease.of(this.config),
+    });
     await this.manager.lead(this.leadership, (signal) => this.lead(signal));
   }
 

@@ -10,7 +10,7 @@ import { certificateUser } from '@orrery/client';
 import { CriError } from '@orrery/cri';
 import { errorMessage, type Host, listenAt, type Milliseconds } from '@orrery/runtime';
 import { proxiedHeaderBytesMax, serverCloser, UpgradeAwareMessage } from '@orrery/runtime/http';
-import { modernCiphers } from '@orrery/service';
+import { modernCiphers, type ZPages } from '@orrery/service';
 import type { KubeletHttpsConfig } from '../kubelet-config.ts';
 import type { NodeLogFolder } from '../volumes/node-log-folder.ts';
 import type { ClientAccess } from './client-access.ts';
@@ -39,6 +39,7 @@ export class KubeletServer {
     private readonly logFolder: NodeLogFolder,
     private readonly host: Host,
     private readonly access: ClientAccess,
+    private readonly zPages: ZPages,
     private readonly networkNamespace?: string,
   ) {}
 
@@ -81,7 +82,8 @@ export class KubeletServer {
       await this.authorize(request);
       const wanted = parseKubeletRequest(requestUrl(request.url), this.host.clock.now());
       if (!wanted) {
-        end(response, 404, '404 page not found\n');
+        const page = this.zPages.answer(requestUrl(request.url).pathname, request.headers.accept);
+        end(response, page?.status ?? 404, page?.text ?? '404 page not found\n', page?.mediaType);
         return;
       }
       // The right to read is not enough for these.

@@ -1,5 +1,5 @@
 import type { ResourceInfo, ResourceTable } from '../resource/resource-table.ts';
-import { groupNames, resourcesOf, versionsOf } from './discovery-documents.ts';
+import { advertisedVerbs, groupNames, resourcesOf, versionsOf } from './discovery-documents.ts';
 
 interface ResponseKind {
   readonly group: string;
@@ -72,13 +72,13 @@ function groupDiscovery(table: ResourceTable, group: string): ApiGroupDiscovery 
 }
 
 function resourceDiscovery(info: ResourceInfo): ApiResourceDiscovery {
-  const { group, version, kind, resource, namespaced, singular, verbs, shortNames, categories, subresources } = info;
+  const { group, version, kind, resource, namespaced, singular, shortNames, categories, subresources } = info;
   return {
     resource,
     responseKind: { group, version, kind },
     scope: namespaced ? 'Namespaced' : 'Cluster',
     singularResource: singular,
-    verbs,
+    verbs: advertisedVerbs(info),
     ...(shortNames.length > 0 ? { shortNames } : {}),
     ...(categories.length > 0 ? { categories } : {}),
     ...(subresources.length > 0

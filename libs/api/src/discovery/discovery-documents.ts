@@ -78,17 +78,21 @@ function groupWithVersions(table: ResourceTable, group: string): APIGroup {
 }
 
 function resourceEntry(table: ResourceTable, info: ResourceInfo): APIResource {
-  const { resource, singular, namespaced, kind, verbs, shortNames, categories } = info;
+  const { resource, singular, namespaced, kind, shortNames, categories } = info;
   return {
     name: resource,
     singularName: singular,
     namespaced,
     kind,
-    verbs: [...verbs],
+    verbs: advertisedVerbs(info),
     ...(shortNames.length > 0 ? { shortNames: [...shortNames] } : {}),
     ...(categories.length > 0 ? { categories: [...categories] } : {}),
     ...(isStored(info) ? { storageVersionHash: storageVersionHash(table, info) } : {}),
   };
+}
+
+export function advertisedVerbs({ verbs, custom }: ResourceInfo): string[] {
+  return verbs.filter((verb) => !custom?.terminating || !['create', 'update', 'patch'].includes(verb));
 }
 
 function subresourceEntry(info: ResourceInfo, { name, group, version, kind, verbs }: SubresourceInfo): APIResource {

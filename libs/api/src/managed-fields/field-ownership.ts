@@ -75,6 +75,8 @@ export class FieldOwnership {
     const owners = await this.reconciled(managers);
     const key = managerKey(writer);
     const last = owners.get(key);
+    for (const apiVersion of new Set([...owners.values()].map((owner) => owner.apiVersion)))
+      if (apiVersion !== this.apiVersion) await this.typedIn(live, apiVersion, '');
     const fields = this.settable(extractFields(this.schema(), config));
     owners.set(key, { ...writer, fields, time: last?.time });
     await pause();
@@ -152,7 +154,11 @@ export class FieldOwnership {
     if (last === undefined || last.fields.isEmpty) return merged;
     const schema = this.versions.schemaOf(last.apiVersion);
     if (schema === undefined) return merged;
-    const converted = await this.versions.convert(merged, last.apiVersion);
+    const converted = await this.typedIn(
+      merged,
+      last.apiVersion,
+      'failed to prune fields: failed to convert merged object to last applied version: ',
+    );
     const lastFields = withNamedFields(schema, last.fields);
     let pruned = removeFields(schema, converted, lastFields) as ApiObject;
     await pause();
@@ -163,7 +169,7 @@ export class FieldOwnership {
       managers,
       pause,
     );
-    pruned = await this.versions.convert(asVersion(pruned, converted), last.apiVersion);
+    pruned = await this.versions.convert(pruned, last.apiVersion);
     await pause();
     const lost = all.difference(fieldsOf(schema, pruned)).intersection(lastFields);
     return this.versions.convert(asVersion(removeFields(schema, converted, lost), converted), this.apiVersion);
@@ -186,7 +192,11 @@ export class FieldOwnership {
       const schema = this.versions.schemaOf(apiVersion);
       if (schema === undefined || fields.isEmpty) continue;
       await pause();
-      const all = await this.versions.convert(merged.object, apiVersion);
+      const all = await this.typedIn(
+        merged.object,
+        apiVersion,
+        `failed to prune fields: failed add back owned items: failed to convert merged object at version ${apiVersion}: `,
+      );
       const left = await this.versions.convert(result, apiVersion);
       const kept = fieldsOf(schema, left).union(withNamedFields(schema, fields));
       await pause();
@@ -194,6 +204,14 @@ export class FieldOwnership {
       result = asVersion(removeFields(schema, all, allFields.difference(kept)), all);
     }
     return result;
+  }
+
+  /** Conversion does not prune, so a field that the other version lacks fails the apply. */
+  private async typedIn(object: ApiObject, apiVersion: string, prefix: string): Promise<ApiObject> {
+    const converted = await this.versions.convert(object, apiVersion);
+    const misfit = converted !== object && this.misfitIn(apiVersion, converted);
+    if (misfit) throw new ManagedFieldsError(prefix + misfit);
+    return converted;
   }
 
   /** Sets as today's schemas would have made them. */

@@ -1,4 +1,4 @@
-import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { MessageWriter, writeExtensions, writeNamed } from './gnostic-writer.ts';
 import type { JsonSchema } from './json-schema.ts';
 import type { OpenApiV2, OperationV2, ParameterV2, PathItemV2 } from './open-api-v2.ts';
 
@@ -16,63 +16,6 @@ export function encodeGnosticDocument({ swagger, info, paths, definitions }: Ope
   writer.message(8, (message) => writeNamed(message, 2, paths, writePathItem));
   writer.message(9, (message) => writeNamed(message, 1, definitions, writeSchema));
   return writer.finish();
-}
-
-/** Writes the fields of one message. */
-class MessageWriter {
-  private readonly writer = new BinaryWriter();
-
-  string(field: number, value: string | undefined): void {
-    if (value) this.writer.tag(field, WireType.LengthDelimited).string(value);
-  }
-
-  strings(field: number, values: readonly string[] | undefined): void {
-    for (const value of values ?? []) this.writer.tag(field, WireType.LengthDelimited).string(value);
-  }
-
-  bool(field: number, value: boolean | undefined): void {
-    if (value) this.writer.tag(field, WireType.Varint).bool(value);
-  }
-
-  message(field: number, write: (message: MessageWriter) => void): void {
-    this.writer.tag(field, WireType.LengthDelimited).fork();
-    write(this);
-    this.writer.join();
-  }
-
-  /** Message `Any`: field 2 is YAML text. */
-  any(field: number, value: unknown): void {
-    if (value !== undefined) this.message(field, (message) => message.string(2, JSON.stringify(value)));
-  }
-
-  finish(): Uint8Array {
-    return this.writer.finish();
-  }
-}
-
-/** A map, as gnostic has it: repeated messages with name (1) and value (2). */
-function writeNamed<T>(
-  writer: MessageWriter,
-  field: number,
-  entries: Readonly<Record<string, T>> | undefined,
-  write: (message: MessageWriter, value: T) => void,
-): void {
-  for (const [name, value] of Object.entries(entries ?? {})) {
-    writer.message(field, (named) => {
-      named.string(1, name);
-      named.message(2, (message) => write(message, value));
-    });
-  }
-}
-
-function writeExtensions(writer: MessageWriter, field: number, object: object): void {
-  for (const [name, value] of Object.entries(object)) {
-    if (!name.startsWith('x-')) continue;
-    writer.message(field, (named) => {
-      named.string(1, name);
-      named.any(2, value);
-    });
-  }
 }
 
 const operationFields = { get: 2, put: 3, post: 4, delete: 5, options: 6, head: 7, patch: 8 } as const;

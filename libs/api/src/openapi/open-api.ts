@@ -53,6 +53,10 @@ export function openApiV3(table: ResourceTable, groupVersion: GroupVersion): Pro
   return known;
 }
 
+export async function openApiV3Protobuf(document: OpenApiV3): Promise<Uint8Array> {
+  return (await import('./gnostic-document-v3.ts')).encodeGnosticDocumentV3(document);
+}
+
 async function buildV3(table: ResourceTable, groupVersion: GroupVersion): Promise<OpenApiV3 | undefined> {
   const [{ buildOpenApiV3 }, descriptions] = await Promise.all([import('./open-api-v3.ts'), loadDescriptions()]);
   return buildOpenApiV3(table, descriptions, groupVersion);

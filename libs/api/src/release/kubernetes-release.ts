@@ -15,11 +15,14 @@ export class KubernetesRelease {
   private static readonly plain = new Map<KubernetesVersion | undefined, KubernetesRelease>();
   readonly version: KubernetesVersion;
   readonly types: TypeSchemas;
+  /** For a cluster that names no version: the release that it reports, which is stricter. */
+  readonly reported: KubernetesRelease | undefined;
   private readonly features = new Set<string>();
 
   private constructor(chosen: KubernetesVersion | undefined, settings: ReadonlyMap<string, boolean>) {
     const version = chosen ?? defaultKubernetesVersion;
     this.version = version;
+    this.reported = chosen === undefined ? new KubernetesRelease(version, settings) : undefined;
     this.types = TypeSchemas.ofVersion(version);
     for (const [name, gate] of gates) {
       const byDefault = hasReached(version, gate.on) || (chosen === undefined && gate.onUnlessChosen);

@@ -46,6 +46,7 @@ export const releaseChanges = {
   externalIpsAreDeprecated: { since: '1.36' },
   headlessServicesWarnOfIgnoredFields: { since: '1.34' },
   hostUsersErrorsUseFieldName: { since: '1.34' },
+  impersonationTriesConstraintsFirst: { onlyIfChosen: true },
   incompletePoolFailsOnlyItsNodes: { since: '1.38' },
   initContainersCannotRestartOnResize: { since: '1.36' },
   jobStartTimeErrorsSayImmutable: { since: '1.36' },

@@ -59,6 +59,8 @@ export interface CustomKind {
   readonly warnings: readonly string[];
   /** The definition is being deleted: nothing may be created any more. */
   readonly terminating: boolean;
+  /** Objects and field managers in a removed version fail, as upstream's do. */
+  readonly decodesStrictly?: boolean;
   /** Checks metadata and drops unknown fields and nulls that the schema does not allow. `value` may be changed. */
   decode(value: Record<string, unknown>): DecodedCustomResource;
   /** Drops only what is unknown or malformed in the object's own metadata: the results of an apply and of admission are validated with their nulls. */

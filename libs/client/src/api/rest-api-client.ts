@@ -236,7 +236,10 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   /** PUTs to a subresource: `finalize`, `ephemeralcontainers`. */
   updateSubresource<T extends ApiObject>(type: ResourceType<T>, object: T, subresource: string): Promise<T> {
-    return this.call<T>('PUT', objectPath(type, keyIn(object), subresource), { type, body: object });
+    return this.call<T>('PUT', objectPath(type, keyIn(object), subresource) + this.writeQuery(), {
+      type,
+      body: object,
+    });
   }
 
   private call<R>(method: ApiTransportRequest['method'], path: string, options?: CallOptions): Promise<R> {

@@ -1,4 +1,4 @@
-import { type ApiObject, keyOf, type ObjectKey, type ResourceType } from '@orrery/api/objects';
+import { type ApiObject, isNotFound, keyOf, type ObjectKey, type ResourceType } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
 import {
   AbortedError,
@@ -156,7 +156,9 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   private noteFailure(failedIn: Failure['in'], error: unknown): void {
     const message = errorMessage(error);
     if (message !== this.failure?.message) {
-      this.logger.warn('informer failed, trying again', { ...this.explain?.(this.type, error), error });
+      // A kind that has existed is no mistake of the caller's: its CRD was deleted.
+      const explanation = this.hasSynced && isNotFound(error) ? {} : this.explain?.(this.type, error);
+      this.logger.warn('informer failed, trying again', { ...explanation, error });
     }
     this.failure = { in: failedIn, message };
   }

@@ -50,6 +50,7 @@ export class CustomResourceStrategy implements Strategy {
     Object.assign(object, structuredClone(old));
     object.metadata.resourceVersion = resourceVersion;
     if (managedFields) object.metadata.managedFields = managedFields;
+    else delete object.metadata.managedFields;
     if (status === undefined) delete fieldsOf(object).status;
     else fieldsOf(object).status = status;
   }

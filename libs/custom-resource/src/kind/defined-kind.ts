@@ -23,6 +23,7 @@ import { SchemaRules } from '../rules/schema-rules.ts';
 import type { JsonObject, Schema } from '../schema/schema-node.ts';
 import { validateStructural } from '../schema/structural-validation.ts';
 import { customMergeSchema } from './custom-merge-schema.ts';
+import { strictDecodingAnnotation } from './strict-decoding.ts';
 import { byVersionPriority } from './version-priority.ts';
 
 /** One version of a definition, as generic code asks about it. */
@@ -35,6 +36,7 @@ export class DefinedKind implements CustomKind {
   readonly mergeSchema: MergeSchema;
   readonly warnings: readonly string[];
   readonly terminating: boolean;
+  readonly decodesStrictly: boolean;
   /** Everything goes where the definition says nothing. */
   readonly schema: Schema;
   private readonly hasSchema: boolean;
@@ -58,6 +60,7 @@ export class DefinedKind implements CustomKind {
     this.mergeSchema = customMergeSchema(this.schema, true);
     this.warnings = warningsOf(source, version);
     this.terminating = conditionIsTrue(source, 'Terminating');
+    this.decodesStrictly = metadata.annotations?.[strictDecodingAnnotation] === 'true';
   }
 
   /** Compiled when they are first needed: there may be hundreds of definitions. */

@@ -9,6 +9,7 @@ import {
 import { clientMetrics } from '../metrics/client-metrics.ts';
 import { registerLeaderMetrics } from '../metrics/leader-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
+import type { MonitoredService } from '../monitoring/monitoring.ts';
 import { Monitoring, type MonitoringConfig } from '../monitoring/monitoring.ts';
 import type { CertificateHolder, HealthCheck, Measured, ServiceContext } from '../service.ts';
 import { Startup } from '../startup.ts';
@@ -87,9 +88,13 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
   }
 
   /** Serves `/metrics`, `/healthz` and `/configz`, if `monitoring` is set. `configuration` must contain no secrets. */
-  serveMonitoring(check: HealthCheck, configuration: object): Promise<void> {
+  serveMonitoring(check: HealthCheck, configuration: object, component?: MonitoredService['component']): Promise<void> {
     const { api, host } = this.cluster;
-    this.monitoring = new Monitoring(this.monitoringConfig, { metrics: this.metrics, check, configuration, api }, host);
+    this.monitoring = new Monitoring(
+      this.monitoringConfig,
+      { metrics: this.metrics, check, configuration, api, component },
+      host,
+    );
     return this.startup.run(this.monitoring);
   }
 

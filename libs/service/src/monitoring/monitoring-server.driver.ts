@@ -10,6 +10,7 @@ import { healthMetrics } from '../health/health-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { modernCiphers } from '../modern-ciphers.ts';
 import type { MonitoredService, MonitoringConfig } from './monitoring.ts';
+import { ZPages } from './z-pages.ts';
 
 const textMediaType = 'text/plain; charset=utf-8';
 const metricsMediaType = 'text/plain; version=0.0.4; charset=utf-8';
@@ -24,6 +25,7 @@ export class MonitoringServer {
   private readonly healthCounts = new MetricsRegistry();
   private readonly health: HealthEndpoints;
   private readonly reviews: AccessReviews;
+  private readonly zPages: ZPages | undefined;
 
   constructor(
     private readonly config: MonitoringConfig,
@@ -34,6 +36,9 @@ export class MonitoringServer {
     const readiness = { name: check.checkName, readinessOnly: true, problem: () => check.health() };
     this.health = new HealthEndpoints([readiness], healthMetrics(this.healthCounts));
     this.reviews = new AccessReviews(api, host.clock);
+    const flags = { 'bind-address': config.bindAddress, 'secure-port': config.port };
+    const paths = ['/configz', '/metrics', ...openPaths];
+    this.zPages = service.component && new ZPages({ ...service.component, paths, flags }, host.clock);
   }
 
   /** The port in use: a free one where the configuration has 0. */
@@ -79,7 +84,8 @@ export class MonitoringServer {
     if (path === '/metrics') return end(response, 200, this.service.metrics.text(), metricsMediaType);
     if (path === '/metrics/slis') return end(response, 200, this.healthCounts.text(), metricsMediaType);
     if (path === '/configz') return endJson(response, 200, this.service.configuration);
-    end(response, 404, '404 page not found\n');
+    const page = this.zPages?.answer(path, request.headers.accept);
+    end(response, page?.status ?? 404, page?.text ?? '404 page not found\n', page?.mediaType);
   }
 
   /** Why the client may not do that; `undefined` where it may. */

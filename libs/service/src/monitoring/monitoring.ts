@@ -4,6 +4,7 @@ import type { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import type { HealthCheck } from '../service.ts';
 import type { Part } from '../startup.ts';
 import type { MonitoringServer } from './monitoring-server.driver.ts';
+import type { ZPagesComponent } from './z-pages.ts';
 
 /** Where a service is watched over HTTPS. Keys and certificates are PEM; those of `clientCertificateAuthority` name the users of clients. */
 export interface MonitoringConfig {
@@ -16,6 +17,8 @@ export interface MonitoringConfig {
 
 /** A service as those see it who watch it. */
 export interface MonitoredService {
+  /** For `/statusz` and `/flagz`. */
+  readonly component?: Pick<ZPagesComponent, 'name' | 'release'>;
   readonly metrics: MetricsRegistry;
   /** Readiness depends on it. */
   readonly check: HealthCheck;

@@ -8,7 +8,8 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { Ingress, Service, ServiceSpec } from '../../generated/kinds.ts';
-import { isEnabled } from '../../release/current-release.ts';
+import { currentRelease, inRelease, isEnabled } from '../../release/current-release.ts';
+import { leniencyWarning } from '../../release/leniency-warnings.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateCidr, validateNetwork } from './ip-validation.ts';
@@ -55,6 +56,14 @@ function validateSourceRanges({ metadata, spec }: Service): FieldError[] {
       texts.flatMap((text, i) => validateLegacyCidr(text.trim(), isField ? `${field}[${i}]` : field, validate)),
     ),
   ];
+}
+
+export function lenientRangeWarnings(service: Service): string[] {
+  const { reported } = currentRelease();
+  if (!reported) return [];
+  return inRelease(reported, () => validateSourceRanges(service)).map(({ field, detail }) =>
+    leniencyWarning(reported, `reject ${field}: ${detail}`),
+  );
 }
 
 /** What a load balancer reports of itself. */
