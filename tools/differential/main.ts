@@ -38,7 +38,7 @@ const exempted: string[] = [];
 const unfinished: string[] = [];
 
 for (const suite of suites) {
-  const scripts = suite.scripts(scale).filter(({ name }) => pattern.test(`${suite.name}/${name}`));
+  const scripts = suite.scripts(scale, true).filter(({ name }) => pattern.test(`${suite.name}/${name}`));
   if (scripts.length === 0) continue;
   if (values.record && scripts.length < suite.scripts(scale).length)
     throw new Error(`--record takes whole suites, such as '^${suite.name}/'`);

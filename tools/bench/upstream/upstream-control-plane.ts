@@ -21,6 +21,7 @@ type Credentials = Awaited<ReturnType<typeof credentials>>;
 export class UpstreamControlPlane implements AsyncDisposable {
   readonly access: ClusterAccess;
   readonly files: Credentials['files'];
+  etcdUrl = '';
   private readonly servers: Server[] = [];
 
   private constructor({ access, files }: Credentials) {
@@ -36,6 +37,7 @@ export class UpstreamControlPlane implements AsyncDisposable {
     const { access, files } = plane;
     const etcd = `http://127.0.0.1:${etcdPort}`;
     const etcdPeer = `http://127.0.0.1:${etcdPeerPort}`;
+    plane.etcdUrl = etcd;
     plane.run('etcd', {
       'data-dir': join(folder, 'etcd'),
       'listen-client-urls': etcd,
@@ -91,6 +93,15 @@ export class UpstreamControlPlane implements AsyncDisposable {
       ...controllerManagerFlags,
     });
     this.run('kube-scheduler', { ...shared, 'secure-port': String(schedulerPort) });
+  }
+
+  /** Kills the API server, and starts it again. */
+  async restartApiServer(): Promise<void> {
+    const at = this.servers.findIndex(({ child }) => child.spawnfile === 'kube-apiserver');
+    const server = this.servers[at] as Server;
+    server.child.kill('SIGKILL');
+    await server[Symbol.asyncDispose]();
+    this.servers[at] = new Server('kube-apiserver', server.child.spawnargs.slice(1)).silence();
   }
 
   /** Starts a binary that stops with the control plane. */

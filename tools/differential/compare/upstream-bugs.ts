@@ -10,6 +10,15 @@ interface UpstreamBug {
 
 export const upstreamBugs: readonly UpstreamBug[] = [
   {
+    // It takes any failure to read the object for its absence. Orrery responds as it does without dryRun.
+    name: 'a dry-run creation overlooks an existing object that cannot be converted',
+    explains: ({ name, request, upstream, ours }) =>
+      name.startsWith('crd-life/') &&
+      /^POST .*dryRun/.test(request) &&
+      (upstream?.code === 201 || /^conversion webhook/.test(upstream?.message ?? '')) &&
+      ours?.code === 409,
+  },
+  {
     // Strings are compared as encoded, and Go escapes these characters. Orrery compares their values.
     name: "a JSON patch's test fails for an equal string with <, > or &",
     explains: ({ request, upstream, ours }) =>

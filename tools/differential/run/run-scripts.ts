@@ -31,7 +31,7 @@ export async function runScripts(
     await new Session(connection, '', seed).until({ path: '/readyz' }, ({ code }) => code === 200);
     await forEachBounded(scripts, suite.concurrency ?? 8, async (script) => {
       const session = new Session(connection, script.name, seed);
-      const error = await runInNamespace(script, session).then(() => undefined, errorMessage);
+      const error = await runInNamespace(script, session, server).then(() => undefined, errorMessage);
       onResult(script, { cases: session.cases, error });
     });
   } finally {
@@ -40,10 +40,10 @@ export async function runScripts(
   }
 }
 
-async function runInNamespace(script: Script, session: Session): Promise<void> {
+async function runInNamespace(script: Script, session: Session, server: RunningServer): Promise<void> {
   const create = (path: string, name: string) =>
     session.prepare({ method: 'POST', path, body: { metadata: { name } } });
   await create('/api/v1/namespaces', session.namespace);
   await create(`/api/v1/namespaces/${session.namespace}/serviceaccounts`, 'default');
-  await script.run(session);
+  await script.run(session, server);
 }

@@ -4,12 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterAccess } from '@orrery/client';
 import { startCluster } from '@orrery/testing';
+import { freePorts } from '../../bench/cluster/free-ports.ts';
 import { UpstreamControlPlane } from '../../bench/upstream/upstream-control-plane.ts';
+import { etcdStore, orreryStore, type RawStore } from './raw-store.ts';
 import { comparedVersion, type Suite } from './suite.ts';
 
 /** An API server without controllers. */
 export interface RunningServer {
   readonly access: ClusterAccess;
+  readonly store: RawStore;
+  /** As after a crash. It need not be ready yet. */
+  restart(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -34,6 +39,8 @@ export async function startUpstream({ upstreamFlags }: Suite): Promise<RunningSe
   });
   return {
     access: plane.access,
+    store: etcdStore(plane.etcdUrl),
+    restart: () => plane.restartApiServer(),
     async stop() {
       await plane[Symbol.asyncDispose]();
       rmSync(directory, { recursive: true });
@@ -42,12 +49,13 @@ export async function startUpstream({ upstreamFlags }: Suite): Promise<RunningSe
 }
 
 export async function startOrrery({ apiServerSettings = {} }: Suite): Promise<RunningServer> {
+  const [apiPort = 0] = await freePorts(1);
   const cluster = await startCluster({
     version: comparedVersion,
     services: ['storage', 'apiserver'],
     nodes: 0,
     time: 'real',
-    https: true,
+    https: { apiPort },
     settings: { apiserver: apiServerSettings },
   });
   const { authority, admin } = cluster.certificates;
@@ -57,5 +65,10 @@ export async function startOrrery({ apiServerSettings = {} }: Suite): Promise<Ru
     clientCertificate: admin.certificate,
     clientKey: admin.key,
   };
-  return { access, stop: () => cluster.close() };
+  return {
+    access,
+    store: orreryStore(await cluster.connect('store')),
+    restart: () => cluster.crash('apiserver-1').then(() => cluster.start('apiserver-1')),
+    stop: () => cluster.close(),
+  };
 }
