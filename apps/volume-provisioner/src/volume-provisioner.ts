@@ -1,6 +1,6 @@
 import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api/objects';
 import { CoalescedSync, withCause } from '@orrery/client';
-import { holdTime } from '@orrery/runtime';
+import { holdTime, keepsEarlier } from '@orrery/runtime';
 import { type Manager, whenRestored } from '@orrery/service';
 import { install, keepClasslessPreference, keepDefaultClass } from './classes/default-class.ts';
 import { adoptVolumes } from './driver/adopt-volumes.ts';
@@ -30,8 +30,9 @@ export class VolumeProvisioner {
       const keeping = new CoalescedSync(
         async (triggers) => {
           const caused = withCause(api, { controller: 'volume-provisioner', triggers });
-          await install(caused, classes.lister.list(), config.simulated);
-          await keepClasslessPreference(caused, classes.lister.list(), config.simulated);
+          const prefersClassless = config.simulated && !keepsEarlier('defaultClassWins');
+          await install(caused, classes.lister.list(), prefersClassless);
+          await keepClasslessPreference(caused, classes.lister.list(), prefersClassless);
           await keepDefaultClass(caused, classes.lister.list());
         },
         host.timers,

@@ -17,6 +17,7 @@ export * from './async/work-loop.ts';
 export * from './collections/bounded-map.ts';
 export * from './collections/packed-bytes.ts';
 export * from './collections/small-map.ts';
+export * from './compat.ts';
 export * from './disk/disk.ts';
 export * from './disk/file-disk.ts';
 export * from './disk/memory-disk.ts';

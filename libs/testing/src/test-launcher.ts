@@ -6,6 +6,7 @@ import {
   didYouMean,
   forEachBounded,
   type Host,
+  keepsEarlier,
   Life,
   type Logger,
   MemoryDisk,
@@ -91,7 +92,7 @@ export class TestLauncher {
   }
 
   async stop(unit: string): Promise<void> {
-    this.plan(unit);
+    if (!keepsEarlier('ignoresUnknownInstances')) this.plan(unit);
     this.supervisor.release(unit);
     const running = this.running.get(unit);
     this.running.delete(unit);
@@ -102,7 +103,7 @@ export class TestLauncher {
   }
 
   async crash(unit: string): Promise<void> {
-    this.plan(unit);
+    if (!keepsEarlier('ignoresUnknownInstances')) this.plan(unit);
     this.supervisor.release(unit);
     this.lives.get(unit)?.end();
     this.running.delete(unit);

@@ -1,3 +1,4 @@
+import { keepsEarlier } from '@orrery/runtime';
 import { isRunning, SocketPathError } from '../admin/admin-socket.driver.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { CommandLine } from '../command-line/command-line.ts';
@@ -19,6 +20,7 @@ export async function currentCluster(
   kubeconfig: string | undefined,
   terminal: Terminal,
 ): Promise<{ name: string } | { data: string } | undefined> {
+  if (keepsEarlier('ignoresKubeconfig')) return undefined;
   const hasOperand = command.operands?.[0] === '[CLUSTER]' && operands.length > 0;
   if (!kubeconfig || hasOperand || choosingFlags.some((flag) => flag in given)) return undefined;
   const local = chosenCluster({});

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
-import { findProgram } from '@orrery/runtime';
+import { findProgram, keepsEarlier } from '@orrery/runtime';
 import { releaseArguments, releaseOptions } from '../cluster-options/release-options.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
@@ -16,6 +16,7 @@ import type { envtestCommandFlags } from './envtest-flags.ts';
 import { checkMappings } from './envtest-mappings.ts';
 import { envtestPrograms } from './envtest-programs.ts';
 import { envtestRelease } from './envtest-release.ts';
+import { newerLibrariesWarning } from './newer-libraries.driver.ts';
 import { choiceFlags, chosenComponents, environmentChoice } from './presets.ts';
 import { runSuite } from './run-suite.driver.ts';
 
@@ -30,7 +31,9 @@ export async function envtest(call: Call<typeof envtestCommandFlags>): Promise<v
   chosenComponents(values);
   const run = runnableChoiceOf(values);
   checkMappings(run, chosenComponents(values, environmentChoice(process.env)));
-  for (const warning of featureGateWarnings(envtestRelease(values, process.env))) terminal.warn(warning);
+  const release = envtestRelease(values, process.env);
+  for (const warning of [...featureGateWarnings(release), newerLibrariesWarning(process.cwd(), release)])
+    if (warning) terminal.warn(warning);
   const choices = [
     ...choiceFlags(values),
     ...(values['run-strict'] ? ['--run-strict'] : []),
@@ -48,7 +51,9 @@ export async function envtest(call: Call<typeof envtestCommandFlags>): Promise<v
 /** `--` may also precede DIR. Any other word is a command, so that a missing one fails instead of becoming a directory. */
 function namesDirectory(word = ''): boolean {
   return (
-    word.startsWith('-') || (!findProgram(word) && statSync(word, { throwIfNoEntry: false })?.isDirectory() === true)
+    keepsEarlier('envtestTakesNoCommand') ||
+    word.startsWith('-') ||
+    (!findProgram(word) && statSync(word, { throwIfNoEntry: false })?.isDirectory() === true)
   );
 }
 

@@ -1,6 +1,7 @@
 import { defaultKubernetesVersion } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
 import type { DeployOptions } from '@orrery/explore';
+import { keepsEarlier } from '@orrery/runtime';
 import { releaseOptions } from '../cluster-options/release-options.ts';
 import type { Values } from '../command-line/command.ts';
 import type { exploreFlags } from './explore-flags.ts';
@@ -18,6 +19,7 @@ export async function deployOptionsOf(values: Values<typeof exploreFlags>): Prom
     return undefined;
   }
   const isRequired = given.length > 0;
+  if (!isRequired && keepsEarlier('exploresOnHost')) return undefined;
   const choice = isRequired
     ? (await import('../local-binaries/run-choice.driver.ts')).runnableChoiceOf(values)
     : undefined;

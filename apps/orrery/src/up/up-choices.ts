@@ -1,4 +1,5 @@
 import { processFacts, UsageError } from '@orrery/cluster/basics';
+import { keepsEarlier } from '@orrery/runtime';
 import { optionThatNeedsNats } from '../cluster-options/mode-choice.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
 import { type UpOptions, upOptions } from '../cluster-options/up-options.ts';
@@ -21,7 +22,8 @@ export function optionsOf(values: UpValues, isNamed: boolean): UpOptions {
 /** Resolves `--port 0`, which also gives up the fixed ports of metrics and the dashboard. */
 export async function withPort(options: UpOptions, cluster: Cluster): Promise<UpOptions> {
   if (options.port !== 0) return options;
-  return { ...withoutFixedPorts, ...options, port: await freeApiPort(lastOptions(cluster)?.port) };
+  const dashboard = keepsEarlier('fixedDashboardPort') && { dashboardPort: undefined };
+  return { ...withoutFixedPorts, ...dashboard, ...options, port: await freeApiPort(lastOptions(cluster)?.port) };
 }
 
 /** The process with which the cluster ends, if any. Throws `UsageError`. */

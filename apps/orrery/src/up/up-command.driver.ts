@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { machineCniFolder, onProcessEnd } from '@orrery/cluster/basics';
-import { FileDisk, plainLines } from '@orrery/runtime';
+import { FileDisk, keepsEarlier, plainLines } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
@@ -109,7 +109,7 @@ async function fittedTo(
   // A mistake in the command line is reported first, whatever the directory contains.
   optionsWith({});
   await checkVacant(cluster, values.ephemeral);
-  const remembered = await rememberedFlags(root).catch(explainingDenial(root));
+  const remembered = keepsEarlier('forgetsFlags') ? {} : await rememberedFlags(root).catch(explainingDenial(root));
   const reset = values.reset?.flatMap(listed).filter((flag) => !Object.hasOwn(localBinaryFlags, flag));
   const inherited = inheritedFlags(remembered ?? {}, given, reset ?? []);
   const words = flagWords(inherited).map(quoted).join(' ');

@@ -1,6 +1,6 @@
 import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
 import { ProcessRecords, processFacts } from '@orrery/cluster/basics';
-import { FileDisk } from '@orrery/runtime';
+import { FileDisk, keepsEarlier } from '@orrery/runtime';
 import { AdminError, askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { logArguments } from '../cluster-options/log-options.ts';
@@ -25,7 +25,10 @@ import { type Build, buildText, ownBuild } from '../version/own-build.ts';
 export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {
   const { seconds, ...result } = await relaunch(cluster, {}, timeoutMs, terminal);
   const { from, to } = result.builds;
-  terminal.result(result, `upgraded from ${buildText(from)} to ${buildText(to)} in ${seconds} s`);
+  const step = keepsEarlier('printsNoCommit')
+    ? `protocol version ${result.from} to ${result.to}`
+    : `${buildText(from)} to ${buildText(to)}`;
+  terminal.result(result, `upgraded from ${step} in ${seconds} s`);
 }
 
 /** Replaces the launcher of a running cluster, and then its services. */

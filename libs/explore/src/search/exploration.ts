@@ -1,4 +1,4 @@
-import { type Milliseconds, SystemClock, SystemTimers } from '@orrery/runtime';
+import { keepsEarlier, type Milliseconds, SystemClock, SystemTimers } from '@orrery/runtime';
 import { Noise } from '../baseline/noise.ts';
 import { Findings, type FindingsOptions } from '../findings/findings.ts';
 import { failsRun } from '../findings/saved-finding.ts';
@@ -47,6 +47,7 @@ export class Exploration {
   private calmHeadlines: readonly string[] = [];
   private readonly noise = new Noise((text) => this.options.onNote(text));
   private runCount = 0;
+  private isOverBudget = false;
   private endedBy: Ending | undefined;
 
   constructor(private readonly options: ExploreOptions) {
@@ -78,14 +79,17 @@ export class Exploration {
   async run(): Promise<void> {
     const { scenario, budget, files } = this.options;
     const lateAt = this.clock.monotonic() + (this.options.failFast ? 0 : (budget * 2) / 3);
-    const timer = new SystemTimers().after(budget, () => void this.end('budget'));
+    const timer = new SystemTimers().after(budget, () => {
+      this.isOverBudget = true;
+      if (!keepsEarlier('budgetEndsNoTrial')) void this.end('budget');
+    });
     try {
       files.prepare();
       this.snapshots.push(await this.pool.install(scenario));
       await this.learn();
       const queue = [...this.plans];
       await Promise.all(Array.from({ length: this.pool.jobs }, (_, lane) => this.work(lane, queue, lateAt)));
-      this.endedBy ??= 'completion';
+      this.endedBy ??= queue.length > 0 && this.isOverBudget ? 'budget' : 'completion';
     } catch (error) {
       if (this.endedBy === undefined) throw error;
     } finally {
@@ -121,7 +125,7 @@ export class Exploration {
   private async work(lane: number, queue: TrialPlan[], lateAt: Milliseconds): Promise<void> {
     for (let turn = 1; lane < this.pool.jobs; turn++) {
       if (this.clock.monotonic() >= lateAt) await this.findings.untilAttempted();
-      const plan = queue.shift();
+      const plan = this.isOverBudget ? undefined : queue.shift();
       if (plan) await this.attempt(plan);
       const hasRetried = (!plan || turn % trialsPerRetry === 0) && (await this.findings.retry());
       await this.failFast();

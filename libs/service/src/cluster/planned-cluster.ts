@@ -1,5 +1,6 @@
 import type { ReleaseChoice } from '@orrery/api/objects';
 import type { NodeRootSettings } from '@orrery/runtime';
+import { keepsEarlier } from '@orrery/runtime';
 import type { TracingConfig } from '../tracing/tracing-config.ts';
 import type { ClusterCertificates } from './cluster-certificates.ts';
 import type { ClusterLayout } from './cluster-layout.ts';
@@ -141,7 +142,7 @@ export type RunChecks = 'off' | 'warn' | 'strict';
 export function plannedRunChecks({ containers, addOns, runsLocalBinaries, runStrict }: PlannedCluster): RunChecks {
   if (containers !== 'simulated') return 'off';
   if (runStrict) return 'strict';
-  return addOns || runsLocalBinaries ? 'warn' : 'off';
+  return (addOns || runsLocalBinaries) && !keepsEarlier('noRunChecks') ? 'warn' : 'off';
 }
 
 /** A path of the host as a node has it. */

@@ -42,6 +42,7 @@ export interface ReconcilerTest {
   readonly cluster?: Pick<
     TestClusterOptions,
     | 'nodes'
+    | 'version'
     | 'skipIdle'
     | 'services'
     | 'controllers'
