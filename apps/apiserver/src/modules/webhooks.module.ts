@@ -5,6 +5,7 @@ import { ObjectCache } from '../cache/object-cache.ts';
 import { ConversionWebhook } from '../custom-resources/conversion-webhook.ts';
 import { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { NodeConnection } from '../node-proxy/node-connection.driver.ts';
+import { PodRoutes } from '../node-proxy/pod-routes.ts';
 import { SystemWriter } from '../registry/system-writer.ts';
 import { BackendWarnings } from '../simulated-backends/backend-warnings.ts';
 import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
@@ -12,7 +13,6 @@ import { withSimulatedWebhooks } from '../simulated-backends/simulated-webhooks.
 import { simulatedMetricsVersions } from '../simulated-metrics/metrics-rows.ts';
 import { HttpsWebhookClient } from '../webhooks/https-webhook-client.driver.ts';
 import { withLocalWebhooks } from '../webhooks/local-webhooks.ts';
-import { PodRoutes } from '../webhooks/pod-routes.ts';
 import { ServiceResolver } from '../webhooks/service-resolver.ts';
 import { SimulatedAddresses } from '../webhooks/simulated-addresses.ts';
 import type { WebhookClient } from '../webhooks/webhook-client.ts';

@@ -3,7 +3,6 @@ import { type Endpoint, type EndpointSlice, notFound, type Service, serviceUnava
 import type { Random } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import { selectsLocalPods } from './local-backends.ts';
-import type { PodRoutes } from './pod-routes.ts';
 import type { SimulatedAddresses } from './simulated-addresses.ts';
 
 /** Where a TCP connection goes. */
@@ -30,7 +29,7 @@ export class ServiceResolver {
     private readonly cache: ObjectCache,
     private readonly random: Random,
     private readonly simulatedAddresses: SimulatedAddresses,
-    readonly routes: PodRoutes,
+    readonly routes: { to(ip: string, port: number): Pick<Authority, 'connect'> | undefined },
   ) {}
 
   /** One of the ready endpoints of the Service's port. Throws `NotFound`, or `ServiceUnavailable` in upstream's words. */

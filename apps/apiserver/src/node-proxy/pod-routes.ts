@@ -2,8 +2,8 @@ import type { Duplex } from 'node:stream';
 import { type Node, offsetInCidr, parseCidrs } from '@orrery/api';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ApiServerConfig } from '../config/api-server-config.ts';
-import { kubeletAddressOf } from '../node-proxy/kubelet-address.ts';
-import type { NodeConnection } from '../node-proxy/node-connection.driver.ts';
+import { kubeletAddressOf } from './kubelet-address.ts';
+import type { NodeConnection } from './node-connection.driver.ts';
 
 /** The ways to pods to which the host has no route: local binaries, and the pods of deployed nodes. */
 export class PodRoutes {
