@@ -38,13 +38,27 @@ it('an object that a migration has missed is unreadable, also in a fork, until i
   expect(await cluster.raw.get(`${drums('v2')}/a`)).toMatchObject({ status: 200 });
 });
 
-it('an object that was already stored in a removed version stays readable through later changes of its CRD', async () => {
+async function storeDirectly(object: object): Promise<void> {
   const { bus, subjects } = await cluster.connect('earlier release');
-  const put = { key: keyBytes('/registry/example.com/drums/_/a'), value: Buffer.from(JSON.stringify(drum('v0'))) };
+  const put = { key: keyBytes('/registry/example.com/drums/_/a'), value: Buffer.from(JSON.stringify(object)) };
   const request = storagev1.Request.fromPartial({
     operation: { $case: 'txn', value: { success: [{ operation: { $case: 'put', value: put } }] } },
   });
   await cluster.settle(bus.request(subjects.kv(), storagev1.Request.encode(request).finish(), { timeoutMs: 5_000 }));
+}
+
+it('a field that was already stored outside its version stays visible in the version that has it', async () => {
+  await storeDirectly({ ...drum('v1'), size: 14 });
+  const [first = {}, second] = versionsOf('v1', 'v2');
+  await setVersions([
+    first,
+    { ...second, schema: { openAPIV3Schema: { type: 'object', properties: { size: { type: 'integer' } } } } },
+  ]);
+  expect((await cluster.raw.get(`${drums('v2')}/a`)).body.size).toBe(14);
+});
+
+it('an object that was already stored in a removed version stays readable through later changes of its CRD', async () => {
+  await storeDirectly(drum('v0'));
   await setVersions(versionsOf('v1'));
   for (const path of [drums('v1'), `${drums('v1')}/a`])
     expect(await cluster.raw.get(path)).toMatchObject({

@@ -87,10 +87,10 @@ describe.each(['None', 'Webhook'])('a CRD whose versions differ, with the conver
   });
 });
 
-it('serves a stored field that the storage version lacks in the version that has it, as released clusters stored such fields', async () => {
+it('hides a field that the stored version has lost, also in the version that still has it', async () => {
   const { create, read, changeSchema } = await widgets('None', true);
   await create('v1', { both: 'b' });
   await changeSchema({ op: 'remove', path: `${storedFields}/both` });
   expect(await read('v2')).not.toHaveProperty('both');
-  expect(await read('v1')).toHaveProperty('both', 'b');
+  expect(await read('v1')).not.toHaveProperty('both');
 });

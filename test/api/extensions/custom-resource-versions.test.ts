@@ -190,7 +190,10 @@ describe('a custom resource with two versions and a conversion webhook', () => {
     const path = '/apis/example.com/v1beta1/watch/namespaces/default/hosts/w?timeoutSeconds=20';
     const inV1 = { ...host('w', ''), apiVersion: 'example.com/v1', spec: { host: 'w', port: '1' } };
     await cluster.raw.post(hosts('v1'), inV1);
-    const watching = cluster.raw.get(path);
+    const { metadata } = (await cluster.raw.get('/apis/example.com/v1beta1/hosts')).body;
+    const watching = cluster.raw.get(`${path}&resourceVersion=${metadata.resourceVersion}`);
+    // It is served after the watch, which needs no conversion to begin.
+    await cluster.raw.get(`${hosts('v1beta1')}/w`);
     server.on('/convert', () => ({ result: { status: 'Failure', message: 'no time' } }));
     const contentType = 'application/merge-patch+json';
     const changed = await cluster.raw.request('PATCH', `${hosts('v1')}/w`, { spec: { port: '2' } }, { contentType });
@@ -201,6 +204,7 @@ describe('a custom resource with two versions and a conversion webhook', () => {
       .map((line) => JSON.parse(line));
     expect(lines.at(-1)).toMatchObject({ type: 'ERROR', object: { kind: 'Status', code: 500 } });
     expect(lines.at(-1).object.message).toContain('conversion webhook for example.com/v1, Kind=Host failed: no time');
+    expect(await cluster.raw.get(path)).toMatchObject({ status: 429 });
     server.on('/convert', convert);
   });
 });

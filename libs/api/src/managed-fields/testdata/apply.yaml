@@ -172,7 +172,8 @@
         spec: { maxReplicas: 6, scaleTargetRef: { kind: Deployment, name: web } }
       object:
         apiVersion: autoscaling/v2
-        spec: { maxReplicas: 6, metrics: [{ resource: { name: cpu, target: { averageUtilization: 80 } } }] }
+        # As kube-apiserver 1.34.3: the conversion adds a default metric, so the list is not pruned.
+        spec: { maxReplicas: 6, metrics: [{ resource: { name: cpu, target: { averageUtilization: 50 } } }] }
       managers:
         alice Apply autoscaling/v2 2026-01-01T00:00:00Z: { f:spec: { f:maxReplicas: {}, f:scaleTargetRef: { f:kind: {}, f:name: {} } } }
 - name: the status that an apply of the object names is not its own
