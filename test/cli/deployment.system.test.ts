@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { recordStorageReplicas } from '@orrery/deploy';
+import { parse } from 'yaml';
 import { orreryScript, User } from '../support/command-user.ts';
 
 jest.setTimeout(120_000);
@@ -15,11 +17,17 @@ beforeAll(async () => {
 });
 afterAll(() => user.leave());
 
-it('keeps the flags and keys of a directory that is written again', async () => {
+it('keeps the flags, keys and storage members of a directory that is written again', async () => {
   const { passwordKey } = state();
+  await recordStorageReplicas(join(user.home, 'inner'), state(), 3);
   const output = await user.orrery('deployment', 'write', 'inner', '-n', 'lab', '--json');
   expect(JSON.parse(output)).toEqual({ directory: 'inner' });
   expect(state()).toMatchObject({ passwordKey, flags: { nodes: '2', namespace: 'lab' } });
+  const read = (file: string) => parse(readFileSync(join(user.home, 'inner', file), 'utf8'));
+  expect([read('kustomization.yaml').replicas, read('values.yaml').components.storage.replicas]).toEqual([
+    [{ name: 'storage', count: 3 }],
+    3,
+  ]);
 });
 
 it('keeps the keys when a second run cannot write', async () => {

@@ -33,27 +33,30 @@ it('the Service kubernetes lists another API server for as long as its lease las
 it.each([
   [true, 'from the pod'],
   [false, 'no route to host'],
-])('the pod proxy goes through a kubelet whose tunnelsToPods is %s', async (tunnelsToPods, expected) => {
-  const https = await HttpsCluster.start({
-    services: undefined,
-    settings: {
-      apiserver: { dialsThroughKubelets: true },
-      kubelet: { tunnelsToPods },
-      'controller-manager': { clusterCidr: '127.0.0.0/16' },
-    },
-  });
-  close = () => https.stop();
-  const { cluster } = https;
-  const metadata = { namespace: 'default', name: 'web' };
-  await cluster.api.create(Pod, { metadata, spec: { containers: [{ name: 'web', image: 'web' }] } });
-  const pod = await cluster.waitFor(Pod, metadata, (found) => found?.status.phase === 'Running');
-  const server = createServer((_, response) => response.end('from the pod'))
-    .listen(0, pod?.status.podIP)
-    .unref();
-  await once(server, 'listening');
-  const path = `/api/v1/namespaces/default/pods/web:${(server.address() as AddressInfo).port}/proxy/`;
-  const page = async () => JSON.stringify(await https.kubectl(['get', '--raw', path]));
-  expect(await page()).toContain(expected);
-  await once(server.close(), 'close');
-  expect(await page()).toContain(tunnelsToPods ? 'connection refused' : expected);
-});
+])(
+  'the pod proxy goes through a kubelet whose tunnelsToPods is %s [needs linux, kubectl]',
+  async (tunnelsToPods, expected) => {
+    const https = await HttpsCluster.start({
+      services: undefined,
+      settings: {
+        apiserver: { dialsThroughKubelets: true },
+        kubelet: { tunnelsToPods },
+        'controller-manager': { clusterCidr: '127.0.0.0/16' },
+      },
+    });
+    close = () => https.stop();
+    const { cluster } = https;
+    const metadata = { namespace: 'default', name: 'web' };
+    await cluster.api.create(Pod, { metadata, spec: { containers: [{ name: 'web', image: 'web' }] } });
+    const pod = await cluster.waitFor(Pod, metadata, (found) => found?.status.phase === 'Running');
+    const server = createServer((_, response) => response.end('from the pod'))
+      .listen(0, pod?.status.podIP)
+      .unref();
+    await once(server, 'listening');
+    const path = `/api/v1/namespaces/default/pods/web:${(server.address() as AddressInfo).port}/proxy/`;
+    const page = async () => JSON.stringify(await https.kubectl(['get', '--raw', path]));
+    expect(await page()).toContain(expected);
+    await once(server.close(), 'close');
+    expect(await page()).toContain(tunnelsToPods ? 'connection refused' : expected);
+  },
+);

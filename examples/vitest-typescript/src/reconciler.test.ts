@@ -7,7 +7,7 @@ const timeout = process.env.ORRERY_KEEP_CLUSTER ? 0 : 120_000;
 
 test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(WebsiteReconciler, {
-    cluster: { skipIdle: true },
+    cluster: { version: '1.36', skipIdle: true },
     // Add 'lost-node' with a second node, and 'round-trip' with a second version of the kind.
     failOn: ['drift', 'recreate', 'lost-pod'],
     steps: [

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { existsIn, hasReached, kubernetesVersions } from '../version/versioned-fact.ts';
 import { type FeatureGate, featureGates } from './feature-gates.ts';
-import { missingGates } from './missing-gates.ts';
+import { missingGates, missingGateWarnings } from './missing-gates.ts';
 
 /** Implemented in every version, without a switch. These two lists are model-labelled. */
 const alwaysOn = `
@@ -61,3 +61,7 @@ it.each(kubernetesVersions.map((version, at) => ({ version, at })))(
     expect(differing).toEqual([]);
   },
 );
+
+it('a setting of a missing gate gets a warning', () => {
+  expect(missingGateWarnings(['maxPods', 'memorySwap'])).toEqual([expect.stringContaining('NodeSwap')]);
+});
