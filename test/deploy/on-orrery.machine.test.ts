@@ -48,7 +48,7 @@ describe('in a namespace that allows only restricted pods', () => {
       succeeded(await machine.orrery('deployment', 'scale-storage', inner.folder, String(count)));
       expect((await outer('get', 'pvc', '-o=name')).match(/storage/g)).toHaveLength(count);
     }
-    expect(await inner.scaleExample(2)).toBe(2);
+    expect(await inner.scaleExample(5)).toBe(5);
   });
 
   it('the overlay single is a whole cluster', async () => {
