@@ -26,3 +26,17 @@ it.each([
 ])('judges %s', (_, script, type) => {
   expect(writePatternOf(writesOf(script))?.type).toBe(type);
 });
+
+it("blames a loop on the operator, and not on Kubernetes' controller that answers it last", () => {
+  const account = 'system:serviceaccount:kube-system:';
+  const causes = [
+    { user: `${account}shop`, controller: '' },
+    { user: `${account}deployment-controller`, controller: 'deployment-controller' },
+  ];
+  const writes = writesOf('a1 '.repeat(120).trim()).map((write, index) => ({
+    ...write,
+    timeMs: index * 100,
+    cause: { ...write.cause, ...causes[index % 2], delayedBy: '', triggers: [index] } as Cause,
+  }));
+  expect(writePatternOf(writes)).toMatchObject({ type: 'loop', writer: expect.stringContaining('shop') });
+});

@@ -12,7 +12,9 @@ export function isUserRequest(cause: Cause | undefined): boolean {
 
 /** Made by storage or by one of Kubernetes' own components, and not by a person or an operator. */
 export function isComponentWrite(cause: Cause | undefined): boolean {
-  return cause === undefined || componentUser.test(cause.user);
+  if (cause === undefined || componentUser.test(cause.user)) return true;
+  // The controller manager's accounts. An operator that is installed beside them does not name a controller.
+  return cause.user.startsWith('system:serviceaccount:kube-system:') && cause.controller !== '';
 }
 
 /** A write of a restore, a fork or an import. */
