@@ -38,7 +38,7 @@ it('reports an operator that never rests', async () => {
 });
 
 it.each([
-  [[create, { delete: note }], 'the operator has changed nothing in any step'],
+  [[create, { delete: note }], 'changed nothing in any step, although it got the events of notes'],
   [[create, { patch: { ...note, spec: { txet: 'a' } } }], /the step "step 2" fails: .*unknown field "spec.txet"/],
 ])('does not pass when the steps %j test nothing', async (steps, message) => {
   const { exitCode, stderr } = await user.explore({ steps }, '--', 'sh', '-c', watching).ended;

@@ -3,7 +3,7 @@
  * @rotates installers and campaigns
  */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { failsRun } from '@orrery/explore';
@@ -64,22 +64,10 @@ it.each([
   expect(trials.at(-1)).toMatchObject({ name: 'one', status, headlines });
 });
 
-it('says that pods never ran, and that a CRD has no fields to try', async () => {
-  const crd = readFileSync(join(user.home, 'crd.yaml'), 'utf8');
-  const untyped = crd.replace(/required: .*\n.*/, 'x-kubernetes-preserve-unknown-fields: true');
-  writeFileSync(join(user.home, 'untyped.yaml'), untyped);
-  const file = { manifests: ['untyped.yaml'], nodes: 1, steps: [create, { name: 'delete', delete: 'note.yaml' }] };
-  const { inconclusive, stderr } = await user.report(
-    file,
-    '--jobs=3',
-    '--only',
-    'field',
-    '--',
-    './notes',
-    'unschedulable',
-  );
+it('says that pods never ran', async () => {
+  const file = { nodes: 1, steps: [create, { name: 'delete', delete: 'note.yaml' }] };
+  const { inconclusive } = await user.report(file, '--jobs=3', '--only', 'lost-node', '--', './notes', 'unschedulable');
   expect(inconclusive[0]).toMatch(/^Pod default\/hello stays Pending after "create" \(Pod hello .*selector/i);
-  expect(stderr).toContain('There are no field trials');
 });
 
 it('warns of an idle baseline, and does not blame a fault for work that becomes due later', async () => {

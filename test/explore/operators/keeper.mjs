@@ -2,24 +2,11 @@
 // trial, whether to `repair` it, `ignore` that, or `hang`; its last word goes for all later ones. It also reads READS,
 // and gives each Note the status.phase in PHASE.
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { request } from 'node:https';
-import { createInterface } from 'node:readline';
+import { send, watch } from './api.mjs';
 
-const { KUBECONFIG, COPIES = 'a', DELETIONS = 'repair', READS = '', PHASE } = process.env;
-const { clusters, users } = JSON.parse(readFileSync(KUBECONFIG, 'utf8'));
-const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
-const headers = { authorization: `Bearer ${users[0].user.token}`, 'content-type': 'application/json' };
+const { COPIES = 'a', DELETIONS = 'repair', READS = '', PHASE } = process.env;
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const notes = new Map();
-
-function send(path, body, method = body ? 'POST' : 'GET') {
-  const options = { method, headers, ca: Buffer.from(ca, 'base64') };
-  return new Promise((resolve) => request(server + path, options, resolve).end(JSON.stringify(body)));
-}
-
-async function watch(path, handle) {
-  for await (const line of createInterface(await send(`${path}?watch=1`))) await handle(JSON.parse(line));
-}
 
 async function create(name, { apiVersion, kind, metadata }) {
   const ownerReferences = [{ apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true }];

@@ -25,7 +25,7 @@ type operator struct {
 	// gone is called for a Note that no longer exists.
 	gone func(context.Context, client.ObjectKey) error
 	// owns defaults to ConfigMaps.
-	owns client.Object
+	owns, alsoOwns client.Object
 	// specOnly: changes of a Note's status and metadata trigger no reconcile.
 	specOnly bool
 	// requeue returns when a Note is reconciled again.
@@ -81,7 +81,11 @@ func main() {
 			return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() || e.ObjectOld.GetUID() != e.ObjectNew.GetUID()
 		}}
 	}
-	must(ctrl.NewControllerManagedBy(manager).For(&Note{}, builder.WithPredicates(filter)).Owns(chosen.owns).Complete(chosen))
+	controller := ctrl.NewControllerManagedBy(manager).For(&Note{}, builder.WithPredicates(filter)).Owns(chosen.owns)
+	if chosen.alsoOwns != nil {
+		controller = controller.Owns(chosen.alsoOwns)
+	}
+	must(controller.Complete(chosen))
 	must(manager.Start(ctrl.SetupSignalHandler()))
 }
 

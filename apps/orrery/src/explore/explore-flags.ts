@@ -23,11 +23,15 @@ export const exploreFlags = {
   },
   'kubernetes-version': { value: 'VERSION', about: "such as 1.33 or 1.38 (default: a replayed plan's, or 1.36)" },
   budget: { value: 'DURATION', default: '10m', about: 'for the whole run; running trials are abandoned' },
-  jobs: { value: 'N', about: 'parallel trials (default: one more than there are CPUs, up to 8)' },
+  jobs: {
+    value: 'N',
+    about: 'parallel trials (default: one more than there are CPUs, up to 8,\nand more while some only wait)',
+  },
   only: { value: 'LIST', about: 'only these kinds of trials: kill-after-write,field' },
   without: { value: 'LIST', about: 'all kinds of trials but these' },
   shard: { value: 'I/N', about: 'run only part I of N of the trials, such as 2/4' },
-  strict: { about: 'also fail for a missed update, and with 3 if the run is inconclusive' },
+  strict: { about: 'fail for every kind of finding, and with 3 if the run is inconclusive' },
+  'require-core': { about: 'the run is inconclusive unless its core plan completes; implies --strict' },
   accepted: { value: 'FILE', about: 'known findings that do not fail the run; implies --strict' },
   'fail-fast': { about: 'stop after the first finding' },
   seed: { value: 'NUMBER', default: '1', about: 'decides the mixes of faults' },
@@ -46,6 +50,6 @@ export const exploreFlags = {
 export const exploreFlagGroups: FlagGroups<typeof exploreFlags> = {
   'Common options': ['steps', 'budget', 'replay', 'output', 'kubernetes-version'],
   'Run the operator': ['deploy', 'deployment', 'manifests', 'values', 'set', 'run', 'run-env', 'run-mode'],
-  CI: ['strict', 'accepted', 'junit', 'shard', 'fail-fast'],
+  CI: ['require-core', 'strict', 'accepted', 'junit', 'shard', 'fail-fast'],
   Trials: ['only', 'without', 'seed', 'jobs', 'quiet-period', 'requeue-wait', 'timeout'],
 };

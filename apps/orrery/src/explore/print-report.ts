@@ -7,7 +7,7 @@ type ExploreCall = Call<typeof exploreFlags>;
 
 /** Without one of these flags, an inconclusive run only warns. An accepted finding can keep all trials from running. */
 export function isStrict({ values }: ExploreCall): boolean {
-  return values.strict || values.accepted !== undefined;
+  return values.strict || values['require-core'] || values.accepted !== undefined;
 }
 
 export function exitCodeOf(call: ExploreCall, { verdict, findings }: ExploreReport): number {
@@ -34,5 +34,7 @@ export function warnIfInconclusive(call: ExploreCall, report: ExploreReport): vo
   if (verdict === 'inconclusive' && !isStrict(call))
     terminal.warn('this run is not a pass; with --strict it exits with 3');
   if (verdict === 'failed' && exitCodeOf(call, report) === 0)
-    terminal.warn('this run is not a pass; with --strict a missed update makes it exit with 1');
+    terminal.warn(
+      'this run is not a pass; with --strict a missed update, like any other finding, makes it exit with 1',
+    );
 }

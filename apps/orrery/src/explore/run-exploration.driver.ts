@@ -35,6 +35,8 @@ import { exitCodeOf, isStrict, printReport, warnIfInconclusive } from './print-r
 type ExploreCall = Call<typeof exploreFlags>;
 
 const durationMax: Milliseconds = 24 * 3_600_000;
+/** Each takes the memory of a cluster. */
+const spareJobs = 3;
 const stopDuration: Milliseconds = 500;
 /** Between two lines of progress in a log. */
 const logInterval: Milliseconds = 15_000;
@@ -115,6 +117,8 @@ function explorationOf(call: ExploreCall, given: Scenario, mayUseHost: boolean):
     replay,
     mayUseHost,
     isStrict: isStrict(call),
+    requiresCore: values['require-core'],
+    spareJobs: values.jobs === undefined ? spareJobs : 0,
     seed: wholeNumber('seed', values.seed, 0, 2 ** 31),
     jobs: values.jobs === undefined ? Math.min(8, availableParallelism() + 1) : wholeNumber('jobs', values.jobs, 1, 64),
     budget: remainderOf(durationOf('budget', values.budget)),

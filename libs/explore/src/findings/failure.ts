@@ -1,5 +1,5 @@
 import { faultName } from '@orrery/chaos';
-import type { Fault, TrialPlan } from '../plans/trial-plan.ts';
+import { type Fault, situationTexts, type TrialPlan } from '../plans/trial-plan.ts';
 import type { TrialFinding } from '../plans/trial-record.ts';
 import type { TrialOutcome } from '../trial/trial-order.ts';
 
@@ -44,5 +44,11 @@ export function faultsOf({ chances }: TrialPlan): Fault[] {
 export function titleOf({ plan, finding: { headline } }: Sighting): string {
   const faults = faultsOf(plan).map((id) => faultName('explore', id));
   if (plan.field) return `${headline}, after a change of ${plan.field.field}`;
-  return `${headline}, ${faults.length > 0 ? `after ${faults.join(' and ')}` : 'without any fault'}`;
+  if (plan.situation) return `${headline}, after ${situationTexts[plan.situation.kind]}`;
+  return `${headline}, ${faults.length > 0 ? `after ${faults.join(' and ')}` : 'without any fault'}${plan.update ? ' in a generated update' : ''}`;
+}
+
+/** Whether its check, or the change that has led to it, fails only a strict run. */
+export function needsStrict({ plan: { update, situation, field }, finding }: Sighting): boolean {
+  return !!(finding.needsStrict || update || situation || field?.edits.some(({ patch }) => patch));
 }

@@ -3,13 +3,14 @@ import { accessSync, constants, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { kubernetesVersions } from '@orrery/api/basics';
 import { checkValue, faultIds, faultSpellings } from '@orrery/chaos';
+import { manifestsIn } from '@orrery/manifests';
 import { field } from '@orrery/operator';
 import { decodeText, errorMessage, plainLines } from '@orrery/runtime';
 import { storyText } from '@orrery/testing/trials';
-import type { TrialPlan } from '../plans/trial-plan.ts';
+import { situationTexts, stepsWith, type TrialPlan } from '../plans/trial-plan.ts';
 import { ExploreError, type Scenario, type Step } from '../scenario/scenario.ts';
 import { AcceptedFindings } from './accepted-findings.ts';
-import { type Failure, faultsOf, titleOf } from './failure.ts';
+import { type Failure, faultsOf, needsStrict, titleOf } from './failure.ts';
 import { identitiesOf } from './identity.ts';
 import type { SavedFailure } from './saved-finding.ts';
 
@@ -19,10 +20,18 @@ const chanceField = field.object({
   target: field.string(),
   occurrence: field.integer({ minimum: 0 }),
 });
+const objectField = field.object({ apiVersion: field.string(), kind: field.string(), metadata: field.json() });
+const stepField = field.object({
+  name: field.string(),
+  action: field.enum(['patch']),
+  objects: field.array(field.json()),
+});
 const editsField = field.object({
-  object: field.object({ apiVersion: field.string(), kind: field.string(), metadata: field.json() }),
+  object: objectField,
   field: field.string(),
-  edits: field.array(field.object({ text: field.string(), spec: field.json() })),
+  edits: field.array(
+    field.object({ text: field.string(), spec: field.json().optional(), patch: field.json().optional() }),
+  ),
 });
 const planField = field.object({
   name: field.string(),
@@ -30,6 +39,8 @@ const planField = field.object({
   steps: field.array(field.string()),
   chances: field.array(chanceField),
   field: editsField.optional(),
+  update: field.object({ after: field.integer({ minimum: 0 }), steps: field.array(stepField) }).optional(),
+  situation: field.object({ kind: field.enum(Object.keys(situationTexts)), object: objectField }).optional(),
 });
 
 /** The directory of `--output`: a report, a plan, a recording and the operator's log for each finding. */
@@ -49,7 +60,7 @@ export class FindingFiles {
   /** Overwrites the files of `replaced`. */
   save(failure: Failure, replaced?: SavedFailure): SavedFailure {
     const { outcome, finding } = failure;
-    const { name, to, chances, field } = failure.plan;
+    const { name, to, chances, field, update, situation } = failure.plan;
     const stem = replaced?.plan.replace(/\.json$/, '') ?? this.stemOf(failure);
     const [report, plan, recording, log] = [`${stem}.txt`, `${stem}.json`, `${stem}.orrery`, `${stem}.log`];
     const title = titleOf(failure);
@@ -59,12 +70,27 @@ export class FindingFiles {
       : [];
     const story = plainLines(storyText(title, outcome.lines, finding.detail, ...problems, commands));
     const { kubernetesVersion } = this.scenario;
-    const steps = this.scenario.steps.slice(0, to + 1).map((step) => step.name);
-    writeFileSync(plan, `${JSON.stringify({ name, kubernetesVersion, steps, chances, field }, undefined, 2)}\n`);
+    const steps = stepsWith(this.scenario.steps, update)
+      .slice(0, to + 1)
+      .map((step) => step.name);
+    writeFileSync(
+      plan,
+      `${JSON.stringify({ name, kubernetesVersion, steps, chances, field, update, situation }, undefined, 2)}\n`,
+    );
     writeFileSync(report, `${story}\n`);
     writeFileSync(log, outcome.log, { mode: 0o600 });
     if (outcome.recording) writeFileSync(recording, outcome.recording, { mode: 0o600 });
-    return { headline: finding.headline, title, faults: faultsOf(failure.plan), story, report, plan, recording, log };
+    return {
+      headline: finding.headline,
+      title,
+      faults: faultsOf(failure.plan),
+      needsStrict: needsStrict(failure),
+      story,
+      report,
+      plan,
+      recording,
+      log,
+    };
   }
 
   private stemOf(failure: Failure): string {
@@ -75,7 +101,7 @@ export class FindingFiles {
         .replace(/^the /, '')
         .match(/[a-z0-9]+/g) ?? [];
     const digest = createHash('sha256')
-      .update([headline, ...identitiesOf(failure)].join('\n'))
+      .update([headline, ...identitiesOf(failure), ...(needsStrict(failure) ? ['strict'] : [])].join('\n'))
       .digest('hex')
       .slice(0, 6);
     return join(this.directory, `${words.slice(0, 4).join('-').slice(0, 60)}-${digest}`);
@@ -96,8 +122,10 @@ export function readPlan(path: string, steps: readonly Step[]): TrialPlan & Pick
   try {
     const saved = JSON.parse(decodeText(readFileSync(path))) as TrialPlan & { steps: string[] };
     checkValue(planField, saved, 'plan');
-    if (saved.steps.some((name, index) => name !== steps[index]?.name))
+    if (saved.steps.some((name, index) => name !== stepsWith(steps, saved.update)[index]?.name))
       throw new Error(`it was found with other steps: ${saved.steps.join(', ')}`);
+    for (const object of saved.update?.steps.flatMap(({ objects }) => objects) ?? [])
+      manifestsIn(object, 'plan.update');
     const chances = saved.chances.flatMap((one) => faultIds('explore', one.fault).map((fault) => ({ ...one, fault })));
     return { ...saved, chances, from: 0, to: saved.steps.length - 1 };
   } catch (error) {

@@ -3,7 +3,7 @@ import type { TrialPlan } from '../plans/trial-plan.ts';
 import type { TrialOutcome } from '../trial/trial-order.ts';
 import type { AcceptedFindings } from './accepted-findings.ts';
 import { Confirmation } from './confirmation.ts';
-import { type Failure, failureOf, withDenialsJoined } from './failure.ts';
+import { type Failure, failureOf, needsStrict, withDenialsJoined } from './failure.ts';
 import type { FindingFiles } from './finding-files.driver.ts';
 import { type Entry, findingOf, type Group, groupsOf } from './finding-groups.ts';
 import { identitiesOf, repeats, shapeOf } from './identity.ts';
@@ -21,6 +21,8 @@ type Run = (plan: TrialPlan, waitFactor?: number) => Promise<TrialOutcome>;
 
 /** Of one finding, so that an operator that was only slow does not take the rest of the budget. */
 const retriesMax = 8;
+/** As many as a confirmation would make it. */
+const sightingsMin = 3;
 
 /** Saves each failure when it is seen, and confirms one for each cause. */
 export class Findings {
@@ -45,16 +47,20 @@ export class Findings {
     return known.flatMap(({ sighting }) => sighting.denials ?? sighting.finding.headline);
   }
 
-  /** The findings are saved even if their confirmation is abandoned. */
-  async add(plan: TrialPlan, outcome: TrialOutcome): Promise<void> {
-    const failures = outcome.findings.map((finding) => failureOf(plan, outcome, finding));
-    const accepted = failures.filter((failure) => this.options.accepted.accepts(failure));
-    for (const failure of accepted) this.enter(failure, 'accepted');
-    for (const failure of withDenialsJoined(failures.filter((one) => !accepted.includes(one)))) {
-      const entry = this.enter(failure, 'unconfirmed');
+  /** The findings are saved even if their confirmation is abandoned. Runs of the baseline that are added together confirm each other. */
+  async add(...runs: readonly { readonly plan: TrialPlan; readonly outcome: TrialOutcome }[]): Promise<void> {
+    const entered = runs.flatMap(({ plan, outcome }) => {
+      const failures = outcome.findings.map((finding) => failureOf(plan, outcome, finding));
+      const accepted = failures.filter((failure) => this.options.accepted.accepts(failure));
+      for (const failure of accepted) this.enter(failure, 'accepted');
+      const others = withDenialsJoined(failures.filter((one) => !accepted.includes(one)));
+      return others.map((failure) => ({ ...failure, entry: this.enter(failure, 'unconfirmed') }));
+    });
+    for (const [entry, same] of Map.groupBy(entered, (one) => one.entry)) {
+      const { isDenial, mayBeSlowness } = entry.sighting.finding;
       // The API server's own word needs no second run.
-      if (failure.finding.isDenial) this.markConfirmed(entry);
-      else await this.confirm(entry, failure.plan);
+      if (isDenial || (same.length >= sightingsMin && !mayBeSlowness)) this.markConfirmed(entry);
+      else await this.confirm(entry, same[0]?.plan);
     }
   }
 
@@ -77,7 +83,7 @@ export class Findings {
   private enter(failure: Failure, status: Entry['status']): Entry {
     const { outcome: _, ...sighting } = failure;
     const identities = identitiesOf(sighting);
-    const key = [sighting.finding.headline, ...identities].join('\n');
+    const key = [sighting.finding.headline, needsStrict(sighting), ...identities].join('\n');
     const entry = this.entries.get(key) ?? {
       status,
       sighting,

@@ -1,5 +1,5 @@
 import { plain } from '@orrery/runtime';
-import type { Fault } from '../plans/trial-plan.ts';
+import { type Fault, situationTexts } from '../plans/trial-plan.ts';
 import { headlineOf, kindOf } from '../state/comparison.ts';
 import { faultsOf, type Sighting } from './failure.ts';
 
@@ -89,6 +89,7 @@ function symptomsOf({ finding: { headline, differences = [] }, denials }: Sighti
 
 function triggersOf({ plan, finding }: Sighting): string[] {
   if (finding.isDenial) return [];
+  if (plan.situation) return [situationTexts[plan.situation.kind]];
   if (plan.field) return [`a change of ${plan.field.field}`];
   return [...new Set(faultsOf(plan).map((fault) => triggers[fault]))].sort();
 }

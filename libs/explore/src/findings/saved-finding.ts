@@ -7,6 +7,8 @@ export interface SavedFailure {
   /** The headline with its faults. */
   readonly title: string;
   readonly faults: readonly Fault[];
+  /** It comes from a generated update, a situation or a check that fails only a strict run. */
+  readonly needsStrict?: boolean;
   /** The whole report, for people. */
   readonly story: string;
   /** Paths. */
@@ -30,7 +32,12 @@ export interface SavedFinding extends SavedFailure {
   readonly hasRepeated: boolean;
 }
 
-/** A missed update only warns unless the run is strict, so that a run which passed on an earlier release still does. */
+/** Some findings only warn unless the run is strict, so that a run which passed on an earlier release still does. */
 export function failsRun(finding: SavedFinding, isStrict: boolean): boolean {
-  return isStrict || [finding, ...finding.related].some(({ headline }) => !headline.endsWith(missedUpdateText));
+  return (
+    isStrict ||
+    [finding, ...finding.related].some(
+      ({ headline, needsStrict }) => !needsStrict && !headline.endsWith(missedUpdateText),
+    )
+  );
 }

@@ -96,7 +96,7 @@ export class ExploredOperator {
     const isLate = this.pending !== undefined && clock.monotonic() - this.startedAt >= startTimeout;
     const problem = failure ?? (isLate ? `${this.pending} within ${formatDuration(startTimeout)}` : undefined);
     if (problem && (output.isPortTaken || (!this.hasRested && record.step < 0))) {
-      const denied = [...record.denials.values()].map(({ detail }) => `\n${detail}`).join('');
+      const denied = [...record.remarks.values()].map(({ detail }) => `\n${detail}`).join('');
       throw new ExploreError(
         `the operator does not start: ${launch.command[0]} ${problem}\n${output.excerpt}${denied}`,
         output.isPortTaken,
@@ -192,7 +192,7 @@ export class ExploredOperator {
     const { record } = this.context;
     if (status.code === 403 && / cannot \w+ resource |attempting to grant RBAC/.test(message)) {
       const headline = `RBAC denies the operator to ${requestText({ ...target, namespace: '', name: '' })}`;
-      record.denials.set(headline, { headline, detail: message, isDenial: true });
+      record.remark({ headline, detail: message, isDenial: true });
     } else if (status.code === 404 || message.includes('injected fault')) return;
     const reason = status.code === 409 ? status.reason : message.slice(0, reasonLengthMax);
     record.note('controller', `${requestText(target)}: rejected, ${reason}`);

@@ -15,6 +15,7 @@ export const lostResponse: ApiResponse = {
   body: new Uint8Array(),
   isLost: true,
 };
+const immutability = /immutable|updates to \w+ spec|(may not|cannot) change/;
 const shownFieldsMax = 3;
 const valueLengthMax = 40;
 
@@ -22,6 +23,9 @@ const valueLengthMax = 40;
 export class OperatorWrites {
   /** Of this step. */
   observed: ObservedWrite[] = [];
+  /** Those of this step that the API server has found invalid, unless the object was written after all. */
+  invalid: { readonly key: string; readonly message: string; readonly isOfImmutable: boolean }[] = [];
+  onAttempt: ((write: string) => void) | undefined;
   /** Where the plan's restart on old state goes back to. */
   staleMark:
     | { readonly fault: Fault; readonly revision: number; readonly write: string; readonly key: string }
@@ -37,6 +41,11 @@ export class OperatorWrites {
     private readonly kill: () => void,
   ) {}
 
+  beginStep(): void {
+    this.observed = [];
+    this.invalid = [];
+  }
+
   changed(change: Change): void {
     if (change.isByOperator) this.unmatched.push(change);
     else this.isLastWriter = false;
@@ -48,12 +57,14 @@ export class OperatorWrites {
     const existing = target.name === '' ? undefined : objects.all.find((one) => isAbout(target, one));
     const write = requestText(target, existing);
     const occurrence = this.observed.filter((one) => one.target === write).length;
+    this.onAttempt?.(write);
     let isNoOp = false;
     const observe = (change: Change): void => {
       const { key, effect } = change;
       const isConditional =
         target.verb === 'update' || (target.verb === 'patch' && Buffer.from(request.body).includes('resourceVersion'));
       this.observed.push({ target: write, occurrence, key, effect, isConditional, followsOwnWrite });
+      this.invalid = this.invalid.filter((one) => one.key !== key);
       this.isLastWriter = objects.revision === Number(change.object.metadata.resourceVersion);
       record.note('controller', changeText(write, change));
       for (const fault of restartsOnOldState)
@@ -64,7 +75,7 @@ export class OperatorWrites {
       read: () => existing?.object,
       patch: async (body) => existing && this.patch(existing, body),
       send: async () => {
-        const response = await proceed();
+        const response = await proceed().catch((error: unknown) => this.refused(existing?.key ?? write, error));
         await objects.catchUp();
         const change = this.takeChange(target);
         if (change) observe(change);
@@ -74,6 +85,12 @@ export class OperatorWrites {
       kill: () => this.die(),
       loseResponse: () => lostResponse,
     });
+  }
+
+  private refused(key: string, error: unknown): never {
+    if (error instanceof ApiError && [400, 422].includes(error.status.code ?? 0))
+      this.invalid.push({ key, message: error.message, isOfImmutable: immutability.test(error.message) });
+    throw error;
   }
 
   private takeChange(target: Target): Change | undefined {

@@ -40,6 +40,10 @@ export interface Expectation {
   readonly doubt?: 'stuck' | 'idle' | undefined;
   /** See `StepTiming`. */
   readonly recurring: readonly string[];
+  /** The keys of what the operator creates. */
+  readonly created: readonly string[];
+  /** The ids of the errors that it logs to the end. */
+  readonly errors: readonly string[];
   /** The highest of the calm runs. */
   readonly counts: ReadonlyMap<string, number>;
 }
@@ -53,6 +57,16 @@ export function expectationsOf(runs: readonly (readonly ObservedStep[])[]): Expe
     const steps = runs.flatMap((run) => run[index] ?? []);
     const recurring = [...new Set(steps.flatMap(({ ending }) => ending.timing?.recurring ?? []))];
     const ascending = steps.flatMap(({ counts }) => [...counts]).sort(([, a], [, b]) => a - b);
-    return { baseline: baselineOf(steps.map(({ state }) => state)), counts: new Map(ascending), recurring };
+    const created = steps.flatMap(({ writes }) =>
+      writes.flatMap(({ effect, key }) => (effect === 'creates' ? key : [])),
+    );
+    const errors = steps.flatMap(({ ending }) => ending.errors.map(({ id }) => id));
+    return {
+      created: [...new Set(created)],
+      errors: [...new Set(errors)],
+      baseline: baselineOf(steps.map(({ state }) => state)),
+      counts: new Map(ascending),
+      recurring,
+    };
   });
 }

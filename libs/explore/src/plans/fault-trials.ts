@@ -12,6 +12,8 @@ export interface FaultTrial extends TrialPlan {
   readonly fault: Fault;
   /** It would end as a calm run does, or as another trial. */
   readonly isPruned: boolean;
+  /** It is not at a write that repeats an earlier one, and its fault is quick. */
+  readonly isCore: boolean;
   /** Its fault is a deletion, or strikes at one. */
   readonly isAtDeletion: boolean;
 }
@@ -25,6 +27,7 @@ interface Candidate {
   readonly from?: number;
   readonly to?: number;
   readonly isPruned?: boolean;
+  readonly isCore?: boolean;
 }
 
 const mixRates = { 'kill-after-write': 0.15, 'lost-response': 0.2, error: 0.15, conflict: 0.25, 'stale-cache': 0.4 };
@@ -32,9 +35,9 @@ const mixCount = 3;
 
 /** Each fault at each place where a calm run has shown a chance for it; of each kind the most promising first. */
 export function faultTrials(steps: readonly Step[], calm: readonly ObservedStep[]): FaultTrial[] {
-  const candidates = [...atWrites(calm), ...atSteps(steps, calm), ...atRest(calm)];
+  const candidates = [...atWrites(steps, calm), ...atSteps(steps, calm), ...atRest(calm)];
   return candidates.map(
-    ({ fault, step, effect, target = '', occurrence = 0, from = step, to = step, isPruned = false }) => {
+    ({ fault, step, effect, target = '', occurrence = 0, from = step, to = step, isPruned = false, isCore = true }) => {
       const place = [target, occurrence > 0 && `#${occurrence + 1}`, `in "${steps[step]?.name}"`]
         .filter(Boolean)
         .join(' ');
@@ -44,6 +47,7 @@ export function faultTrials(steps: readonly Step[], calm: readonly ObservedStep[
         to,
         chances: [{ fault, step, target, occurrence }],
         fault,
+        isCore,
         isAtDeletion: effect === 'deletes' || fault === 'delete-owned' || steps[step]?.action === 'delete',
         isPruned: isPruned || (from === to && isRerun(steps, calm, step)),
       };
@@ -59,7 +63,13 @@ export function staleRecreations(trials: readonly FaultTrial[], calm: readonly O
       (calm[trial.from]?.watched ?? []).toSorted().map((target): FaultTrial => {
         const fault = 'stale-cache' as const;
         const lags = [trial.from, trial.to].map((step) => ({ fault, step, target, occurrence: 0 }));
-        return { ...trial, fault, name: `${fault} ${target} and ${trial.name}`, chances: [...lags, ...trial.chances] };
+        return {
+          ...trial,
+          fault,
+          isCore: false,
+          name: `${fault} ${target} and ${trial.name}`,
+          chances: [...lags, ...trial.chances],
+        };
       }),
     );
 }
@@ -86,8 +96,16 @@ export function mixTrials(trials: readonly FaultTrial[], stepCount: number, seed
   }).filter(({ chances }) => chances.length > 1);
 }
 
-function* atWrites(calm: readonly ObservedStep[]): Iterable<Candidate> {
-  const writes = calm.flatMap(({ writes }, step) => writes.map((write) => ({ ...write, step })));
+function* atWrites(steps: readonly Step[], calm: readonly ObservedStep[]): Iterable<Candidate> {
+  const seen = new Set<string>();
+  const writes = calm.flatMap(({ writes }, step) =>
+    writes.map((write) => {
+      const id = [steps[step]?.action, write.target, write.key, updatedBy(steps, step)].join('\n');
+      const isCore = !seen.has(id);
+      seen.add(id);
+      return { ...write, step, isCore };
+    }),
+  );
   const rank = ({ effect, target, occurrence, step }: ObservedWrite & { step: number }) => {
     const isRepeat = writes.some((other) => other.step < step && other.target === target);
     return effect === 'deletes' ? 0 : 1 + occurrence + (isRepeat ? 2 : 0) + (target.includes('/status ') ? 1 : 0);
@@ -103,12 +121,23 @@ function* atWrites(calm: readonly ObservedStep[]): Iterable<Candidate> {
   }
 }
 
+/** Whether the step applies a new version of an object that an earlier one has applied. */
+function updatedBy(steps: readonly Step[], step: number): boolean {
+  const earlier = steps.slice(0, step).flatMap(({ objects }) => objects);
+  return (steps[step] as Step).objects.some((object) => {
+    const first = earlier.find((one) => manifestId(one) === manifestId(object));
+    return first !== undefined && !isDeepStrictEqual(first, object);
+  });
+}
+
 function* atSteps(steps: readonly Step[], calm: readonly ObservedStep[]): Iterable<Candidate> {
   const resources = new Set(calm.flatMap(({ watched }) => watched));
   for (const [step, { action, objects }] of steps.entries()) {
     const { watched = [], writes = [] } = calm[step] ?? {};
-    for (const target of resources)
-      yield { fault: 'stale-cache', step, target, isPruned: !watched.includes(target) || writes.length === 0 };
+    for (const target of resources) {
+      const isCore = writes.some((write) => write.target.split(/[ /]/)[1] === target);
+      yield { fault: 'stale-cache', step, target, isCore, isPruned: !watched.includes(target) || writes.length === 0 };
+    }
     yield { fault: 'downtime', step };
     // A trial from a snapshot would begin with a restart anyway.
     yield { fault: 'restart', step, from: 0, to: Math.min(step + 1, steps.length - 1) };
@@ -134,7 +163,7 @@ function* atRest(calm: readonly ObservedStep[]): Iterable<Candidate> {
       if (object.kind === 'Pod') {
         if (calm[step]?.state.get(target)?.some((fields) => fields.get('status.phase') !== 'Running')) continue;
         yield { fault: 'lost-pod', step, target };
-        if (!hasLostNode) yield { fault: 'lost-node', step, target };
+        if (!hasLostNode) yield { fault: 'lost-node', step, target, isCore: false };
         hasLostNode = true;
       } else if (isOwned) {
         // Nobody expects a finished batch workload to repair what it has used.

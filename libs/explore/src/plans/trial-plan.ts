@@ -1,6 +1,8 @@
 import type { FaultId } from '@orrery/chaos';
 import { type Chance, sharedFaultTexts } from '@orrery/testing/trials';
-import type { ManifestObject } from '../scenario/scenario.ts';
+import type { ManifestObject, Step } from '../scenario/scenario.ts';
+import type { FieldEdits } from '../updates/field-trials.ts';
+import type { Screening } from '../updates/screening.ts';
 
 const shared = sharedFaultTexts('operator');
 
@@ -29,15 +31,23 @@ export const faultTexts = {
 export const restartsOnOldState = ['stale-restart', 'stale-owner'] as const;
 
 export type Fault = FaultId<'explore'>;
-export type TrialKind = Fault | 'field' | 'mix';
-export const trialKinds = [...Object.keys(faultTexts), 'field', 'mix'] as readonly TrialKind[];
+export type TrialKind = Fault | 'field' | 'mix' | 'situation';
+export const trialKinds = [...Object.keys(faultTexts), 'field', 'mix', 'situation'] as readonly TrialKind[];
 
-/** Changes of one field, one after another, and then back to what it was. */
-export interface FieldEdits {
-  readonly object: ManifestObject;
-  /** `spec.ports[0].name`. */
-  readonly field: string;
-  readonly edits: readonly { readonly text: string; readonly spec: unknown }[];
+/** What each of them adds to a timeline, and to the identity of a finding. */
+export const situationTexts = {
+  resync: 'a resync',
+  addition: "another controller's addition",
+  'other-name': 'a second instance',
+  'other-namespace': 'a second instance in another namespace',
+};
+
+export type Situation = keyof typeof situationTexts;
+
+/** Steps that replace those of the scenario after the index `after`: an update, and if possible the way back. */
+export interface GeneratedUpdate {
+  readonly after: number;
+  readonly steps: readonly Step[];
 }
 
 /** One trial, as JSON. */
@@ -47,6 +57,20 @@ export interface TrialPlan {
   readonly from: number;
   readonly to: number;
   readonly chances: readonly Chance<Fault>[];
-  /** After the last step. */
+  readonly update?: GeneratedUpdate | undefined;
+  /** A run of the baseline, which is only observed. */
+  readonly isCalm?: boolean;
+  /** At most one of these three follows the last step. */
   readonly field?: FieldEdits;
+  readonly screening?: Screening;
+  readonly situation?: { readonly kind: Situation; readonly object: ManifestObject };
+}
+
+export function stepsWith(steps: readonly Step[], update: GeneratedUpdate | undefined): readonly Step[] {
+  return update ? [...steps.slice(0, update.after + 1), ...update.steps] : steps;
+}
+
+/** Its only fault strikes an object when its only step is done. */
+export function isAtRest({ from, to, chances: [only, another] }: TrialPlan): boolean {
+  return from === to && !another && ['delete-owned', 'edit-owned', 'lost-pod'].includes(only?.fault ?? '');
 }

@@ -1,5 +1,5 @@
 import type { Clock, Milliseconds } from '@orrery/runtime';
-import { type Chance, exactly, type FaultPlan, type Finding, type StoryLine } from '@orrery/testing/trials';
+import { type Chance, calm, exactly, type FaultPlan, type Finding, type StoryLine } from '@orrery/testing/trials';
 import type { Difference } from '../state/comparison.ts';
 import { type Fault, faultTexts, restartsOnOldState, type TrialPlan } from './trial-plan.ts';
 
@@ -8,31 +8,57 @@ export interface TrialFinding extends Finding {
   readonly differences?: readonly Difference[] | undefined;
   /** It is a request that RBAC has denied. */
   readonly isDenial?: boolean;
+  /** It fails only a strict run. */
+  readonly needsStrict?: boolean;
+  /** A longer wait might end it. */
+  readonly mayBeSlowness?: boolean;
 }
 
 /** What happens in one trial: the faults that strike, the timeline, and the findings. */
 export class TrialRecord {
-  readonly struck: Chance<Fault>[] = [];
-  readonly lines: StoryLine[] = [];
+  struck: Chance<Fault>[] = [];
+  lines: StoryLine[] = [];
   /** The first one, which ends the trial. */
   finding: TrialFinding | undefined;
-  /** By headline. The trial goes on after them. */
-  readonly denials = new Map<string, TrialFinding>();
+  /** By headline: RBAC denials and slow loops, after which the trial goes on. */
+  readonly remarks = new Map<string, TrialFinding>();
   /** The fields that have differed from the baseline before any fault, as `KEY PATH`. */
-  readonly noise: string[] = [];
+  noise: string[] = [];
   /** A comparison was left out, because the operator looks stuck or idle. */
   isUnjudged = false;
-  step: number;
-  private readonly plan: FaultPlan;
-  private readonly begunAt: Milliseconds;
+  /** Cluster or operator are in a state that no later trial should begin in. */
+  isSpoiled = false;
+  step = -1;
+  private plan: FaultPlan = calm;
+  private begunAt: Milliseconds = 0;
+  private known: readonly string[] = [];
 
   constructor(
-    { name, from, chances }: TrialPlan,
+    plan: TrialPlan,
     private readonly clock: Clock,
+    known: readonly string[] = [],
   ) {
+    this.begin(plan, known);
+  }
+
+  get hasNewDenial(): boolean {
+    return [...this.remarks.values()].some(({ isDenial }) => isDenial);
+  }
+
+  /** Forgets the last trial. `known` are the headlines of the baseline's remarks, which every trial would have. */
+  begin({ name, from, chances }: TrialPlan, known: readonly string[]): void {
+    [this.struck, this.lines, this.noise] = [[], [], []];
+    this.finding = undefined;
+    this.remarks.clear();
+    this.isUnjudged = false;
+    this.known = known;
     this.plan = exactly(name, chances);
     this.step = from - 1;
-    this.begunAt = clock.monotonic();
+    this.begunAt = this.clock.monotonic();
+  }
+
+  remark(finding: TrialFinding): void {
+    if (!this.known.includes(finding.headline)) this.remarks.set(finding.headline, finding);
   }
 
   /** Does the plan have this fault here? Each strikes once. */

@@ -2,7 +2,7 @@ import { faultName } from '@orrery/chaos';
 import { plain } from '@orrery/runtime';
 import type { SavedFinding } from '../findings/saved-finding.ts';
 import type { TrialKind } from '../plans/trial-plan.ts';
-import type { ExploreReport } from './report.ts';
+import type { CorePlan, ExploreReport } from './report.ts';
 
 export function summaryOf(report: ExploreReport): string {
   const { findings, trials, planned } = report;
@@ -24,11 +24,23 @@ export function closingLinesOf(report: ExploreReport, isWhole: boolean): string[
   const isComplete = isWhole && notTried === '' && report.verdict === 'passed';
   const unseen = isComplete ? 'Accepted but not seen, so probably fixed' : 'Accepted but not seen in this partial run';
   return [
+    ...(report.core ? [coreText(report.core, isWhole)] : []),
     ...report.accepted.map(({ title }) => `Accepted: ${title}`),
     ...report.acceptedNotSeen.map((line) => `${unseen}: ${line}`),
     ...findingLinesOf(report),
     ...(notTried ? [`Not tried: ${notTried}`] : []),
   ].map((line) => plain(line));
+}
+
+function coreText({ planned, skipped, gaps, updates }: CorePlan, isWhole: boolean): string {
+  const subject = isWhole ? 'The core plan' : 'The selected part of the core plan';
+  if (gaps.length > 0) return `${subject} was NOT completed: ${gaps.join('; ')}.`;
+  const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+  const generated = Object.entries(updates).map(
+    ([kind, { length }]) => `an update of ${counted(length, 'field')} of ${kind}`,
+  );
+  const trials = `${counted(planned, 'trial')}${skipped > 0 ? ` (${skipped} skipped)` : ''}`;
+  return `${subject} was completed: ${trials}, with ${generated.join(' and ') || 'no generated update'}.`;
 }
 
 export function findingLinesOf({ findings, unconfirmed }: ExploreReport): string[] {

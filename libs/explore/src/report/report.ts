@@ -7,10 +7,27 @@ export interface TrialResult {
   /** `skipped`: its fault was not reached, or its values were rejected. `unjudged`: the operator or its baseline was stuck. `unconfirmed`, `accepted`: its finding is. */
   readonly status: 'passed' | 'failed' | 'skipped' | 'unjudged' | 'unconfirmed' | 'accepted';
   readonly headlines: readonly string[];
+  /** It ran on the cluster and operator of an earlier trial. */
+  readonly isReused?: boolean;
+}
+
+/** The trials that a pass should rest on, as far as the flags select them. */
+export interface CorePlan {
+  readonly planned: number;
+  /** Those whose fault did not strike, or whose values were rejected. */
+  readonly skipped: number;
+  /** What is missing; empty if it was completed. */
+  readonly gaps: readonly string[];
+  /** By the kind of each sample, the fields of its generated update. */
+  readonly updates: Readonly<Record<string, readonly string[]>>;
+  /** From the start of the exploration until its last trial has ended. */
+  readonly seconds: number | undefined;
 }
 
 export interface ExploreReport {
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
+  /** Left out for a replay. */
+  readonly core?: CorePlan | undefined;
   /** Why a lack of findings would not be a pass. */
   readonly inconclusive: readonly string[];
   /** Confirmed, and not accepted. */

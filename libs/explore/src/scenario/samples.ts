@@ -69,3 +69,9 @@ function missingFields(sample: Sample, crds: readonly ManifestDocument[]): strin
 function versionOf(sample: Sample, crds: readonly ManifestDocument[]) {
   return crdOf(sample, crds)?.spec.versions?.find(({ name }) => name === parseApiVersion(sample.apiVersion)?.version);
 }
+
+/** The API server ignores the namespace in the manifest of a cluster-scoped object. */
+export function isManifestOf(manifest: ManifestObject, stored: ManifestObject): boolean {
+  if (stored.metadata.namespace) return manifestId(manifest) === manifestId(stored);
+  return manifest.kind === stored.kind && manifest.metadata.name === stored.metadata.name;
+}

@@ -1,98 +1,160 @@
+import { isDeepStrictEqual } from 'node:util';
 import { storyText } from '@orrery/testing/trials';
-import { baselineText } from '../baseline/baseline-text.ts';
-import { diagnose } from '../baseline/diagnosis.ts';
-import { checkLoopbackUse } from '../baseline/host-needed.ts';
+import { type Diagnosis, diagnose } from '../baseline/diagnosis.ts';
+import { Noise } from '../baseline/noise.ts';
 import { pendingPods } from '../baseline/pending-pods.ts';
-import { unusedOperands } from '../baseline/unused-operands.ts';
-import { type Expectation, expectationsOf } from '../plans/calm-runs.ts';
-import { planTrials } from '../plans/plan-trials.ts';
-import type { TrialKind, TrialPlan } from '../plans/trial-plan.ts';
+import { type Expectation, expectationsOf, type ObservedStep } from '../plans/calm-runs.ts';
+import type { GeneratedUpdate, TrialPlan } from '../plans/trial-plan.ts';
 import { ExploreError, type Scenario } from '../scenario/scenario.ts';
-import type { TrialOutcome } from '../trial/trial-order.ts';
+import { type Baseline, baselineOf } from '../state/comparison.ts';
+import type { TrialOrder, TrialOutcome } from '../trial/trial-order.ts';
 
-export interface BaselineOptions {
-  readonly scenario: Scenario;
-  readonly kinds: readonly TrialKind[];
-  /** Instead of the planned trials. */
-  readonly replay: TrialPlan | undefined;
-  readonly seed: number;
-  /** The user has not asked for the operator's pod, so the caller tries the host after a `HostNeededError`. */
-  readonly mayUseHost: boolean;
-  onNote(text: string): void;
+export interface Run {
+  readonly plan: TrialPlan;
+  readonly outcome: TrialOutcome;
 }
 
-/** What the search does for the baseline. */
-export interface BaselineRunner {
-  /** How many trials can run at once now. */
-  jobs(): number;
-  /** Runs a trial, and confirms and reports its findings. Rejects when the search ends. */
-  attempt(plan: TrialPlan): Promise<TrialOutcome>;
-  hasFindings(): boolean;
-}
-
-export interface Baseline {
-  /** Of the cluster after each step. */
-  readonly snapshots: readonly Uint8Array[];
-  readonly expectations: Expectation[];
-  /** In the order in which to try them. */
-  readonly plans: readonly TrialPlan[];
-  readonly prunedCount: number;
-  /** Why the baseline looks stuck or idle, one line each. With any, the run is inconclusive. */
-  readonly warnings: readonly string[];
+/** What the search does for a course. Its promises reject when the search ends. */
+export interface CourseRunner {
+  /** Of the cluster before the first step. */
+  readonly snapshot: Uint8Array;
+  isParallel(): boolean;
+  run(order: Omit<TrialOrder, 'seed'>): Promise<TrialOutcome>;
+  /** Reports the runs, and confirms their findings. */
+  enter(...runs: Run[]): Promise<void>;
+  knownHeadlines(): readonly string[];
+  note(text: string): void;
 }
 
 export const baselineRunCount = 3;
 
-/** Runs the steps without faults, and plans trials from that. Undefined if findings show that the operator fails even so. */
-export async function learnBaseline(options: BaselineOptions, runner: BaselineRunner): Promise<Baseline | undefined> {
-  const { scenario, kinds, seed, replay, onNote } = options;
-  const to = replay?.to ?? scenario.steps.length - 1;
-  const attemptCalm = (number: number) => runner.attempt({ name: `calm ${number}`, from: 0, to, chances: [] });
-  const numbers = Array.from({ length: baselineRunCount }, (_, index) => index + 1);
-  const outcomes: TrialOutcome[] = [];
-  const failed = () => outcomes.find(({ observed }) => observed.length <= to);
-  const isDenied = () => runner.hasFindings() && !outcomes[0]?.observed.some(({ writes }) => writes.length > 0);
-  while (numbers.length > 0 && !failed() && !isDenied())
-    outcomes.push(...(await Promise.all(numbers.splice(0, runner.jobs()).map(attemptCalm))));
-  if (failed()) {
-    if (runner.hasFindings()) return undefined;
-    const { headline, detail } = failed()?.findings.at(-1) ?? {};
-    throw new ExploreError(
-      storyText(
-        `a baseline run has failed, but not each time: ${headline}`,
-        failed()?.lines ?? [],
-        detail,
-        'An operator that is only slow needs a longer --requeue-wait or --timeout.',
-      ),
-    );
+/** These depend on a race, which a rerun on a fresh cluster might not repeat, or on how long the operator has run. */
+const faultsForFreshClusters = ['stale-cache', 'recreate', 'restart', 'lost-node'];
+
+/** A list of steps with its baseline: the user's, or those of a generated update. Trials may begin after its first calm run. */
+export class Course {
+  diagnosis: Diagnosis = { doubts: [], warnings: [], cures: [] };
+  pending: readonly string[] = [];
+  private readonly noise: Noise;
+  private readonly runs: Run[] = [];
+  private readonly started: Promise<void>[] = [];
+  private enteredCount = 0;
+  private completion: Promise<boolean> | undefined;
+  private expectations: Expectation[] | undefined;
+  private initial: Baseline | undefined;
+
+  /** `known` are the headlines that every trial would have. */
+  constructor(
+    readonly scenario: Scenario,
+    readonly update: GeneratedUpdate | undefined,
+    private readonly runner: CourseRunner,
+    public known: readonly string[] = [],
+  ) {
+    this.noise = new Noise(runner.note);
   }
-  const calm = outcomes[0]?.observed ?? [];
-  const writeCount = calm.flatMap(({ writes }) => writes).length;
-  if (isDenied()) return undefined;
-  const runs = outcomes.map(({ observed }) => observed);
-  const diagnosis = diagnose(scenario, runs);
-  const pending = pendingPods(scenario, runs);
-  for (const warning of [...pending, ...(await unusedOperands(scenario, calm))]) onNote(`WARNING: ${warning}`);
-  const text = baselineText(scenario.steps, calm, diagnosis);
-  if (options.mayUseHost) checkLoopbackUse(text);
-  if (calm.length > 0) onNote(text);
-  if (writeCount === 0 && replay === undefined) {
-    throw new ExploreError(
-      'the operator has changed nothing in any step: does it watch the kind and the namespace of these objects?',
-    );
+
+  /** The first calm run. */
+  get calm(): readonly ObservedStep[] {
+    return this.runs[0]?.outcome.observed ?? [];
   }
-  const { plans, prunedCount } = replay ? { plans: [replay], prunedCount: 0 } : planTrials(scenario, calm, kinds, seed);
-  if (!replay && kinds.includes('field') && !plans.some(({ field }) => field))
-    onNote('There are no field trials: no sample has a CRD that declares fields under spec.');
-  const watched = [...new Set(calm.flatMap((step) => step.watched))].sort().join(', ') || 'nothing';
-  if (calm.some(({ ending }) => ending.timing?.followsClock))
-    onNote("The operator follows the cluster's clock, so its waits are skipped.");
-  onNote(`The operator makes ${writeCount} writes in ${calm.length} steps, and watches ${watched}.`);
-  return {
-    snapshots: calm.map(({ snapshot }) => snapshot),
-    expectations: expectationsOf(runs).map((expectation, step) => ({ ...expectation, doubt: diagnosis.doubts[step] })),
-    plans,
-    prunedCount,
-    warnings: [...diagnosis.warnings, ...pending],
-  };
+
+  /** Resolves when trials can begin; false if findings show that the operator fails without any fault. Throws `ExploreError`. */
+  async begin(): Promise<boolean> {
+    await Promise.race(this.start(this.runner.isParallel() ? baselineRunCount : 1));
+    const { findings = [] } = this.runs[0]?.outcome ?? {};
+    if (findings.some(({ isDenial }) => isDenial) && !this.calm.some(({ writes }) => writes.length > 0)) {
+      await this.enter();
+      return false;
+    }
+    this.learn();
+    if (findings.length + this.diagnosis.warnings.length + this.pending.length > 0) return this.complete();
+    await this.enter();
+    return true;
+  }
+
+  /** As `begin`, with all calm runs. */
+  complete(): Promise<boolean> {
+    this.completion ??= this.runAll();
+    return this.completion;
+  }
+
+  /** `isFirstTry`: it need not have a fresh cluster. */
+  async run(plan: TrialPlan, waitFactor = 1, isFirstTry = false): Promise<TrialOutcome> {
+    // They compare a trial with itself, and need to know what is random.
+    if (plan.screening || plan.situation || plan.field) await this.complete();
+    return this.noise.run(plan, async (one, masked) => {
+      const once = () => this.runOnce(one, masked, one === plan ? waitFactor : 1, one === plan && isFirstTry);
+      const { expectations } = this;
+      const outcome = await once();
+      if (one.isCalm || outcome.findings.length + outcome.noise.length === 0) return outcome;
+      await this.complete();
+      return isDeepStrictEqual(expectations, this.expectations) ? outcome : once();
+    });
+  }
+
+  private start(count: number): Promise<void>[] {
+    const { started, update, scenario } = this;
+    while (started.length < count) {
+      const name = `calm ${started.length + 1}${update ? ` of "${update.steps[0]?.name}"` : ''}`;
+      const plan = { name, from: 0, to: scenario.steps.length - 1, chances: [], update, isCalm: true };
+      started.push(this.run(plan).then((outcome) => void this.runs.push({ plan, outcome })));
+    }
+    return started;
+  }
+
+  private async runAll(): Promise<boolean> {
+    // A finding is saved even if the search ends before the other runs do.
+    await Promise.all(this.start(baselineRunCount)).finally(() => this.enter());
+    const seen = this.runs.flatMap(({ outcome }) => outcome.findings.map(({ headline }) => headline));
+    const confirmed = this.runner.knownHeadlines().filter((headline) => seen.includes(headline));
+    const failed = this.runs.find((run) => !this.isWhole(run))?.outcome;
+    if (failed && confirmed.length === 0) {
+      const { headline, detail } = failed.findings.at(-1) ?? {};
+      const advice = 'An operator that is only slow needs a longer --requeue-wait or --timeout.';
+      throw new ExploreError(
+        storyText(`a baseline run has failed, but not each time: ${headline}`, failed.lines, detail, advice),
+      );
+    }
+    this.known = [...this.known, ...confirmed];
+    this.learn();
+    return !failed;
+  }
+
+  private enter(): Promise<void> {
+    const added = this.runs.slice(this.enteredCount);
+    this.enteredCount = this.runs.length;
+    return this.runner.enter(...added);
+  }
+
+  private isWhole({ outcome }: Run): boolean {
+    return outcome.observed.length === this.scenario.steps.length;
+  }
+
+  private learn(): void {
+    const outcomes = this.runs.filter((run) => this.isWhole(run)).map(({ outcome }) => outcome);
+    const runs = outcomes.map(({ observed }) => observed);
+    this.diagnosis = diagnose(this.scenario, runs);
+    this.pending = pendingPods(this.scenario, runs);
+    this.expectations = expectationsOf(runs).map((one, step) => ({ ...one, doubt: this.diagnosis.doubts[step] }));
+    this.initial = baselineOf(outcomes.flatMap(({ initial }) => initial ?? []));
+  }
+
+  private runOnce(plan: TrialPlan, masked: readonly string[], waitFactor: number, isFirstTry: boolean) {
+    const { scenario, runner, initial, known } = this;
+    const timing = { ...scenario.timing, requeueWait: scenario.timing.requeueWait * waitFactor };
+    const hasOperands = scenario.operands.length > 0;
+    const from = hasOperands ? 0 : plan.from;
+    const has = (faults: readonly string[]) => plan.chances.some(({ fault }) => faults.includes(fault));
+    const isPlain = !plan.isCalm && !hasOperands && !this.diagnosis.doubts.includes('stuck');
+    return runner.run({
+      scenario: { ...scenario, timing, ignore: [...scenario.ignore, ...masked], installation: [] },
+      plan: { ...plan, from },
+      snapshot: this.calm[from - 1]?.snapshot ?? runner.snapshot,
+      expectations: plan.isCalm ? undefined : this.expectations,
+      initial,
+      known,
+      mayReuse: isPlain && isFirstTry && plan.chances.length <= 1 && !has(faultsForFreshClusters),
+      mayKeep: isPlain && !has(['lost-node']),
+    });
+  }
 }

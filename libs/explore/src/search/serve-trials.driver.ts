@@ -19,10 +19,15 @@ export async function serveTrials(directory: string): Promise<void> {
   for (const event of ['disconnect', 'SIGTERM', 'SIGINT', 'SIGHUP']) process.on(event, exit);
   const respond = (response: WorkerResponse) => send(response, (error: Error | null) => error && exit());
   const { install } = await import('../trial/install.ts');
-  const { runTrial } = await import('../trial/trial-cluster.ts');
+  const { TrialCluster } = await import('../trial/trial-cluster.ts');
+  let wasWaiting = false;
+  const cluster = new TrialCluster(homeIn(directory), (isWaiting) => {
+    if (isWaiting !== wasWaiting) respond({ isWaiting });
+    wasWaiting = isWaiting;
+  });
   const runRecorded = async (order: TrialOrder): Promise<TrialOutcome> => {
     const recording = join(directory, 'trial.orrery');
-    const outcome = await runTrial({ ...order, recording }, homeIn(directory));
+    const outcome = await cluster.run({ ...order, recording });
     return outcome.findings.length > 0 ? { ...outcome, recording: readFileSync(recording) } : outcome;
   };
   process.on('message', async (request: WorkerRequest) => {

@@ -7,8 +7,9 @@ export interface Shard {
   readonly count: number;
 }
 
-export function kindOfPlan({ name, field, chances: [first] }: TrialPlan): TrialKind {
-  if (field) return 'field';
+export function kindOfPlan({ name, field, screening, situation, chances: [first] }: TrialPlan): TrialKind {
+  if (situation) return 'situation';
+  if (field || screening) return 'field';
   return first && !name.startsWith('mix ') ? first.fault : 'mix';
 }
 
@@ -17,9 +18,11 @@ export function kindOfPlan({ name, field, chances: [first] }: TrialPlan): TrialK
  * step, and fields and mixes by their names.
  */
 export function isInShard(plan: TrialPlan, { index, count }: Shard): boolean {
+  // Each shard needs what the screenings find.
+  if (plan.screening) return true;
   const kind = kindOfPlan(plan);
   const number =
-    kind === 'field' || kind === 'mix'
+    kind === 'field' || kind === 'mix' || kind === 'situation'
       ? Math.floor(new SeededRandom(plan.name).next() * count)
       : trialKinds.indexOf(kind) + (plan.chances[0]?.step ?? 0);
   return number % count === index - 1;

@@ -14,6 +14,7 @@ const gracePeriodMs = 300;
 
 /** A process that runs one trial at a time. */
 export class TrialWorker {
+  onWait: ((isWaiting: boolean) => void) | undefined;
   private readonly exited: Promise<void>;
   private readonly ready: Promise<WorkerResponse>;
   private response = Promise.withResolvers<WorkerResponse>();
@@ -38,7 +39,9 @@ export class TrialWorker {
     directory: string,
   ) {
     this.ready = this.response.promise;
-    child.on('message', (response: WorkerResponse) => this.response.resolve(response));
+    child.on('message', (response: WorkerResponse) =>
+      response.isWaiting === undefined ? this.response.resolve(response) : this.onWait?.(response.isWaiting),
+    );
     this.exited = once(child, 'exit').then(() => {
       cleanUpWorker(directory);
       this.fail();

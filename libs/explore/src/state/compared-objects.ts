@@ -17,6 +17,8 @@ const housekeeping = new Set([
   'storage.k8s.io/csistoragecapacities',
 ]);
 const ownedByCluster = ['ReplicaSet apps/v1 Deployment', 'EndpointSlice v1 Service', 'Job batch/v1 CronJob'];
+/** An add-on creates them when they are first needed, and keeps them. */
+const onFirstUse = ['IngressClass orrery', 'GatewayClass orrery'];
 const perCluster = ['kube-root-ca.crt', 'extension-apiserver-authentication', 'kubernetes'];
 
 export function isHousekeeping({ group, resource }: { readonly group: string; readonly resource: string }): boolean {
@@ -39,6 +41,7 @@ export function isCompared(object: ApiObject): boolean {
   return !(
     isLeaderLock(object) ||
     isOfCronJob ||
+    onFirstUse.includes(`${object.kind} ${name}`) ||
     perCluster.includes(name) ||
     ownedByCluster.includes(`${object.kind} ${owner?.apiVersion} ${owner?.kind}`) ||
     'kubernetes.io/bootstrapping' in labels ||

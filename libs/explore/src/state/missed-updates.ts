@@ -27,13 +27,17 @@ export function missedUpdates({ before, created, updated }: UpdateStates, ignore
   const target = baselineOf(created);
   const original = baselineOf(before);
   const effects = new Set(differencesFrom(original, target.state).map(({ key, path }) => idOf(key, path)));
-  const isImmutable = ({ key, path }: Difference) =>
-    immutablePaths[kindOf(key)]?.test(path) || updated.get(key)?.some((fields) => fields.get('immutable') === 'true');
   return differencesFrom(target, updated, ignore).filter(
     (one) =>
       (effects.has(one.key) || effects.has(idOf(one.key, one.path))) &&
       followsSpec(one, target.state) &&
-      !isImmutable(one),
+      !isImmutable(one, updated),
+  );
+}
+
+export function isImmutable({ key, path }: Difference, state: State): boolean {
+  return !!(
+    immutablePaths[kindOf(key)]?.test(path) || state.get(key)?.some((fields) => fields.get('immutable') === 'true')
   );
 }
 

@@ -1,8 +1,9 @@
 import { ApiError, type ApiObject, Event, keyOf } from '@orrery/api/objects';
-import { manifestId } from '../scenario/scenario.ts';
+import { isManifestOf } from '../scenario/samples.ts';
 import { conditionsOf } from '../state/conditions.ts';
 import type { LiveObject } from '../state/live-objects.ts';
 import { loggedErrors } from '../state/logged-errors.ts';
+import { type Content, contentOf, manifestWith, patchBetween } from '../updates/sample-content.ts';
 import type { Rest } from './rest.ts';
 import { liveObjectOf } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
@@ -12,14 +13,21 @@ const refusal =
 
 /** The custom resource of a field trial, through its re-creations. Its methods return false if the API server or a webhook rejects them. */
 export class EditedSample {
-  readonly originalSpec: unknown;
+  readonly originalContent: Content;
+  /** The labels and annotations that were last set. */
+  private metadata: unknown;
 
   constructor(
     private readonly context: TrialContext,
     private readonly rest: Rest,
     readonly original: LiveObject,
   ) {
-    this.originalSpec = Reflect.get(original.object, 'spec') ?? {};
+    this.originalContent = contentOf(original.object, context.scenario.steps.slice(0, context.record.step + 1));
+    this.metadata = this.originalContent.metadata;
+  }
+
+  get content(): Content {
+    return { ...contentOf((this.live ?? this.original).object, []), metadata: this.metadata };
   }
 
   get live(): LiveObject | undefined {
@@ -33,31 +41,37 @@ export class EditedSample {
     );
   }
 
-  setSpec(text: string, value: unknown): Promise<boolean> {
+  async set(text: string, content: Content): Promise<boolean> {
     const { type, object } = this.original;
-    const operations = [{ op: 'add', path: '/spec', value }] as const;
-    return this.send(text, this.context.cluster.api.patch(type, keyOf(object), { type: 'json', operations }));
+    const body = patchBetween(this.content, content);
+    const isAccepted = await this.send(
+      text,
+      this.context.cluster.api.patch(type, keyOf(object), { type: 'merge', body }),
+    );
+    if (isAccepted) this.metadata = content.metadata;
+    return isAccepted;
   }
 
   /** Also false if it, or an object that it owns, does not go away. */
-  async recreate(text: string, spec: unknown): Promise<boolean> {
+  async recreate(text: string, content: Content): Promise<boolean> {
     const { type, object, key } = this.original;
     const { cluster, scenario } = this.context;
     if (!(await this.remove())) {
       this.context.record.isUnjudged = true;
       return false;
     }
-    // Without what the operator has added to the metadata.
-    const written = scenario.steps
-      .flatMap(({ objects }) => objects)
-      .find((one) => manifestId(one) === manifestId(object));
-    const metadata = { ...written?.metadata, name: object.metadata.name, namespace: object.metadata.namespace };
-    const body = { ...object, metadata, spec, status: undefined } as unknown as ApiObject;
+    const written = scenario.steps.flatMap(({ objects }) => objects).find((one) => isManifestOf(one, object));
+    const metadata = {
+      finalizers: (written as ApiObject | undefined)?.metadata.finalizers,
+      ...(content.metadata as object),
+    };
+    const body = manifestWith(object, { ...content, metadata }) as ApiObject;
+    this.metadata = content.metadata;
     return this.send(`create ${key} ${text}`, cluster.api.create(type, body));
   }
 
   /** How the operator objects to it: in its status, in Events, and in its log from `logPosition` on. */
-  async objections(logPosition: number): Promise<string[]> {
+  async objections(logPosition = Infinity): Promise<string[]> {
     const { cluster, operator } = this.context;
     const { object } = this.live ?? this.original;
     const { items } = await cluster.api.list(Event, { fieldSelector: `involvedObject.uid=${object.metadata.uid}` });

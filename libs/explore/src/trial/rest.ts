@@ -13,6 +13,8 @@ const pollInterval: Milliseconds = 20;
 const recheckInterval: Milliseconds = 200;
 /** The operator has seen the last change, so the cluster may go on. */
 const briefQuiet: Milliseconds = 40;
+/** Such a silence will probably last, so another trial may have the CPU. */
+const waitingAfter: Milliseconds = 500;
 const [skipMin, skipMax]: [Milliseconds, Milliseconds] = [2000, 10_000];
 /** What still changes after so many horizons of one wait may never stop. */
 const horizonsUntilRecurring = 4;
@@ -47,6 +49,11 @@ export class Rest {
   /** For the step that has just ended. */
   get timing(): StepTiming {
     return { recurring: [...this.changes.patterns], blocked: this.blocked, followsClock: this.time.skipsOperator };
+  }
+
+  /** Grows with each change that leads somewhere. */
+  get progress(): number {
+    return this.changes.version;
   }
 
   changed(change: Change): void {
@@ -84,6 +91,31 @@ export class Rest {
         if ((unchangedFor >= wait || !(await this.workUnderWay())) && isDone()) return;
         await this.quiet(Infinity, clock.monotonic() + recheckInterval);
       } else if ((await this.hasWaited(wait)) && this.changes.version === version) return;
+    }
+  }
+
+  /** As `until`, but without waiting in real time for any timer, and for a limited time. `isOver` ends it at once. */
+  async briefly(condition: () => boolean, isOver = () => false): Promise<void> {
+    const { clock, scenario, operator } = this.context;
+    if (this.time.hasOperands) return this.until(() => condition() || isOver());
+    const end = clock.monotonic() + scenario.timing.timeout / 3;
+    const isEnded = () => isOver() || clock.monotonic() >= end;
+    this.begin();
+    while (!isEnded()) {
+      await this.quiet(briefQuiet, end, isOver);
+      if (!condition() && !isEnded() && (await this.skipToChange())) continue;
+      const { version } = this.changes;
+      await this.quiet(scenario.timing.quietPeriod, end, isOver);
+      operator.rested();
+      if (this.changes.version === version || condition()) return;
+    }
+  }
+
+  /** In real time, whatever the operator does. */
+  async pollWhile(condition: () => boolean): Promise<void> {
+    while (condition()) {
+      await this.untilQuiet(0);
+      this.context.operator.rested();
     }
   }
 
@@ -136,9 +168,11 @@ export class Rest {
     const { clock, scenario, record, timers } = context;
     const { timeout } = scenario.timing;
     const from = clock.monotonic();
+    if (this.silence.duration >= waitingAfter) context.onWait(true);
     const work = await this.workUnderWay();
     const isBlocked = work !== undefined && this.blockedFor < timeout / 2;
     if (isBlocked || time.isClusterWaiting) {
+      if (!time.hasOperands) context.onWait(true);
       await this.excusing(timers.sleep(recheckInterval));
       if (isBlocked) this.blockedFor += clock.monotonic() - from;
       this.lastChange.at = clock.monotonic();
@@ -184,6 +218,7 @@ export class Rest {
   }
 
   private noteChange(): void {
+    this.context.onWait(false);
     this.lastChange = { at: this.context.clock.monotonic(), skippedBefore: this.time.skipped };
     this.silence.reset();
   }
@@ -202,7 +237,7 @@ export class Rest {
     return result;
   }
 
-  private async quiet(period: Milliseconds, end: Milliseconds = Infinity): Promise<void> {
+  private async quiet(period: Milliseconds, end: Milliseconds = Infinity, isOver = () => false): Promise<void> {
     const { operator, record, clock, timers, scenario } = this.context;
     const counts = () => ({ activity: operator.activity, writeCount: this.changes.writeCount });
     for (;;) {
@@ -219,7 +254,7 @@ export class Rest {
       }
       if (record.finding) throw new TrialOver();
       this.silence.add(before, { ...counts(), lastRequest, isBusy }, pollInterval);
-      if ((this.silence.duration >= period && !isBusy) || clock.monotonic() >= end) return;
+      if ((this.silence.duration >= period && !isBusy) || clock.monotonic() >= end || isOver()) return;
     }
   }
 }

@@ -1,11 +1,12 @@
 import { ApiError, keyOf, parseApiVersion } from '@orrery/api/objects';
 import { ManifestError } from '@orrery/testing';
+import { isManifestOf } from '../scenario/samples.ts';
 import { type ManifestObject, manifestId, type Step } from '../scenario/scenario.ts';
 import type { LiveObject, LiveObjects } from '../state/live-objects.ts';
 import type { TrialContext } from './trial-order.ts';
 
 export function liveObjectOf(objects: LiveObjects, manifest: ManifestObject): LiveObject | undefined {
-  return objects.all.find(({ object }) => manifestId(object) === manifestId(manifest));
+  return objects.all.find(({ object }) => isManifestOf(manifest, object));
 }
 
 /** Does what a step says, and returns why it could not. */

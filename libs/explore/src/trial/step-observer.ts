@@ -21,7 +21,7 @@ export async function observeStep(
   const snapshot = scenario.operands.length > 0 ? new Uint8Array() : await snapshotOf({ cluster, objects });
   const observed = {
     ending,
-    writes: operator.writes.observed,
+    writes: [...operator.writes.observed],
     counts: new Map([...counted].map(([id, same]) => [id, same.length])),
     watched: [...operator.caches.watched],
     state: objects.state,

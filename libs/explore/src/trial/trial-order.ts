@@ -6,7 +6,9 @@ import type { Expectation, ObservedStep } from '../plans/calm-runs.ts';
 import type { Fault, TrialPlan } from '../plans/trial-plan.ts';
 import type { TrialFinding, TrialRecord } from '../plans/trial-record.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { Baseline, State } from '../state/comparison.ts';
 import type { LiveObjects } from '../state/live-objects.ts';
+import type { ScreeningResult } from '../updates/screening.ts';
 
 export interface TrialOrder {
   readonly scenario: Scenario;
@@ -15,6 +17,14 @@ export interface TrialOrder {
   readonly snapshot: Uint8Array;
   /** By step. Without them this is a calm run, which is only observed. */
   readonly expectations?: readonly Expectation[] | undefined;
+  /** The state before the first step. */
+  readonly initial: Baseline | undefined;
+  /** The headlines of the baseline's findings, which every trial would have. */
+  readonly known: readonly string[];
+  /** It may begin on the cluster of an earlier trial. */
+  readonly mayReuse: boolean;
+  /** A later trial may begin on its cluster. */
+  readonly mayKeep: boolean;
   readonly seed: number;
   /** The file for the cluster's history, in case of a finding. */
   readonly recording?: string | undefined;
@@ -39,6 +49,12 @@ export interface TrialOutcome {
   readonly noise: TrialRecord['noise'];
   /** Of a calm run: the steps that it has completed. */
   readonly observed: readonly ObservedStep[];
+  /** Of a calm run: the state before them. */
+  readonly initial: State | undefined;
+  readonly screened: ScreeningResult | undefined;
+  /** It ran on the cluster of an earlier trial. */
+  readonly isReused: boolean;
+  readonly seconds: number;
 }
 
 /** A running trial. Clock and timers are real. */
@@ -47,4 +63,6 @@ export interface TrialContext extends TrialOrder, Pick<Host, 'clock' | 'timers'>
   readonly objects: LiveObjects;
   readonly operator: ExploredOperator;
   readonly record: TrialRecord;
+  /** Whether it now only waits for a timer. */
+  onWait(isWaiting: boolean): void;
 }

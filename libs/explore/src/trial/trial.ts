@@ -1,19 +1,25 @@
 import type { ObservedStep } from '../plans/calm-runs.ts';
 import { ExploreError, type Step } from '../scenario/scenario.ts';
+import type { State } from '../state/comparison.ts';
 import type { Change } from '../state/live-objects.ts';
+import type { ScreeningResult } from '../updates/screening.ts';
 import { clusterProblems } from './cluster-problems.ts';
 import { editField } from './edit-field.ts';
 import { FaultsAtRest } from './faults-at-rest.ts';
 import { Rest, TrialOver } from './rest.ts';
+import { screenSample } from './screen-sample.ts';
+import { trySituation } from './situations.ts';
 import { act, liveObjectOf } from './step-actions.ts';
 import { observeStep } from './step-observer.ts';
 import type { TrialContext, TrialOutcome } from './trial-order.ts';
 import { Verdict } from './verdict.ts';
+import { WriteLoops } from './write-loops.ts';
 
 /** Takes an operator through the steps of a plan, with its faults. */
 export class Trial {
   private readonly rest: Rest;
   private readonly verdict: Verdict;
+  private readonly loops: WriteLoops;
   private readonly observed: ObservedStep[] = [];
   /** Of this step. */
   private changes: Change[] = [];
@@ -21,40 +27,56 @@ export class Trial {
   constructor(private readonly context: TrialContext) {
     this.rest = new Rest(context);
     this.verdict = new Verdict(context);
+    this.loops = new WriteLoops(context, this.rest);
   }
 
-  /** Throws `ExploreError`. */
-  async run(): Promise<TrialOutcome> {
-    const { scenario, plan, record, objects, operator } = this.context;
+  /** `isReused`: the operator runs already, and is idle. Throws `ExploreError`. */
+  async run(isReused: boolean): Promise<Omit<TrialOutcome, 'seconds'>> {
+    const { context, rest, verdict } = this;
+    const { scenario, plan, record, objects, operator } = context;
     objects.onChange = (change) => {
       this.changes.push(change);
       operator.writes.changed(change);
-      this.rest.changed(change);
-      this.verdict.changed(change);
+      rest.changed(change);
+      verdict.changed(change);
+      if (plan.isCalm) this.loops.changed(change);
     };
     let isEdited = false;
+    let initial: State | undefined;
+    let screened: ScreeningResult | undefined;
     try {
-      await this.rest.until(() => true);
+      if (!isReused) await rest.until(() => true);
+      if (plan.isCalm) initial = objects.state;
       for (const step of scenario.steps.slice(plan.from, plan.to + 1)) await this.take(step);
-      if (plan.field) isEdited = await editField(this.context, this.rest, this.verdict, plan.field);
+      const parts = { context, rest, verdict };
+      if (plan.field) isEdited = await editField(parts, plan.field);
+      if (plan.situation) isEdited = await trySituation(parts, plan.situation);
+      if (plan.screening) screened = await screenSample(parts, plan.screening);
     } catch (error) {
       if (!(error instanceof TrialOver)) throw error;
+      if (plan.screening) record.isUnjudged = true;
     }
-    const { lines, step, denials, finding } = record;
+    return { ...(await this.outcome(isEdited || !!screened)), initial, screened, isReused };
+  }
+
+  private async outcome(isEdited: boolean) {
+    const { plan, record, operator, cluster } = this.context;
+    const { lines, step, remarks, finding, isUnjudged, noise } = record;
+    const { staleMark } = operator.writes;
     // Its object has not come back, so that restart has not happened.
-    const struck = record.struck.filter(({ fault }) => fault !== operator.writes.staleMark?.fault);
-    const findings = [...denials.values(), ...(finding ? [finding] : [])];
+    const struck = record.struck.filter(({ fault }) => fault !== staleMark?.fault);
+    const all = [...remarks.values(), ...(finding ? [finding] : [])];
+    record.isSpoiled ||= all.length > 0 || isUnjudged || staleMark !== undefined;
+    operator.caches.beginStep();
+    // A screening only names suspects, and an operator need not be allowed into a second namespace.
+    const isExcused = plan.screening || (plan.situation?.kind === 'other-namespace' && record.hasNewDenial);
+    const findings = isExcused ? [] : all;
     return {
-      findings,
+      ...{ findings, lines, struck, step, isUnjudged, noise },
       log: findings.length > 0 ? operator.log.text : '',
-      lines,
-      struck,
-      step,
-      isVoid: struck.length === 0 && !isEdited && !finding,
-      isUnjudged: record.isUnjudged,
-      noise: record.noise,
+      isVoid: struck.length === 0 && !isEdited && (!finding || !!isExcused),
       observed: this.observed,
-      problems: findings.length > 0 ? await clusterProblems(this.context.cluster) : undefined,
+      problems: findings.length > 0 ? await clusterProblems(cluster) : undefined,
     };
   }
 
@@ -64,7 +86,7 @@ export class Trial {
     if (record.finding) throw new TrialOver();
     record.step += 1;
     this.changes = [];
-    operator.writes.observed = [];
+    operator.writes.beginStep();
     operator.caches.beginStep();
     verdict.beginStep();
     const isDown = record.strikes('downtime');
@@ -80,13 +102,15 @@ export class Trial {
     await this.judge();
     if (context.expectations === undefined)
       this.observed.push(await observeStep(context, this.changes, { ...verdict.ending, timing: rest.timing }));
+    if (context.plan.isCalm) await this.loops.check();
     await new FaultsAtRest(context, rest, verdict, () => this.judge()).strike();
   }
 
   /** A step may need the operator's webhook, or its work on the last step. */
   private async act(step: Step): Promise<void> {
     const { record, operator, expectations } = this.context;
-    record.note('test', step.name);
+    const isGenerated = record.step > (this.context.plan.update?.after ?? Infinity);
+    record.note('test', isGenerated ? `${step.name}: ${JSON.stringify(step.objects[0])}` : step.name);
     if ((await act(this.context, step)) === undefined) return;
     operator.caches.release('drop');
     await this.rest.until(() => false, 0);

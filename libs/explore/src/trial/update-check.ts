@@ -1,4 +1,3 @@
-import type { FieldEdits } from '../plans/trial-plan.ts';
 import {
   type Baseline,
   type Difference,
@@ -8,12 +7,11 @@ import {
   type State,
 } from '../state/comparison.ts';
 import { followsSpec, missedUpdates, missedUpdateText, type UpdateStates } from '../state/missed-updates.ts';
+import { type Edit, edited } from '../updates/sample-content.ts';
 import type { EditedSample } from './edited-sample.ts';
 import type { Rest } from './rest.ts';
 import type { TrialContext } from './trial-order.ts';
 import type { Verdict } from './verdict.ts';
-
-type Edit = FieldEdits['edits'][number];
 
 /** "Create with A, update to B" has to end as "create with B", unless the update is rejected. */
 export class UpdateCheck {
@@ -44,20 +42,35 @@ export class UpdateCheck {
     await this.examine(edit, objects.state, await sample.objections(position));
   }
 
+  /** An operator that keeps sending an update of an immutable field has stopped reconciling, and must at least tell the user. */
+  async checkRefusal(edit: Edit): Promise<void> {
+    const { context, rest, sample } = this;
+    const { operator, record } = context;
+    if (!(await this.createAsFirst())) return;
+    const usual = await sample.objections();
+    operator.writes.beginStep();
+    if (!(await this.updateWith(edit))) return;
+    await rest.until(() => false);
+    const refused = operator.writes.invalid.find(({ isOfImmutable }) => isOfImmutable);
+    if (!refused || (await sample.objections()).some((one) => !usual.includes(one))) return;
+    record.finding ??= {
+      headline: `the operator tries to change an immutable field of ${refused.key}`,
+      detail: `${refused.message}\nReplace the object, or reject the update: by validation, a condition or a Warning Event.`,
+      needsStrict: true,
+    };
+  }
+
   /** Repeats both ways in full. The second creation with each spec shows what is random, or left from an earlier life. */
   private async examine(edit: Edit, created: State, objectionsToCreation: readonly string[]): Promise<void> {
     const { context, rest, sample, baseline } = this;
     const { objects, operator, record } = context;
     const { position } = operator.log;
-    if (!(await sample.recreate('as it first was', sample.originalSpec))) return;
-    await rest.until(
-      () => !differencesFrom(baseline, objects.state, this.verdict.ignore).some((one) => this.isAwaited(one)),
-    );
+    if (!(await this.createAsFirst())) return;
     const before = [baseline.state, objects.state];
     const usual = await sample.objections(position);
     const isRejected = (objections: readonly string[]) => objections.some((one) => !usual.includes(one));
     const specBefore = this.specText;
-    if (isRejected(objectionsToCreation) || !(await sample.setSpec(edit.text, edit.spec))) return;
+    if (isRejected(objectionsToCreation) || !(await this.updateWith(edit))) return;
     const isApplied = () => this.missed({ before, created: [created], updated: objects.state }).length === 0;
     await rest.until(isApplied);
     if (isApplied() || this.specText === specBefore || isRejected(await sample.objections(position))) return;
@@ -78,8 +91,21 @@ export class UpdateCheck {
     );
   }
 
-  private createWith({ text, spec }: Edit): Promise<boolean> {
-    return this.sample.recreate(`with the change "${text}"`, spec);
+  private createWith(edit: Edit): Promise<boolean> {
+    return this.sample.recreate(`with the change "${edit.text}"`, edited(this.sample.originalContent, edit));
+  }
+
+  private updateWith(edit: Edit): Promise<boolean> {
+    return this.sample.set(edit.text, edited(this.sample.originalContent, edit));
+  }
+
+  private async createAsFirst(): Promise<boolean> {
+    const { context, rest, sample, baseline, verdict } = this;
+    if (!(await sample.recreate('as it first was', sample.originalContent))) return false;
+    await rest.until(
+      () => !differencesFrom(baseline, context.objects.state, verdict.ignore).some((one) => this.isAwaited(one)),
+    );
+    return true;
   }
 
   private missed(states: UpdateStates): Difference[] {
@@ -95,6 +121,6 @@ export class UpdateCheck {
 
   /** An operator may reject an update by undoing it. */
   private get specText(): string {
-    return JSON.stringify(Reflect.get(this.sample.live?.object ?? {}, 'spec'));
+    return JSON.stringify(this.sample.content);
   }
 }

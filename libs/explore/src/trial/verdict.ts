@@ -121,7 +121,7 @@ export class Verdict {
     return this.context.scenario.steps[this.context.record.step]?.name;
   }
 
-  private stuckFinalizer(): Finding | undefined {
+  stuckFinalizer(): TrialFinding | undefined {
     const { objects, scenario } = this.context;
     for (const {
       key,
@@ -134,6 +134,7 @@ export class Verdict {
         return {
           headline: `${key} is stuck on the finalizer ${finalizer}`,
           detail: `The operator's last output:\n${this.context.operator.output}`,
+          mayBeSlowness: true,
         };
     }
     return undefined;
@@ -157,10 +158,12 @@ export class Verdict {
     );
   }
 
-  private failedCheck(): Finding | undefined {
+  private failedCheck(): TrialFinding | undefined {
     const { objects, record, scenario } = this.context;
     const check = scenario.steps[record.step]?.check;
     const detail = check === undefined ? undefined : checkFailure(check, objects.byName);
-    return detail === undefined ? undefined : { headline: `the check of "${this.stepName}" does not hold`, detail };
+    return detail === undefined
+      ? undefined
+      : { headline: `the check of "${this.stepName}" does not hold`, detail, mayBeSlowness: true };
   }
 }

@@ -32,7 +32,7 @@ export function injectedError(): Error {
 }
 
 /** A real write, so that the controller also gets its event. It changes `managedFields`, because controllers copy labels and annotations. */
-function conflictPatch({ apiVersion, metadata }: ApiObject): object {
+export function conflictPatch({ apiVersion, metadata }: ApiObject): object {
   const fieldsV1 = { 'f:metadata': { 'f:annotations': { [`f:touched-${metadata.resourceVersion}`]: {} } } };
   const entry = { manager: 'somebody-else', operation: 'Update', apiVersion, fieldsType: 'FieldsV1', fieldsV1 };
   const others = metadata.managedFields?.filter(({ manager }) => manager !== entry.manager) ?? [];

@@ -1,0 +1,93 @@
+import { isManifestOf } from '../scenario/samples.ts';
+import type { ManifestObject } from '../scenario/scenario.ts';
+import { isCustom } from '../state/compared-objects.ts';
+import { type Difference, differencesFrom, differencesText, headlineOf, type State } from '../state/comparison.ts';
+import { followsSpec } from '../state/missed-updates.ts';
+import { contentOf, manifestWith } from '../updates/sample-content.ts';
+import { act, liveObjectOf } from './step-actions.ts';
+import type { TrialContext } from './trial-order.ts';
+import type { TrialParts } from './trial-parts.ts';
+
+/** The copy's name or namespace. */
+const other = 'second';
+const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: other } };
+/** What a sample may refer to. */
+const inputKinds = ['ConfigMap', 'Secret', 'ServiceAccount'];
+const retention = /retain|orphan|preserve|keep|prune|delet|clean|garbage/i;
+
+/**
+ * Creates a copy of the sample, and deletes it again, or its namespace. Neither may take anything from the first. Returns false if the copy is
+ * rejected, or the operator does nothing for it.
+ */
+export async function tryCopy(
+  { context, rest, verdict }: TrialParts,
+  kind: 'other-name' | 'other-namespace',
+  sample: ManifestObject,
+): Promise<boolean> {
+  const { objects, record, operator, expectations } = context;
+  const baseline = expectations?.[record.step]?.baseline;
+  const copies = copiesOf(context, kind, sample);
+  if (baseline === undefined || copies.length === 0) return false;
+  const before = { ...baseline, state: objects.state };
+  const isKept = retention.test(JSON.stringify(copies));
+  const differences = () =>
+    differencesFrom(before, objects.state, verdict.ignore).filter(
+      (one) =>
+        followsSpec(one, before.state) && (before.state.has(one.key) || (!isKept && !one.key.startsWith('Namespace '))),
+    );
+  const report = (found: readonly Difference[], when: string) => {
+    if (found[0] && !verdict.isComparable) record.isUnjudged = true;
+    else if (found[0])
+      record.find(headlineOf(found[0]), `Before the copy → ${when}:\n${differencesText(found)}`, found);
+  };
+
+  operator.writes.observed = [];
+  if (await act(context, { name: other, action: 'apply', objects: copies })) return false;
+  await rest.briefly(() => false);
+  const own = (kind === 'other-name' ? sample.metadata.name : sample.metadata.namespace) ?? '';
+  const taken = () => differences().filter((one) => isTakenOver(one, own, objects.state));
+  await rest.until(() => taken().length === 0);
+  report(taken(), 'beside it');
+  if (record.finding) return true;
+  if (operator.writes.observed.length === 0 || record.hasNewDenial) return false;
+
+  const deleted = kind === 'other-name' ? copies : [namespace];
+  record.note('test', `delete ${deleted[0]?.kind} ${other}`);
+  if (await act(context, { name: other, action: 'delete', objects: deleted })) return true;
+  const isGone = () => !deleted.some((one) => liveObjectOf(objects, one));
+  await rest.until(() => isGone() && differences().length === 0);
+  if (verdict.isComparable && !verdict.isDisconnected) record.finding ??= verdict.stuckFinalizer();
+  if (isGone()) report(differences(), 'after its deletion');
+  else record.isUnjudged = !record.finding;
+  return true;
+}
+
+/** The object named the first sample, and now names only the copy. */
+function isTakenOver({ key, expected, actual }: Difference, own: string, state: State): boolean {
+  if (expected === undefined || expected.replaceAll(own, other) !== actual) return false;
+  return !state.get(key)?.some((fields) => [...fields.values()].includes(expected));
+}
+
+function copiesOf(
+  { objects, scenario, record, expectations = [] }: TrialContext,
+  kind: string,
+  sample: ManifestObject,
+): ManifestObject[] {
+  const steps = scenario.steps.slice(0, record.step + 1);
+  const copy = (object: ManifestObject, metadata: object, content = contentOf(object, steps)) =>
+    manifestWith({ ...object, metadata: { ...object.metadata, ...metadata } }, content);
+  const live = liveObjectOf(objects, sample)?.object;
+  if (live === undefined) return [];
+  if (kind === 'other-name') return [copy(live, { name: other })];
+  // It would ask for the same objects as the first.
+  if (new RegExp(`namespaces?":\\[?"${live.metadata.namespace}"`, 'i').test(JSON.stringify(contentOf(live, steps))))
+    return [];
+  const created = expectations.flatMap((one) => one.created);
+  const beside = objects.all.filter(
+    ({ key, type, object }) =>
+      object.metadata.namespace === live.metadata.namespace &&
+      !created.includes(key) &&
+      (inputKinds.includes(object.kind) || isCustom(type) || isManifestOf(sample, object)),
+  );
+  return [namespace, ...beside.map(({ object }) => copy(object, { namespace: other }))];
+}

@@ -1,0 +1,118 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Baseline, type Difference, differencesFrom, kindOf, type State } from '../state/comparison.ts';
+import type { LiveObject } from '../state/live-objects.ts';
+import { followsSpec } from '../state/missed-updates.ts';
+import { isScheduled } from '../state/object-fields.ts';
+import type { Content } from '../updates/sample-content.ts';
+import { EditedSample } from './edited-sample.ts';
+import { TrialOver } from './rest.ts';
+import type { TrialParts } from './trial-parts.ts';
+
+/** Of one object after one change; more look like a loop. */
+const writesMax = 25;
+
+/** A sample that goes through many changes, with a quick look after each. Nothing here waits for the operator's timers, so it only raises suspicions. */
+export class ScreenedSample {
+  readonly content: Content;
+  private readonly sample: EditedSample;
+  private readonly usual: readonly string[];
+
+  constructor(
+    private readonly parts: TrialParts,
+    live: LiveObject,
+    private readonly baseline: Baseline,
+  ) {
+    this.sample = new EditedSample(parts.context, parts.rest, live);
+    this.content = this.sample.originalContent;
+    this.usual = this.unready;
+  }
+
+  /** With what the API server has defaulted. */
+  get current(): Content {
+    return this.sample.content;
+  }
+
+  /** Pods and conditions are as ready as they first were, and the operator has got past its errors. */
+  get isHealthy(): boolean {
+    return this.isReady && !this.isFailing;
+  }
+
+  get isFailing(): boolean {
+    const { context, verdict } = this.parts;
+    const usual = context.expectations?.[context.record.step]?.errors ?? [];
+    return context.operator.writes.invalid.length > 0 || verdict.ending.errors.some(({ id }) => !usual.includes(id));
+  }
+
+  /** In other objects, and in its status. */
+  changesSince(state: State): Difference[] {
+    const { context, verdict } = this.parts;
+    return differencesFrom({ ...this.baseline, state }, context.objects.state, verdict.ignore).filter(
+      ({ key, path }) => key !== this.sample.original.key || path.startsWith('status'),
+    );
+  }
+
+  /** Those of them that depend on nothing but its content. */
+  effectsSince(state: State): Difference[] {
+    return this.changesSince(state).filter((one) => followsSpec(one, state));
+  }
+
+  /** False if it is rejected. Without `isDone`, it does not wait. */
+  async update(text: string, content: Content, isDone?: () => boolean): Promise<boolean> {
+    this.begin();
+    if (!(await this.sample.set(text, content))) return false;
+    if (isDone) await this.settle(isDone);
+    return true;
+  }
+
+  /** False if it is rejected. Waits for the operator's timers only as long as `isDue`. */
+  async recreate(text: string, content: Content, isDue: () => boolean): Promise<boolean> {
+    if (!(await this.sample.recreate(text, content))) return false;
+    this.begin();
+    await this.settle(() => !isDue());
+    if (isDue() && !this.isFailing) await this.parts.rest.until(() => !isDue() || this.isFailing);
+    return true;
+  }
+
+  /** Creates it again with content that has led to `state`. False if that does not come back. */
+  async reset(content: Content, state: State): Promise<boolean> {
+    const isDue = () => this.effectsSince(state).some(isMissing);
+    return (await this.recreate('as it was', content, isDue)) && !isDue() && this.isHealthy;
+  }
+
+  private get isReady(): boolean {
+    const { unready, usual } = this;
+    return unready.length === 0 || isDeepStrictEqual(unready, usual);
+  }
+
+  private get unready(): string[] {
+    const { context, verdict } = this.parts;
+    const pods = context.objects.all.filter(
+      ({ key, fields }) =>
+        kindOf(key) === 'Pod' &&
+        !isScheduled(key) &&
+        (fields.has('metadata.deletionTimestamp') ||
+          (fields.get('status.ready') !== 'true' && fields.get('status.phase') !== 'Succeeded')),
+    );
+    const conditions = verdict.ending.conditions.filter(({ meaning }) => meaning === 'unready');
+    return [...pods, ...conditions].map(({ key }) => key).sort();
+  }
+
+  private begin(): void {
+    const { context, verdict } = this.parts;
+    context.operator.writes.beginStep();
+    verdict.beginStep();
+  }
+
+  private async settle(isDone: () => boolean): Promise<void> {
+    const { operator, record } = this.parts.context;
+    const isLooping = () =>
+      operator.writes.observed.some(({ effect, occurrence }) => effect !== 'creates' && occurrence >= writesMax);
+    await this.parts.rest.briefly(() => isDone() && this.isReady, isLooping);
+    if (isLooping()) record.find('the operator seems to loop', '');
+    if (record.finding || record.hasNewDenial) throw new TrialOver();
+  }
+}
+
+export function isMissing({ path, expected, actual }: Difference): boolean {
+  return path === '' && Number(actual) < Number(expected);
+}
