@@ -36,7 +36,7 @@ type ExploreCall = Call<typeof exploreFlags>;
 
 const durationMax: Milliseconds = 24 * 3_600_000;
 /** Each takes the memory of a cluster. */
-const spareJobs = 3;
+const spareJobs = 2;
 const stopDuration: Milliseconds = 500;
 /** Between two lines of progress in a log. */
 const logInterval: Milliseconds = 15_000;

@@ -15,13 +15,20 @@ const waitFactor = 3;
 export class Confirmation {
   hasRepeated = false;
 
-  constructor(private plan: TrialPlan) {}
+  /** `isSlow`: both repeats run at once, unless the plan can shrink. */
+  constructor(
+    private plan: TrialPlan,
+    private readonly isSlow: boolean,
+  ) {}
 
   async attempt(retry: Retry): Promise<Failure | undefined> {
     if (!this.hasRepeated) {
-      const patient = await retry(this.plan, waitFactor);
+      const { plan } = this;
+      const isAtOnce = this.isSlow && plan.chances.length + (plan.field?.edits.length ?? 0) <= 1;
+      const [patient, whole] = await Promise.all([retry(plan, waitFactor), isAtOnce && retry({ ...plan, from: 0 })]);
       if (patient === undefined) return undefined;
       this.hasRepeated = true;
+      if (whole) return whole;
       this.plan = { ...(await shrunk(patient, retry)).plan, from: 0 };
     }
     return (await retry(this.plan)) ?? retry(this.plan);

@@ -23,6 +23,7 @@ type Run = (plan: TrialPlan, waitFactor?: number) => Promise<TrialOutcome>;
 const retriesMax = 8;
 /** As many as a confirmation would make it. */
 const sightingsMin = 3;
+const slowTrialSeconds = 15;
 
 /** Saves each failure when it is seen, and confirms one for each cause. */
 export class Findings {
@@ -60,7 +61,7 @@ export class Findings {
       const { isDenial, mayBeSlowness } = entry.sighting.finding;
       // The API server's own word needs no second run.
       if (isDenial || (same.length >= sightingsMin && !mayBeSlowness)) this.markConfirmed(entry);
-      else await this.confirm(entry, same[0]?.plan);
+      else await this.confirm(entry, same[0]);
     }
   }
 
@@ -90,7 +91,7 @@ export class Findings {
       saved: this.options.files.save(failure),
       identities: new Set(identities),
       trials: [],
-      confirmation: new Confirmation(sighting.plan),
+      confirmation: confirmationOf(failure),
       retries: 0,
     };
     entry.trials.push(sighting.plan.name);
@@ -99,12 +100,12 @@ export class Findings {
     return entry;
   }
 
-  /** `newPlan` has just shown it, and may do so more reliably than earlier ones. */
-  private async confirm(entry: Entry, newPlan?: TrialPlan): Promise<void> {
+  /** The plan of `latest` may show it more reliably than earlier ones. */
+  private async confirm(entry: Entry, latest?: Failure): Promise<void> {
     const turn = this.turns.take(shapeOf(entry.sighting), async () => {
       if (this.isReported(entry)) return;
       this.options.onTrial(`confirming that ${entry.saved.headline}`);
-      if (newPlan && !entry.confirmation.hasRepeated) entry.confirmation = new Confirmation(newPlan);
+      if (latest && !entry.confirmation.hasRepeated) entry.confirmation = confirmationOf(latest);
       const shortest = await entry.confirmation.attempt((plan, waitFactor) => this.repeat(entry, plan, waitFactor));
       entry.retries += 1;
       if (shortest === undefined || this.isReported(entry)) return;
@@ -136,4 +137,8 @@ export class Findings {
   private isReported(entry: Entry): boolean {
     return this.groups.some((group) => group[0].status === 'confirmed' && group.includes(entry));
   }
+}
+
+function confirmationOf({ plan, outcome }: Failure): Confirmation {
+  return new Confirmation(plan, outcome.seconds >= slowTrialSeconds && plan.chances.length === 0);
 }

@@ -190,7 +190,9 @@ export class ExploredOperator {
 
   private rejected(target: InterceptedRequest['target'], { status, message }: ApiError): void {
     const { record } = this.context;
-    if (status.code === 403 && / cannot \w+ resource |attempting to grant RBAC/.test(message)) {
+    // No operator can grant whatever a made-up rule asks for.
+    const isEscalation = message.includes('attempting to grant RBAC') && !record.inventsValues;
+    if (status.code === 403 && (isEscalation || / cannot \w+ resource /.test(message))) {
       const headline = `RBAC denies the operator to ${requestText({ ...target, namespace: '', name: '' })}`;
       record.remark({ headline, detail: message, isDenial: true });
     } else if (status.code === 404 || message.includes('injected fault')) return;

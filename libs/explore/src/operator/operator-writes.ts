@@ -88,7 +88,10 @@ export class OperatorWrites {
   }
 
   private refused(key: string, error: unknown): never {
-    if (error instanceof ApiError && [400, 422].includes(error.status.code ?? 0))
+    if (
+      error instanceof ApiError &&
+      ([400, 422].includes(error.status.code ?? 0) || error.message.includes('attempting to grant RBAC'))
+    )
       this.invalid.push({ key, message: error.message, isOfImmutable: immutability.test(error.message) });
     throw error;
   }

@@ -28,6 +28,8 @@ export class TrialRecord {
   isUnjudged = false;
   /** Cluster or operator are in a state that no later trial should begin in. */
   isSpoiled = false;
+  /** It sets values that nobody has chosen. */
+  inventsValues = false;
   step = -1;
   private plan: FaultPlan = calm;
   private begunAt: Milliseconds = 0;
@@ -46,11 +48,12 @@ export class TrialRecord {
   }
 
   /** Forgets the last trial. `known` are the headlines of the baseline's remarks, which every trial would have. */
-  begin({ name, from, chances }: TrialPlan, known: readonly string[]): void {
+  begin({ name, from, chances, field, screening }: TrialPlan, known: readonly string[]): void {
     [this.struck, this.lines, this.noise] = [[], [], []];
     this.finding = undefined;
     this.remarks.clear();
     this.isUnjudged = false;
+    this.inventsValues = !!(field ?? screening);
     this.known = known;
     this.plan = exactly(name, chances);
     this.step = from - 1;

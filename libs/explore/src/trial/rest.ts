@@ -16,6 +16,8 @@ const briefQuiet: Milliseconds = 40;
 /** Such a silence will probably last, so another trial may have the CPU. */
 const waitingAfter: Milliseconds = 500;
 const [skipMin, skipMax]: [Milliseconds, Milliseconds] = [2000, 10_000];
+/** A pod that has not started by then probably lacks something. */
+const pendingSkipMax: Milliseconds = 12_000;
 /** What still changes after so many horizons of one wait may never stop. */
 const horizonsUntilRecurring = 4;
 /** In timeouts: how much of one wait may be the cluster's, and so not count against the operator. */
@@ -103,7 +105,8 @@ export class Rest {
     this.begin();
     while (!isEnded()) {
       await this.quiet(briefQuiet, end, isOver);
-      if (!condition() && !isEnded() && (await this.skipToChange())) continue;
+      if (!condition() && !isEnded() && (await this.skipToChange(this.hasPendingPod ? pendingSkipMax : Infinity)))
+        continue;
       const { version } = this.changes;
       await this.quiet(scenario.timing.quietPeriod, end, isOver);
       operator.rested();
@@ -120,13 +123,13 @@ export class Rest {
   }
 
   /** Skips time until an object changes; false if none does. */
-  async skipToChange(): Promise<boolean> {
+  async skipToChange(limit: Milliseconds = Infinity): Promise<boolean> {
     const { time, changes } = this;
     const { version } = changes;
     await time.refresh();
     while (changes.version === version && this.hasMoreToSkip && time.canSkip) {
       const skipped = time.skipped - this.lastChange.skippedBefore;
-      if (!(await this.skip(Math.min(skipped + skipMin, skipMax)))) break;
+      if (skipped >= limit || !(await this.skip(Math.min(skipped + skipMin, skipMax)))) break;
     }
     return changes.version !== version;
   }
@@ -138,6 +141,13 @@ export class Rest {
       if (!(await this.skip(Math.min(end - this.time.skipped, skipMax)))) await this.untilQuiet();
     }
     await this.untilQuiet();
+  }
+
+  private get hasPendingPod(): boolean {
+    return this.context.objects.all.some(
+      ({ object, fields }) =>
+        object.kind === 'Pod' && fields.get('status.phase') === 'Pending' && !object.metadata.deletionTimestamp,
+    );
   }
 
   /** A trial leaves each step early, so a timer from an earlier one fires later than it did in the baseline. */

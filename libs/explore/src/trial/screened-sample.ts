@@ -10,11 +10,14 @@ import type { TrialParts } from './trial-parts.ts';
 
 /** Of one object after one change; more look like a loop. */
 const writesMax = 25;
+/** Fewer may be left from the previous change, or come before the operator replaces the object. */
+const refusalsMax = 3;
 
 /** A sample that goes through many changes, with a quick look after each. Nothing here waits for the operator's timers, so it only raises suspicions. */
 export class ScreenedSample {
   readonly content: Content;
   private readonly sample: EditedSample;
+  private wasFailing = false;
   private readonly usual: readonly string[];
 
   constructor(
@@ -107,7 +110,13 @@ export class ScreenedSample {
     const { operator, record } = this.parts.context;
     const isLooping = () =>
       operator.writes.observed.some(({ effect, occurrence }) => effect !== 'creates' && occurrence >= writesMax);
-    await this.parts.rest.briefly(() => isDone() && this.isReady, isLooping);
+    await this.parts.rest.briefly(
+      () => isDone() && this.isReady,
+      () => isLooping() || operator.writes.invalid.length >= refusalsMax,
+    );
+    // A reconcile of the previous content may have failed once more.
+    if (operator.writes.invalid.length === 1 && this.wasFailing) this.begin();
+    this.wasFailing = operator.writes.invalid.length > 0;
     if (isLooping()) record.find('the operator seems to loop', '');
     if (record.finding || record.hasNewDenial) throw new TrialOver();
   }
