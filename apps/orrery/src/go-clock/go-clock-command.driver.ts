@@ -2,13 +2,14 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { delimiter, dirname, join, resolve, sep } from 'node:path';
+import { basename, delimiter, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '@orrery/cluster/basics';
 import type { Call } from '../command-line/command.ts';
 import { CaughtSignals, exitAs, runInForeground } from '../foreground/foreground.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { editStandardLibrary } from './standard-library-edits.ts';
+import { appendGoFiles } from './append-go-files.ts';
+import { editStandardLibrary, extendedFiles } from './standard-library-edits.ts';
 
 const goVariables = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOFLAGS'] as const;
 type Toolchain = Record<(typeof goVariables)[number], string>;
@@ -84,8 +85,8 @@ function linkTo(root: string): string {
 /** Returns the flag. */
 function writeOverlay({ GOVERSION }: Toolchain, root: string): string {
   const files = editStandardLibrary(GOVERSION, (path) => readFileSync(join(root, 'src', path), 'utf8'));
-  for (const path of readdirSync(addedFiles, { recursive: true, encoding: 'utf8' }).sort())
-    if (path.endsWith('.go.txt')) files[path.replace(/\.txt$/, '')] = readFileSync(join(addedFiles, path), 'utf8');
+  for (const [path, source] of Object.entries(files))
+    if (extendedFiles.includes(path)) files[path] = appendGoFiles(source, additionsTo(dirname(path)));
   const directory = cachePath([root, files]);
   const replaced = Object.entries(files).map(([path, source]) => [
     join(root, 'src', path),
@@ -93,6 +94,14 @@ function writeOverlay({ GOVERSION }: Toolchain, root: string): string {
   ]);
   const overlay = JSON.stringify({ Replace: Object.fromEntries(replaced) });
   return `-overlay=${writeAtomically(join(directory, 'overlay.json'), overlay)}`;
+}
+
+function additionsTo(goPackage: string): Record<string, string> {
+  const directory = join(addedFiles, goPackage);
+  const names = readdirSync(directory).filter((name) => name.endsWith('.go.txt'));
+  return Object.fromEntries(
+    names.sort().map((name) => [basename(name, '.txt'), readFileSync(join(directory, name), 'utf8')]),
+  );
 }
 
 function cachePath(content: unknown): string {

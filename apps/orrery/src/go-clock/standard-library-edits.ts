@@ -39,6 +39,12 @@ const edits: Readonly<Record<string, readonly Edit[]>> = {
   'net/http/roundtrip.go': [['return t.roundTrip(req)', 'return t.orreryRoundTrip(req)']],
 };
 
+/**
+ * The edited files to which their package's additions are appended. The overlay must have no new file: tools such as controller-gen open what
+ * `go list` reports, and know nothing of overlays.
+ */
+export const extendedFiles: readonly string[] = ['runtime/time.go', 'time/sleep.go', 'net/http/roundtrip.go'];
+
 /** The edited files by path. `version` is `GOVERSION`. Throws `UsageError`. */
 export function editStandardLibrary(version: string, read: (path: string) => string): Record<string, string> {
   if (!goVersions.includes(/^go(\d+\.\d+)\.\d/.exec(version)?.[1] ?? ''))
