@@ -58,6 +58,7 @@ export class DevicePlugins implements PluginHandler {
     const { volumeDriver } = this.context;
     for (const resource of (await readRecord<string[]>(volumeDriver, this.recordFolder)) ?? []) this.list(resource, []);
     this.watch = await this.sockets.watch(this.folder, () => void this.listen());
+    this.context.host.death?.addEventListener('abort', () => this.watch?.stop(), { once: true });
     const stale = [...(await this.sockets.list(this.folder)).keys()];
     if (stale.length === 0 && this.devices.size === 0) return;
     await this.listen();
