@@ -16,6 +16,8 @@ export interface VolumeProvisionerSettings {
   readonly kubeletFolder: string;
   /** Volumes have sizes, but no contents. */
   readonly simulated: boolean;
+  /** For a real node that starts from a snapshot without data: its PersistentVolumes get empty volumes. */
+  readonly restoresEmpty?: boolean;
   /** This instance keeps the CSIDriver and the default StorageClass. */
   readonly installs: boolean;
   /** It also serves the classes of `rancher.io/local-path`, within the limits of that provisioner. */

@@ -45,6 +45,10 @@ export class VolumeProvisioner {
     }
     await whenRestored(host.disk, async () => {
       if (config.simulated) await adoptVolumes(api, host.disk, config);
+      else if (config.restoresEmpty) {
+        const { createEmptyVolumes } = await import('./driver/serve-driver.ts');
+        await createEmptyVolumes(await adoptVolumes(api, host.disk, config), config, host);
+      }
     });
     const hasVolumes = (await host.disk.list(recordsFolder)).length > 0;
     const isAskedFor = ({ provisioner, metadata }: StorageClass) =>

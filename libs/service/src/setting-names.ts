@@ -169,6 +169,7 @@ export const settingNames = {
   'volume-provisioner': [
     'nodeName',
     'kubeletFolder',
+    'restoresEmpty',
     'simulated',
     'installs',
     'servesLocalPath',

@@ -5,12 +5,13 @@ import { driverName, recordsFolder, type VolumeProvisionerConfig } from '../volu
 import { bytesOf } from './sizes.ts';
 import type { Stored } from './volume-disk.ts';
 
-/** After a restore, a simulated node has the volumes that the PersistentVolumes name, and no others. Its volume snapshots stay. */
+/** After a restore, a node without saved data has the volumes that the PersistentVolumes name, and no others. Its volume snapshots stay. */
 export async function adoptVolumes(
   api: ApiClient,
   disk: Disk,
   { nodeName, localData }: VolumeProvisionerConfig,
-): Promise<void> {
+): Promise<Stored[]> {
+  const adopted: Stored[] = [];
   const dropped = new Set<string>();
   for (const file of await disk.list(recordsFolder)) {
     const path = `${recordsFolder}/${file}`;
@@ -32,7 +33,9 @@ export async function adoptVolumes(
     };
     await disk.writeFile(`${recordsFolder}/${name}.json`, Buffer.from(JSON.stringify(stored)));
     dropped.delete(name);
+    adopted.push(stored);
   }
   const data = localData?.();
   if (data) for (const name of dropped) await data.remove(`${nodeName}/${name}`);
+  return adopted;
 }

@@ -8,6 +8,7 @@ import { controllerService } from './controller-service.ts';
 import { HostVolumeDisk } from './host-volume-disk.driver.ts';
 import { nodeService } from './node-service.ts';
 import { bytesOf } from './sizes.ts';
+import type { Stored } from './volume-disk.ts';
 import { simulatedDisk } from './volume-disk.ts';
 import { VolumeStore } from './volume-store.ts';
 
@@ -38,9 +39,7 @@ export async function serveDriver(
 ): Promise<string> {
   const folder = `${kubeletFolder}/plugins/${driverName}`;
   const endpoint = `${folder}/csi.sock`;
-  const disk = simulated
-    ? simulatedDisk({ nodeName, localData }, host.timers)
-    : new HostVolumeDisk(`${folder}/volumes`, host.processes ?? systemProcesses);
+  const disk = simulated ? simulatedDisk({ nodeName, localData }, host.timers) : hostDisk(kubeletFolder, host);
   const size = await disk.sizeBytes();
   const store = new VolumeStore(nodeName, disk, host, capacity === undefined ? size : Number(bytesOf(capacity)));
   await store.load();
@@ -67,4 +66,20 @@ export async function serveDriver(
     }),
   );
   return endpoint;
+}
+
+/** On a real node. They replace those of the same names. */
+export async function createEmptyVolumes(
+  volumes: readonly Stored[],
+  { kubeletFolder }: VolumeProvisionerConfig,
+  host: Host,
+): Promise<void> {
+  const disk = hostDisk(kubeletFolder, host);
+  // It also creates the directory.
+  await disk.sizeBytes();
+  for (const volume of volumes) await disk.create(volume, undefined);
+}
+
+function hostDisk(kubeletFolder: string, host: Host): HostVolumeDisk {
+  return new HostVolumeDisk(`${kubeletFolder}/plugins/${driverName}/volumes`, host.processes ?? systemProcesses);
 }
