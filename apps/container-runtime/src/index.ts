@@ -30,6 +30,7 @@ export type { ServiceDiscovery } from './local-network/local-network.ts';
 export { ImageMappingError, ImageMappings } from './local-pods/image-mappings.ts';
 export { LocalPods, type LocalPodsListing } from './local-pods/local-pods.ts';
 export { resolveCommand } from './local-process/binary-files.driver.ts';
+export { readNodeOptions } from './runc/node-options.driver.ts';
 export type { Client, ClusterRouting, ServiceRoute, Target } from './simulated/cluster-routing.ts';
 export { SimulatedNetwork, type SimulatedProbeNetwork, simulatedProbeNetwork } from './simulated/simulated-network.ts';
 

@@ -1,5 +1,6 @@
 import type { ApiClient } from '@orrery/client';
 import type { Build } from '../local-process/binary-watch.driver.ts';
+import type { SupervisedBinary, SupervisedOrder } from './supervised-binary.driver.ts';
 
 interface MappedContainer {
   readonly namespace: string;
@@ -11,6 +12,7 @@ interface MappedContainer {
 /** The real containers of a cluster that have a local binary, by id, until the kubelet removes them. */
 export class BinariesInImages {
   private readonly containers = new Map<string, MappedContainer>();
+  private readonly supervised = new Map<string, SupervisedBinary>();
   private readonly exited = new Set<string>();
 
   constructor(private readonly client: () => ApiClient | Promise<ApiClient> | undefined) {}
@@ -36,12 +38,23 @@ export class BinariesInImages {
       await Promise.allSettled([(await import('./release-leases.ts')).releaseLeases(api, { namespace, hostname })]);
   }
 
+  /** For a container whose mapping has a supervisor. Throws `CriError`. */
+  async supervise(order: SupervisedOrder): Promise<void> {
+    const { prepareSupervisedBinary } = await import('./supervised-binary.driver.ts');
+    this.supervised.set(order.plan.id, await prepareSupervisedBinary(order));
+  }
+
+  supervisedOf(id: string): SupervisedBinary | undefined {
+    return this.supervised.get(id);
+  }
+
   noteExit(id: string): void {
     if (this.containers.has(id)) this.exited.add(id);
   }
 
   remove(id: string): void {
     this.containers.delete(id);
+    this.supervised.delete(id);
     this.exited.delete(id);
   }
 }

@@ -66,6 +66,10 @@ export class LocalPods implements LocalPodAccess {
     return this.mappings.size > 0;
   }
 
+  get hasImages(): boolean {
+    return this.options?.hasImages === true;
+  }
+
   get hasProcesses(): boolean {
     return this.running.length > 0;
   }
@@ -147,6 +151,10 @@ export class LocalPods implements LocalPodAccess {
 
   isMapped(image: string): boolean {
     return this.mappings.find(image) !== undefined;
+  }
+
+  isSupervised(image: string): boolean {
+    return this.mappings.find(image)?.mapping.supervise !== undefined;
   }
 
   /** Such an image is on every node, as after `kind load`. */

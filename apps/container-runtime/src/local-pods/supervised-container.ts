@@ -5,7 +5,10 @@ import type { LocalSandbox } from './local-sandbox.ts';
 
 /** What a mapping's supervisor gets of a container whose command has reached the binary. */
 export function supervisedContainer(
-  { launcher, sandbox }: { readonly launcher: ProcessLauncher; readonly sandbox: LocalSandbox },
+  {
+    launcher,
+    sandbox,
+  }: { readonly launcher: ProcessLauncher; readonly sandbox: Pick<LocalSandbox, 'record' | 'dial'> },
   invocation: Invocation,
   stopped: AbortSignal,
 ): SupervisedContainer {

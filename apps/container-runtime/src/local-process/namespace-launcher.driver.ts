@@ -24,10 +24,12 @@ echo "$pid"
 (read -r line) || :`;
 
 interface PodIdentity {
-  readonly network: AttachedPod;
+  readonly network: Pick<AttachedPod, 'enter' | 'resolvConf'>;
   readonly hostname: string;
   readonly uid: number;
   readonly gid: number;
+  /** The process keeps the capabilities of the pod's user namespace. */
+  readonly staysRoot?: boolean;
 }
 
 /** Gives a container its own mount and PID namespaces, inside its pod's. */
@@ -63,9 +65,10 @@ export async function createNamespaceLauncher(setup: ContainerSetup, pod: PodIde
 async function spawnInside(initPid: number, invocation: Invocation, setup: ContainerSetup, pod: PodIdentity) {
   const { mapping, argv } = setup.build;
   const variables = Object.entries({ HOME: '/tmp', ...invocation.env, ...mapping.env });
+  const user = pod.staysRoot ? '' : `--map-user=${pod.uid} --map-group=${pod.gid}`;
   const script = `exec 4>&2 2>/dev/null
 (read -r pid rest </proc/self/stat; echo "$pid" >&3
-exec "$UNSHARE" --map-user=${pod.uid} --map-group=${pod.gid} --root="$ROOT" --wd="$WD" \
+exec "$UNSHARE" ${user} --root="$ROOT" --wd="$WD" \
 /usr/bin/env ${await envArguments(variables.length)} "$@" 2>&4 3>&- 4>&-)
 exit $?`;
   return HostProcess.spawn({

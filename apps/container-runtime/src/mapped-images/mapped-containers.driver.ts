@@ -16,7 +16,11 @@ export class MappedContainers {
     private readonly store: ImageStore,
     private readonly localPods: LocalPods | undefined,
   ) {
-    this.images = new MappedImages(store, (image) => localPods?.isMapped(image) === true);
+    this.images = new MappedImages(
+      store,
+      (image) => localPods?.isMapped(image) === true,
+      (image) => localPods?.isSupervised(image) === true,
+    );
   }
 
   /** `folder` is the container's. Throws `CriError`. */

@@ -21,6 +21,8 @@ export class MappedImages implements Images {
   constructor(
     private readonly images: Images,
     private readonly isMapped: (image: string) => boolean,
+    /** Such an image is never pulled. */
+    private readonly isSupervised: (image: string) => boolean,
   ) {}
 
   get folder(): string {
@@ -32,6 +34,7 @@ export class MappedImages implements Images {
   }
 
   async find(reference: string): Promise<ImageRecord | undefined> {
+    if (this.isSupervised(reference)) return emptyImage;
     return (await this.images.find(reference)) ?? (this.whyMissing(reference) ? emptyImage : undefined);
   }
 

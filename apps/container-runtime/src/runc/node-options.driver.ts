@@ -14,13 +14,18 @@ const fieldTypes = new Map([
 export async function withNodeOptions(config: RuncDriverConfig): Promise<RuncDriverConfig> {
   const path = config.optionsFile;
   if (path === undefined || !(await exists(path))) return config;
+  return { ...config, ...(await readNodeOptions(path)) };
+}
+
+/** Rejects with an error that names the file. */
+export async function readNodeOptions(path: string): Promise<Partial<RuncDriverConfig>> {
   try {
     const options = JSON.parse(decodeText(await readFile(path))) as object;
     for (const [name, value] of Object.entries(options)) {
       if (!fieldTypes.has(name)) throw new Error(`"${name}" is none of ${[...fieldTypes.keys()].join(', ')}`);
       if (typeof value !== fieldTypes.get(name)) throw new Error(`"${name}" cannot be a ${typeof value}`);
     }
-    return { ...config, ...options };
+    return options;
   } catch (cause) {
     throw new Error(`${path}: ${(cause as Error).message}`, { cause });
   }

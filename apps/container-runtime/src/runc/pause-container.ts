@@ -27,3 +27,12 @@ export function pauseContainer({ id, createdAt }: SandboxRecord, busybox: string
   });
   return { id, sandboxId: id, config, createdAt, logPath: '' };
 }
+
+/** What runc runs for a container whose binary a supervisor starts beside it. */
+export function idleContainer(plan: ContainerPlan, busybox: string): ContainerPlan {
+  const { command, args, mounts } = ContainerConfig.fromPartial({
+    command: ['/busybox', 'sh', '-c', 'trap exit TERM; /busybox sleep 2147483647 & wait'],
+    mounts: [{ hostPath: busybox, containerPath: '/busybox', readonly: true }],
+  });
+  return { ...plan, config: { ...plan.config, command, args, mounts } };
+}

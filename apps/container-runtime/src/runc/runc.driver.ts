@@ -34,6 +34,7 @@ import { ArchiveSource } from '../images/archive-source.driver.ts';
 import { CachedSource } from '../images/cached-source.driver.ts';
 import { ImageStore } from '../images/image-store.driver.ts';
 import { RegistrySource } from '../images/registry-source.driver.ts';
+import type { BinaryOrder } from '../mapped-images/lay-binary.driver.ts';
 import { MappedContainers } from '../mapped-images/mapped-containers.driver.ts';
 import { mustRun } from '../mounts/mounts.driver.ts';
 import { interfacesOf, removeEmptyCgroups } from './cgroups.driver.ts';
@@ -187,12 +188,16 @@ class RuncDriver implements RuntimeDriver {
         mountedLayers.set(mount, mounted.layers);
         mountedImageIds.push(mounted.image.id);
       }
+      const content = { image: config, layers, mountedLayers };
+      const user = binary?.build.mapping.supervise
+        ? await this.createBundle(await this.supervise(plan, sandbox, binary), sandbox, content)
+        : await this.createBundle(plan, sandbox, { ...content, binary });
       return {
         imageId: image.id,
         imageRef: image.repoDigests[0] ?? image.id,
         mountedImageIds,
         stopSignal: config.config?.StopSignal || 'SIGTERM',
-        user: await this.createBundle(plan, sandbox, { image: config, layers, mountedLayers, binary }),
+        user,
       };
     } catch (error) {
       await this.removeContainer(plan);
@@ -208,6 +213,7 @@ class RuncDriver implements RuntimeDriver {
     const running = await this.processOf(container);
     await this.starts.pass(() => running.start());
     this.running.set(container.id, running);
+    this.config.localPods?.inImages.supervisedOf(container.id)?.handOver();
     return { startedAt: nowNanoseconds(this.host) };
   }
 
@@ -219,6 +225,7 @@ class RuncDriver implements RuntimeDriver {
     } finally {
       this.running.delete(container.id);
       this.config.localPods?.inImages.noteExit(container.id);
+      await this.config.localPods?.inImages.supervisedOf(container.id)?.close();
     }
   }
 
@@ -227,6 +234,7 @@ class RuncDriver implements RuntimeDriver {
   }
 
   async removeContainer({ id }: Pick<ContainerRecord, 'id'>): Promise<void> {
+    await this.config.localPods?.inImages.supervisedOf(id)?.close();
     const bundle = this.bundleOf(id);
     const { runc } = await this.launchOf(id);
     // The end of a container has deleted it already.
@@ -327,6 +335,14 @@ class RuncDriver implements RuntimeDriver {
       cdiFolders: this.config.cdiFolders,
       limits: this.limits,
     });
+  }
+
+  /** Returns the container that runs in the binary's place. */
+  private async supervise(plan: ContainerPlan, sandbox: SandboxRecord, { build }: BinaryOrder): Promise<ContainerPlan> {
+    const { idleContainer } = await import('./pause-container.ts');
+    const pod = { sandbox, namespaces: this.namespaces.pathsOf(sandbox), podFiles: this.namespaces.podFiles(sandbox) };
+    await this.config.localPods?.inImages.supervise({ plan, build, folder: this.folderOf(plan.id), ...pod });
+    return idleContainer(plan, (await findProgram('busybox')) ?? '');
   }
 
   private async startPause(sandbox: SandboxRecord): Promise<void> {

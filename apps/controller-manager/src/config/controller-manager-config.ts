@@ -29,7 +29,7 @@ export interface ControllerManagerConfig extends ReleaseChoice {
   /** Path of a kubeconfig: the controllers keep that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that this service is part of. */
   readonly kubeconfig?: string;
   /** Set by the launcher in a single-process cluster: which images run a local binary. */
-  readonly localPods?: Pick<LocalPodAccess, 'isMapped' | 'hasMappings'>;
+  readonly localPods?: Pick<LocalPodAccess, 'isMapped' | 'hasMappings' | 'hasImages'>;
   /** Serves `/metrics`, `/healthz` and `/configz`. Default: nothing listens. */
   readonly monitoring?: MonitoringConfig;
 }

@@ -28,7 +28,7 @@ export function simulatedInstallation(
 ): Installation | undefined {
   const controllers = pods.filter(isCertManagerController);
   const containers = controllers.flatMap(({ spec }) => spec.containers);
-  if (containers.some(({ image = '' }) => localPods?.isMapped(image))) return undefined;
+  if (containers.some(({ image = '' }) => localPods?.hasImages || localPods?.isMapped(image))) return undefined;
   if (controllers.length === 0 && !localPods?.hasMappings) return undefined;
   const args = containers.flatMap(({ args = [] }) => args).join(' ');
   const [, named] = /--cluster-resource-namespace[= ]([a-z\d-]+)/.exec(args) ?? [];

@@ -40,6 +40,8 @@ export type RunMode = 'namespaces' | 'plain';
 /** How the API server and the kubelets reach the pods that run a local binary. */
 export interface LocalPodAccess {
   readonly hasMappings: boolean;
+  /** The other containers are real. */
+  readonly hasImages?: boolean;
   /** Whether a container of this image runs a local binary. */
   isMapped(image: string): boolean;
   /** Whether the pod with this IP has a container that runs, or last ran, a local binary. */
