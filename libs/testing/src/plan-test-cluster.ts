@@ -11,16 +11,19 @@ export interface TestClusterFacts {
   readonly apiPorts: readonly number[];
   /** Where objects are kept instead of in storage members. */
   readonly etcd?: EtcdConfig;
+  /** The data directory of nodes with real containers. Default: they are simulated. */
+  readonly root?: string | undefined;
 }
 
 /** The services of `orrery up --bus memory`, but for what the options say. */
 export function planTestCluster(
   options: TestClusterOptions,
-  { nodes, certificates, apiPorts, etcd }: TestClusterFacts,
+  { nodes, certificates, apiPorts, etcd, root }: TestClusterFacts,
 ): ServicePlan[] {
   const { storageReplicas = 1, apiServers = 1, controllers = ['*'] } = options;
   const { addOns, volumeProvisioner, simulatedBackends, version: kubernetesVersion, featureGates } = options;
-  const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
+  const containers = root === undefined ? ('simulated' as const) : ('runc' as const);
+  const shape = { containers, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
   const choices = {
     controllers: [...controllers],
     addOns,
@@ -35,7 +38,7 @@ export function planTestCluster(
   const without = isWanted('kubelet', options) ? [] : ['metrics-server'];
   return planCluster(
     { ...shape, ...choices, without, logCollector, tracing, kubernetesVersion, featureGates, controlApi: true },
-    clusterLayout('/orrery'),
+    clusterLayout(root ?? '/orrery'),
     certificates,
     options.moreServices,
   )

@@ -4,8 +4,10 @@ import {
   apiServerNames,
   busServices,
   type ClusterCertificates,
+  clusterLayout,
   ensureClusterCertificates,
   kubeconfig,
+  networkOf,
   nodeNames,
 } from '@orrery/cluster';
 import {
@@ -30,15 +32,21 @@ import { hintAtSkipIdle } from './skip-idle-hint.driver.ts';
 import { memoryBroker, natsBroker } from './test-broker.driver.ts';
 import { TestCluster, testClusterName } from './test-cluster.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
-import type { TestClusterParts } from './test-cluster-parts.ts';
+import type { RealNodes, TestClusterParts } from './test-cluster-parts.ts';
 
 /** Certificates are made once a process: they are the only slow part of a cluster's start, and no history depends on them. */
 const certificatesDisk = new MemoryDisk();
 
-function certificatesFor(nodes: readonly string[], bus: 'memory' | 'nats'): Promise<ClusterCertificates> {
+function certificatesFor(
+  nodes: readonly string[],
+  bus: 'memory' | 'nats',
+  realNodes?: RealNodes,
+): Promise<ClusterCertificates> {
+  const network = realNodes && networkOf({ containers: 'runc', nodes }, clusterLayout(realNodes.root));
+  const realAddresses = (node: string) => (network ? [network.hosts?.[node]?.address ?? network.gatewayIp] : []);
   return ensureClusterCertificates(certificatesDisk, {
     apiserver: apiServerNames(),
-    nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1']])),
+    nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1', ...realAddresses(node)]])),
     ...(bus === 'nats' && { broker: ['127.0.0.1'] }),
   });
 }
@@ -57,6 +65,7 @@ export async function assembleCluster(
   given: TestClusterOptions,
   keep: KeepMode | undefined,
   localPods?: TestClusterParts['localPods'],
+  realNodes?: RealNodes,
 ): Promise<TestCluster> {
   checkClusterOptions(given);
   checkRealTimers();
@@ -68,7 +77,8 @@ export async function assembleCluster(
   const https = options.https || keep !== undefined || (options.run !== undefined && time === 'real');
   if (bus === 'nats' && time === 'virtual') throw new Error('a NATS server lives in real time: add time: "real"');
   const nodes = snapshot?.nodes ?? nodeNames(options.nodes ?? 1);
-  const certificates = https || bus === 'nats' ? await certificatesFor(nodes, bus) : await silentClusterCertificates();
+  const certificates =
+    https || bus === 'nats' ? await certificatesFor(nodes, bus, realNodes) : await silentClusterCertificates();
   const apiPorts = await portsOf(https, options.apiServers ?? 1);
   const onAdvance = skipIdle === undefined ? hintAtSkipIdle : undefined;
   const virtualTime = time === 'virtual' ? new VirtualTime(start, { skipIdle, onAdvance }) : undefined;
@@ -81,6 +91,7 @@ export async function assembleCluster(
     nodes,
     certificates,
     apiPorts,
+    root: realNodes?.root,
     ...(etcd && { etcd: { endpoints: etcd.endpoints, prefix: '' } }),
   });
   warnOfUnusedSettings(
@@ -111,6 +122,7 @@ export async function assembleCluster(
     patience,
     keep,
     localPods,
+    realNodes,
     broker,
     etcd,
     bus: await broker.connect('orrery'),

@@ -1,13 +1,21 @@
 import type { Bus } from '@orrery/bus';
 import type { ClusterCertificates, ServicePlan } from '@orrery/cluster';
 import type { Retention } from '@orrery/history';
-import type { AdjustableTime, MemoryDisk, Milliseconds, VirtualTime } from '@orrery/runtime';
+import type { AdjustableTime, MemoryDisk, Milliseconds, StreamingProcesses, VirtualTime } from '@orrery/runtime';
 import type { ImageMapping, RunMode } from '@orrery/service';
 import type { KeepMode } from './cluster-keeper.driver.ts';
 import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import type { TestCluster } from './test-cluster.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
+
+/** Nodes with real containers, for one cluster at a time. The caller has prepared their network, in namespaces of its own. */
+export interface RealNodes {
+  /** As a data directory. */
+  readonly root: string;
+  /** Starts runc, iptables and the like. */
+  readonly processes: StreamingProcesses;
+}
 
 /** What `startCluster` assembles a cluster from. */
 export interface TestClusterParts {
@@ -33,6 +41,8 @@ export interface TestClusterParts {
   readonly localPods?:
     | { readonly mappings: readonly ImageMapping[]; readonly mode: RunMode; readonly directory: string }
     | undefined;
+  /** Default: the nodes are simulated. */
+  readonly realNodes?: RealNodes | undefined;
   /** YAML, where the API has an HTTPS port. */
   readonly kubeconfig: string | undefined;
   /** Of each API server; empty: none listens. */

@@ -58,6 +58,7 @@ import {
   type Printable,
   TestPast,
 } from './test-past.ts';
+import { TestRealNodes } from './test-real-nodes.driver.ts';
 import { recorderPlan, settledHistory, testJournal } from './test-recording.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
 import { markVersion } from './version-mark.ts';
@@ -112,6 +113,7 @@ export class TestCluster {
   private readonly operations: OperationJournal;
   private readonly logSearch: TestLogSearch;
   private readonly localPods: TestLocalPods;
+  private readonly realNodes: TestRealNodes | undefined;
   private readonly keeper: ClusterKeeper;
   private readonly bus: Bus;
   private readonly host: Host;
@@ -146,6 +148,7 @@ export class TestCluster {
     this.admin = this.adminOn(this.bus, this.host);
     this.api = this.admin;
     this.localPods = new TestLocalPods(this.launcher.links.localPods, parts, this.admin);
+    this.realNodes = parts.realNodes && new TestRealNodes(parts.realNodes, this.launcher);
     this.raw = new RawApi(this.bus, this.subjects, (work) => this.settle(work));
     this.fetch = clusterFetch(this.bus, this.subjects, this.host.timers);
     this.informers = createInformers({
@@ -305,6 +308,7 @@ export class TestCluster {
 
   /** Where a simulated node has its containers' logs, or its pods' volumes. */
   nodeDisk(node: string, folder: 'logs' | 'volumes'): Disk {
+    if (this.realNodes && folder === 'logs') return this.realNodes.logsOf(node);
     return this.launcher.links.nodeDisk(node, folder);
   }
 
@@ -396,7 +400,7 @@ export class TestCluster {
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
     for (const connection of this.connections.splice(0)) await connection.close();
-    await this.localPods.close(() => this.launcher.stopAll());
+    await this.localPods.close(() => this.realNodes?.close() ?? this.launcher.stopAll());
     await this.bus.close();
     await this.parts.broker.stop();
     this.etcdClosed ??= this.closeEtcd();

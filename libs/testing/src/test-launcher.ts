@@ -20,7 +20,7 @@ import { mortalBus } from './mortal-bus.ts';
 import { Supervisor } from './supervisor.ts';
 import type { TestClusterParts } from './test-cluster-parts.ts';
 
-interface TestLauncherParts extends Pick<TestClusterParts, 'plans' | 'disks' | 'broker'> {
+interface TestLauncherParts extends Pick<TestClusterParts, 'plans' | 'disks' | 'broker' | 'realNodes'> {
   readonly subjects: Subjects;
   readonly time: VirtualTime | AdjustableTime;
   /** All ids and random numbers follow from it. */
@@ -129,13 +129,14 @@ export class TestLauncher {
   }
 
   hostOf(unit: string, plan?: ServicePlan): Host {
-    const { seed, time, log } = this.parts;
+    const { seed, time, log, realNodes } = this.parts;
     const start = (this.starts.get(unit) ?? 0) + 1;
     this.starts.set(unit, start);
     // Each start has new ids: with those of its earlier life, a service would be taken for that one.
     const own = { seed: `${seed}/${unit}/${start}`, disk: this.diskFor(unit) };
     const logger = log.child({ unit });
-    const host = { ...virtualHost(time instanceof AdjustableTime ? own : { ...own, time }), logger };
+    const ofNodes = realNodes && { processes: realNodes.processes };
+    const host = { ...virtualHost(time instanceof AdjustableTime ? own : { ...own, time }), ...ofNodes, logger };
     if (plan) return hostInTime(plan, host, time);
     if (!(time instanceof AdjustableTime)) return host;
     return unit === 'test' || unit === 'test/chaos' ? realTimerHost(host, time) : adjustableHost(host, time);

@@ -14,7 +14,7 @@ export class TestLocalPods {
 
   constructor(
     private readonly pods: InProcessLinks['localPods'],
-    private readonly parts: Pick<TestClusterParts, 'options' | 'apiPorts' | 'time' | 'localPods'>,
+    private readonly parts: Pick<TestClusterParts, 'options' | 'apiPorts' | 'time' | 'localPods' | 'realNodes'>,
     private readonly api: ApiClient,
   ) {}
 
@@ -73,6 +73,7 @@ export class TestLocalPods {
   ): void {
     this.directory = realpathSync(directory);
     const apiServer = { host: '127.0.0.1', port };
-    this.pods.configure({ ...choice, directory: this.directory, apiServer, client: () => this.api });
+    const hasImages = this.parts.realNodes !== undefined;
+    this.pods.configure({ ...choice, hasImages, directory: this.directory, apiServer, client: () => this.api });
   }
 }
