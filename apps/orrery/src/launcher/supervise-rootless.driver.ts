@@ -1,18 +1,17 @@
 import { mkdirSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { ProcessRecords } from '@orrery/cluster/basics';
-import { type RootlessHost, rootlessVariable, systemProcesses } from '@orrery/runtime';
+import { rootlessVariable, systemProcesses } from '@orrery/runtime';
 import { ownProgram } from '../clusters/own-program.ts';
 import { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { hasDelegatedCgroups } from '../host/rootless-checks.ts';
 import { rootlessFacts } from '../host/rootless-facts.driver.ts';
-import { idCount } from '../host/subordinate-ids.ts';
 import { serveHostLoopback } from '../rootless/host-loopback.driver.ts';
 import { initRecord } from '../rootless/host-process-ids.driver.ts';
 import { type HostRequest, respondTo } from '../rootless/host-requests.driver.ts';
 import { inDelegatedCgroup, namespaceCommand } from '../rootless/namespace-command.ts';
 import { RootlessError } from '../rootless/rootless-error.ts';
+import { describeHost } from '../rootless/rootless-host.driver.ts';
 import { startUplink } from '../rootless/uplink.driver.ts';
 import { spawnInUserNamespace } from '../rootless/user-namespace.driver.ts';
 import { type LauncherMessage, tellParent } from './launcher-messages.ts';
@@ -23,7 +22,10 @@ import { type LauncherMessage, tellParent } from './launcher-messages.ts';
  */
 export async function superviseRootless(root: string, takesOver: boolean): Promise<never> {
   const records = await claim(root, takesOver);
-  const host = await hostOf(root);
+  const host = describeHost(
+    join(root, 'run', 'host.sock'),
+    hasDelegatedCgroups(rootlessFacts()) && (await getsScope()),
+  );
   await serveHostLoopback(host.socket);
   const emptyFolder = join(root, 'run', 'empty');
   mkdirSync(emptyFolder, { recursive: true });
@@ -60,17 +62,6 @@ async function claim(root: string, takesOver: boolean): Promise<ProcessRecords> 
   await records.endLeftovers();
   await records.note('launcher', process.pid);
   return records;
-}
-
-async function hostOf(root: string): Promise<RootlessHost> {
-  const facts = rootlessFacts();
-  return {
-    socket: join(root, 'run', 'host.sock'),
-    hasCgroups: hasDelegatedCgroups(facts) && (await getsScope()),
-    uidMax: idCount(facts.uids),
-    gidMax: idCount(facts.gids),
-    imageCache: resolve(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery', 'images'),
-  };
 }
 
 /** The user's systemd may be unable to move a process from elsewhere, such as a CI runner's service. */

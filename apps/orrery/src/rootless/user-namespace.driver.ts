@@ -1,5 +1,5 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -9,6 +9,7 @@ import { rootlessFacts } from '../host/rootless-facts.driver.ts';
 import { idMapArguments } from '../host/subordinate-ids.ts';
 import { quoted } from '../terminal/quoted.ts';
 import { RootlessError } from './rootless-error.ts';
+import { rootIdMax } from './rootless-host.driver.ts';
 
 /** A command that runs as root of a new user namespace. */
 export interface NamespaceChild {
@@ -22,7 +23,7 @@ export interface NamespaceChild {
 /** A process has capabilities only from its first `exec` after its IDs were mapped. The command is no argument, because systemd-run may expand the dollar signs in those. */
 const awaitMapping = 'echo; read -r _ && eval "`printenv ORRERY_COMMAND`"';
 
-/** With the user's subordinate IDs. Standard input and output must be pipes. `prefix` is a command that executes the rest. */
+/** With the user's subordinate IDs, or for root with all IDs unchanged. Standard input and output must be pipes. `prefix` is a command that executes the rest. */
 export async function spawnInUserNamespace(
   command: readonly string[],
   options: SpawnOptions = {},
@@ -43,18 +44,34 @@ export async function spawnInUserNamespace(
   const nextLine = async (): Promise<string | undefined> => (await lines.next()).value;
   if ((await nextLine()) === undefined)
     throw new RootlessError(`cannot create a user namespace: ${program} exited with ${await exited}`);
-  const { uids, gids } = rootlessFacts();
   try {
-    await Promise.all([
-      mustRun(systemProcesses, ['newuidmap', `${child.pid}`, ...idMapArguments(process.getuid?.() ?? 0, uids)]),
-      mustRun(systemProcesses, ['newgidmap', `${child.pid}`, ...idMapArguments(process.getgid?.() ?? 0, gids)]),
-    ]);
+    if (process.getuid?.() === 0) keepIds(child);
+    else await mapSubordinateIds(child);
   } catch (error) {
     child.kill('SIGKILL');
     throw error;
   }
   child.stdin?.write('\n');
   return { child, exited, nextLine };
+}
+
+async function mapSubordinateIds(child: ChildProcess): Promise<void> {
+  const { uids, gids } = rootlessFacts();
+  await Promise.all([
+    mustRun(systemProcesses, ['newuidmap', `${child.pid}`, ...idMapArguments(process.getuid?.() ?? 0, uids)]),
+    mustRun(systemProcesses, ['newgidmap', `${child.pid}`, ...idMapArguments(process.getgid?.() ?? 0, gids)]),
+  ]);
+}
+
+/** All but the last: runc takes a namespace with every ID for the host's, and would insist on cgroups. */
+function keepIds({ pid }: ChildProcess): void {
+  const unchanged = (_: string, first: string, count: string) =>
+    `${first} ${first} ${Math.min(Number(count), rootIdMax + 1)}`;
+  for (const map of ['uid_map', 'gid_map'])
+    writeFileSync(
+      `/proc/${pid}/${map}`,
+      readFileSync(`/proc/self/${map}`, 'utf8').replace(/(\d+) +\d+ +(\d+)/g, unchanged),
+    );
 }
 
 /** Runs a command that handles files of containers, which belong to subordinate IDs. Throws its error output. */
