@@ -10,3 +10,4 @@ export { readScenario } from './scenario/read-scenario.driver.ts';
 export { ExploreError, type Scenario } from './scenario/scenario.ts';
 export { Exploration } from './search/exploration.ts';
 export { serveTrials } from './search/serve-trials.driver.ts';
+export { provideRealNodes } from './trial/real-nodes.driver.ts';

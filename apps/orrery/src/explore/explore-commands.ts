@@ -1,5 +1,6 @@
 import { type Command, command } from '../command-line/command.ts';
 import { exploreFlagGroups, exploreFlags } from './explore-flags.ts';
+import { runcWorkerCommand } from './runc-worker-command.ts';
 
 export const exploreCommands: readonly Command[] = [
   command({
@@ -21,4 +22,5 @@ export const exploreCommands: readonly Command[] = [
     internal: true,
     run: async ({ operands: [directory = ''] }) => (await import('@orrery/explore')).serveTrials(directory),
   }),
+  runcWorkerCommand,
 ];

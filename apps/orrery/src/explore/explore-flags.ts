@@ -1,5 +1,6 @@
 import type { FlagGroups, Flags } from '../command-line/command.ts';
 import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
+import { containerFlags } from './container-flags.ts';
 
 export const exploreFlags = {
   deploy: {
@@ -12,6 +13,7 @@ export const exploreFlags = {
   values: { value: 'FILE', multiple: true, about: 'values for the chart; repeatable' },
   set: { value: 'KEY=VALUE', multiple: true, about: 'a value for the chart; repeatable' },
   ...localBinaryFlags,
+  ...containerFlags,
   manifests: {
     value: 'PATH',
     multiple: true,
@@ -50,6 +52,7 @@ export const exploreFlags = {
 export const exploreFlagGroups: FlagGroups<typeof exploreFlags> = {
   'Common options': ['steps', 'budget', 'replay', 'output', 'kubernetes-version'],
   'Run the operator': ['deploy', 'deployment', 'manifests', 'values', 'set', 'run', 'run-env', 'run-mode'],
+  'Real containers': ['containers', 'image-archive', 'runtime-config'],
   CI: ['require-core', 'strict', 'accepted', 'junit', 'shard', 'fail-fast'],
   Trials: ['only', 'without', 'seed', 'jobs', 'quiet-period', 'requeue-wait', 'timeout'],
 };

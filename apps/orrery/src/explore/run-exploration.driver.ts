@@ -24,10 +24,10 @@ import {
 import { ManifestError } from '@orrery/manifests';
 import { formatDuration, type Milliseconds, parseDurationWithDays, plainLines } from '@orrery/runtime';
 import { releaseOptions } from '../cluster-options/release-options.ts';
-import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
 import { quoted } from '../terminal/quoted.ts';
+import { containersOf, workerProgramOf } from './container-choice.driver.ts';
 import { deployFlagNames, deployOptionsOf } from './deploy-options.ts';
 import { exploreFlags } from './explore-flags.ts';
 import { exitCodeOf, isStrict, printReport, warnIfInconclusive } from './print-report.ts';
@@ -92,7 +92,7 @@ async function runUntilSignal(call: ExploreCall, exploration: Exploration): Prom
   });
 }
 
-function scenarioOf({ values, operands }: ExploreCall, deploy: DeployOptions | undefined): Promise<Scenario> {
+async function scenarioOf({ values, operands }: ExploreCall, deploy: DeployOptions | undefined): Promise<Scenario> {
   const duration = (flag: 'quiet-period' | 'requeue-wait' | 'timeout') => durationOf(flag, values[flag]);
   const timing = {
     quietPeriod: duration('quiet-period'),
@@ -100,7 +100,8 @@ function scenarioOf({ values, operands }: ExploreCall, deploy: DeployOptions | u
     timeout: duration('timeout'),
   };
   const { manifests = [], steps: stepsFile, replay: replayFile } = values;
-  return readScenario({ command: operands, timing, manifests, stepsFile, replayFile, deploy });
+  const containers = await containersOf(values);
+  return readScenario({ command: operands, timing, manifests, stepsFile, replayFile, deploy, containers });
 }
 
 function explorationOf(call: ExploreCall, given: Scenario, mayUseHost: boolean): Exploration {
@@ -129,7 +130,7 @@ function explorationOf(call: ExploreCall, given: Scenario, mayUseHost: boolean):
       replay: (plan) => replayCommand(call, plan),
       dashboard: (recording) => `orrery dashboard ${quoted(recording)}`,
     }),
-    workerProgram: [ownCommand, 'explore-worker'],
+    workerProgram: workerProgramOf(values, scenario),
     onNote: terminal.note,
     onFinding: ({ story }) => terminal.note(`\nFINDING: ${story}\n`),
     onTrial(name) {

@@ -9,7 +9,7 @@ import { endWithOwner, ownerId } from '../ephemeral/owner.driver.ts';
 import type { nodeFlags } from './node-bootstrap/join-flags.ts';
 
 /** The umask reaches containers through their root, /etc/hosts, volumes and `exec`. Private files have modes of their own. */
-const containerUmask = 0o022;
+export const containerUmask = 0o022;
 
 /** Makes this process that of a cluster, whose choices `up` has resolved. */
 export async function run({ values }: Call<typeof runFlags>): Promise<void> {

@@ -1,6 +1,7 @@
 import type { Pod } from '@orrery/api/objects';
 import { plain } from '@orrery/runtime';
 import type { ObservedStep } from '../plans/calm-runs.ts';
+import type { Scenario } from '../scenario/scenario.ts';
 
 const namespace = 'Check that it watches the namespace of the samples, and that its Roles are bound there.';
 const byError: readonly (readonly [RegExp, string])[] = [
@@ -16,19 +17,23 @@ export function curesOfIdle(observed: ObservedStep | undefined): string[] {
 }
 
 /** What to try for a step that looks stuck, the most likely first. */
-export function curesOfStuck(observed: ObservedStep): string[] {
+export function curesOfStuck(observed: ObservedStep, containers?: Scenario['containers']): string[] {
   const { objects, state } = observed;
   const { errors } = observed.ending;
   const pod = objects.find(({ object }) => object.kind === 'Pod')?.object as Pod | undefined;
-  const image = pod?.spec.containers[0]?.image;
+  const image = containers ? undefined : pod?.spec.containers[0]?.image;
   const operand = image
-    ? [plain(`It cannot connect to simulated pods. If it has to, run their binary: --run ${image}=COMMAND.`)]
+    ? [
+        plain(
+          `It cannot connect to simulated pods. If it has to, run their images with --containers runc, or their binary: --run ${image}=COMMAND.`,
+        ),
+      ]
     : [];
   const known = byError.filter(([pattern]) => errors.some(({ text }) => pattern.test(text))).map(([, cure]) => cure);
   if (!errors.some(({ isOfConnection }) => isOfConnection))
     return known.length > 0 ? known : [...operand, cureOfTimers(observed)];
-  const hasPods = [...state.keys()].some((key) => key.startsWith('Pod '));
-  const server = `Start the server that it connects to${hasPods ? ', with --run IMAGE=COMMAND if that is a pod' : ''}.`;
+  const hasSimulatedPods = !containers && [...state.keys()].some((key) => key.startsWith('Pod '));
+  const server = `Start the server that it connects to${hasSimulatedPods ? ', with --containers runc or --run IMAGE=COMMAND if that is a pod' : ''}.`;
   return [operand[0] ?? server, ...known];
 }
 

@@ -39,7 +39,11 @@ export function diagnose(scenario: Scenario, runs: readonly (readonly ObservedSt
       const names = same.map(({ name }) => `"${name}"`).join(' and ');
       return plain(`the baseline looks stuck after ${names}: ${same[0]?.signs.slice(0, shownSignsMax).join('; ')}`);
     });
-    return { doubts, warnings, cures: [...new Set(stuck.flatMap(({ observed }) => curesOfStuck(observed)))] };
+    return {
+      doubts,
+      warnings,
+      cures: [...new Set(stuck.flatMap(({ observed }) => curesOfStuck(observed, scenario.containers)))],
+    };
   }
   if (steps.length === 0 || steps.some(({ check }) => check) || !runs.some((run) => isIdle(scenario, run)))
     return { doubts, warnings: [], cures: [] };

@@ -4,10 +4,13 @@ import { dirname, join } from 'node:path';
 import { familyVariable } from '@orrery/runtime';
 import { freePort, type TestCluster } from '@orrery/testing';
 import type { Scenario } from '../scenario/scenario.ts';
+import { withClusterDns } from './cluster-dns.driver.ts';
 import { toolchainEnv } from './toolchain-env.ts';
 
 export interface Launch {
   readonly command: readonly string[];
+  /** Executes the command, for an operator on the host. */
+  readonly wrapper?: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly directory: string;
 }
@@ -45,7 +48,8 @@ export async function prepareLaunch(scenario: Scenario, cluster: TestCluster, di
     KUBECONFIG: kubeconfig,
     [familyVariable]: directory,
   };
-  return { command: scenario.command.map(expand), env, directory };
+  const wrapper = scenario.containers ? withClusterDns(scenario.serviceAccount.namespace, directory) : [];
+  return { command: scenario.command.map(expand), wrapper, env, directory };
 }
 
 async function kubeconfigOf({ serviceAccount: { namespace, name } }: Scenario, cluster: TestCluster): Promise<string> {

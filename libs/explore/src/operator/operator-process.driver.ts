@@ -18,10 +18,8 @@ export class OperatorProcess implements OperatorLife {
   private readonly ended: Promise<void>;
   private readonly killAll = (): void => killFamily(this.directory, this.child.pid);
 
-  static start(
-    { command: [binary = '', ...args], env, directory }: Launch,
-    log: (text: string) => void,
-  ): OperatorProcess {
+  static start({ command, wrapper = [], env, directory }: Launch, log: (text: string) => void): OperatorProcess {
+    const [binary = '', ...args] = [...wrapper, ...command];
     return new OperatorProcess(
       spawn(binary, args, { env, detached: true, windowsHide: true, stdio: ['ignore', 'pipe', 'pipe'] }),
       directory,

@@ -9,10 +9,10 @@ import { accountOf } from './installation.ts';
 import { planDeployment } from './plan-deployment.ts';
 import { type ChartOptions, renderManifests } from './render-manifests.driver.ts';
 import { sampleNamespace } from './sample-namespace.ts';
-import { type DeployedOperator, ExploreError, manifestId, operatorImage } from './scenario.ts';
+import { type DeployedOperator, ExploreError, manifestId, operatorImage, type Scenario } from './scenario.ts';
 import type { StepsFile } from './steps-file.driver.ts';
 
-export interface DeployOptions extends ChartOptions {
+export interface DeployOptions extends ChartOptions, Pick<Scenario, 'containers'> {
   /** False: the user has asked for nothing, so the operator may also run on the host. */
   readonly isRequired: boolean;
   /** Empty: a kubebuilder project's. */
@@ -90,7 +90,7 @@ function deploymentIn(
     variables: operator.container.env?.map(({ name }) => name) ?? [],
     notes: [
       `${command[0]} runs as the container ${operator.container.name} of ${manifestId(operator.deployment)}, from ${options.paths.join(', ')}.`,
-      ...others.map(
+      ...(options.containers ? [] : others).map(
         ({ object }) =>
           `${manifestId(object)} is simulated, with any webhook that it serves, unless --run maps its image.`,
       ),
@@ -117,7 +117,8 @@ function mappingOf(command: readonly string[], env: ImageMapping['env']): ImageM
 }
 
 /** `undefined` for namespaces mode. */
-async function plainReason({ mode }: DeployOptions): Promise<string | undefined> {
+async function plainReason({ mode, containers }: DeployOptions): Promise<string | undefined> {
+  if (containers) return undefined;
   const reason = mode === 'plain' ? '--run-mode plain' : await namespacesProblem();
   if (reason && mode === 'namespaces') throw new ExploreError(`namespaces mode is not available: ${reason}`);
   return reason;

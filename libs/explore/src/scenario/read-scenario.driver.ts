@@ -6,7 +6,7 @@ import type { DeployOptions, ReadDeployment } from './read-deployment.driver.ts'
 import { ExploreError, type Scenario } from './scenario.ts';
 import { readStepsFile, type StepsFile } from './steps-file.driver.ts';
 
-export interface ScenarioInput extends Pick<Scenario, 'command' | 'timing'> {
+export interface ScenarioInput extends Pick<Scenario, 'command' | 'timing' | 'containers'> {
   readonly manifests: readonly string[];
   readonly stepsFile: string | undefined;
   readonly replayFile: string | undefined;
@@ -29,6 +29,8 @@ export async function readScenario(input: ScenarioInput): Promise<Scenario> {
   const { deploy, stepsFile, manifests } = input;
   const written = stepsFile === undefined ? {} : readStepsFile(stepsFile);
   const file = { ...written, manifests: [...(written.manifests ?? []), ...manifests.flatMap(readManifestPath)] };
+  if (input.containers && file.nodes === 0)
+    throw new ExploreError(`--containers runc needs a node, but ${stepsFile} has nodes: 0`);
   if (deploy?.isRequired) return scenarioOf(input, file, await deploymentOf(input, file, deploy));
   if (!deploy || file.manifests.length > 0 || !existsSync(kubebuilderDeployment)) return scenarioOf(input, file);
   const chosen = await defaultDeployment(input, file, deploy);
@@ -71,7 +73,7 @@ function namesDefaultNamespace({ replayFile }: ScenarioInput, file: StepsFile): 
 }
 
 async function deploymentOf(
-  { command }: ScenarioInput,
+  { command, containers }: ScenarioInput,
   file: StepsFile,
   deploy: DeployOptions,
 ): Promise<ReadDeployment> {
@@ -81,14 +83,14 @@ async function deploymentOf(
     );
   const { readDeployment } = await import('./read-deployment.driver.ts');
   return readDeployment(
-    { ...deploy, paths: deploy.paths.length > 0 ? deploy.paths : [kubebuilderDeployment] },
+    { ...deploy, containers, paths: deploy.paths.length > 0 ? deploy.paths : [kubebuilderDeployment] },
     command,
     file,
   );
 }
 
 function scenarioOf(
-  { command, timing, deploy }: ScenarioInput,
+  { command, timing, deploy, containers }: ScenarioInput,
   file: StepsFile,
   deployment?: ReadDeployment,
 ): Scenario {
@@ -115,6 +117,7 @@ function scenarioOf(
   });
   return {
     ...{ command, timing, env, always, ignore, nodes, webhookPort, ...planned },
+    containers,
     deployed: deployment?.deployed,
     operands: deploy?.operands ?? [],
     notes: [...(deployment?.notes ?? []), ...planned.notes],

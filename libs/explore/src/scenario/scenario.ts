@@ -51,6 +51,8 @@ export interface Scenario {
   readonly deployed?: DeployedOperator | undefined;
   /** Other images that run a local binary. No snapshot has their state. */
   readonly operands: readonly ImageMapping[];
+  /** Pods run their real images. Left out: they are simulated. */
+  readonly containers?: 'runc' | undefined;
   /** What was chosen or left out, for the user. */
   readonly notes: readonly string[];
   /** What exists before the operator starts. */
@@ -79,6 +81,11 @@ export class ExploreError extends Error {
   ) {
     super(message);
   }
+}
+
+/** Its pods have state that no snapshot holds. */
+export function hasRealOperands({ operands, containers }: Scenario): boolean {
+  return operands.length > 0 || containers !== undefined;
 }
 
 /** Equal for two manifests of one object. */

@@ -5,7 +5,7 @@ import { Noise } from '../baseline/noise.ts';
 import { pendingPods } from '../baseline/pending-pods.ts';
 import { type Expectation, expectationsOf, type ObservedStep } from '../plans/calm-runs.ts';
 import type { GeneratedUpdate, TrialPlan } from '../plans/trial-plan.ts';
-import { ExploreError, type Scenario } from '../scenario/scenario.ts';
+import { ExploreError, hasRealOperands, type Scenario } from '../scenario/scenario.ts';
 import { type Baseline, baselineOf } from '../state/comparison.ts';
 import type { TrialOrder, TrialOutcome } from '../trial/trial-order.ts';
 
@@ -142,7 +142,7 @@ export class Course {
   private runOnce(plan: TrialPlan, masked: readonly string[], waitFactor: number, isFirstTry: boolean) {
     const { scenario, runner, initial, known } = this;
     const timing = { ...scenario.timing, requeueWait: scenario.timing.requeueWait * waitFactor };
-    const hasOperands = scenario.operands.length > 0;
+    const hasOperands = hasRealOperands(scenario);
     const from = hasOperands ? 0 : plan.from;
     const has = (faults: readonly string[]) => plan.chances.some(({ fault }) => faults.includes(fault));
     const isPlain = !plan.isCalm && !hasOperands && !this.diagnosis.doubts.includes('stuck');

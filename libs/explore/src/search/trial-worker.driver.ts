@@ -29,7 +29,7 @@ export class TrialWorker {
       detached: true,
       windowsHide: true,
       serialization: 'advanced',
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
     });
     return new TrialWorker(child, directory);
   }
@@ -42,7 +42,9 @@ export class TrialWorker {
     child.on('message', (response: WorkerResponse) =>
       response.isWaiting === undefined ? this.response.resolve(response) : this.onWait?.(response.isWaiting),
     );
-    this.exited = once(child, 'exit').then(() => {
+    // The output of a worker with real containers closes when they and their files are gone.
+    const outputClosed = child.stdout && once(child.stdout.resume(), 'close');
+    this.exited = Promise.all([once(child, 'exit'), outputClosed]).then(() => {
       cleanUpWorker(directory);
       this.fail();
     });

@@ -1,9 +1,9 @@
-import { Deployment, Node } from '@orrery/api/objects';
+import { Deployment, Node, Pod } from '@orrery/api/objects';
 import type { ManifestDocument } from '@orrery/manifests';
 import { type Milliseconds, SystemTimers } from '@orrery/runtime';
 import { ManifestError, type TestCluster } from '@orrery/testing';
 import type { OperatorPod } from '../operator/operator-pod.ts';
-import { ExploreError, type Scenario } from '../scenario/scenario.ts';
+import { ExploreError, isPodOf, type Scenario } from '../scenario/scenario.ts';
 import { withLocalWebhooks } from '../scenario/webhooks.ts';
 import { startScenarioCluster } from './scenario-cluster.driver.ts';
 
@@ -30,7 +30,7 @@ export async function install(scenario: Scenario, directory: string): Promise<Ui
       cluster,
       documents.filter((document) => !webhooks.includes(document)),
     );
-    if (pod) await untilPodRuns(cluster, pod);
+    if (pod) await untilPodRuns(cluster, pod, scenario);
     await apply(cluster, webhooks);
     await cluster.clock.runTimers('5s');
     return (await cluster.snapshot()).toBytes();
@@ -60,11 +60,14 @@ async function reserveNodes({ api }: TestCluster): Promise<void> {
 }
 
 /** Waits until the operator's container runs, as yet without its process. Throws `ExploreError`. */
-async function untilPodRuns(cluster: TestCluster, pod: OperatorPod): Promise<void> {
+async function untilPodRuns(cluster: TestCluster, pod: OperatorPod, { containers, timing }: Scenario): Promise<void> {
   const timers = new SystemTimers();
-  for (let polls = 0; polls < pollsMax && !pod.isRunning; polls++) {
+  // Real init containers and their pulls take real time.
+  const pollCount = containers ? timing.timeout / pollInterval : pollsMax;
+  for (let polls = 0; polls < pollCount && !pod.isRunning; polls++) {
     await timers.sleep(pollInterval);
-    await cluster.clock.runTimers(skip);
+    if (!containers) await cluster.clock.runTimers(skip);
+    else if (await isRejected(cluster, pod)) break;
   }
   if (pod.isRunning) return;
   const { namespace, name } = pod.deployed;
@@ -76,4 +79,11 @@ async function untilPodRuns(cluster: TestCluster, pod: OperatorPod): Promise<voi
   throw new ExploreError(
     `the operator does not start: the pod of Deployment ${namespace}/${name} does not run${reasons}`,
   );
+}
+
+async function isRejected({ api }: TestCluster, { deployed }: OperatorPod): Promise<boolean> {
+  const { items } = await api.list(Pod, { namespace: deployed.namespace });
+  const own = items.find(({ metadata }) => isPodOf(deployed, metadata.name));
+  const container = own?.status.containerStatuses?.find(({ image }) => image === deployed.mapping.image);
+  return container?.state?.waiting?.reason === 'CreateContainerError';
 }

@@ -1,9 +1,17 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import type { RequestInterceptor } from '@orrery/apiserver';
+import { certManagerAccount } from '@orrery/controller-manager';
 import { ifAlive } from '@orrery/runtime';
-import { assembleCluster, ClusterSnapshot, type TestCluster, type TestClusterOptions } from '@orrery/testing';
+import {
+  assembleCluster,
+  ClusterSnapshot,
+  type TestCluster,
+  type TestClusterOptions,
+  type TestClusterParts,
+} from '@orrery/testing';
 import { OperatorPod } from '../operator/operator-pod.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import { acquireRealNodes } from './real-nodes.driver.ts';
 
 export interface ScenarioCluster {
   readonly cluster: TestCluster;
@@ -16,8 +24,31 @@ interface ClusterChoice extends Pick<TestClusterOptions, 'from' | 'nodes' | 'see
   readonly interceptor?: RequestInterceptor;
 }
 
-/** With `directory` as the operator's home, which is emptied. */
+/** The worker has a network of its own. With one port, the rules that a cluster leaves on the nodes lead to the next one's API server too. */
+const realClusterOptions = {
+  https: { apiPort: 6443 },
+  controllers: ['*', certManagerAccount.controller],
+} satisfies TestClusterOptions;
+
+/** With `directory` as the operator's home, which is emptied. With real containers, it waits until the worker's previous cluster is closed. */
 export async function startScenarioCluster(
+  scenario: Scenario,
+  directory: string,
+  choice: ClusterChoice,
+): Promise<ScenarioCluster> {
+  if (!scenario.containers) return startOn(undefined, scenario, directory, choice);
+  const nodes = await acquireRealNodes();
+  try {
+    const started = await startOn(nodes, scenario, directory, choice);
+    return { ...started, close: () => started.close().finally(nodes.release) };
+  } catch (error) {
+    nodes.release();
+    throw error;
+  }
+}
+
+async function startOn(
+  realNodes: TestClusterParts['realNodes'],
   scenario: Scenario,
   directory: string,
   { interceptor, from, ...choice }: ClusterChoice,
@@ -28,20 +59,24 @@ export async function startScenarioCluster(
   const pod = deployed && new OperatorPod(deployed, directory);
   // Pods are simulated on purpose.
   const ofNodes = scenario.nodes === 0 && !deployed ? {} : ({ kubelet: { runChecks: 'off' } } as const);
-  const settings = { apiserver: { marksOperators: false, interceptor }, ...ofNodes };
+  // Samples request production sizes.
+  const ofVolumes = realNodes && { 'volume-provisioner': { restoresEmpty: true, capacity: '1Pi' } };
+  const settings = { apiserver: { marksOperators: false, interceptor }, ...ofNodes, ...ofVolumes };
   const cluster = await assembleCluster(
     {
       ...choice,
-      from: from && pod ? withoutRootCa(from) : from,
+      from: from && (pod || realNodes) ? withoutRootCa(from) : from,
       time: 'real',
       https: true,
       addOns: true,
       storage: 'orrery',
       version,
       settings,
+      ...(realNodes && realClusterOptions),
     },
     undefined,
     pod && { mappings: [pod.mapping, ...operands], mode: pod.deployed.mode, directory: `${directory}-pods` },
+    realNodes,
   );
   return { cluster, pod, close: () => closeAtOnce(cluster) };
 }

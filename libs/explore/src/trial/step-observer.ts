@@ -1,6 +1,7 @@
 import { storageKeyOf } from '@orrery/api/objects';
 import { ClusterSnapshot } from '@orrery/testing';
 import { countId, type ObservedStep } from '../plans/calm-runs.ts';
+import { hasRealOperands } from '../scenario/scenario.ts';
 import type { Change } from '../state/live-objects.ts';
 import { type StepEnding, signsOfBeingStuck } from '../state/step-ending.ts';
 import { clusterProblems, pendingPod } from './cluster-problems.ts';
@@ -18,7 +19,7 @@ export async function observeStep(
   );
   const uids = new Set(changes.map(({ object }) => object.metadata.uid));
   // With local operands no trial begins after a step.
-  const snapshot = scenario.operands.length > 0 ? new Uint8Array() : await snapshotOf({ cluster, objects });
+  const snapshot = hasRealOperands(scenario) ? new Uint8Array() : await snapshotOf({ cluster, objects });
   const observed = {
     ending,
     writes: [...operator.writes.observed],

@@ -1,4 +1,5 @@
 import type { ApiObject, Pod } from '@orrery/api/objects';
+import { isPodTerminal } from '@orrery/controller';
 import type { Milliseconds } from '@orrery/runtime';
 import { awaitsTimer, inTransitionSince, isPod, startRetries, timestampWaits } from '../time/cluster-waits.ts';
 import type { TrialContext } from './trial-order.ts';
@@ -23,7 +24,7 @@ export class TrialTime {
 
   constructor(private readonly context: TrialContext) {}
 
-  /** Not beside local operands, which need the real seconds that the operator gives them. */
+  /** Not beside real operands, which need the real seconds that the operator gives them. */
   get skipsOperator(): boolean {
     return this.isFollowed && !this.hasOperands;
   }
@@ -79,6 +80,8 @@ export class TrialTime {
   }
 
   private get operands(): Pod[] {
+    if (this.context.scenario.containers)
+      return this.objects.filter(isPod).filter((pod) => pod.spec.nodeName && !isPodTerminal(pod));
     const { containers } = this.context.cluster.imageMappings();
     return this.objects
       .filter(isPod)
