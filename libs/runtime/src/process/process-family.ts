@@ -8,9 +8,10 @@ const roundsMax = 20;
 
 /** Empty where there is no `/proc`. */
 export function familyOf(mark: string): number[] {
-  const entry = `${familyVariable}=${mark}\0`;
+  // Not a wrapper that only passes the variable on inside another: it has to stay and reap its child.
+  const entry = `\0${familyVariable}=${mark}\0`;
   const pids = ifAlive(() => readdirSync('/proc'))?.filter((name) => /^\d+$/.test(name)) ?? [];
-  return pids.filter((pid) => ifAlive(() => readFileSync(`/proc/${pid}/environ`))?.includes(entry)).map(Number);
+  return pids.filter((pid) => ifAlive(() => `\0${readFileSync(`/proc/${pid}/environ`)}`)?.includes(entry)).map(Number);
 }
 
 /** SIGKILL for the process group of `leader`, and for every process with the mark. */
