@@ -13,7 +13,7 @@ const byError: readonly (readonly [RegExp, string])[] = [
 ];
 
 export function curesOfIdle(observed: ObservedStep | undefined): string[] {
-  return [cureOfTimers(observed), namespace];
+  return [cureOfTimers(observed), ...(observed?.watched.length ? [] : [namespace])];
 }
 
 /** What to try for a step that looks stuck, the most likely first. */

@@ -13,6 +13,8 @@ export interface ObservedSample {
   readonly step: number;
   readonly content: Content;
   readonly schema: Schema;
+  /** Where the step has changed objects. */
+  readonly namespaces: readonly string[];
 }
 
 /** The first sample of each CRD, after the step that creates it. */
@@ -38,7 +40,14 @@ export function observedSample(
     stored && crdOf(stored, installation)?.spec.versions.find(({ name }) => stored.apiVersion.endsWith(`/${name}`));
   if (!stored || !version) return undefined;
   const schema = (version.schema?.openAPIV3Schema ?? {}) as Schema;
-  return { object: manifestWith(stored), step, content: contentOf(stored, steps.slice(0, step + 1)), schema };
+  const namespaces = [...new Set(calm[step]?.objects.flatMap(({ object }) => object.metadata.namespace || []))].sort();
+  return {
+    namespaces,
+    object: manifestWith(stored),
+    step,
+    content: contentOf(stored, steps.slice(0, step + 1)),
+    schema,
+  };
 }
 
 /** The part of a plan that begins right after the sample's step. */

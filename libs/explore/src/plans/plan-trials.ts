@@ -32,7 +32,9 @@ export function planTrials(
 ): { plans: FaultTrial[]; mixes: TrialPlan[]; prunedCount: number } {
   // Nothing is evicted from the only node.
   const possible = kinds.filter((kind) => kind !== 'lost-node' || scenario.nodes > 1);
-  const all = faultTrials(scenario.steps, calm).filter(({ fault, to }) => possible.includes(fault) && to >= firstStep);
+  const all = faultTrials(scenario.steps, calm).filter(
+    ({ fault, chances }) => possible.includes(fault) && chances.every(({ step }) => step >= firstStep),
+  );
   const single = all.filter(({ isPruned }) => !isPruned);
   const faults = [...(kinds.includes('stale-cache') ? staleRecreations(single, calm) : []), ...single];
   const ofKind = (kind: TrialKind) => faults.filter(({ fault }) => fault === kind);

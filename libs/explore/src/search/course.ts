@@ -29,7 +29,7 @@ export interface CourseRunner {
 export const baselineRunCount = 3;
 
 /** These depend on a race, which a rerun on a fresh cluster might not repeat, or on how long the operator has run. */
-const faultsForFreshClusters = ['stale-cache', 'recreate', 'restart', 'lost-node'];
+const faultsForFreshClusters = ['recreate', 'restart', 'lost-node'];
 
 /** A list of steps with its baseline: the user's, or those of a generated update. Trials may begin after its first calm run. */
 export class Course {

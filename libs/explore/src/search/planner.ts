@@ -43,9 +43,11 @@ export class Planner {
     if (!this.options.kinds.includes('field')) return;
     if (samples.length === 0) this.options.onNote('There are no field trials: no sample is a custom resource.');
     for (const sample of samples) {
-      const changes = sampleChanges(sample.content, sample.schema);
+      const changes = sampleChanges(sample.content, sample.schema, sample.namespaces);
       const screenings = new SampleScreenings(this.queue, sample);
-      const count = Math.ceil(coreChangesMax / samples.length);
+      const isStuck = course.diagnosis.doubts[sample.step] === 'stuck';
+      if (isStuck) this.gaps.push(`${sample.object.kind} gets no update, because the baseline looks stuck`);
+      const count = isStuck ? 0 : Math.ceil(coreChangesMax / samples.length);
       screenings.generateUpdate(changes.slice(0, count), (result) => this.planUpdate(sample, result));
       screenings.probe('further screening', changes.slice(count));
       this.queue.add('field', fieldTrials(sample));
@@ -57,7 +59,9 @@ export class Planner {
       queue,
       options: { kinds, seed },
     } = this;
-    const { plans, mixes, prunedCount } = planTrials(scenario, calm, kinds, seed, update ? update.after + 1 : 0);
+    // Skipping a generated state need not end the same: it may have left a PVC.
+    const faults = kinds.filter((kind) => !update || kind !== 'missed-states');
+    const { plans, mixes, prunedCount } = planTrials(scenario, calm, faults, seed, update ? update.after + 1 : 0);
     const situations = kinds.includes('situation') ? situationTrials(samples, calm) : [];
     const suffix = `"${update?.steps[0]?.name}"`;
     const inCourse = (some: readonly TrialPlan[]) =>
@@ -95,7 +99,7 @@ export class Planner {
     const isNear = ({ field }: SampleChange) => fields.some((one) => sectionOf(one) === sectionOf(field));
     new SampleScreenings(this.queue, updated, update).probe(
       'further screening',
-      sampleChanges(updated.content, updated.schema).filter(isNear),
+      sampleChanges(updated.content, updated.schema, updated.namespaces).filter(isNear),
     );
   }
 }

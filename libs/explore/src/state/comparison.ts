@@ -130,3 +130,7 @@ function countOf(kind: string, state: State): number {
 export function idOf(key: string, path: string): string {
   return path === '' ? key : `${key} ${path}`;
 }
+
+export function isMissing({ path, expected, actual }: Difference): boolean {
+  return path === '' && Number(actual) < Number(expected);
+}

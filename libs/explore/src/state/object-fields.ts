@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type ApiObject, isRecord, type Pod, type Secret } from '@orrery/api/objects';
+import { isProgressRecord } from './delayed-retries.ts';
 
 /** The values of an object that two runs should agree on, by path: `spec.ports[http].port`. */
 export type Fields = ReadonlyMap<string, string>;
@@ -73,7 +74,9 @@ function builtInContent(object: ApiObject): object {
 /** Reports end up in CI logs. */
 function digests(values: Readonly<Record<string, string>> = {}): Record<string, string> {
   const digest = (value: string) => `sha256:${createHash('sha256').update(value).digest('hex').slice(0, 8)}`;
-  return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, digest(value)]));
+  return Object.fromEntries(
+    Object.entries(values).map(([key, value]) => [key, normalized(value) === '<time>' ? value : digest(value)]),
+  );
 }
 
 /** An empty value counts as none, as it does in Go. */
@@ -86,6 +89,7 @@ function* leaves(value: unknown, path: string): Iterable<[string, string]> {
   } else if (isRecord(value)) {
     for (const [key, item] of Object.entries(value)) {
       if (incidental.has(key) || (key === 'message' && path.startsWith('status'))) continue;
+      if (isProgressRecord(item) || (key === 'kopf' && path === 'status')) continue;
       yield* leaves(item, path === '' ? key : `${path}.${normalized(key)}`);
     }
   } else if (value !== undefined && value !== null && value !== '') yield [path, normalized(String(value))];

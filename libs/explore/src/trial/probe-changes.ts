@@ -1,10 +1,10 @@
-import { type Difference, idOf, type State } from '../state/comparison.ts';
+import { type Difference, idOf, isMissing, type State } from '../state/comparison.ts';
 import { isImmutable } from '../state/missed-updates.ts';
 import type { SampleChange } from '../updates/sample-changes.ts';
 import { edited } from '../updates/sample-content.ts';
 import { halves, type ScreeningResult, withChanges } from '../updates/screening.ts';
 import { TrialOver } from './rest.ts';
-import { isMissing, type ScreenedSample } from './screened-sample.ts';
+import type { ScreenedSample } from './screened-sample.ts';
 import type { TrialParts } from './trial-parts.ts';
 
 /**

@@ -87,6 +87,7 @@ export class Rest {
       const { version } = this.changes;
       await this.quiet(scenario.timing.quietPeriod);
       operator.rested();
+      if (!isDone() && this.changes.version === version && (await this.skipRetryDelays())) continue;
       const unchangedFor = clock.monotonic() - this.lastChange.at;
       if (isDone()) {
         // The rest of a reconcile may yet do harm.
@@ -110,7 +111,7 @@ export class Rest {
       const { version } = this.changes;
       await this.quiet(scenario.timing.quietPeriod, end, isOver);
       operator.rested();
-      if (this.changes.version === version || condition()) return;
+      if (condition() || (this.changes.version === version && !(await this.skipRetryDelays()))) return;
     }
   }
 
@@ -141,6 +142,12 @@ export class Rest {
       if (!(await this.skip(Math.min(end - this.time.skipped, skipMax)))) await this.untilQuiet();
     }
     await this.untilQuiet();
+  }
+
+  private async skipRetryDelays(): Promise<boolean> {
+    const isSkipped = this.time.canSkip && (await this.time.skipRetryDelays());
+    if (isSkipped) this.noteChange();
+    return isSkipped;
   }
 
   private get hasPendingPod(): boolean {

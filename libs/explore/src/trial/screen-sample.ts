@@ -1,9 +1,10 @@
+import { isMissing } from '../state/comparison.ts';
 import type { SampleChange } from '../updates/sample-changes.ts';
 import { patchBetween } from '../updates/sample-content.ts';
 import { halves, type Screening, type ScreeningResult, withChanges } from '../updates/screening.ts';
 import { ChangeProbe } from './probe-changes.ts';
 import { TrialOver } from './rest.ts';
-import { isMissing, ScreenedSample } from './screened-sample.ts';
+import { ScreenedSample } from './screened-sample.ts';
 import { liveObjectOf } from './step-actions.ts';
 import type { TrialParts } from './trial-parts.ts';
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Baseline, type Difference, differencesFrom, kindOf, type State } from '../state/comparison.ts';
+import { type Baseline, type Difference, differencesFrom, isMissing, kindOf, type State } from '../state/comparison.ts';
+import { delayedRetries } from '../state/delayed-retries.ts';
 import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
 import { isScheduled } from '../state/object-fields.ts';
@@ -42,6 +43,7 @@ export class ScreenedSample {
 
   get isFailing(): boolean {
     const { context, verdict } = this.parts;
+    if (this.isRetrying) return true;
     const usual = context.expectations?.[context.record.step]?.errors ?? [];
     return context.operator.writes.invalid.length > 0 || verdict.ending.errors.some(({ id }) => !usual.includes(id));
   }
@@ -82,8 +84,13 @@ export class ScreenedSample {
     return (await this.recreate('as it was', content, isDue)) && !isDue() && this.isHealthy;
   }
 
+  private get isRetrying(): boolean {
+    return delayedRetries((this.sample.live ?? this.sample.original).object).length > 0;
+  }
+
   private get isReady(): boolean {
     const { unready, usual } = this;
+    if (this.isRetrying) return false;
     return unready.length === 0 || isDeepStrictEqual(unready, usual);
   }
 
@@ -120,8 +127,4 @@ export class ScreenedSample {
     if (isLooping()) record.find('the operator seems to loop', '');
     if (record.finding || record.hasNewDenial) throw new TrialOver();
   }
-}
-
-export function isMissing({ path, expected, actual }: Difference): boolean {
-  return path === '' && Number(actual) < Number(expected);
 }

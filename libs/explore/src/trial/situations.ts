@@ -1,4 +1,4 @@
-import { ApiError, keyOf, type ServiceAccount } from '@orrery/api/objects';
+import type { ServiceAccount } from '@orrery/api/objects';
 import { conflictPatch } from '@orrery/testing/trials';
 import { situationTexts, type TrialPlan } from '../plans/trial-plan.ts';
 import { isCustom } from '../state/compared-objects.ts';
@@ -6,6 +6,7 @@ import { baselineOf, type Difference, differencesFrom, differencesText, idOf } f
 import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
 import { tryCopy } from './sample-copy.ts';
+import { tryPatch } from './step-actions.ts';
 import type { TrialParts } from './trial-parts.ts';
 
 const resyncCount = 8;
@@ -58,7 +59,7 @@ async function addToObjects(parts: TrialParts): Promise<boolean> {
   const lasting = managed(parts).filter(({ object }) => !['Pod', 'Job'].includes(object.kind));
   for (const one of lasting) {
     const { kind, imagePullSecrets = [] } = one.object as ServiceAccount;
-    await patch(parts, one, {
+    await tryPatch(parts.context, one, {
       metadata: { annotations: { 'example.com/added': 'true' } },
       ...(kind === 'ServiceAccount' && { imagePullSecrets: [...imagePullSecrets, { name: 'added' }] }),
     });
@@ -78,7 +79,7 @@ async function addToObjects(parts: TrialParts): Promise<boolean> {
 async function touch(parts: TrialParts): Promise<void> {
   const { objects } = parts.context;
   for (const one of new Set([...objects.all.filter(({ type }) => isCustom(type)), ...managed(parts)]))
-    await patch(parts, one, conflictPatch(objects.get(one.object.metadata.uid ?? '')?.object ?? one.object));
+    await tryPatch(parts.context, one, conflictPatch(objects.get(one.object.metadata.uid ?? '')?.object ?? one.object));
   await objects.catchUp();
   await parts.rest.untilQuiet();
 }
@@ -90,10 +91,4 @@ function managedKeys({ context: { expectations = [], record } }: TrialParts): st
 function managed(parts: TrialParts): LiveObject[] {
   const keys = managedKeys(parts);
   return parts.context.objects.all.filter(({ key }) => keys.includes(key));
-}
-
-async function patch({ context }: TrialParts, { type, object }: LiveObject, body: object): Promise<void> {
-  await context.cluster.api.patch(type, keyOf(object), { type: 'merge', body }).catch((error: unknown) => {
-    if (!(error instanceof ApiError)) throw error;
-  });
 }

@@ -28,3 +28,10 @@ export async function act({ cluster, objects }: TrialContext, step: Step): Promi
     throw error;
   }
 }
+
+/** A JSON merge patch that may as well be rejected. */
+export async function tryPatch({ cluster }: TrialContext, { type, object }: LiveObject, body: object): Promise<void> {
+  await cluster.api.patch(type, keyOf(object), { type: 'merge', body }).catch((error: unknown) => {
+    if (!(error instanceof ApiError)) throw error;
+  });
+}

@@ -1,7 +1,9 @@
 import type { ApiObject, Pod } from '@orrery/api/objects';
 import { isPodTerminal } from '@orrery/controller';
 import type { Milliseconds } from '@orrery/runtime';
+import { delayedRetries } from '../state/delayed-retries.ts';
 import { awaitsTimer, inTransitionSince, isPod, startRetries, timestampWaits } from '../time/cluster-waits.ts';
+import { tryPatch } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
 
 /** Longer than probe delays, grace periods and periodic requeues usually are. */
@@ -10,6 +12,9 @@ const longHorizon: Milliseconds = 120_000;
 const shortHorizon: Milliseconds = 6000;
 /** Of real time. A skip waits for an operator that follows the clock, which may be blocked or in a hot loop. */
 const skipDurationMax: Milliseconds = 2000;
+
+/** Of one handler. What has failed more often is taken to fail for good. */
+const skippedRetriesMax = 3;
 
 /** Decides which of a trial's waits are skipped, and skips them so that timestamps agree with the operator's clock. See ADR 0083. */
 export class TrialTime {
@@ -57,6 +62,21 @@ export class TrialTime {
     this.isLinked = followers.length > 0;
     this.isFollowed ||= this.isLinked;
     this.busy = followers.find(({ busy }) => busy !== undefined)?.busy;
+  }
+
+  /** Skips the delays that the operator has recorded in objects. False if there are none. */
+  async skipRetryDelays(): Promise<boolean> {
+    const { context } = this;
+    const delayed = context.objects.all.flatMap((live) =>
+      delayedRetries(live.object).map((retry) => ({ live, ...retry })),
+    );
+    const { revision } = context.objects;
+    for (const { live, annotation, dueNow } of delayed.filter(({ retries }) => retries <= skippedRetriesMax)) {
+      context.record.note('test', `skips the delay before the retry of ${annotation}`);
+      await tryPatch(context, live, { metadata: { annotations: { [annotation]: dueNow } } });
+      await context.objects.catchUp();
+    }
+    return context.objects.revision !== revision;
   }
 
   /** False if it has ended early. */

@@ -1,12 +1,22 @@
 import type { Finding } from '@orrery/testing/trials';
 import type { TrialFinding } from '../plans/trial-record.ts';
 import { checkFailure } from '../scenario/checks.ts';
-import { type Difference, differencesFrom, differencesText, headlineOf, idOf, isIgnored } from '../state/comparison.ts';
+import {
+  type Difference,
+  differencesFrom,
+  differencesText,
+  headlineOf,
+  idOf,
+  isIgnored,
+  isMissing,
+} from '../state/comparison.ts';
 import type { Change } from '../state/live-objects.ts';
 import { isScheduled } from '../state/object-fields.ts';
 import { type StepEnding, signsOfBeingStuck, stepEnding } from '../state/step-ending.ts';
 import type { TrialContext } from './trial-order.ts';
 import { type CountedWrite, excessOf } from './write-counts.ts';
+
+const interruptions = ['kill-after-write', 'kill-before-write', 'lost-response', 'error'];
 
 /** Judges the state after a step, and what the operator has created and deleted on the way. */
 export class Verdict {
@@ -79,6 +89,7 @@ export class Verdict {
     // In a trial, a failed connection that the baseline does not have may be what the fault has broken.
     const { expectations, scenario, record } = this.context;
     if (expectations ? this.isComparable : scenario.steps[record.step]?.check || !this.isDisconnected) return problem;
+    if (this.isBehindStuckBaseline(problem)) return { ...problem, needsStrict: true };
     record.isUnjudged = true;
     return this.failedCheck();
   }
@@ -90,6 +101,14 @@ export class Verdict {
     const differences = this.differences();
     if (differences.every(({ path }) => path !== ''))
       record.noise.push(...differences.map(({ key, path }) => idOf(key, path)));
+  }
+
+  /** However far the baseline is from ready, an interrupted first step has to get as far. In later ones the operator may be blocked. */
+  private isBehindStuckBaseline({ differences: [first] = [] }: TrialFinding): boolean {
+    const { expectations, record } = this.context;
+    const isInterrupted = record.struck.length > 0 && record.struck.every(({ fault }) => interruptions.includes(fault));
+    if (!first || !isMissing(first) || !isInterrupted || record.step > 0) return false;
+    return expectations?.[0]?.errors.length === 0 && !this.isDisconnected;
   }
 
   private count(change: Change): void {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '@orrery/api/objects';
+import { SeededRandom } from '@orrery/runtime';
 import { embeddedTypeOf } from './embedded-types.ts';
 import { type Schema, sampleValues } from './sample-values.ts';
 
@@ -45,6 +46,9 @@ export function likelyValues(schema: Schema, path: string, current?: unknown): u
 function candidates(schema: Schema, path: string, current: unknown): readonly unknown[] {
   const simple = sampleValues(schema, path.slice(path.lastIndexOf('.') + 1), current);
   if (schema.enum || schema.type === 'boolean') return simple;
+  // Two ports of a Service must differ.
+  if (schema.type === 'integer' && /ports?(\.\w+)?$/i.test(path))
+    return [30_000 + Math.floor(new SeededRandom(path).next() * 2000)];
   if (schema.type === 'integer' || schema.type === 'number')
     return typeof current === 'number'
       ? simple

@@ -57,3 +57,8 @@ it.each([
     expected,
   );
 });
+
+it('adds a namespace that is in use to a list of namespaces', () => {
+  const patches = sampleChanges({ metadata: {}, skipNamespaces: ['a'] }, {}, ['shop']).map(({ edit }) => edit.patch);
+  expect(patches).toContainEqual({ skipNamespaces: ['a', 'shop'] });
+});

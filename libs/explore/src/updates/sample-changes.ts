@@ -21,7 +21,7 @@ const pausing = /(^|\.)(paused?|suspend(ed)?|dryRun)$/i;
 const textLengthMax = 200;
 
 /** The changes to screen, the sample's own fields first. Of an embedded Kubernetes type that the sample lacks, only whole values. */
-export function sampleChanges(content: Content, declared: Schema): SampleChange[] {
+export function sampleChanges(content: Content, declared: Schema, namespaces: readonly string[] = []): SampleChange[] {
   const {
     apiVersion: _,
     kind: __,
@@ -37,7 +37,11 @@ export function sampleChanges(content: Content, declared: Schema): SampleChange[
     .flatMap((field) => {
       const plain = declaredFields.get(field.path);
       const removal = field.current === undefined || field.isRequired ? [] : [undefined];
-      return [...likelyValues(field.schema, field.path, field.current), ...removal].flatMap((value) => {
+      return [
+        ...withNamespaces(field, namespaces),
+        ...likelyValues(field.schema, field.path, field.current),
+        ...removal,
+      ].flatMap((value) => {
         const wanted = plainJson(field.rootWith(value)) as Content;
         const patch = patchBetween(content, wanted);
         if (seen.has(JSON.stringify(patch))) return [];
@@ -50,6 +54,13 @@ export function sampleChanges(content: Content, declared: Schema): SampleChange[
         };
       });
     });
+}
+
+/** A made-up name changes nothing in a list of namespaces. This adds one that is in use, and one that probably is not. */
+function withNamespaces({ name, schema, current }: SchemaField, used: readonly string[]): unknown[] {
+  if (!/namespace/i.test(name) || schema.items?.type !== 'string') return [];
+  const listed: unknown[] = Array.isArray(current) ? current : [];
+  return [...used.slice(0, 1), 'kube-public'].filter((one) => !listed.includes(one)).map((one) => [...listed, one]);
 }
 
 function textOf({ path }: SchemaField, value: unknown): string {
