@@ -41,3 +41,10 @@ it('reports missing and surplus objects, but no old revision', () => {
   const [old, current] = [{ 'ConfigMap a-5f7c9': {} }, { 'ConfigMap a-b82d4': {} }];
   expect(missed(old, { ...old, ...current }, current)).toEqual([]);
 });
+
+it('reports a surplus Secret, unless its data was generated', () => {
+  const copy = state({ 'Secret a': { 'data.key': 'x' } });
+  const states = { before: [copy], updated: copy, created: [state({})] };
+  expect(missedUpdates(states, [])).toMatchObject([{ key: 'Secret a', path: '' }]);
+  expect(missedUpdates(states, ['Secret a data.key'])).toEqual([]);
+});

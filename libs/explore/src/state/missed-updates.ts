@@ -27,10 +27,13 @@ export function missedUpdates({ before, created, updated }: UpdateStates, ignore
   const target = baselineOf(created);
   const original = baselineOf(before);
   const effects = new Set(differencesFrom(original, target.state).map(({ key, path }) => idOf(key, path)));
+  const isRepeatable = (key: string) =>
+    before.every((state) => state.has(key)) &&
+    ![...ignore, ...original.masked].some((id) => id.startsWith(`${key} data`));
   return differencesFrom(target, updated, ignore).filter(
     (one) =>
       (effects.has(one.key) || effects.has(idOf(one.key, one.path))) &&
-      followsSpec(one, target.state) &&
+      followsSpec(one, target.state, isRepeatable(one.key)) &&
       !isImmutable(one, updated),
   );
 }
@@ -43,15 +46,18 @@ export function isImmutable({ key, path }: Difference, state: State): boolean {
 
 /**
  * False for what may depend on earlier specs. Kubernetes itself keeps PVCs, Jobs and the broken pods of a StatefulSet. Operators keep generated
- * credentials and old revisions, and record what has happened in a status or a counter.
+ * credentials and old revisions, and record what has happened in a status or a counter. `isRepeatable`: each creation gives it the same data.
  */
-export function followsSpec({ key, path, expected, actual }: Difference, wanted: State): boolean {
+export function followsSpec({ key, path, expected, actual }: Difference, wanted: State, isRepeatable = false): boolean {
   const kind = kindOf(key);
   if (['Pod', 'PersistentVolumeClaim', 'Job'].includes(kind) || kind.endsWith('Revision')) return false;
   if (path !== '') return !/^status|(annotations|labels)\..*(generation|revision)$/i.test(path);
   if (Number(actual) < Number(expected)) return true;
   const stemOf = (name: string) => name.replace(hashSuffix, '-*');
-  return kind !== 'Secret' && ![...wanted.keys()].some((other) => other !== key && stemOf(other) === stemOf(key));
+  return (
+    (kind !== 'Secret' || isRepeatable) &&
+    ![...wanted.keys()].some((other) => other !== key && stemOf(other) === stemOf(key))
+  );
 }
 
 /** Ends the headline of such a finding. */
