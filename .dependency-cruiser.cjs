@@ -77,6 +77,7 @@ module.exports = {
         pathNot: [
           '^(apps/apiserver|apps/kubelet/src/static-pods|libs/custom-resource|libs/api)/',
           '^libs/control/src/import/import-decoder\\.ts$',
+          '^libs/explore/src/updates/sample-content\\.ts$',
           '^apps/orrery/src/check/undecodable-fields\\.ts$',
           '^apps/dashboard/src/objects/sources/upstream-columns\\.ts$',
         ],

@@ -12,6 +12,8 @@ const excess = (writes: CountedWrite[], creations: number[], doubt?: Expectation
       counts: new Map([[`creates ${key}`, count]]),
       doubt,
       recurring: [],
+      created: [],
+      errors: [],
     })),
     { from: 0, to: 2 },
   );
