@@ -7,7 +7,13 @@ import { diagnose } from './diagnosis.ts';
 const refused = 'dial tcp: connection refused';
 const pod = { key: 'Pod a', object: { kind: 'Pod', spec: { containers: [{ image: 'db:1' }] } } };
 const step = (log = '', writes = [{ effect: 'creates', key: pod.key }]) =>
-  ({ writes, objects: [pod], state: new Map(), ending: stepEnding([], log, log) }) as unknown as ObservedStep;
+  ({
+    writes,
+    watched: [],
+    objects: [pod],
+    state: new Map(),
+    ending: stepEnding([], log, log),
+  }) as unknown as ObservedStep;
 const scenario = (check?: string) =>
   ({
     installation: [],
@@ -39,4 +45,10 @@ it('calls a baseline idle in which nothing is created', () => {
   const { doubts, cures } = diagnose(scenario(), [[step('', [])]]);
   expect(doubts).toEqual(['idle']);
   expect(cures[0]).toContain('go-clock');
+});
+
+it('asks about the namespace only if the idle operator got no events', () => {
+  const curesWith = (watched: string[]) => diagnose(scenario(), [[{ ...step('', []), watched }]]).cures.join();
+  expect(curesWith([])).toContain('watches the namespace');
+  expect(curesWith(['notes'])).not.toContain('namespace');
 });
