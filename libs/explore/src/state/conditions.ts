@@ -48,6 +48,12 @@ export function conditionsOf(object: ApiObject): Condition[] {
   ];
 }
 
+/** A good condition has turned false, for whatever reason: one such as `FeatureDisabled` can also be the refusal of an update. */
+export function hasLapsed({ text }: Condition, earlier: readonly Condition[]): boolean {
+  const [, type = ''] = /^(\w+)=False/.exec(text) ?? [];
+  return badUnlessTrue.test(type) && earlier.some((one) => one.text.startsWith(`${type}=True`));
+}
+
 /** It has run to its end, as a Job does, and is not a service that is ready. */
 export function hasFinished(object: ApiObject): boolean {
   const status = recordAt(object, 'status');

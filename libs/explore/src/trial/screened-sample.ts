@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Baseline, type Difference, differencesFrom, isMissing, kindOf, type State } from '../state/comparison.ts';
+import { type Condition, conditionsOf, hasLapsed } from '../state/conditions.ts';
 import { delayedRetries } from '../state/delayed-retries.ts';
 import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
@@ -19,6 +20,7 @@ export class ScreenedSample {
   readonly content: Content;
   private readonly sample: EditedSample;
   private wasFailing = false;
+  private readonly firstConditions: readonly Condition[];
   private readonly usual: readonly string[];
 
   constructor(
@@ -28,6 +30,7 @@ export class ScreenedSample {
   ) {
     this.sample = new EditedSample(parts.context, parts.rest, live);
     this.content = this.sample.originalContent;
+    this.firstConditions = conditionsOf(live.object);
     this.usual = this.unready;
   }
 
@@ -103,7 +106,9 @@ export class ScreenedSample {
         (fields.has('metadata.deletionTimestamp') ||
           (fields.get('status.ready') !== 'true' && fields.get('status.phase') !== 'Succeeded')),
     );
-    const conditions = verdict.ending.conditions.filter(({ meaning }) => meaning === 'unready');
+    const conditions = verdict.ending.conditions.filter(
+      (one) => one.meaning === 'unready' || hasLapsed(one, this.firstConditions),
+    );
     return [...pods, ...conditions].map(({ key }) => key).sort();
   }
 
