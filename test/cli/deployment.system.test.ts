@@ -68,6 +68,7 @@ it.each([
   ['write inner --topology ha', 'inner has the topology dev'],
   ['write other --nodes many', '--nodes is 0 to 20, not "many"'],
   ['write other --service mine.js', 'mine.js: there is no such file'],
+  ['write other --service mine.js', 'use npm run deployment in a checkout'],
   ['scale-storage inner 6', 'takes 1 to 5 storage members, not "6"'],
   ['images other', 'other holds no deployment'],
   ['images inner --push', '--push needs a registry'],

@@ -30,9 +30,18 @@ export async function write({ operands: [folder = ''], given = {}, values, termi
   if (reset !== undefined && reset !== 'service') throw new UsageError(`--reset takes service, not "${reset}"`);
   const serviceFiles = service?.length ? service.map((file) => resolve(file)) : reset && [];
   await writeDeployment({ folder, flags, serviceFiles }, async (files) =>
-    (await importUserServices(files)).map((one) => deployedService(one, projectFilesOf(one.file).digest)),
+    (await importUserServices(files).catch(suggestBundling)).map((one) =>
+      deployedService(one, projectFilesOf(one.file).digest),
+    ),
   );
   terminal.result({ directory: folder }, `written to ${folder}, with the cluster's keys`);
+}
+
+/** This command takes only files that Node can run as they are. */
+function suggestBundling(cause: unknown): never {
+  if (!(cause instanceof UsageError)) throw cause;
+  const advice = 'to deploy sources without building them, use npm run deployment in a checkout of Orrery';
+  throw new UsageError(`${cause.message}\n${advice}`, { cause });
 }
 
 /** `orrery deployment images`. */
