@@ -6,7 +6,7 @@ import type { Step } from '../scenario/scenario.ts';
 import { fieldEdits } from '../updates/field-trials.ts';
 import { type SampleChange, sampleChanges } from '../updates/sample-changes.ts';
 import { type Content, manifestWith } from '../updates/sample-content.ts';
-import type { ScreeningResult } from '../updates/screening.ts';
+import { halves, type ScreeningResult } from '../updates/screening.ts';
 import type { Course } from './course.ts';
 import { SampleScreenings } from './sample-screenings.ts';
 import type { TrialQueue } from './trial-queue.ts';
@@ -48,7 +48,7 @@ export class Planner {
       const isStuck = course.diagnosis.doubts[sample.step] === 'stuck';
       if (isStuck) this.gaps.push(`${sample.object.kind} gets no update, because the baseline looks stuck`);
       const count = isStuck ? 0 : Math.ceil(coreChangesMax / samples.length);
-      screenings.generateUpdate(changes.slice(0, count), (result) => this.planUpdate(sample, result));
+      screenings.generateUpdate(changes.slice(0, count), (result) => this.planUpdate(sample, screenings, result));
       screenings.probe('further screening', changes.slice(count));
       this.queue.add('field', fieldTrials(sample));
     }
@@ -79,7 +79,8 @@ export class Planner {
 
   private async planUpdate(
     sample: ObservedSample,
-    { update: patches, effective }: Partial<ScreeningResult>,
+    screenings: SampleScreenings,
+    { update: patches, effective = [] }: Partial<ScreeningResult>,
   ): Promise<void> {
     const { object, step } = sample;
     if (!patches) return void this.gaps.push(`no update of ${object.kind} ends ready`);
@@ -89,7 +90,12 @@ export class Planner {
     const course = await this.begin(update);
     if (typeof course === 'string')
       return void this.gaps.push(`the generated update of ${object.kind} fails without any fault: ${course}`);
-    const fields = [...new Set(effective?.map(({ field }) => field))];
+    // A screening takes only a quick look, and may miss a late refusal.
+    if (course.diagnosis.doubts[step + 1] === 'stuck') {
+      if (effective.length <= 1) return void this.gaps.push(`no update of ${object.kind} ends ready`);
+      return screenings.combine(halves(effective)[0] ?? [], (result) => this.planUpdate(sample, screenings, result));
+    }
+    const fields = [...new Set(effective.map(({ field }) => field))];
     this.updates[object.kind] = fields;
     const updated = observedSample(course.scenario, course.calm, object, step + 1);
     this.planFaults(course, updated ? [updated] : []);

@@ -22,15 +22,17 @@ export class SampleScreenings {
   /** Probes the changes, and combines those that make the operator write. Without any, `onUpdate` is not called. */
   generateUpdate(changes: readonly SampleChange[], onUpdate: OnResult): void {
     const place = ({ edit }: SampleChange) => changes.findIndex((one) => one.edit.text === edit.text);
-    const combine = (some: readonly SampleChange[]): void =>
-      this.add('first', 'combine', some, (result) =>
-        result.remaining?.[0] ? combine(result.remaining[0]) : onUpdate(result),
-      );
     this.probe('first', changes, ({ effective = [], delayed = [] }) => {
       const usable = (effective.length > 0 ? effective : delayed).toSorted((a, b) => place(a) - place(b));
       const adding = usable.filter((change) => !isRemoval(change));
-      if (usable.length > 0) combine(adding.length > 0 ? adding : usable.slice(0, 1));
+      if (usable.length > 0) this.combine(adding.length > 0 ? adding : usable.slice(0, 1), onUpdate);
     });
+  }
+
+  combine(changes: readonly SampleChange[], onUpdate: OnResult): void {
+    this.add('first', 'combine', changes, (result) =>
+      result.remaining?.[0] ? this.combine(result.remaining[0], onUpdate) : onUpdate(result),
+    );
   }
 
   /** `onEnd` gets what all its trials have found. */
