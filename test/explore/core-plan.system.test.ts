@@ -78,9 +78,12 @@ it('reports an update of an immutable field that only the log tells of', async (
 
 const baselineOnly = ['--only', 'lost-node', '--requeue-wait', '2s'];
 
-it('reports writes that trigger each other slowly, as confirmed by the runs of the baseline', async () => {
-  expect(await user.report({ steps }, ...baselineOnly, ...publisher, 'stamps')).toMatchObject({
-    findings: [{ headline: 'the operator writes Note default/hello in an endless loop', retries: 0 }],
+it('reports writes that trigger each other slowly, and a hidden variable, as confirmed by the runs of the baseline', async () => {
+  expect(await user.report({ steps }, ...baselineOnly, ...publisher, 'stamps', 'shared-env')).toMatchObject({
+    findings: [
+      { headline: 'the operator defines WORKER more than once in a PodTemplate', retries: 0 },
+      { headline: 'the operator writes Note default/hello in an endless loop', retries: 0 },
+    ],
     exitCode: 0,
   });
 });

@@ -44,6 +44,12 @@ async function reconcile(path) {
   });
   if (has('secret-type')) await keep(`${core}/secrets`, owned, () => ({ type: `example.com/${spec.title}` }));
   if (has('new-salt')) await keep(`${core}/secrets`, owned, () => ({ stringData: { salt: randomUUID() } }));
+  if (has('shared-env')) {
+    const env = ['first', 'second'].map((value) => ({ name: 'WORKER', value }));
+    await keep(`${core}/podtemplates`, owned, () => ({
+      template: { spec: { containers: [{ name, image: 'app', env }] } },
+    }));
+  }
   if (has('one-role'))
     await keep('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', { name }, () => ({
       roleRef: { kind: 'ClusterRole', name: 'view' },

@@ -10,6 +10,7 @@ import {
   isIgnored,
   isMissing,
 } from '../state/comparison.ts';
+import { hiddenVariables } from '../state/hidden-variables.ts';
 import type { Change } from '../state/live-objects.ts';
 import { isScheduled } from '../state/object-fields.ts';
 import { type StepEnding, signsOfBeingStuck, stepEnding } from '../state/step-ending.ts';
@@ -73,6 +74,7 @@ export class Verdict {
     if (!change.isByOperator) return;
     this.hasCreated ||= change.effect === 'creates';
     if (change.effect !== 'updates') this.count(change);
+    if (this.context.plan.isCalm) this.checkVariables(change);
     for (const [index, expression] of this.checksInvariants ? scenario.always.entries() : []) {
       const failure = checkFailure(expression, objects.byName);
       if (failure) record.find(`always[${index}] does not hold`, failure);
@@ -109,6 +111,17 @@ export class Verdict {
     const isInterrupted = record.struck.length > 0 && record.struck.every(({ fault }) => interruptions.includes(fault));
     if (!first || !isMissing(first) || !isInterrupted || record.step > 0) return false;
     return expectations?.[0]?.errors.length === 0 && !this.isDisconnected;
+  }
+
+  private checkVariables({ key, object }: Change): void {
+    const { scenario, record } = this.context;
+    const names = isIgnored(scenario.ignore, key) ? [] : hiddenVariables(object, scenario.steps);
+    if (names.length === 0) return;
+    record.remark({
+      headline: `the operator defines ${names.join(', ')} more than once in a ${object.kind}`,
+      detail: `A container of ${key} has different values for one environment variable. Only the last counts, and a patch or apply may drop it.`,
+      needsStrict: true,
+    });
   }
 
   private count(change: Change): void {
