@@ -57,6 +57,10 @@ function tinyRuntime(): Cri {
 
 describe.each([
   { name: 'in process', make: () => new InProcessCriEndpoint() },
+  {
+    name: 'unix socket with a long path',
+    make: (folder: string) => new UnixSocketCriEndpoint(join(folder, 'x'.repeat(110), 'cri.sock')),
+  },
   { name: 'unix socket', make: (folder: string) => new UnixSocketCriEndpoint(join(folder, 'run', 'cri.sock')) },
 ])('a CRI endpoint, $name', ({ make }) => {
   let folder: string;

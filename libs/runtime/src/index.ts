@@ -44,6 +44,7 @@ export * from './machine/node-root.ts';
 export * from './machine/programs.ts';
 export * from './machine/rootless.ts';
 export * from './machine/splice.ts';
+export * from './machine/unix-socket.ts';
 export * from './options/check-options.ts';
 export { type OptionRule, type OptionRules, rule, shownValue, unknownNames } from './options/option-rules.ts';
 export * from './process/helper-processes.ts';

@@ -1,7 +1,8 @@
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type Server } from 'node:http';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { errorMessage } from '@orrery/runtime';
+import { connectToSocket, errorMessage, listenOnSocket } from '@orrery/runtime';
 import { AdminStream } from './admin-stream.driver.ts';
 
 /** A request's arguments are in its path, such as the result of an experiment. */
@@ -28,9 +29,6 @@ export class NotRunningError extends Error {
   override readonly name = 'NotRunningError';
 }
 
-/** The system allows about 100 bytes for the path of a socket: no cluster can run from this folder. */
-export class SocketPathError extends NotRunningError {}
-
 /** This user may not connect, so it is unknown whether the cluster runs. */
 export class AdminAccessError extends Error {
   override readonly name = 'AdminAccessError';
@@ -47,7 +45,7 @@ export async function serveAdmin(socketPath: string, handler: AdminHandler): Pro
       (error: unknown) => outgoing.writeHead(500).end(JSON.stringify({ error: errorMessage(error) })),
     );
   });
-  await listen(server, socketPath);
+  await once(listenOnSocket(server, socketPath), 'listening');
   return { stop: () => close(server) };
 }
 
@@ -91,44 +89,37 @@ async function send(socketPath: string, path: string, timeoutMs = 0): Promise<In
   throw new AdminError(error ?? `the launcher responded with ${incoming.statusCode}`);
 }
 
-/** Whether a launcher listens at the socket. Throws `SocketPathError` and `AdminAccessError`. */
+/** Whether a launcher listens at the socket. Throws `AdminAccessError`. */
 export async function isRunning(socketPath: string): Promise<boolean> {
   try {
     (await open(socketPath)).destroy();
     return true;
   } catch (error) {
-    if (error instanceof SocketPathError || error instanceof AdminAccessError) throw error;
+    if (error instanceof AdminAccessError) throw error;
     return false;
   }
 }
 
 function open(socketPath: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect(socketPath, () => resolve(socket)).on('error', (cause) => reject(whyNot(socketPath, cause)));
+    const socket = connectToSocket(socketPath);
+    socket.once('connect', () => resolve(socket)).on('error', (cause) => reject(whyNot(socketPath, cause)));
   });
 }
 
 function whyNot(socketPath: string, cause: NodeJS.ErrnoException): Error {
   switch (cause.code) {
-    case 'EINVAL':
-      return new SocketPathError(`${socketPath} is too long for a socket; choose a shorter path with --data`, {
-        cause,
-      });
     case 'EACCES':
     case 'EPERM':
       return new AdminAccessError(`permission denied at ${socketPath}: the cluster is another user's; try sudo`, {
         cause,
       });
     default:
-      return new NotRunningError(`no cluster is listening at ${socketPath}; orrery list shows the clusters`, { cause });
+      return new NotRunningError(
+        `no cluster is listening at ${socketPath}; orrery list shows the clusters, and orrery up starts one`,
+        { cause },
+      );
   }
-}
-
-function listen(server: Server, path: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(path, resolve);
-  });
 }
 
 function close(server: Server): Promise<void> {

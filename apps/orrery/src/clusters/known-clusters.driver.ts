@@ -3,6 +3,7 @@ import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, statSync
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type ClusterLayout, clusterLayout } from '@orrery/cluster/basics';
+import { fitsSocketAddress } from '@orrery/runtime';
 import { dataFolderDefault, type UpOptions, UsageError } from '../command-line/command-line.ts';
 import { sudoCaller, userHome } from '../host/sudo.driver.ts';
 
@@ -12,7 +13,6 @@ export interface Cluster extends ClusterLayout {
 }
 
 const validName = /^[a-z0-9][a-z0-9-]{0,31}$/;
-const socketPathBytesMax = process.platform === 'linux' ? 107 : 103;
 
 /** The cluster that a command line means, by a name as `operand` or by its flags. Throws `UsageError`. */
 export function chosenCluster(flags: { readonly name?: string; readonly data?: string }, operand?: string): Cluster {
@@ -73,7 +73,7 @@ export function entriesOf(folder: string): string[] {
 /** In the temporary directory, unless the path of the admin socket would be too long: then in `/tmp`, with a name of that directory's own. */
 function temporaryPrefix(): string {
   const prefix = resolve(tmpdir(), 'orrery-tmp-');
-  if (Buffer.byteLength(clusterLayout(`${prefix}XXXXXX`).adminSocket) <= socketPathBytesMax) return prefix;
+  if (fitsSocketAddress(clusterLayout(`${prefix}XXXXXX`).adminSocket)) return prefix;
   return `/tmp/orrery-${createHash('sha256').update(prefix).digest('hex').slice(0, 8)}-`;
 }
 

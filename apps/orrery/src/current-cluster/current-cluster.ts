@@ -1,5 +1,5 @@
 import { keepsEarlier } from '@orrery/runtime';
-import { isRunning, SocketPathError } from '../admin/admin-socket.driver.ts';
+import { isRunning } from '../admin/admin-socket.driver.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { CommandLine } from '../command-line/command-line.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -27,8 +27,7 @@ export async function currentCluster(
   if (!onRunningCluster.test(command.name) && !(onAnyCluster.test(command.name) && !lastOptions(local)))
     return undefined;
   // Another user's cluster may be running, which the command itself reports.
-  if (await isRunning(local.adminSocket).catch((error: unknown) => !(error instanceof SocketPathError)))
-    return undefined;
+  if (await isRunning(local.adminSocket).catch(() => true)) return undefined;
   const cluster = await (await import('./kubeconfig-cluster.ts')).runningClusterOf(kubeconfig);
   if (cluster === undefined) return undefined;
   terminal.warn(`using the cluster ${cluster.name ?? `in ${cluster.root}`}, which KUBECONFIG names`);

@@ -11,7 +11,7 @@ import {
   RemoteOperationLog,
 } from '@orrery/history';
 import type { Logger } from '@orrery/runtime';
-import { askAdmin, isRunning, SocketPathError } from '../admin/admin-socket.driver.ts';
+import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import type { ApiOptions } from '../cluster-options/runtime-config.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
@@ -43,11 +43,7 @@ export async function openHistory({ values, terminal }: Call<typeof sourceFlags>
     return { history: await openRecording(values.file), isLive: false };
   }
   const cluster = chosenCluster(values);
-  const isLive = await isRunning(cluster.adminSocket).catch((error: unknown) => {
-    // A data directory can be read where no cluster could run from it.
-    if (error instanceof SocketPathError) return false;
-    throw error;
-  });
+  const isLive = await isRunning(cluster.adminSocket);
   const history = isLive ? historyThroughLauncher(cluster) : await ofStopped(cluster);
   if (!isLive) terminal.warn(`reading the history of the stopped cluster in ${cluster.root}`);
   const { runtimeConfig, kubernetesVersion, featureGates, apiFiles } = lastOptions(cluster) ?? {};

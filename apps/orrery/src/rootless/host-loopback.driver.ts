@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
-import { dial, splice } from '@orrery/runtime';
+import { dial, listenOnSocket, splice } from '@orrery/runtime';
 import { hostOf, isLoopback, portOf } from '@orrery/runtime/http';
 
 /** Serves `connectOnHost` until this process exits: the cluster's services reach registries and proxies on the host's loopback by it. */
@@ -20,5 +20,5 @@ export async function serveHostLoopback(path: string): Promise<void> {
     }
   });
   rmSync(path, { force: true });
-  await once(server.listen(path), 'listening');
+  await once(listenOnSocket(server, path), 'listening');
 }

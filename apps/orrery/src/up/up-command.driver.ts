@@ -27,6 +27,7 @@ import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
 import { flagsToRemember, flagWords, type GivenFlags, inheritedFlags } from '../remembered-flags/remembered-flags.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { checkCreatable, checkDataPath } from './data-path.driver.ts';
 import { checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
@@ -108,6 +109,8 @@ async function fittedTo(
   const optionsWith = (flags: GivenFlags) => optionsOf({ ...values, ...flags }, name !== undefined);
   // A mistake in the command line is reported first, whatever the directory contains.
   optionsWith({});
+  checkDataPath(values.data);
+  checkCreatable(root);
   await checkVacant(cluster, values.ephemeral);
   const remembered = keepsEarlier('forgetsFlags') ? {} : await rememberedFlags(root).catch(explainingDenial(root));
   const reset = values.reset?.flatMap(listed).filter((flag) => !Object.hasOwn(localBinaryFlags, flag));

@@ -1,5 +1,6 @@
 import { type Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import * as cri from '@orrery/proto/cri';
+import { errorMessage, type SocketAddress, socketAddress } from '@orrery/runtime';
 import { type Cri, CriError } from '../cri.ts';
 import { imageServiceMethods, unaryCri } from '../cri-methods.ts';
 import { fromGrpcCode } from './status-codes.ts';
@@ -11,6 +12,7 @@ type GrpcMethod = (request: unknown, reply: (error: ServiceError | null, answer:
 /** Both services of one socket. A failed connection is dropped, so that the next call tries anew instead of waiting out a back-off. */
 class Connection {
   private clients: { runtime: cri.RuntimeServiceClient; image: cri.ImageServiceClient } | undefined;
+  private address: SocketAddress | undefined;
   private closed = false;
 
   constructor(private readonly path: string) {}
@@ -24,7 +26,8 @@ class Connection {
         // A connection of its own: shared ones would keep the back-off of a runtime that is gone.
         'grpc.use_local_subchannel_pool': 1,
       };
-      const address = `unix:${this.path}`;
+      this.address = addressOf(this.path);
+      const address = `unix:${this.address.path}`;
       this.clients = {
         runtime: new cri.RuntimeServiceClient(address, credentials.createInsecure(), options),
         image: new cri.ImageServiceClient(address, credentials.createInsecure(), options),
@@ -38,12 +41,14 @@ class Connection {
     this.clients = undefined;
     clients.runtime.close();
     clients.image.close();
+    this.address?.release();
   }
 
   close(): void {
     this.closed = true;
     this.clients?.runtime.close();
     this.clients?.image.close();
+    this.address?.release();
     this.clients = undefined;
   }
 }
@@ -88,4 +93,12 @@ export function connectCri(path: string): Cri & { close(): void } {
 
 function asCriError(error: ServiceError): CriError {
   return new CriError(fromGrpcCode(error.code), error.details || error.message, { cause: error });
+}
+
+function addressOf(path: string): SocketAddress {
+  try {
+    return socketAddress(path);
+  } catch (cause) {
+    throw new CriError('unavailable', `cannot connect to ${path}: ${errorMessage(cause)}`, { cause });
+  }
 }

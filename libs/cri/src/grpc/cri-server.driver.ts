@@ -1,5 +1,4 @@
 import { chmod, mkdir, rm } from 'node:fs/promises';
-import { connect } from 'node:net';
 import { dirname } from 'node:path';
 import {
   Server,
@@ -10,7 +9,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import * as cri from '@orrery/proto/cri';
-import { errorMessage } from '@orrery/runtime';
+import { connectToSocket, errorMessage, socketAddress } from '@orrery/runtime';
 import { type Cri, CriError } from '../cri.ts';
 import {
   type AnyUnary,
@@ -51,18 +50,20 @@ export async function serveCri(path: string, implementation: Cri): Promise<{ sto
     ...handlers(implementation, imageServiceMethods),
     streamImages: inParts(implementation, 'listImages', 'images'),
   });
-  await new Promise<void>((resolve, reject) => {
-    server.bindAsync(`unix:${path}`, ServerCredentials.createInsecure(), (error) =>
-      error
-        ? reject(new CriError('unavailable', `cannot serve ${path}: ${error.message}`, { cause: error }))
-        : resolve(),
-    );
-  });
+  const address = socketAddress(path);
+  const failure = await new Promise<Error | null>((resolve) =>
+    server.bindAsync(`unix:${address.path}`, ServerCredentials.createInsecure(), resolve),
+  );
+  if (failure) {
+    address.release();
+    throw new CriError('unavailable', `cannot serve ${path}: ${failure.message}`, { cause: failure });
+  }
   await chmod(path, 0o660);
   return {
     stop: async () => {
       gone.abort();
       server.forceShutdown();
+      address.release();
       await rm(path, { force: true });
     },
   };
@@ -129,7 +130,7 @@ function asStatus(error: unknown): { code: number; details: string } {
 
 function isAnswered(path: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect(path);
+    const socket = connectToSocket(path);
     socket.once('connect', () => {
       socket.destroy();
       resolve(true);

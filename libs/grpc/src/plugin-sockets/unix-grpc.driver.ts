@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { chmod, mkdir, open, rm } from 'node:fs/promises';
-import { basename, dirname } from 'node:path';
+import { chmod, mkdir, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import {
   Client,
   credentials,
@@ -9,11 +9,9 @@ import {
   type ServerWritableStream,
   type ServiceError,
 } from '@grpc/grpc-js';
+import { type SocketAddress, socketAddress } from '@orrery/runtime';
 import { asGrpcError, GrpcCode, GrpcError } from '../server/grpc-error.ts';
 import type { PluginMethod, PluginMethods } from './plugin-sockets.ts';
-
-/** The kernel takes no longer address. */
-const addressBytesMax = 100;
 
 /** A shared connection would keep the back-off of a plugin that is gone, and a proxy of the environment does not lead to a socket. */
 const clientOptions = { 'grpc.use_local_subchannel_pool': 1, 'grpc.enable_http_proxy': 0, 'grpc.enable_channelz': 0 };
@@ -27,8 +25,8 @@ export async function* callSocket(
   request: Uint8Array,
   signal: AbortSignal,
 ): AsyncIterable<Uint8Array> {
-  const address = await addressOf(socket);
-  const client = new Client(address.text, credentials.createInsecure(), clientOptions);
+  const address = addressOf(socket);
+  const client = new Client(`unix:${address.path}`, credentials.createInsecure(), clientOptions);
   const answers = client.makeServerStreamRequest(method, asBuffer, asBuffer, request);
   const cancel = () => answers.cancel();
   signal.addEventListener('abort', cancel);
@@ -44,14 +42,14 @@ export async function* callSocket(
     signal.removeEventListener('abort', cancel);
     cancel();
     client.close();
-    await address.release();
+    address.release();
   }
 }
 
 export async function serveSocket(socket: string, methods: PluginMethods): Promise<{ stop(): Promise<void> }> {
   await mkdir(dirname(socket), { recursive: true });
   await rm(socket, { force: true });
-  const address = await addressOf(socket);
+  const address = addressOf(socket);
   const server = new Server({ 'grpc.enable_channelz': 0 });
   for (const [path, method] of Object.entries(methods)) {
     const handle = (call: ServerWritableStream<Uint8Array, Uint8Array>) => void answer(call, method);
@@ -59,10 +57,10 @@ export async function serveSocket(socket: string, methods: PluginMethods): Promi
   }
   const stop = async () => {
     server.forceShutdown();
-    await address.release();
+    address.release();
   };
   const failure = await new Promise<Error | null>((resolve) =>
-    server.bindAsync(address.text, ServerCredentials.createInsecure(), resolve),
+    server.bindAsync(`unix:${address.path}`, ServerCredentials.createInsecure(), resolve),
   );
   if (failure) {
     await stop();
@@ -86,11 +84,10 @@ async function answer(call: ServerWritableStream<Uint8Array, Uint8Array>, method
   }
 }
 
-/** A long path is reached through an open handle of its folder. */
-async function addressOf(socket: string): Promise<{ text: string; release(): Promise<void> }> {
-  if (Buffer.byteLength(socket) <= addressBytesMax) return { text: `unix:${socket}`, release: async () => {} };
-  const folder = await open(dirname(socket)).catch((cause: unknown) => {
+function addressOf(socket: string): SocketAddress {
+  try {
+    return socketAddress(socket);
+  } catch (cause) {
     throw new GrpcError(GrpcCode.unavailable, `nothing listens at ${socket}`, { cause });
-  });
-  return { text: `unix:/proc/self/fd/${folder.fd}/${basename(socket)}`, release: () => folder.close() };
+  }
 }

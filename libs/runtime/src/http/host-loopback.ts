@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { dial } from '../machine/dial.ts';
 import { type RootlessHost, rootlessHost } from '../machine/rootless.ts';
+import { connectToSocket } from '../machine/unix-socket.ts';
 import { hostOf, isLoopback, portOf } from './url-address.ts';
 
 /**
@@ -18,7 +19,11 @@ export function loopbackDial(url: URL, isProxy: boolean): (() => Promise<Socket>
 
 /** A TCP connection to a port of the host's loopback. Rejects as `net.connect` fails. */
 async function connectOnHost({ socket: path }: RootlessHost, hostname: string, port: number): Promise<Socket> {
-  const opening = request({ method: 'CONNECT', path: `${hostname}:${port}`, createConnection: () => connect(path) });
+  const opening = request({
+    method: 'CONNECT',
+    path: `${hostname}:${port}`,
+    createConnection: () => connectToSocket(path),
+  });
   const [{ statusCode, statusMessage: code }, socket] = (await once(opening.end(), 'connect')) as [
     IncomingMessage,
     Socket,

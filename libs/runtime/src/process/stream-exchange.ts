@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { connectToSocket, listenOnSocket } from '../machine/unix-socket.ts';
 
 /** Each connection begins with the program's id and the number of its stream, in this many characters. */
 const headerLength = 16;
@@ -24,7 +25,7 @@ export class StreamExchange {
 
   constructor() {
     this.server = createServer({ allowHalfOpen: true }, (socket) => this.take(socket));
-    this.server.listen(this.path);
+    listenOnSocket(this.server, this.path);
   }
 
   /** Resolves with the `count` streams of a program, in order. To be called before the program is asked for. */
@@ -77,7 +78,7 @@ export class StreamExchange {
 
 /** The helper's side: a connection for one stream of a program. Nothing is read from it here. */
 export async function connectStream(path: string, id: number, stream: number): Promise<Socket> {
-  const socket = connect({ path, allowHalfOpen: true });
+  const socket = connectToSocket(path, { allowHalfOpen: true });
   socket.pause();
   await once(socket, 'connect');
   await new Promise<void>((resolve, reject) => {
