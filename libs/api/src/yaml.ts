@@ -6,7 +6,9 @@ export {
   parseConfiguration,
   WrongKindFault,
 } from './yaml/decode-configuration.ts';
+export { pasteProblem } from './yaml/pasted-yaml.ts';
 export {
+  checkSpaces,
   readYaml,
   readYamlBody,
   readYamlDocuments,

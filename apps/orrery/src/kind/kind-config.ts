@@ -1,3 +1,4 @@
+import { pasteProblem } from '@orrery/api/yaml';
 import { decodeText } from '@orrery/runtime';
 import { parseAllDocuments } from 'yaml';
 import { KindError } from './kind-error.ts';
@@ -75,7 +76,8 @@ function firstDocument(bytes: Uint8Array): unknown {
   if (source.includes('\0')) reject('the file', 'UTF-8, or UTF-16 with a byte-order mark');
   const [document] = parseAllDocuments(source, { schema: 'failsafe', customTags: ['null'], merge: true });
   const [error] = document?.errors ?? [];
-  if (error) throw new KindError(`could not determine kind / apiVersion for config: ${error.message.trimEnd()}`);
+  const problem = pasteProblem(source, { isInvalid: error !== undefined }) ?? error?.message.trimEnd();
+  if (problem) throw new KindError(`could not determine kind / apiVersion for config: ${problem}`);
   return document?.toJS();
 }
 

@@ -1,3 +1,4 @@
+import { pasteProblem } from '@orrery/api/yaml';
 import { decodeText } from '@orrery/runtime';
 import { type Document, isMap, isSeq, parse, parseDocument, YAMLSeq } from 'yaml';
 
@@ -17,14 +18,15 @@ export class KubeconfigDocument {
     bytes: Buffer,
     private readonly file: string,
   ) {
+    const text = this.decode(bytes);
     // The failsafe schema leaves every value as it is spelled: a token `007` is no number.
-    this.document = parseDocument(this.decode(bytes), { schema: 'failsafe' });
+    this.document = parseDocument(text, { schema: 'failsafe' });
     const {
       errors: [error],
       contents,
     } = this.document;
     // The lines after the first quote the file, which holds keys.
-    if (error) this.refuse(error.message.replace(/:?\n.*/s, ''));
+    if (error) this.refuse(pasteProblem(text, { isInvalid: true }) ?? error.message.replace(/:?\n.*/s, ''));
     if (isMap(contents)) contents.flow = false;
     else if (isNull(contents?.toJSON()))
       this.document.contents = this.document.createNode({ apiVersion: 'v1', kind: 'Config' });

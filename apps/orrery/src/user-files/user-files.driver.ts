@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readYaml, readYamlDocuments, type YamlDocument } from '@orrery/api/yaml';
+import { checkSpaces, readYaml, readYamlDocuments, type YamlDocument } from '@orrery/api/yaml';
 import { UsageError } from '@orrery/cluster/basics';
 import { decodeText } from '@orrery/runtime';
 
@@ -38,6 +38,7 @@ export function documentsOf(file: string): unknown[] {
 function parsed(file: string, read: (bytes: Uint8Array) => YamlDocument[]): unknown[] {
   const bytes = bytesOf(file);
   try {
+    checkSpaces(bytes);
     return read(bytes).map(({ value, repeatedKeys: [repeated] }) => {
       if (repeated) throw new SyntaxError(`line ${repeated.line}: ${repeated.key} is given twice`);
       // The values go on as JSON, which has no bigint.

@@ -6,6 +6,7 @@ import { tooManyValues } from '../limits/too-many-values.ts';
 import { nestingMax } from '../schema/parse-json-strict.ts';
 import { readCommonYaml } from './common-yaml.ts';
 import { checkConvertible, goSyntaxError } from './go-yaml-errors.ts';
+import { pasteProblem } from './pasted-yaml.ts';
 import { keyAt, UncommonYaml } from './yaml-cursor.ts';
 import type { LocatedYamlDocument, YamlDocument } from './yaml-document.ts';
 import { asGoReads } from './yaml-schema.ts';
@@ -16,7 +17,23 @@ import { yamlText } from './yaml-text.ts';
  * first document is ignored. JSON is YAML too. Throws `SyntaxError` with the line and the cause.
  */
 export function readYaml(source: Uint8Array | string): YamlDocument {
-  return firstDocument(yamlText(source), false);
+  const text = yamlText(source);
+  return explainingPaste(text, () => firstDocument(text, false));
+}
+
+/** Throws `SyntaxError` for no-break spaces that leave the YAML valid, but change its structure. Upstream's components accept such a file. */
+export function checkSpaces(source: Uint8Array | string): void {
+  const problem = pasteProblem(yamlText(source));
+  if (problem) throw new SyntaxError(`yaml: ${problem}`);
+}
+
+function explainingPaste<T>(text: string, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    const problem = cause instanceof SyntaxError && pasteProblem(text, { isInvalid: true });
+    throw problem ? new SyntaxError(`yaml: ${problem}`, { cause }) : cause;
+  }
 }
 
 /** Tokens of a request body that the library may read: each costs it about 10 µs and 500 bytes. */
@@ -57,7 +74,7 @@ export function readYamlDocuments(source: Uint8Array | string): LocatedYamlDocum
   const text = yamlText(source);
   // Directives and `...` tie a document to the text around it.
   const documents = /^(?:%|\.\.\.)/m.test(text) ? documentsOf(text) : separateDocumentsOf(text);
-  return [...documents].filter(({ value }) => value !== null);
+  return explainingPaste(text, () => [...documents]).filter(({ value }) => value !== null);
 }
 
 /** `---` at the start of a line begins a document wherever it stands, so the library has to read only the documents that need it. */

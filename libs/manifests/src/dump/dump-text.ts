@@ -15,10 +15,12 @@ export function decodeDump(bytes: Uint8Array): string {
 /** The YAML or JSON documents that kubectl has printed. `name` is for errors. Throws `ManifestError`. */
 export function dumpDocuments(text: string, name: string): { value: unknown; origin: string }[] {
   if (!/^\s*(\[\s*)?\{\s*"/.test(text))
-    return parseDocuments(text.replace(redactedScalar, 'HIDDEN'), name).map(({ value, line }, index) => ({
-      value,
-      origin: `${name}:${line}, document ${index + 1}`,
-    }));
+    return parseDocuments(text.replace(redactedScalar, 'HIDDEN'), name, { isGenerated: true }).map(
+      ({ value, line }, index) => ({
+        value,
+        origin: `${name}:${line}, document ${index + 1}`,
+      }),
+    );
   // kubectl writes JSON documents one after another, each indented or on one line.
   return text.split(/(?<=\})\n+(?=\{)/).map((document, index) => {
     const origin = `${name}, document ${index + 1}`;

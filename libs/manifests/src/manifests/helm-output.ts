@@ -7,8 +7,8 @@ export function parseWithTemplates(
   name: string,
   originOf = (template: string, place: string) => `${place}, from ${template}`,
 ): ManifestDocument[] {
-  const documents = parseDocuments(bytes, name);
   const templates = templatesByLine(decodeText(bytes));
+  const documents = parseDocuments(bytes, name, { isGenerated: templates.length > 0 });
   return documents.flatMap(({ value, line }, index) => {
     const [template, place] = [templates[line - 1], `${name}:${line}, document ${index + 1}`];
     return manifestsIn(value, template === undefined ? place : originOf(template, place));

@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api/objects';
-import { type LocatedYamlDocument, readYamlDocuments } from '@orrery/api/yaml';
+import { checkSpaces, type LocatedYamlDocument, readYamlDocuments } from '@orrery/api/yaml';
 
 /** An object of a manifest. Only `apiVersion`, `kind` and the presence of a name have been checked. */
 export interface ManifestObject {
@@ -35,10 +35,16 @@ export function parseManifests(text: Uint8Array | string, name: string): Manifes
   );
 }
 
-/** Throws `ManifestError` for what is not YAML. */
-export function parseDocuments(text: Uint8Array | string, name: string): LocatedYamlDocument[] {
+/** Throws `ManifestError` for what is not YAML, and for misplaced no-break spaces unless the text `isGenerated`, so that the user cannot edit it. */
+export function parseDocuments(
+  text: Uint8Array | string,
+  name: string,
+  { isGenerated = false } = {},
+): LocatedYamlDocument[] {
   try {
-    return readYamlDocuments(text);
+    const documents = readYamlDocuments(text);
+    if (!isGenerated) checkSpaces(text);
+    return documents;
   } catch (cause) {
     if (cause instanceof SyntaxError) throw new ManifestError(name, cause.message, { cause });
     throw cause;
