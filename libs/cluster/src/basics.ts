@@ -1,6 +1,7 @@
 /** What imports no service: commands such as `orrery status` load only this, and so start at once. */
 export { type ClusterLayout, clusterLayout, layoutIn, machineCniFolder } from './cluster-plan/cluster-layout.ts';
 export { clusterName } from './cluster-plan/cluster-name.ts';
+export { apiServerAddresses } from './cluster-plan/ha-topology.ts';
 export { machineIp, machineIpv6, nodeCidr, nodeCidrIpv6, nodeNames } from './cluster-plan/node-hosts.ts';
 export { UsageError } from './cluster-plan/usage-error.ts';
 export { beginsWith, topicOf, topics } from './events/topics.ts';

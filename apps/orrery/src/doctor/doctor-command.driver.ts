@@ -5,6 +5,7 @@ import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { type HostCheck, hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
+import { missingLoopbackAliases } from '../host/loopback-aliases.driver.ts';
 import { rootlessChecks } from '../host/rootless-checks.ts';
 import type { Paint } from '../terminal/terminal.ts';
 import { runModeCheck } from './run-mode-check.ts';
@@ -19,6 +20,8 @@ const headings: Record<HostCheck['neededFor'], string> = {
 export async function doctor({ values, terminal }: Call): Promise<void> {
   const facts = hostFacts(chosenCluster(values).root);
   const [checks, rootless] = [hostChecks(facts), rootlessChecks(facts)];
+  const aliases = await missingLoopbackAliases();
+  if (aliases) checks.push(aliases);
   const { bus, containers } = chooseMode({ bus: 'auto', containers: 'auto', nodes: 1, processes: false }, checks);
   const { platform, arch } = process;
   const { node } = process.versions;

@@ -1,5 +1,5 @@
-import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { spawnCommand } from '@orrery/runtime';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** An exit code, or the signal that terminated the command. */
@@ -32,7 +32,7 @@ export function runInForeground(
   signals: CaughtSignals,
   terminal: Terminal,
 ): Promise<Exit> {
-  const child = spawn(binary, args, { stdio: 'inherit', env: { ...process.env, ...variables } });
+  const child = spawnCommand(binary, args, { stdio: 'inherit', env: { ...process.env, ...variables } });
   signals.onSignal = (signal) => {
     // A terminal sends Ctrl-C to the command as well.
     if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);

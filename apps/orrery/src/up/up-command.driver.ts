@@ -16,6 +16,8 @@ import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { FolderLock, otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
+import { problemAndFix } from '../host/host-checks.ts';
+import { missingLoopbackAliases } from '../host/loopback-aliases.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
@@ -58,6 +60,8 @@ export async function up(call: Call<typeof upFlags>): Promise<void> {
   const runChoice = isTemporary ? givenChoice : withRememberedChoice(givenChoice, chosen.root, values);
   const fitted = fittedToMappings(asked, runChoice, values);
   const { bus, containers } = modeOnHost(fitted, isTemporary ? undefined : chosen.root, terminal);
+  const aliases = asked.topology === 'ha' && (await missingLoopbackAliases());
+  if (aliases) throw new StartError(problemAndFix(aliases));
 
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;

@@ -1,8 +1,8 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { basename, resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import type { Milliseconds } from '@orrery/runtime';
+import { type Milliseconds, spawnCommand } from '@orrery/runtime';
 import {
   type ClusterAccess,
   type CredentialPlugin,
@@ -88,7 +88,7 @@ async function run(plugin: CredentialPlugin, folder: string, cluster: ClusterAcc
     KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec }),
   };
   const program = basename(command) === command ? command : resolve(folder, command);
-  const child = spawn(program, args ?? [], {
+  const child = spawnCommand(program, args ?? [], {
     env: variables,
     stdio: interactive ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],
   });

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { macPythonUserBase } from '@orrery/runtime';
 
 /** The places that toolchains find from the user's home, which the operator does not get. On Windows, Go's cache and Python's do not depend on it. */
 export function toolchainEnv(platform: NodeJS.Platform, home: string, env: NodeJS.ProcessEnv): Record<string, string> {
@@ -12,6 +13,6 @@ export function toolchainEnv(platform: NodeJS.Platform, home: string, env: NodeJ
     ...common,
     GOCACHE: join(cache, 'go-build'),
     GOENV: join(config, 'go/env'),
-    PYTHONUSERBASE: join(home, '.local'),
+    PYTHONUSERBASE: (platform === 'darwin' && macPythonUserBase(home, env)) || join(home, '.local'),
   };
 }
