@@ -1,9 +1,11 @@
 import { badRequest, serviceUnavailable } from '@orrery/api';
-import { type ClockFollowers, holdTime, type Timers } from '@orrery/runtime';
+import { awaited, type ClockFollowers, holdTime, type Task, type Timers } from '@orrery/runtime';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import { type ApiResponse, textResponse } from '../http/api-response.ts';
+import { isLongRunning } from '../request-info/long-running.ts';
+import type { UserRequest } from '../request-info/user-request.ts';
 import { ClockLink } from './clock-link.driver.ts';
 
 /** In a request, `v1 PROCESS NUMBER NAME`. In its response, `whole`, `stream` or `unavailable`. */
@@ -12,7 +14,7 @@ const linkPath = '/orrery/clock';
 const linksMax = 256;
 
 /** A request of a process that was built with `orrery go-clock`. */
-export interface FollowerRequest {
+interface FollowerRequest {
   /** Identifies the process, whichever credentials it uses. It is random, and shown to nobody. */
   readonly process: string;
   readonly number: string;
@@ -32,7 +34,24 @@ export class ClockLinks {
     private readonly timers: Timers,
   ) {}
 
-  recognize(request: ApiRequest, user: UserInfo): FollowerRequest | undefined {
+  /** Wraps all steps after authentication. `failed` makes the response for an error, because a follower must be able to count that too. */
+  *wrap(
+    { request, target, user }: UserRequest,
+    serve: () => Task<ApiResponse>,
+    failed: (error: unknown) => ApiResponse,
+  ): Task<ApiResponse> {
+    const follower = this.recognize(request, user);
+    if (!follower) return yield* serve();
+    let response: ApiResponse;
+    try {
+      response = follower.opensLink ? this.open(request, follower) : yield* serve();
+    } catch (error) {
+      response = failed(error);
+    }
+    return yield* awaited(this.deliver(response, follower, isLongRunning(target)));
+  }
+
+  private recognize(request: ApiRequest, user: UserInfo): FollowerRequest | undefined {
     const match = request.header(header)?.match(/^v1 (\w{1,64}) (\d{1,20}) ([!-~]{1,255})$/);
     if (!match || user.groups.includes('system:unauthenticated')) return undefined;
     const [, process = '', number = '', name = ''] = match;
@@ -40,7 +59,7 @@ export class ClockLinks {
   }
 
   /** Takes over the connection. Throws `ApiError`. */
-  open({ upgrade }: ApiRequest, { process, name, user }: FollowerRequest): ApiResponse {
+  private open({ upgrade }: ApiRequest, { process, name, user }: FollowerRequest): ApiResponse {
     const { followers, links } = this;
     if (!followers || !upgrade || upgrade.socket.destroyed) throw badRequest('cannot link to the clock');
     if (links.size >= linksMax || links.has(process)) throw serviceUnavailable('too many links to the clock');
@@ -55,7 +74,7 @@ export class ClockLinks {
     return { ...textResponse('', 101), hijacked: true };
   }
 
-  async deliver(response: ApiResponse, request: FollowerRequest, isLongRunning: boolean): Promise<ApiResponse> {
+  private async deliver(response: ApiResponse, request: FollowerRequest, mayStream: boolean): Promise<ApiResponse> {
     const marked = (value: string) => ({ ...response, headers: { ...response.headers, [header]: value } });
     if (response.hijacked) return response;
     if (!this.followers) return marked('unavailable');
@@ -65,7 +84,7 @@ export class ClockLinks {
     if (written) this.timers.hold?.(written);
     await this.announce(request);
     const { body } = response;
-    if (!isLongRunning || !(Symbol.asyncIterator in body)) return marked('whole');
+    if (!mayStream || !(Symbol.asyncIterator in body)) return marked('whole');
     return { ...marked('stream'), body: this.counted(body, request) };
   }
 

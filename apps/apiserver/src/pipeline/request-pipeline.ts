@@ -7,8 +7,9 @@ import type { RequestAuthenticator } from '../authentication/request/request-aut
 import { nobody, type UserInfo } from '../authentication/user-info.ts';
 import type { Decision } from '../authorization/authorization-mode.ts';
 import { type Authorizer, refusalOf } from '../authorization/authorizer.ts';
+import { intercepted } from '../client-faults/intercepted.ts';
 import type { RequestInterceptor } from '../client-faults/request-interceptor.ts';
-import type { ClockLinks, FollowerRequest } from '../clock-links/clock-links.ts';
+import type { ClockLinks } from '../clock-links/clock-links.ts';
 import type { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import type { FlowGate } from '../flow-control/flow-gate.ts';
 import type { ApiRequest } from '../http/api-request.ts';
@@ -124,21 +125,18 @@ export class RequestPipeline {
     const mayBeEncoded = acceptsOtherEncoding(accept, target) && !this.routes.isRemote(request.path);
     let response: ApiResponse;
     let user: UserInfo | undefined;
-    let follower: FollowerRequest | undefined;
     try {
       const authenticated = yield* awaited(this.authenticate(request, notes));
       user = authenticated;
       exchange.record = this.audit(request, exchange, user);
-      follower = clockLinks?.recognize(request, user);
-      if (clockLinks && follower?.opensLink) response = clockLinks.open(request, follower);
-      else response = yield* deadline.run(request, target, (timed) => this.impersonate(timed, exchange, authenticated));
+      const serve = () => deadline.run(request, target, (timed) => this.impersonate(timed, exchange, authenticated));
+      const failed = (error: unknown) => this.failed(request, exchange, error);
+      response = yield* clockLinks?.wrap({ request, target, user }, serve, failed) ?? serve();
     } catch (error) {
       // Who cannot be authenticated is written down as well.
       if (user === undefined) exchange.record = this.audit(request, exchange, nobody);
       response = this.failed(request, exchange, error);
     }
-    if (clockLinks && follower)
-      response = yield* awaited(clockLinks.deliver(response, follower, isLongRunning(target)));
     response = exchange.record?.answered(response) ?? response;
     if (mayBeEncoded) response = yield* this.encoded(response, request, auditId);
     if (notes.span) endRequestSpan(notes.span, response.status);
@@ -204,9 +202,7 @@ export class RequestPipeline {
         notes.waited(queuedAt, this.host.clock.now());
         return this.route(passed, exchange, user, cause);
       });
-    if (target.kind === 'path' || interceptor?.user !== user.name) return pass(request);
-    const proceed = async (query = request.query) => withPrintedBody(await runTask(pass({ ...request, query })));
-    return interceptor.intercept({ request, target, proceed });
+    return interceptor ? intercepted(interceptor, { request, target, user }, pass) : pass(request);
   }
 
   private *route(
@@ -246,12 +242,6 @@ export class RequestPipeline {
   private storedForm(info: ResourceInfo): ResourceInfo {
     return info.custom === undefined ? storedRowOf(this.resources, info) : info;
   }
-}
-
-/** An interceptor may index the pieces of a list. */
-function withPrintedBody(response: ApiResponse): ApiResponse {
-  const { body, listBytes } = response;
-  return listBytes === undefined ? response : { ...response, body: [...(body as Iterable<Uint8Array>)] };
 }
 
 /** Clients are warned whatever the answer is, errors too. */
