@@ -36,6 +36,7 @@ export type { Predecessor } from './launcher/predecessor.ts';
 export { Readiness } from './launcher/readiness.ts';
 export { hostInTime, InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
 export { askStatus } from './launcher/service-status.ts';
+export { startStage } from './launcher/start-stage.ts';
 export * from './manifests.ts';
 export { services } from './services.ts';
 export { loadUserServices } from './user-services/load-user-services.driver.ts';

@@ -67,6 +67,7 @@ export * from './text/did-you-mean.ts';
 export * from './text/error-message.ts';
 export * from './text/interned.ts';
 export { plain, plainFields, plainLines, visibleText, withoutColors } from './text/plain.ts';
+export * from './text/plural-of.ts';
 export * from './time/adjustable-time.ts';
 export * from './time/backoff.ts';
 export * from './time/clock.ts';

@@ -40,6 +40,7 @@ export * from './service-flags.driver.ts';
 export * from './service-process.ts';
 export { settingNames } from './setting-names.ts';
 export * from './startup.ts';
+export * from './text-server/text-server.driver.ts';
 export * from './tracing/tracing-config.ts';
 export { onUncaughtError } from './uncaught-errors.driver.ts';
 export * from './version.ts';

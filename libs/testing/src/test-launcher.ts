@@ -1,5 +1,12 @@
 import { type Bus, busUserName, type Subjects } from '@orrery/bus';
-import { hostInTime, InProcessLinks, launchInProcess, rightsInMemory, type ServicePlan } from '@orrery/cluster';
+import {
+  hostInTime,
+  InProcessLinks,
+  launchInProcess,
+  rightsInMemory,
+  type ServicePlan,
+  startStage,
+} from '@orrery/cluster';
 import {
   AdjustableTime,
   adjustableHost,
@@ -32,7 +39,6 @@ interface TestLauncherParts extends Pick<TestClusterParts, 'plans' | 'disks' | '
   complete(plan: ServicePlan): ServicePlan;
 }
 
-const earlyStages: Readonly<Record<string, number>> = { storage: 0, apiserver: 1, 'container-runtime': 1 };
 /** Of nodes' services. More requests at once would only wait in the API server's queues, and outlive the young generation of the heap. */
 const startsMax = 32;
 
@@ -70,7 +76,8 @@ export class TestLauncher {
 
   /** Starts stage by stage: a kubelet that started before its runtime would have to retry, and virtual time would pass. */
   async startAll(afterApiServers: () => Promise<void>): Promise<void> {
-    const inStage = (stage: number) => this.plans.filter(({ service }) => (earlyStages[service] ?? 2) === stage);
+    const stageOf = (service: string) => startStage(service === 'container-runtime' ? 'apiserver' : service);
+    const inStage = (stage: number) => this.plans.filter(({ service }) => stageOf(service) === stage);
     await this.startTogether(inStage(0));
     await this.startTogether(inStage(1));
     await afterApiServers();

@@ -1,4 +1,4 @@
-import { formatTime } from '@orrery/runtime';
+import { formatTime, pluralOf } from '@orrery/runtime';
 import type { Diagnosis, Origin, Problem, Suspect } from '../model/diagnosis.ts';
 import { counted, oneLine } from './words.ts';
 
@@ -15,7 +15,7 @@ export function diagnosisLines({ sentence, origin, evidence, also, notes }: Diag
 
 /** One entry of a list of problems: the namespace and the sentence, and then, indented, its origin and extent. */
 export function problemLines({ diagnosis: { object, sentence, origin }, affected, counts }: Problem): string[] {
-  const extent = Object.entries(counts).map(([kind, count]) => counted(count, kind, pluralOf(kind)));
+  const extent = Object.entries(counts).map(([kind, count]) => counted(count, kind, kindInPlural(kind)));
   return [
     object.namespace === '' ? sentence : `${oneLine(object.namespace)}: ${sentence}`,
     ...originLines(origin),
@@ -38,9 +38,7 @@ function originLines(origin: Origin | undefined): string[] {
   return origin ? [`  began: ${oneLine(origin.text)} (revision ${origin.revision}, ${formatTime(origin.timeMs)})`] : [];
 }
 
-function pluralOf(kind: string): string {
-  if (/(ss|us)$/.test(kind)) return `${kind}es`;
-  // Endpoints is a plural already.
-  if (kind.endsWith('s')) return kind;
-  return /[^aeou]y$/.test(kind) ? `${kind.slice(0, -1)}ies` : `${kind}s`;
+/** A kind such as Endpoints is a plural already. */
+function kindInPlural(kind: string): string {
+  return /[^su]s$/.test(kind) ? kind : pluralOf(kind);
 }

@@ -1,6 +1,7 @@
 import type { ApiObject, CustomResourceDefinition, Draft, ObjectMeta, ResourceType } from '@orrery/api/objects';
 import type { ApiClient, KindFacts } from '@orrery/client';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
+import { pluralOf } from '@orrery/runtime';
 import type { Fields, ReadValues, WrittenValues } from './field.ts';
 import { type KindClient, kindClient } from './kind-client.ts';
 import { type conditions, type VersionOptions, versionEntry, versionOptionNames } from './kind-version.ts';
@@ -62,7 +63,14 @@ export function defineKind<Spec extends Fields, Status extends Fields = None, Ot
 };
 export function defineKind(options: KindOptions<Fields, Fields, Versions>): unknown {
   check(options);
-  const { group, kind, version: stored = 'v1', plural = pluralOf(kind), shortNames, namespaced = true } = options;
+  const {
+    group,
+    kind,
+    version: stored = 'v1',
+    plural = pluralOf(kind.toLowerCase()),
+    shortNames,
+    namespaced = true,
+  } = options;
   const others = Object.entries(options.versions ?? {});
   const definition: Kind['definition'] = {
     metadata: { name: `${plural}.${group}` },
@@ -99,10 +107,4 @@ function check(options: KindOptions<Fields, Fields, Versions>): void {
   if (!/^[a-z0-9-]+(\.[a-z0-9-]+)+$/.test(group)) {
     throw new DeclarationError(`the group of ${kind} is a domain, as "example.org", not ${JSON.stringify(group)}`);
   }
-}
-
-function pluralOf(kind: string): string {
-  const singular = kind.toLowerCase();
-  if (/[^aeiou]y$/.test(singular)) return `${singular.slice(0, -1)}ies`;
-  return /(s|x|z|ch|sh)$/.test(singular) ? `${singular}es` : `${singular}s`;
 }

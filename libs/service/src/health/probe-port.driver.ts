@@ -1,6 +1,6 @@
-import { createServer } from 'node:http';
 import type { statusv1 } from '@orrery/proto';
 import type { Logger } from '@orrery/runtime';
+import { textServer } from '../text-server/text-server.driver.ts';
 import { HealthEndpoints } from './health-endpoints.ts';
 
 /**
@@ -13,11 +13,7 @@ export function serveProbes(
   standby?: Logger,
 ): Promise<void> {
   const endpoints = new HealthEndpoints([{ name: 'service', readinessOnly: true, problem: () => problemOf(status()) }]);
-  const server = createServer(async ({ url = '' }, response) => {
-    const [path = '', query] = url.split('?');
-    const answer = (await endpoints.answer(path, new URLSearchParams(query))) ?? { status: 404, text: 'not found\n' };
-    response.writeHead(answer.status, { 'content-type': 'text/plain; charset=utf-8' }).end(answer.text);
-  });
+  const server = textServer((path, query) => endpoints.answer(path, query));
   server.on('error', (error: NodeJS.ErrnoException) => {
     if (!standby || error.code !== 'EADDRINUSE') throw error;
     setTimeout(() => server.listen(port), 1_000);

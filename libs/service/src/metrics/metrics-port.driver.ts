@@ -1,5 +1,4 @@
-import { createServer } from 'node:http';
-import { errorMessage } from '@orrery/runtime';
+import { metricsMediaType, textServer } from '../text-server/text-server.driver.ts';
 import { MetricsRegistry } from './metrics-registry.ts';
 import { registerProcessMetrics } from './process-metrics.driver.ts';
 
@@ -10,14 +9,8 @@ export function serveMetrics(
 ): void {
   const ofProcess = new MetricsRegistry();
   registerProcessMetrics(ofProcess);
-  const page = async (path: string) => (await ofService(path)) ?? (path === '/metrics' ? ofProcess.text() : undefined);
-  createServer(({ url = '' }, response) => {
-    page(url.split('?')[0] ?? '').then(
-      (text) =>
-        text === undefined
-          ? response.writeHead(404).end('not found\n')
-          : response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text),
-      (error: unknown) => response.writeHead(503).end(`${errorMessage(error)}\n`),
-    );
+  textServer(async (path) => {
+    const text = (await ofService(path)) ?? (path === '/metrics' ? ofProcess.text() : undefined);
+    return text === undefined ? undefined : { status: 200, text, mediaType: metricsMediaType };
   }).listen(metricsPort, metricsAddress);
 }

@@ -9,11 +9,11 @@ import { HealthEndpoints } from '../health/health-endpoints.ts';
 import { healthMetrics } from '../health/health-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { modernCiphers } from '../modern-ciphers.ts';
+import { metricsMediaType } from '../text-server/text-server.driver.ts';
 import type { MonitoredService, MonitoringConfig } from './monitoring.ts';
 import { ZPages } from './z-pages.ts';
 
 const textMediaType = 'text/plain; charset=utf-8';
-const metricsMediaType = 'text/plain; version=0.0.4; charset=utf-8';
 /** Everybody may read them, as upstream's `--authorization-always-allow-paths` has it. */
 const openPaths: ReadonlySet<string> = new Set(['/healthz', '/livez', '/readyz']);
 const anonymous: ClientUser = { username: 'system:anonymous', groups: ['system:unauthenticated'] };

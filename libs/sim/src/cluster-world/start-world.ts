@@ -7,7 +7,7 @@ import {
   ServiceAccount,
 } from '@orrery/api/objects';
 import { BusApiClient } from '@orrery/client';
-import { launchInProcess, type ServicePlan } from '@orrery/cluster';
+import { launchInProcess, type ServicePlan, startStage } from '@orrery/cluster';
 import { type ControllerProblem, isConditionTrue, problemText } from '@orrery/controller';
 import { LeadingControllers, type Manifest, manifestsOf, type Operator, WebhookReviews } from '@orrery/operator';
 import type { RunningService } from '@orrery/service';
@@ -24,9 +24,7 @@ export async function startWorld(world: ClusterWorld, operators: readonly Operat
   const localWebhooks = (namespace: string, name: string) => reviews.get(`${namespace}/${name}`);
   const planning = servicePlans(world.topology, world.nodes, { localWebhooks }, version);
   world.time.hold(planning);
-  const stages = Map.groupBy(await planning, ({ service }) =>
-    /^(storage|apiserver)$/.test(service) ? service : 'others',
-  );
+  const stages = Map.groupBy(await planning, ({ service }) => startStage(service));
   for (const plans of stages.values()) await Promise.all(plans.map((plan) => startService(world, plan)));
   await prepareNamespace(world);
   await until(world, () => world.objects.list(Node).filter(isUsable).length === world.nodes.length);
