@@ -65,6 +65,7 @@ describe('a cluster with a name [ordered]', () => {
 
   it.each([
     ['logs sheduler --name=dev', /no "sheduler" .* scheduler-1/],
+    ['logs pod/web --name=dev', /orrery logs --pod web/],
     ['events pods', /begins with one of registry/],
     ['down ../dev --remove', /lower-case letters/],
     ['down --data=. --remove', /needs the name/],
@@ -76,6 +77,13 @@ describe('a cluster with a name [ordered]', () => {
       stdout: '',
       stderr: expect.stringMatching(reason),
     });
+  });
+
+  it.each([
+    ['why pod nothing --name=dev', 'pods "nothing" not found in namespace default; kubectl get pods -A'],
+    ['up --data=/dev/null', '/dev/null is not a directory'],
+  ])('says what is wrong with %j', async (line, reason) => {
+    await expect(user.orrery(...line.split(' '))).rejects.toThrow(reason);
   });
 
   it('says that a folder is too deep for its socket', async () => {

@@ -211,6 +211,7 @@ describe('KIND/NAME', () => {
   it.each([
     ['web', 'default', '"web" is not KIND/NAME'],
     ['deploymnet/web', 'default', 'no resource type "deploymnet"; did you mean deployments.apps?'],
+    ['release/shop', 'default', 'for a Helm release'],
     ['deploy.batch/web', 'default', 'no resource type "deploy.batch"'],
     ['deploy/wbe', 'default', 'is not in the recording; did you mean deploy/web?'],
     ['deploy/web', 'shop', 'did you mean deploy/web -n default?'],

@@ -16,6 +16,16 @@ export interface StoredResource {
   readonly namespaced: boolean;
 }
 
+/** No object of that name was ever recorded. `suggestion` is the end of the message, and is empty where no name is similar. */
+export class UnknownObjectError extends HistoryError {
+  constructor(
+    readonly ref: ObjectRef,
+    readonly suggestion: string,
+  ) {
+    super('not-recorded', `${refText(ref)} is not in the recording${suggestion}`);
+  }
+}
+
 /** Changes that are searched for deleted CRDs, and for names to suggest. */
 const searchedMax = 2_000;
 const suggestionsMax = 3;
@@ -34,7 +44,10 @@ export async function resolveKind(history: History, kind: string, at: number): P
   if (found) return found.stored;
   const near = all.filter(({ names }) => names.some((one) => isNear(name, one)));
   const suggestions = near.map(({ names: [plural], group }) => [plural, group].filter(Boolean).join('.'));
-  throw new HistoryError('invalid', `the recording has no resource type ${JSON.stringify(kind)}${hint(suggestions)}`);
+  const advice = /^(releases?|charts?|helm)$/.test(name)
+    ? '; for a Helm release, list the problems of its namespace with orrery why -n NAMESPACE'
+    : hint(suggestions) || '; kubectl api-resources lists the types';
+  throw new HistoryError('invalid', `the cluster has no resource type ${JSON.stringify(kind)}${advice}`);
 }
 
 /** The object that `KIND/NAME` means at the revision `at`, where it exists or has existed. Throws `HistoryError`, with suggestions for a near miss. */
@@ -48,10 +61,11 @@ export async function resolveObject(history: History, text: string, namespace: s
   if ((await history.changes({ ...ref, upTo: at, limit: 1, newestFirst: true })).length > 0) return ref;
   if ((await history.objectsAt(at, ref)).length > 0) return ref;
   const [later] = await history.changes({ ...ref, after: at, limit: 1 });
-  const problem = later
-    ? `did not exist at revision ${at}: its first write is revision ${later.revision}`
-    : `is not in the recording${hint(await nearObjects(history, ref, kind, at))}`;
-  throw new HistoryError('not-recorded', `${refText(ref)} ${problem}`);
+  if (!later) throw new UnknownObjectError(ref, hint(await nearObjects(history, ref, kind, at)));
+  throw new HistoryError(
+    'not-recorded',
+    `${refText(ref)} did not exist at revision ${at}: its first write is revision ${later.revision}`,
+  );
 }
 
 async function customResources(history: History, at: number): Promise<NamedResource[]> {

@@ -147,8 +147,12 @@ export async function report(call: Call<typeof reachFlags>): Promise<void> {
 /** A word with a dot or a slash is a file. All its documents and the items of a `List` count, as with `kubectl apply`. */
 function experimentsOf(word: string): NamedExperiment[] {
   if (!/[./]/.test(word)) return [asUsage(() => readyExperiment(word))];
-  if ((statSync(word, { throwIfNoEntry: false })?.size ?? 0) > fileBytesMax)
-    throw new UsageError(`${word} is larger than ${fileBytesMax / 2 ** 20} MiB`);
+  const file = statSync(word, { throwIfNoEntry: false });
+  if (!file)
+    throw new UsageError(
+      `${word} cannot be read: there is no such file; orrery chaos library lists the built-in experiments`,
+    );
+  if (file.size > fileBytesMax) throw new UsageError(`${word} is larger than ${fileBytesMax / 2 ** 20} MiB`);
   const objects = documentsOf(word).flatMap((one) =>
     isRecord(one) && one.kind === 'List' ? (one.items ?? []) : [one],
   );

@@ -60,7 +60,8 @@ export async function check({ values, operands, terminal }: Call<typeof checkFla
 
 /** `-f` is Helm's after a chart, and otherwise kubectl's. */
 function pathsAndValues(operands: readonly string[], { filename = [], values = [] }: Values<typeof checkFlags>) {
-  if (operands.length + filename.length === 0) throw new UsageError('orrery check takes one PATH');
+  if (operands.length + filename.length === 0)
+    throw new UsageError('orrery check takes one PATH to manifests or a chart, as in: orrery check ./chart');
   if (!operands.some(isChart)) return [[...operands, ...filename], values] as const;
   if (filename.length > 0 && values.length > 0)
     throw new UsageError('use either -f or --values for all files, since their order matters');

@@ -151,6 +151,16 @@ describe('the command line', () => {
     [['storage', 'restore', 'f', '--member', 'b'], '--member must be one of --members storage-1, not "b"'],
     [['storage', 'restore', 'f', '--bump-revision', '-1'], "'--bump-revision'"],
     [['up', '--node', '3'], 'orrery up has no --node; did you mean --nodes?'],
+    [['start'], 'to start a cluster, run orrery up'],
+    [['delete', 'cluster'], 'to stop a cluster, run orrery down'],
+    [['get', 'pods'], 'use kubectl'],
+    [['statsu'], 'did you mean "status"?'],
+    [['advance', '5m'], 'did you mean "time advance"?'],
+    [['snapshot'], 'list or delete; orrery help snapshot'],
+    [['explore'], 'as in: orrery explore '],
+    [['up', '--ephemral'], 'did you mean --ephemeral?'],
+    [['up', '-nodes', '3'], '"-nodes" needs two hyphens; type --nodes'],
+    [['up', '\u2014nodes=3'], 'type --nodes'],
     [['up', '--fast'], "Unknown option '--fast'"],
   ])('refuses %j with a reason', (args, message) => {
     expect(() => understood(args)).toThrow(UsageError);

@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util';
 import { UsageError } from '@orrery/cluster/basics';
 import { type Call, type Command, commonFlags, type Flags, type Values } from './command.ts';
 import { refuseForeignFlags } from './foreign-flags.ts';
+import { dashProblem, flagAdvice, operandAdvice, unknownCommand } from './usage-advice.ts';
 
 export type { UpOptions } from '../cluster-options/up-options.ts';
 export { dataFolderDefault } from './command.ts';
@@ -17,8 +18,11 @@ export interface CommandLine extends Omit<Call, 'terminal'> {
 export function parseCommandLine(args: readonly string[], commands: readonly Command[]): CommandLine {
   const all = flagsOfAll(commands);
   const words = wordsOf(args, all);
-  const command = findCommand(words, commands) ?? refuse(words, commands);
+  const command = findCommand(words, commands);
+  if (!command) throw new UsageError(unknownCommand(words, commands));
   const own = { ...commonFlags, ...command.flags };
+  const wrongDash = dashProblem(args, own);
+  if (wrongDash) throw new UsageError(wrongDash);
   // A letter stands for the first flag that has it, which is to be the command's own.
   const known = { ...own, ...all, ...own };
   const typed = parse(args, known, command);
@@ -70,26 +74,24 @@ function optionsOf(flags: Flags) {
   );
 }
 
-function parse(args: readonly string[], flags: Flags, { name }: Command): object {
+function parse(args: readonly string[], flags: Flags, { name, flags: own }: Command): object {
   try {
     return parseArgs({ args: [...args], options: optionsOf(flags), allowPositionals: true }).values;
   } catch (cause) {
     const reason = (cause as Error).message.replace(/\. To specify a positional.*|\.$/s, '');
-    throw new UsageError(`${reason}; orrery ${name} --help lists the options`, { cause });
+    const unknown = Object.keys(skim(args, flags).values).find((flag) => flag.length > 1 && !(flag in flags));
+    const advice = unknown === undefined ? '' : flagAdvice(unknown, { ...own, ...commonFlags });
+    throw new UsageError(`${reason}; orrery ${name} --help lists the options${advice}`, { cause });
   }
 }
 
-function refuse([first, second = '']: readonly string[], commands: readonly Command[]): never {
-  const verbs = commands.filter(({ name }) => name.startsWith(`${first} `)).map(({ name }) => name.split(' ')[1]);
-  if (verbs.length === 0) throw new UsageError(`unknown command "${first}"; orrery help lists the commands`);
-  throw new UsageError(`orrery ${first} needs ${verbs.join(', ').replace(/, (?!.*,)/, ' or ')}, not "${second}"`);
-}
-
-function checkOperands({ name, operands = [] }: Command, words: readonly string[]): void {
+function checkOperands(command: Command, words: readonly string[]): void {
+  const { name, operands = [] } = command;
   const needed = operands.filter((operand) => !operand.startsWith('['));
   const surplus = operands.at(-1)?.endsWith('...]') ? [] : words.slice(operands.length);
   if (words.length >= needed.length && surplus.length === 0) return;
-  if (needed.length === 0) throw new UsageError(`orrery ${name} takes no "${surplus.join(' ')}"`);
+  if (needed.length === 0)
+    throw new UsageError(`orrery ${name} takes no "${surplus.join(' ')}"; orrery help ${name} shows its usage`);
   const wanted = needed.map((operand) => (operand.includes('|') ? `one of ${operand}` : `one ${operand}`));
-  throw new UsageError(`orrery ${name} takes ${wanted.join(' and ')}`);
+  throw new UsageError(`orrery ${name} takes ${wanted.join(' and ')}${operandAdvice(command, words)}`);
 }

@@ -61,7 +61,7 @@ export async function save({ values, operands: [name], terminal }: Call<typeof s
 
 export async function restore({ values, operands: [snapshot], terminal }: Call<typeof operationFlags>): Promise<void> {
   const spec = { snapshot, timeout: values.timeout };
-  const { status } = await runControl(terminal, chosenCluster(values), 'POST', 'restores', { spec });
+  const { status } = await runControl(terminal, chosenCluster(values), 'POST', 'restores', { spec }).catch(pointToList);
   for (const warning of [status?.warnings ?? []].flat()) terminal.warn(String(warning));
   terminal.result({ name: snapshot, ...status }, `restored ${snapshot}; the cluster's time is ${status?.now}`);
 }
@@ -82,8 +82,13 @@ export async function list({ values, terminal }: Call): Promise<void> {
 }
 
 export async function remove({ values, operands: [name], terminal }: Call): Promise<void> {
-  await sendControl(chosenCluster(values), 'DELETE', 'snapshots', { name });
+  await sendControl(chosenCluster(values), 'DELETE', 'snapshots', { name }).catch(pointToList);
   terminal.result({ name }, `deleted ${name}`);
+}
+
+function pointToList(error: unknown): never {
+  if (error instanceof Error && codeOf(error) === 404) error.message += '; orrery snapshot list shows the snapshots';
+  throw error;
 }
 
 function printClock({ terminal }: Call, { spec, status }: ControlObject): void {

@@ -16,7 +16,9 @@ export async function importCluster({ values, operands, terminal }: Call<typeof 
   const [name, ...files] = operands;
   const { kubeconfig, context, namespace, 'keep-secrets': keepSecrets, 'keep-webhooks': keepWebhooks } = values;
   if ((kubeconfig === undefined) === (files.length === 0))
-    throw new UsageError('give either files or --kubeconfig after the name of the new cluster');
+    throw new UsageError(
+      'give either files or --kubeconfig after the name of the new cluster, as in: orrery import staging dump.json',
+    );
   if (context !== undefined && kubeconfig === undefined) throw new UsageError('--context needs --kubeconfig');
   if (namespace !== undefined && kubeconfig === undefined) throw new UsageError('--namespace needs --kubeconfig');
   const release = releaseOptions(values);

@@ -38,7 +38,9 @@ export async function down(
   const removed = (ephemeral || remove) && !leftovers && existsSync(root);
   if (removed) await removeDataFolder(root);
   else if (stopped) handOver(root);
-  const kept = stopped ? `stopped; the data stays in ${root}` : `nothing runs from ${root}`;
+  const kept = stopped
+    ? `stopped; the data stays in ${root}`
+    : `nothing runs from ${root}; orrery list shows the clusters`;
   terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);
 }
 

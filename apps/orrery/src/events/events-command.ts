@@ -46,7 +46,8 @@ function checkQuery({ pattern, follow }: EventQuery): void {
   if (beginsWith('registry', topic)) return;
   if (!topics.has(topic)) {
     throw new UsageError(
-      `a subject begins with one of ${[...topics.keys(), 'events'].join(', ')}, as in registry.core.pods; not with "${topic}"`,
+      `"${pattern}" is not a NATS subject; for Kubernetes Events run kubectl get events, and for one object's history orrery why KIND/NAME\n` +
+        `orrery events takes a subject that begins with one of ${[...topics.keys(), 'events'].join(', ')}, as in: orrery events registry.core.pods`,
     );
   }
   if (!follow) throw new UsageError(`messages on ${topic} are not kept: add --follow to see new ones`);

@@ -8,6 +8,7 @@ import {
   stoppedUnits,
   suspectLines,
 } from '@orrery/diagnosis';
+import { HistoryError, UnknownObjectError } from '@orrery/history';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
@@ -41,10 +42,23 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
       if (failing.some((kind) => result[kind].length > 0)) process.exitCode = 1;
       return terminal.result(result, text, ...suspectLines(suspects, listsSuspects));
     }
-    const report = await objectReport(source, { object, namespace: values.namespace ?? 'default', field });
+    const report = await objectReport(source, { object, namespace: values.namespace ?? 'default', field }).catch(
+      (error: unknown) => {
+        throw isPresent && error instanceof UnknownObjectError ? notFound(error) : error;
+      },
+    );
     if (failing.length > 0 && report.diagnosis?.health === 'problem') process.exitCode = 1;
     terminal.result(report, objectReportText(report, terminal.paint));
   });
+}
+
+/** The user of a running cluster thinks of its objects, and not of its recording. */
+function notFound({ ref: { resource, namespace, name }, suggestion }: UnknownObjectError): HistoryError {
+  const advice = suggestion || `; kubectl get ${resource}${namespace && ' -A'} lists them`;
+  return new HistoryError(
+    'not-recorded',
+    `${resource} "${name}" not found${namespace && ` in namespace ${namespace}`}${advice}`,
+  );
 }
 
 /** The services' mirror pods lag, and ephemeral clusters have none. They are used if the launcher is slow. */

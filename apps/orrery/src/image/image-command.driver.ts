@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { clusterLayout } from '@orrery/cluster/basics';
@@ -11,6 +11,10 @@ import { oneOf } from '../command-line/option-values.ts';
 import { loadImages } from '../external-runtime/runtime-images.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type Engine, engines, withSavedImage } from './local-engines.driver.ts';
+
+class MissingArchiveError extends Error {
+  override readonly name = 'MissingArchiveError';
+}
 
 /** Makes an image from one static binary and hands it to the cluster's nodes. A busybox gets all its names and a shell as entrypoint. */
 export async function imageBuild(root: string, reference: string, binary: string, terminal: Terminal): Promise<void> {
@@ -42,6 +46,8 @@ export async function imageLoad(
   const references: string[] = [];
   for (const source of sources) {
     if (!chosen && isArchive(source)) {
+      if (!existsSync(source))
+        throw new MissingArchiveError(`${resolve(source)} is not an image archive: there is no such file`);
       references.push(...(await store(resolve(source))));
       continue;
     }

@@ -4,6 +4,7 @@ import { askAdmin, isRunning, NotRunningError } from '../admin/admin-socket.driv
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Following } from '../command-line/follow-flags.ts';
 import { lastOf } from '../terminal/last-of.ts';
+import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { LogFolder } from './log-folder.driver.ts';
 import { isUnitOf, type LogLine, logText } from './log-line.ts';
@@ -56,6 +57,9 @@ export async function checkService(
   if (isAmong(logged)) return;
   const running = (await isRunning(adminSocket)) ? await askAdmin<UnitStatus[]>(adminSocket, '/status') : [];
   const known = new Set([...logged, ...running.map(({ instance }) => instance)]);
-  if (!isAmong(known))
-    throw new UsageError(`there is no "${service}" in this cluster; there are ${[...known].join(', ')}`);
+  if (isAmong(known)) return;
+  const pod = quoted(service.replace(/^.*\//, ''));
+  throw new UsageError(
+    `there is no "${service}" among Orrery's services, which are ${[...known].join(', ')}\nfor a pod's log, run orrery logs --pod ${pod}`,
+  );
 }

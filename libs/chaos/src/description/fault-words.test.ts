@@ -23,6 +23,8 @@ describe('a fault in words', () => {
     ['cut', 'aim it with'],
     ['cut service=', 'service is empty'],
     ['kill podLabels=', 'podLabels is empty'],
+    ['kill pod web', 'as in: kill pod=web'],
+    ['kill pod/web', 'as in: kill pod=web'],
     ['cut scheduler', 'is no FIELD=VALUE'],
     ['cut service=a service=b', 'service is given twice'],
     ['cut __proto__=a', 'has no field "__proto__"'],

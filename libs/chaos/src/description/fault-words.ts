@@ -10,13 +10,22 @@ export function faultText({ kind, ...fields }: Fault): string {
 /** Reads the words of `faultText`; a fraction may be written as `30%`. Throws `ChaosError`. */
 export function faultOfWords([kind, ...words]: readonly string[]): Fault {
   const fields = new Map<string, unknown>([['kind', kind]]);
-  for (const word of words) {
+  for (const [index, word] of words.entries()) {
     const [, name, text = ''] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
-    if (name === undefined) throw new ChaosError(`"${word}" is no FIELD=VALUE, such as service=scheduler`);
+    if (name === undefined)
+      throw new ChaosError(
+        `"${word}" is no FIELD=VALUE pair; join each field and its value with "=", as in: ${kind} ${likelyField(word, words[index + 1])}`,
+      );
     if (fields.has(name)) throw new ChaosError(`${name} is given twice`);
     fields.set(name, valueIn(name, text));
   }
   return checkFault(Object.fromEntries(fields));
+}
+
+/** What `pod web` or `pod/web` was meant to say, or else an example. */
+function likelyField(word: string, next: string | undefined): string {
+  const [name = '', value = next] = word.split('/');
+  return value && Object.hasOwn(faultField.schema.properties ?? {}, name) ? `${name}=${value}` : 'service=scheduler';
 }
 
 /** A text that is not of the field's type stays a text, for the check to name. */

@@ -18,6 +18,7 @@ import { OperationJournal } from '@orrery/history';
 import { controlv1 } from '@orrery/proto';
 import {
   type AdjustableTime,
+  didYouMean,
   errorMessage,
   FileDisk,
   type Host,
@@ -447,7 +448,8 @@ export class UnknownUnitError extends Error {
     readonly unit: string,
     readonly known: readonly string[],
   ) {
-    super(`there is no "${unit}" in this cluster; there are ${known.join(', ')}`);
+    const advice = didYouMean(unit, known) || '; orrery up and orrery down start and stop a whole cluster';
+    super(`there is no "${unit}" in this cluster; there are ${known.join(', ')}${advice}`);
   }
 }
 
