@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { launchChromium } from '../../tools/screenshot/chromium.ts';
 import { hasTurn } from '../../tools/test/rotation.ts';
 
@@ -57,6 +57,11 @@ export function useBrowser(): TestBrowser {
       return page;
     },
   };
+}
+
+/** Clicks the button with exactly this name. */
+export function press(within: Page | Locator, name: string): Promise<void> {
+  return within.getByRole('button', { name, exact: true }).click();
 }
 
 /**

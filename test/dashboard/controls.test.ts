@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Node, Pod, PodDisruptionBudget } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
-import { checkScreen, useBrowser } from './browser.ts';
+import { checkScreen, press, useBrowser } from './browser.ts';
 import { deployment, hostile } from './objects-fixture.ts';
 
 const browser = useBrowser();
@@ -13,7 +13,6 @@ const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1' };
 let cluster: TestCluster;
 
 const open = async (path: string, user = 'ada') => browser.open((await cluster.dashboard({ path, user })).url);
-const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const submit = (page: Page) => page.locator('dialog [type=submit]').click();
 const operations = async () => (await cluster.recording()).operations();
 const podNames = async () =>
@@ -148,8 +147,13 @@ it('cordons, and drains as far as a PDB allows', async () => {
   await cluster.waitFor(Pod, bare, (pod) => pod === undefined);
   expect(await podNames()).toHaveLength(2);
 
+  await press(page, 'Stop');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await press(page, 'Drain');
+  await submit(page);
+  await page.getByText('1 pod left.').waitFor();
   await cluster.api.delete(PodDisruptionBudget, budget);
-  await page.getByText('Drained node-1: 2 pods evicted.').waitFor();
+  await page.getByText('Drained node-1: 1 pod evicted.').waitFor();
   expect(await podNames()).toEqual([expect.stringMatching(/^agent-/)]);
   const changes = await (await cluster.recording()).changes({ resource: 'pods', ...bare, limit: 100 });
   expect(changes.map(({ cause }) => cause?.user)).toContain('ada');

@@ -4,7 +4,7 @@ import { ConfigMap } from '@orrery/api/objects';
 import { dashboardService } from '@orrery/dashboard';
 import { startService } from '@orrery/service';
 import { freePort, startCluster, type TestCluster } from '@orrery/testing';
-import { checkScreen, useBrowser } from './browser.ts';
+import { checkScreen, press, useBrowser } from './browser.ts';
 
 const browser = useBrowser();
 let cluster: TestCluster;
@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-it('loads less than 150 kB for its first view, and is operated by keyboard', async () => {
+it('loads less than 150 kB for its first view, and is operated by keyboard and mouse', async () => {
   const page = await browser.open((await cluster.dashboard()).url);
   await page.getByRole('heading', { level: 1 }).waitFor();
   const bytes = await page.evaluate<number>(
@@ -36,6 +36,13 @@ it('loads less than 150 kB for its first view, and is operated by keyboard', asy
   await page.getByRole('combobox', { name: 'Search' }).fill('dark theme');
   await page.keyboard.press('Enter');
   await page.locator('html[data-theme=dark]').waitFor();
+
+  await press(page, 'Switch to the light theme');
+  await page.locator('html[data-theme=light]').waitFor();
+  await press(page, 'Keyboard shortcuts');
+  await press(page.getByRole('dialog', { name: 'Keyboard shortcuts' }), 'Close');
+  await page.getByRole('button', { name: /^Search/ }).click();
+  await page.getByRole('combobox', { name: 'Search' }).waitFor();
 });
 
 it('tells a second browser that the link has been used', async () => {
@@ -91,7 +98,7 @@ it('signs in with a bearer token where its settings allow that, and writes as th
     await page.getByText('The API server rejected these credentials.').waitFor();
     await checkScreen(page, 'bearer');
     await page.getByLabel('Bearer token').fill(body.status.token);
-    await page.keyboard.press('Enter');
+    await press(page, 'Sign in');
     await page.getByRole('button', { name: 'Delete' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
     await cluster.waitFor(ConfigMap, metadata, (found) => found === undefined);

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { checkScreen, useBrowser } from './browser.ts';
+import { checkScreen, press, useBrowser } from './browser.ts';
 import { configMap, deployment, expectRows, lastRevision, planet, planets } from './objects-fixture.ts';
 
 const browser = useBrowser();
@@ -42,6 +42,14 @@ it("lists pods with upstream's columns, and searches, filters and sorts them in 
   await page.getByRole('button', { name: 'Ready' }).click();
   await expectRows(page, ['worker-', 'web-', 'web-', 'web-']);
   await page.waitForURL(/namespace=default&sort=Ready/);
+  await press(page, 'More columns');
+  await page.getByRole('columnheader', { name: 'IP', exact: true }).waitFor();
+  await page.getByLabel('Namespace', { exact: true }).selectOption('kube-public');
+  await press(page, 'Show all namespaces');
+  await page
+    .getByRole('link', { name: /^cart-/ })
+    .first()
+    .waitFor();
   await page.getByLabel('Search this list').fill('a=b=c');
   await page.getByText('Invalid label selector').waitFor();
 });

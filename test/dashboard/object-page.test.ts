@@ -39,6 +39,10 @@ it('shows overview, last writers, owner tree, events and versions', async () => 
   const writer = page.getByRole('link', { name: 'wrote spec.replicas.' });
   expect(await writer.getAttribute('href')).toBe('/why/deployments.apps/default/web?field=spec.replicas');
   await checkScreen(page, 'object-yaml');
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await press(page, 'Copy');
+  await page.getByText('Copied the YAML.').waitFor();
+  expect(await page.evaluate('navigator.clipboard.readText()')).toContain('replicas: 12');
 
   await tab(page, 'Events');
   await page.getByRole('cell', { name: /Scaled up replica set web-/ }).waitFor();
@@ -57,6 +61,13 @@ it('shows overview, last writers, owner tree, events and versions', async () => 
   await checkScreen(page, 'object-owners');
 });
 
+it('shows the end of long YAML on request', async () => {
+  await cluster.apply(configMap('long', { text: `${'line\n'.repeat(1500)}the end\n` }));
+  const page = await open('configmaps/default/long?tab=yaml');
+  await page.locator('.objects-yaml button', { hasText: 'Show more' }).click();
+  await page.getByText('the end', { exact: true }).waitFor();
+});
+
 it('applies an edit after a dry run, and reports invalid fields and conflicts', async () => {
   const patch = (spec: object) => cluster.api.patch(Deployment, key('api'), { type: 'merge', body: { spec } });
   const page = await open('deployments.apps/default/api');
@@ -69,6 +80,8 @@ it('applies an edit after a dry run, and reports invalid fields and conflicts', 
   await edit(page, 'replicas: -1', 'replicas: 2');
   await page.getByRole('textbox', { name: 'Changes' }).getByText('replicas: 2').waitFor();
   await checkScreen(page, 'object-review');
+  await press(page, 'Back');
+  await press(page, 'Review changes');
   expect((await cluster.api.get(Deployment, key('api')))?.spec.replicas).toBe(1);
   await press(page, 'Apply');
   await page.getByText('Applied your changes').waitFor();

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Node, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
-import { checkScreen, useBrowser, waitInPage } from './browser.ts';
+import { checkScreen, press, useBrowser, waitInPage } from './browser.ts';
 import { deployApp } from './workload.fixture.ts';
 
 const browser = useBrowser();
@@ -66,6 +66,17 @@ it('partitions the scheduler by keyboard, so that a pod stays pending until the 
   await page.getByRole('button', { name: 'End fault' }).click();
   await cluster.waitFor(Pod, key, (pod) => pod?.spec.nodeName !== undefined);
   expect(await cluster.chaos.active()).toEqual([]);
+
+  await body(page, /^scheduler-1 healthy/).waitFor();
+  await press(details(page), 'Pause');
+  await page.getByText('Paused scheduler-1 for 30s.').waitFor();
+  await press(page, 'Close details');
+  await details(page)
+    .getByRole('button', { name: /^scheduler-1/ })
+    .click();
+  await details(page).getByRole('heading', { name: 'scheduler-1' }).waitFor();
+  await press(page, 'End fault');
+  await body(page, /^scheduler-1 healthy/).waitFor();
 }, 60_000);
 
 it("kills one of a node's services after a confirmation", async () => {
@@ -73,7 +84,7 @@ it("kills one of a node's services after a confirmation", async () => {
   await details(page).getByRole('button', { name: 'kubelet healthy' }).click();
   await page.getByRole('log').getByText('service started').waitFor();
   await checkScreen(page, 'orrery-node');
-  await page.getByRole('button', { name: 'Kill' }).click();
+  for (const name of ['Kill', 'Cancel', 'Kill']) await press(page, name);
   await page.getByRole('dialog', { name: 'Kill kubelet-node-2?' }).getByRole('button', { name: 'Kill' }).click();
   await page.getByRole('log').getByText('service started').nth(1).waitFor();
 }, 60_000);

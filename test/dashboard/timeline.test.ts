@@ -10,7 +10,7 @@ import { serveRecording } from '@orrery/dashboard';
 import { openRecording } from '@orrery/history';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
-import { checkScreen, useBrowser } from './browser.ts';
+import { checkScreen, press, useBrowser } from './browser.ts';
 import { configMap, deployment, hostile } from './objects-fixture.ts';
 
 const browser = useBrowser();
@@ -56,9 +56,15 @@ it('draws states below their owners, in order across an advance and a restore', 
   expect(lefts).toEqual([...new Set(lefts)].sort((one, other) => one - other));
   expect((await page.locator('.lanes-tick').allTextContents()).join()).toMatch(/^5 May.*6 May.*5 May/);
 
+  await mark(/admin advanced the clock by 20m/).click();
+  await page.waitForURL(/at=\d+/);
   await crashed.nth(3).click();
   await page.getByRole('button', { name: 'Zoom in' }).click();
   await mark(/fault kill/).waitFor({ state: 'detached' });
+  await press(page, 'Earlier');
+  await page.waitForURL(({ searchParams }) => searchParams.has('to') && !searchParams.has('from'));
+  await press(page, 'Reset zoom');
+  await mark(/fault kill/).waitFor();
   await lane(page, /^Pod worker/)
     .getByRole('link')
     .click();
@@ -123,4 +129,6 @@ it('folds many dependents, and pages many lanes', async () => {
   await page.getByRole('button', { name: '3 more', exact: true }).click();
   await page.getByText('16 objects').waitFor();
   expect(await lane(page, /^Pod many/).count()).toBe(15);
+  await press(page, 'Show all owners');
+  await page.getByText('117 objects, page 1 of 2').waitFor();
 });

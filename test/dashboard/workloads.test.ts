@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Deployment, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { checkScreen, useBrowser } from './browser.ts';
+import { checkScreen, press, useBrowser } from './browser.ts';
 import { deployApp } from './workload.fixture.ts';
 
 const browser = useBrowser();
@@ -60,6 +60,10 @@ it('shows the run before a crash', async () => {
   await cluster.api.create(Pod, { metadata: { namespace: 'default', name: 'crash' }, spec: { containers } });
   const page = await open('/objects/pods/default/crash?tab=logs&previous=true');
   await page.getByRole('log').getByText('last words').first().waitFor();
+
+  await press(page, 'Previous change');
+  await press(page, 'Return to the present');
+  await page.getByRole('log').waitFor();
 }, 60_000);
 
 it('runs commands in a terminal, with input and exit codes', async () => {
