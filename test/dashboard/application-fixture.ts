@@ -54,9 +54,12 @@ export const shop = [
   object('networking.k8s.io/v1', 'Ingress', 'shop', { spec: { rules: [{ http: { paths } }] } }),
 ];
 
-/** Five root causes. */
+/** Six root causes. */
 export const mistakes = [
   deployment('api', 3, { envFrom: [settings, database], image: 'does-not-exist:2' }),
+  object('networking.k8s.io/v1', 'Ingress', 'tools', {
+    spec: { defaultBackend: { service: { name: 'api', port: { number: 81 } } } },
+  }),
   deployment('mailer', 2, mail),
   deployment('newsletter', 1, mail),
   object('v1', 'Pod', 'migrate', {

@@ -12,7 +12,7 @@ import { MemoryLogger } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
 import { mistakes, reader, shop } from './application-fixture.ts';
-import { checkScreen, useBrowser } from './browser.ts';
+import { checkScreen, press, useBrowser } from './browser.ts';
 import { configMap, expectRows, hostile, lastRevision, password } from './objects-fixture.ts';
 
 const browser = useBrowser();
@@ -42,9 +42,18 @@ it('opens with the problems by root cause, and leads to the sentence on the obje
   await missing.getByRole('link', { name: 'Deployment newsletter' }).first().waitFor();
   await missing.getByRole('link', { name: 'Deployment mailer' }).first().waitFor();
   await problem(page, 'Pod migrate').filter({ hasText: 'code 3' }).filter({ hasText: hostile }).waitFor();
-  expect(await problems(page).count()).toBe(5);
+  expect(await problems(page).count()).toBe(6);
   expect(await page.locator('img').count()).toBe(0);
   await checkScreen(page, 'application-problems');
+
+  const marked = region(page, 'Namespace shop').locator('.graph-node.bad');
+  await marked.filter({ hasText: 'tools Ingress' }).waitFor();
+  expect((await marked.locator('b').allTextContents()).sort().join(' ')).toBe(
+    'api api archive backup mail mailer migrate newsletter tools',
+  );
+  expect(await marked.filter({ hasText: 'backup' }).getAttribute('title')).toContain('gp3');
+  const services = await page.locator('.graph-name', { hasText: 'Service' }).locator('b').allTextContents();
+  expect(services).toEqual(['api', 'web', 'primary']);
 
   const rollout = problem(page, 'does-not-exist:2').filter({ hasText: /It began .*system:admin/ });
   await rollout.getByRole('link', { name: 'Deployment api' }).click();
@@ -109,7 +118,7 @@ it('diagnoses for other users only from what they may read', async () => {
   await page.getByLabel('Your namespace').waitFor();
   await page.reload();
   await page.getByLabel('Your namespace').fill('shop');
-  await page.keyboard.press('Enter');
+  await press(page, 'Open');
   await problem(page, 'Pod migrate').filter({ hasText: 'code 3' }).waitFor();
   await page.getByText('could not be read, so problems and causes may be missing').waitFor();
   await page.getByTitle('Secret database. not readable').waitFor();
@@ -189,6 +198,8 @@ it('shows new values whole at 720 px, and opens the other fields', async () => {
       .click();
     await values.nth(11).waitFor();
     expect(await values.nth(1).textContent()).toBe(JSON.stringify(data(hostile).body));
+    await press(page, 'show less');
+    await values.nth(11).waitFor({ state: 'detached' });
   }
 });
 

@@ -13,10 +13,12 @@ import {
   RequestError,
   segment,
 } from '../endpoint/index.ts';
+import type { GraphMarks } from './graph-marks.ts';
 
 /** With the first of `total` problems. */
 export interface ProblemList extends Omit<ProblemReport, 'text'> {
   readonly total: number;
+  readonly marks: GraphMarks;
 }
 
 const problemsMax = 50;
@@ -43,9 +45,11 @@ export const diagnosisEndpoints = {
 };
 
 async function problemsAt(context: Context, at: number | 'live', namespace: string): Promise<ProblemList> {
-  const { problemReport, readCluster } = await load();
-  const { problems, waiting, unreadable } = await problemReport(await readCluster(context, at, namespace), namespace);
-  return { problems: problems.slice(0, problemsMax), total: problems.length, waiting, unreadable };
+  const { graphMarks, problemReport, readCluster } = await load();
+  const cluster = await readCluster(context, at, namespace);
+  const { problems, waiting, unreadable } = await problemReport(cluster, namespace);
+  const marks = problems.length > 0 ? graphMarks(cluster.view, namespace) : {};
+  return { problems: problems.slice(0, problemsMax), total: problems.length, waiting, unreadable, marks };
 }
 
 async function diagnosisAt(context: Context, at: number | 'live', ref: ObjectRef): Promise<Diagnosis> {
@@ -63,7 +67,8 @@ function retryForNamespace(error: unknown): never {
 async function load() {
   const { problemReport } = await import('@orrery/diagnosis');
   const { readCluster } = await import('./read-cluster.ts');
-  return { problemReport, readCluster };
+  const { graphMarks } = await import('./graph-marks.ts');
+  return { graphMarks, problemReport, readCluster };
 }
 
 async function keepCurrent<Message>(context: FeedContext<Message>, read: () => Promise<Message>): Promise<void> {

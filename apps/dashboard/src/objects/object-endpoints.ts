@@ -40,6 +40,7 @@ function objectName(value: unknown, name: string): string {
   return segment(value, name);
 }
 
+const graphQuery = { namespace: segment, marked: optional(listOf(text)) };
 const address = { kind: text, namespace: segment, name: objectName };
 const listQuery = {
   kind: text,
@@ -119,11 +120,11 @@ export const objectEndpoints = {
     past(context, input.at, async (then) => (await relatedPods(input, then))()),
   ),
 
-  'objects.graph': feed({ namespace: segment }, ({ namespace }, context: FeedContext<ApplicationGraph>) =>
-    show(context, slowFrameMs, (changed) => applicationGraph(namespace, liveSource(context, changed))),
+  'objects.graph': feed(graphQuery, ({ namespace, marked }, context: FeedContext<ApplicationGraph>) =>
+    show(context, slowFrameMs, (changed) => applicationGraph(namespace, liveSource(context, changed), marked)),
   ),
-  'objects.graphAt': call({ namespace: segment, at: count }, ({ namespace, at }, context) =>
-    past(context, at, async (then) => (await applicationGraph(namespace, then))()),
+  'objects.graphAt': call({ ...graphQuery, at: count }, ({ namespace, marked, at }, context) =>
+    past(context, at, async (then) => (await applicationGraph(namespace, then, marked))()),
   ),
 
   'objects.versions': call({ ...objectRef, at: moment }, ({ at, ...ref }, context) =>

@@ -1,12 +1,12 @@
 import type { Problem } from '@orrery/diagnosis';
 import type { Kind } from '../../src/objects/protocol.ts';
+import type { OutputOf, Remote } from '../connection/index.ts';
 import { countText, Loaded } from '../design/index.ts';
 import { useAtMoment } from '../navigation/use-moment.ts';
 import { DiagnosisCard, IdLink } from './diagnosis-card.tsx';
 
 /** One entry for each root cause. */
-export function ProblemList({ namespace }: { readonly namespace: string }) {
-  const remote = useAtMoment('diagnosis.problems', { namespace });
+export function ProblemList({ remote }: { readonly remote: Remote<OutputOf<'diagnosis.problems'>> }) {
   const kinds = useAtMoment('objects.kinds', {}).data;
   return (
     <section class="stack" aria-label="Problems">

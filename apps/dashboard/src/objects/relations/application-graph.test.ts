@@ -9,12 +9,12 @@ function pod(namespace: string, name: string, phase: string, annotations = {}) {
   return { metadata: { namespace, name, annotations }, spec: { containers: [{ name: 'app' }] }, status: { phase } };
 }
 
-async function graphOf(pods: readonly object[]) {
+async function graphOf(pods: readonly object[], marked?: readonly string[]) {
   const kind = storedKinds([]).find(({ id }) => id === 'pods') as Kind;
   const store = new RowStore(await printerOf(kind));
   store.replace(pods.map((object) => store.printer.row(object as ApiObject, 0)));
   store.loading = false;
-  return (await applicationGraph('', { kinds: async () => [kind], rows: async () => store }))();
+  return (await applicationGraph('', { kinds: async () => [kind], rows: async () => store }, marked))();
 }
 
 it('draws namespaces with failures first, and counts what is beyond its limit', async () => {
@@ -23,6 +23,13 @@ it('draws namespaces with failures first, and counts what is beyond its limit', 
 
   expect(graph?.namespaces.map(({ namespace, nodes }) => `${namespace} ${nodes.length}`)).toEqual(['z 1', 'a 299']);
   expect(graph?.omitted).toBe(101);
+});
+
+it('draws what the diagnosis marks first, even if its name would put it beyond the limit', async () => {
+  const many = Array.from({ length: 400 }, (_, index) => pod('z', `pod-${index}`, 'Pending'));
+  const graph = await graphOf([pod('a', 'new', 'Pending'), ...many, pod('z', 'stuck', 'Pending')], ['/Pod/z/stuck']);
+
+  expect(graph?.namespaces[0]?.nodes[0]?.name).toBe('stuck');
 });
 
 it("leaves out Orrery's pods, but not a user's in kube-system", async () => {

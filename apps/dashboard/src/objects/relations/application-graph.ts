@@ -16,8 +16,16 @@ export interface ApplicationGraph {
 
 const nodesMax = 300;
 
-/** Ingresses, Services, workloads and what they mount or read. The result gives the graph as it is at each call, once it is loaded. */
-export async function applicationGraph(wanted: string, source: Pick<OwnerSource, 'kinds' | 'rows'>) {
+/**
+ * Ingresses, Services, workloads and what they mount or read. The result gives the graph as it is at each call, once it is loaded.
+ * `marked` has the keys of the nodes that the diagnosis marks, which come first like those with a failed status.
+ */
+export async function applicationGraph(
+  wanted: string,
+  source: Pick<OwnerSource, 'kinds' | 'rows'>,
+  marked: readonly string[] = [],
+) {
+  const markedKeys = new Set(marked);
   const kinds = (await source.kinds()).filter(({ id }) => graphColumns.flat().includes(id));
   const stores = await Promise.all(kinds.map(({ id }) => source.rows(id, wanted)));
   return (): ApplicationGraph | undefined => {
@@ -26,7 +34,7 @@ export async function applicationGraph(wanted: string, source: Pick<OwnerSource,
       .flatMap((store) => Array.from(store.all(), (row): Member => ({ kind: store.printer.kind, row })))
       .filter(({ row }) => !row.isSystem || isSystemNamespace(wanted));
     const graphs = [...Map.groupBy(members, ({ row }) => row.namespace)]
-      .map(([namespace, inside]) => new NamespaceGraph(namespace, inside, stores))
+      .map(([namespace, inside]) => new NamespaceGraph(namespace, inside, stores, markedKeys))
       .filter(({ starts }) => starts.length > 0)
       .sort((a, b) => Number(b.isFailing) - Number(a.isFailing) || a.namespace.localeCompare(b.namespace));
     let room = nodesMax;

@@ -3,6 +3,7 @@ import type { ObjectAddress, Tone } from '../protocol.ts';
 import { type Reference, selects, workloadKinds } from '../rows/relations-of.ts';
 import { type Row, rowKey } from '../rows/row.ts';
 import type { RowStore } from '../rows/row-store.ts';
+import { nodeKey } from './node-key.ts';
 
 /** The kinds of each column. Edges lead from one column to the next. */
 export const graphColumns: readonly (readonly string[])[] = [
@@ -13,6 +14,7 @@ export const graphColumns: readonly (readonly string[])[] = [
 ];
 
 export interface GraphNode extends ObjectAddress {
+  readonly key: string;
   readonly kindName: string;
   readonly column: number;
   readonly tone: Tone;
@@ -26,23 +28,25 @@ const ownersMax = 2;
 
 /** Which objects of one namespace lead to which. Edges are found on demand, so only for what is shown. */
 export class NamespaceGraph {
-  /** What is shown even if nothing leads to it, by column. */
+  /** What is shown even if nothing leads to it: what leads to a failure first, and then by column. */
   readonly starts: readonly Reference[];
   readonly isFailing: boolean;
   private readonly workloads: readonly Member[];
+  private readonly failingWorkloads: readonly Member[];
   private byUid: Map<string, Member> | undefined;
 
   constructor(
     readonly namespace: string,
     private readonly members: readonly Member[],
     private readonly stores: readonly RowStore[],
+    private readonly marked: ReadonlySet<string>,
   ) {
-    const isBad = ({ row }: Member) => row.tone === 'bad';
     const byName = (a: Member, b: Member) => (a.row.name < b.row.name ? -1 : 1);
     const inColumn = (column: number) => members.filter(({ kind }) => columnOf(kind.id) === column).sort(byName);
     this.workloads = members.filter(({ row }) => row.relations?.podLabels).sort(byName);
-    this.starts = [...inColumn(0), ...inColumn(1), ...this.workloads].map(referenceOf);
-    this.isFailing = this.workloads.some(isBad);
+    this.failingWorkloads = this.workloads.filter((workload) => this.leadsToFailure(referenceOf(workload)));
+    this.starts = this.failingFirst([...inColumn(0), ...inColumn(1), ...this.workloads].map(referenceOf));
+    this.isFailing = this.starts[0] !== undefined && this.leadsToFailure(this.starts[0]);
   }
 
   nodeOf(reference: Reference): GraphNode {
@@ -52,6 +56,12 @@ export class NamespaceGraph {
     const kindName = store?.printer.kind.kind ?? reference.kind;
     return {
       ...reference,
+      key: nodeKey({
+        group: store?.printer.kind.group ?? '',
+        kind: kindName,
+        namespace: this.namespace,
+        name: reference.name,
+      }),
       namespace: this.namespace,
       kindName,
       column: columnOf(reference.kind),
@@ -63,13 +73,27 @@ export class NamespaceGraph {
 
   targetsOf(reference: Reference): readonly Reference[] {
     const { selector, uses = [], claimPrefixes = [] } = this.rowOf(reference)?.relations ?? {};
-    if (selector) return this.selected(selector).map(referenceOf);
+    if (selector) return this.failingFirst(this.selected(selector).map(referenceOf));
     const claims = claimPrefixes.flatMap((prefix) =>
       this.members.filter(
         ({ kind, row }) => kind.id === 'persistentvolumeclaims' && row.name.replace(/\d+$/, '') === prefix,
       ),
     );
-    return [...uses, ...claims.map(referenceOf)];
+    return this.failingFirst([...uses, ...claims.map(referenceOf)]);
+  }
+
+  private failingFirst(references: readonly Reference[]): Reference[] {
+    const failing = references.filter((reference) => this.leadsToFailure(reference));
+    return [...new Set([...failing, ...references])];
+  }
+
+  /** This runs for every start, so a Service is compared only with the workloads that fail. */
+  private leadsToFailure(reference: Reference): boolean {
+    const { key, tone } = this.nodeOf(reference);
+    if (tone === 'bad' || this.marked.has(key)) return true;
+    const { selector, uses = [] } = this.rowOf(reference)?.relations ?? {};
+    if (selector) return this.failingWorkloads.some(({ row }) => selects(selector, row.relations?.podLabels));
+    return uses.some((used) => this.leadsToFailure(used));
   }
 
   /** Pods may have labels that their template lacks, such as a StatefulSet's pod names or a database's role. */

@@ -71,7 +71,7 @@ function podRelations(pod: Pod): Relations {
   return { node, amounts, podLabels: pod.metadata.labels ?? {}, uses: usesOf(pod.spec) };
 }
 
-function isPartOfWorkload({ metadata: { ownerReferences = [] } }: ApiObject): boolean {
+export function isPartOfWorkload({ metadata: { ownerReferences = [] } }: ApiObject): boolean {
   return ownerReferences.some(
     ({ controller, apiVersion, kind }) =>
       controller && (/^(apps|batch)\//.test(apiVersion) || kind === 'ReplicationController'),
