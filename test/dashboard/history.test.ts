@@ -12,7 +12,7 @@ import { openRecording } from '@orrery/history';
 import { MemoryLogger } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
-import { checkScreen, useBrowser } from './browser.ts';
+import { checkScreen, press, useBrowser } from './browser.ts';
 
 const browser = useBrowser();
 const web = { namespace: 'default', name: 'web' };
@@ -46,6 +46,24 @@ beforeAll(async () => {
   await rollOut('web:2');
 });
 afterAll(() => cluster.close());
+
+it("opens Changes on users' writes, also in the past, and adds those of controllers on request", async () => {
+  const page = await open('/why');
+  await page.getByRole('link', { name: 'Changes', exact: true }).click();
+  await changeRows(page).first().filter({ hasText: '"web:1" → "web:2"' }).waitFor();
+  expect(new Set(await page.locator('.writer-name').allTextContents())).toEqual(new Set(['system:admin']));
+  await checkScreen(page, 'changes-users');
+
+  await page.getByRole('slider').fill(String(beforeRollout));
+  await changeRows(page).first().filter({ hasText: 'ConfigMap default/web' }).waitFor();
+  expect(await changeRows(page).count()).toBe(3);
+  await press(page, 'Live');
+  await changeRows(page).nth(5).waitFor();
+  await page.getByLabel('Controllers').check();
+  await changeRows(page).filter({ hasText: 'replicaset-controller' }).first().waitFor();
+  await page.getByRole('link', { name: 'Older changes' }).click();
+  await page.waitForURL(/changes\?at=\d+$/);
+});
 
 it('lists changes live with their writers, without Leases and Events, and with names as text', async () => {
   const page = await open('/changes');
@@ -93,6 +111,14 @@ it('moves in time by slider, step, palette and play, and keeps the moment in the
   await page.keyboard.press('Enter');
   await page.getByText('is before the recording').waitFor();
 
+  const slider = page.getByRole('slider');
+  await slider.dragTo(slider, { targetPosition: { x: 30, y: 20 } });
+  await page.waitForURL(() => atOf(page) < beforeRollout / 2);
+  await press(page, 'Play');
+  await press(page, 'Pause');
+  await page.getByRole('button', { name: 'Play' }).waitFor();
+
+  await slider.fill(String(beforeRollout));
   await page.getByRole('button', { name: 'Speed' }).click({ clickCount: 2 });
   await page.getByRole('button', { name: 'Play' }).click();
   await page.getByRole('button', { name: 'Live', pressed: true }).waitFor();
@@ -110,6 +136,11 @@ it('shows the diff between two moments, with Secret values masked', async () => 
   expect(secret).toContain('data.password');
   expect(secret).not.toMatch(new RegExp(`-password|${btoa('first-password')}|${btoa('second-password')}`));
   await checkScreen(page, 'diff');
+
+  await cluster.api.create(ConfigMap, { metadata: { ...web, name: 'later' } });
+  await lastRevision();
+  await press(page, 'Refresh');
+  await objects.filter({ hasText: 'configmaps default/later' }).waitFor();
 
   await page.getByLabel('From').fill('yesterday');
   await page.keyboard.press('Enter');
@@ -145,7 +176,7 @@ it('opens a recording at its end', async () => {
   const server = await serveRecording('rollout.orrery', await openRecording(file), new MemoryLogger());
   try {
     const page = await browser.open(await server.signInUrl(undefined, '/changes'));
-    await changeRows(page).first().filter({ hasText: hostile }).waitFor();
+    await changeRows(page).first().filter({ hasText: 'default/later' }).waitFor();
     await page.getByRole('button', { name: 'End', pressed: true }).waitFor();
     await page.getByRole('slider').fill(String(beforeRollout));
     await changeRows(page).first().filter({ hasText: 'ConfigMap default/web' }).waitFor();

@@ -43,6 +43,7 @@ export const views: readonly View[] = [
     name: 'changes',
     title: 'Changes',
     keys: 'g c',
+    query: { by: 'users' },
     isOffered: () => hasHistory.value,
     Component: lazy(async () => (await import('./history/changes-view.tsx')).ChangesView),
   },

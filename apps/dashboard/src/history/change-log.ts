@@ -7,6 +7,8 @@ export interface ChangeFilter {
   readonly all: boolean;
   /** Also what the cluster does to its own objects. A search finds that regardless. */
   readonly system?: boolean | undefined;
+  /** Only the requests of users and their tools, without the writes of controllers and kubelets. */
+  readonly byUsers?: boolean | undefined;
   /** Words that must all occur in the object's resource, namespace or name, or in its writer. */
   readonly search: string;
 }
@@ -28,6 +30,8 @@ const pageSize = 50;
 const batchSize = 250;
 /** A filter that matches nothing must not read the whole recording. */
 const scannedMax = 5000;
+/** Hours of heartbeats may follow a user's last change, so the search for that one goes further. */
+const scannedForUsersMax = 50_000;
 
 /** The newest writes that match a filter. */
 export class ChangeLog {
@@ -44,7 +48,7 @@ export class ChangeLog {
     if (revision <= this.readUpTo) return this.page;
     const { history, filter } = this;
     const range = { after: this.readUpTo, upTo: revision, newestFirst: true };
-    const { changes, stoppedAt } = await scan(history, range, filter, pageSize);
+    const { changes, stoppedAt } = await scan(history, range, filter, pageSize, signal);
     const newer: Write[] = [];
     for (const change of changes) if (!signal.aborted) newer.push(await writeOfChange(history, change));
     const all = stoppedAt === undefined ? [...newer, ...this.page.writes] : newer;
@@ -67,6 +71,7 @@ async function scan(
   range: { readonly after?: number; readonly upTo?: number; readonly newestFirst?: boolean },
   filter: ChangeFilter,
   limit: number,
+  signal?: AbortSignal,
 ): Promise<Scan> {
   const changes: Change[] = [];
   for (let rest = range, scanned = batchSize; ; scanned += batchSize) {
@@ -77,12 +82,14 @@ async function scan(
     }
     const last = batch[batchSize - 1]?.revision;
     if (last === undefined) return { changes };
-    if (scanned >= scannedMax) return { changes, stoppedAt: last };
+    const budget = filter.byUsers && changes.length === 0 ? scannedForUsersMax : scannedMax;
+    if (scanned >= budget || signal?.aborted) return { changes, stoppedAt: last };
     rest = { ...rest, ...(range.newestFirst ? { upTo: last - 1 } : { after: last }) };
   }
 }
 
-function matches(change: Change, { all, system, search }: ChangeFilter): boolean {
+function matches(change: Change, { all, system, byUsers, search }: ChangeFilter): boolean {
+  if (byUsers && !isUserRequest(change.cause)) return false;
   if (!all && isRoutine(change)) return false;
   if (!system && search === '' && !isUserRequest(change.cause) && isSystemVersion(change)) return false;
   const { user, controller, userAgent } = change.cause ?? {};

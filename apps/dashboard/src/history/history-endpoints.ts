@@ -43,7 +43,7 @@ export const historyEndpoints = {
   }),
 
   'history.changes': feed(
-    { at: moment, all: flag, system: optional(flag), search: text },
+    { at: moment, all: flag, system: optional(flag), byUsers: optional(flag), search: text },
     async ({ at, ...filter }, context: FeedContext<ChangePage>) => {
       const history = historyOf(context);
       const log = new ChangeLog(history, filter);

@@ -7,7 +7,7 @@ import { session, signOut } from '../connection/session.ts';
 import { ControlDialog, Controls } from '../control/controls.tsx';
 import { Empty, Failure, Icon, type IconName, Logo, Page, Toasts, theme, toggleTheme } from '../design/index.ts';
 import { TimeSlider } from '../history/time-slider.tsx';
-import { href, navigate, path, useCommands } from '../navigation/index.ts';
+import { href, navigate, path, type Query, useCommands } from '../navigation/index.ts';
 import { Banners } from './banners.tsx';
 import { Overlays, overlay } from './overlays.tsx';
 import { SignIn } from './sign-in.tsx';
@@ -17,6 +17,8 @@ export interface View {
   readonly name: IconName;
   readonly title: string;
   readonly keys: string;
+  /** The parameters with which the navigation opens it. */
+  readonly query?: Query;
   /** Whether the navigation lists it. Its address works regardless, and should say what is missing. */
   isOffered(): boolean;
   readonly Component: ComponentType;
@@ -63,7 +65,12 @@ function Content({ view }: { readonly view: View | undefined }) {
 function Rail({ views, current }: { readonly views: readonly View[]; readonly current: View | undefined }) {
   const otherTheme = `Switch to the ${theme.value === 'dark' ? 'light' : 'dark'} theme`;
   useCommands([
-    ...views.map(({ name, title, keys }) => ({ title, group: 'Go to', keys, run: () => navigate(href([name])) })),
+    ...views.map(({ name, title, keys, query }) => ({
+      title,
+      group: 'Go to',
+      keys,
+      run: () => navigate(href([name], query)),
+    })),
     { title: otherTheme, group: 'General', keys: 't', run: toggleTheme },
     { title: 'Keyboard shortcuts', group: 'General', keys: '?', run: () => (overlay.value = 'shortcuts') },
     { title: 'Sign out', group: 'General', run: () => void signOut() },
@@ -89,7 +96,7 @@ function Rail({ views, current }: { readonly views: readonly View[]; readonly cu
       </button>
       <nav aria-label="Views">
         {views.map((view) => (
-          <a key={view.name} href={href([view.name])} aria-current={view === current ? 'page' : undefined}>
+          <a key={view.name} href={href([view.name], view.query)} aria-current={view === current ? 'page' : undefined}>
             <Icon name={view.name} />
             <span class="rail-text">{view.title}</span>
           </a>

@@ -1,7 +1,7 @@
 import { useRef } from 'preact/hooks';
 import type { ChangePage } from '../../src/history/change-log.ts';
 import { useFeed } from '../connection/index.ts';
-import { Empty, Icon, Loaded, Page, timeText } from '../design/index.ts';
+import { Empty, Loaded, Page, timeText } from '../design/index.ts';
 import {
   href,
   moment,
@@ -18,17 +18,23 @@ import { RoutineSwitch, TypeBadge, Writer, WrittenObject } from './write-parts.t
 export function ChangesView() {
   const input = useRef<HTMLInputElement>(null);
   const search = param('q') ?? '';
+  const byUsers = param('by') === 'users';
   const page = useFeed('history.changes', {
     at: moment.value,
-    all: param('all') !== undefined,
+    all: !byUsers && param('all') !== undefined,
     system: showsSystem(),
+    byUsers,
     search,
   });
   useCommands([{ group: 'Changes', title: 'Filter', keys: '/', run: () => input.current?.focus() }]);
   const actions = (
     <>
-      <SystemSwitch />
-      <RoutineSwitch />
+      {!byUsers && <SystemSwitch />}
+      {!byUsers && <RoutineSwitch />}
+      <label class="check" title="Also the writes of controllers, the scheduler and kubelets">
+        <input type="checkbox" checked={!byUsers} onChange={() => setParams({ by: byUsers ? undefined : 'users' })} />
+        Controllers
+      </label>
       <input
         ref={input}
         class="input"
@@ -41,18 +47,25 @@ export function ChangesView() {
       />
     </>
   );
+  const subtitle = `${byUsers ? 'What users changed' : 'Writes and who made them'}, newest first.`;
   return (
-    <Page title="Changes" subtitle="Writes and who made them, newest first." actions={actions}>
-      <Loaded remote={page}>{(data) => <ChangeTable {...data} />}</Loaded>
+    <Page title="Changes" subtitle={subtitle} actions={actions}>
+      <Loaded remote={page}>{(data) => <ChangeTable {...data} byUsers={byUsers} />}</Loaded>
     </Page>
   );
 }
 
-function ChangeTable({ writes, older }: ChangePage) {
+function ChangeTable({ writes, older, byUsers }: ChangePage & { readonly byUsers: boolean }) {
   const olderLink = older !== undefined && (
     <a
       class="button"
-      href={href(['changes'], { at: older, q: param('q'), all: param('all'), system: param('system') })}
+      href={href(['changes'], {
+        at: older,
+        by: param('by'),
+        q: param('q'),
+        all: param('all'),
+        system: param('system'),
+      })}
     >
       Older changes
     </a>
@@ -62,6 +75,7 @@ function ChangeTable({ writes, older }: ChangePage) {
       <Empty title="No matching changes">
         <div class="stack">
           {older === undefined ? 'Try another filter, or a later moment.' : `Searched back to revision ${older + 1}.`}
+          {byUsers && ' Check Controllers to see what the cluster did by itself.'}
           {olderLink}
         </div>
       </Empty>
@@ -83,24 +97,20 @@ function ChangeTable({ writes, older }: ChangePage) {
           {writes.map((write) => (
             <tr key={write.revision}>
               <td class="number">
-                {timeText(write.timeMs)}
-                <div class="muted changes-revision">#{write.revision}</div>
+                {timeText(write.timeMs)} <span class="muted changes-revision">#{write.revision}</span>
               </td>
               <td>
                 <TypeBadge type={write.type} />
               </td>
               <td>
                 <WrittenObject write={write} />
-                <Fields of={write} at={write.revision} max={2} />
+                <Fields of={write} at={write.revision} max={write.isUserRequest ? 2 : 1} />
               </td>
               <td>
                 <Writer write={write} />
               </td>
               <td>
-                <a class="button quiet" href={whyHref(write, { at: write.revision })}>
-                  <Icon name="why" />
-                  Why
-                </a>
+                <a href={whyHref(write, { at: write.revision })}>Why</a>
               </td>
             </tr>
           ))}

@@ -22,7 +22,7 @@ export function Fields({ of, at, from = at - 1, max }: FieldsProps) {
   const omitted = of.fieldsOmitted + of.fields.length - first.length;
   if (first.length === 0) return null;
   return (
-    <ul class="fields mono">
+    <ul class={isOpen ? 'fields mono is-open' : 'fields mono'}>
       {(whole.data?.fields ?? first).map(({ path, before, after }) => (
         <li key={path}>
           <a href={whyHref(of, { field: path, at: Math.max(from, at) })}>{path}</a>{' '}

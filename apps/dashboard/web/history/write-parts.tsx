@@ -40,16 +40,17 @@ export function Writer({ write: { cause, isUserRequest } }: { readonly write: Wr
     delayedBy && `after a ${delayedBy}`,
     inferred && 'inferred',
   ];
+  const summary = details.filter(Boolean).join(' · ');
   return (
     <div
       class="writer"
-      title={[user, userAgent, reconcileId && `reconcileID ${reconcileId}`].filter(Boolean).join('\n')}
+      title={[user, userAgent, summary, reconcileId && `reconcileID ${reconcileId}`].filter(Boolean).join('\n')}
     >
       <div class={isUserRequest ? 'writer-name is-user' : 'writer-name'}>
         {isUserRequest && <Icon name="user" />}
         <span class="truncate">{controller || user}</span>
       </div>
-      <div class="muted truncate">{details.filter(Boolean).join(' · ')}</div>
+      <div class="muted truncate">{summary}</div>
     </div>
   );
 }
