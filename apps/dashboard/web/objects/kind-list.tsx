@@ -14,6 +14,9 @@ const sections = Object.entries({
   Access: ['serviceaccounts', 'roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'],
 });
 
+/** Users did not install these API groups, so they follow the built-in sections. */
+const providedGroups = /^(metrics\.k8s\.io|control\.orrery\.dev)$/;
+
 function grouped(kinds: readonly Kind[]): [string, Kind[]][] {
   const builtIn = kinds.filter(({ custom }) => !custom);
   const known = sections.map(([title, resources]): [string, Kind[]] => [
@@ -26,7 +29,10 @@ function grouped(kinds: readonly Kind[]): [string, Kind[]][] {
     ({ group }) => group,
   );
   const more = sorted.filter((kind) => !kind.custom && !known.some(([, members]) => members.includes(kind)));
-  const all: [string, Kind[]][] = [...known.slice(0, 2), ...custom, ...known.slice(2), ['More', more]];
+  const { installed = [], provided = [] } = Object.groupBy(custom, ([group]) =>
+    providedGroups.test(group) ? 'provided' : 'installed',
+  );
+  const all: [string, Kind[]][] = [...known.slice(0, 2), ...installed, ...known.slice(2), ...provided, ['More', more]];
   return all.filter(([, members]) => members.length > 0);
 }
 

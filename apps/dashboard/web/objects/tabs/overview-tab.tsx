@@ -165,7 +165,8 @@ function stateText(phase: string, detail: Loose | undefined): string {
 
 function conditionCells({ type, status, lastTransitionTime, reason, message }: Loose): ComponentChildren[] {
   const isTrue = textOf(status) === 'True';
-  const tone: Tone = trouble.test(textOf(type)) ? (isTrue ? 'bad' : 'ok') : isTrue ? 'ok' : 'busy';
+  const unmet = textOf(reason) === 'ProgressDeadlineExceeded' ? 'bad' : 'busy';
+  const tone: Tone = trouble.test(textOf(type)) ? (isTrue ? 'bad' : 'ok') : isTrue ? 'ok' : unmet;
   return [
     <span key="type" class="objects-whole">
       <Dot tone={tone} />
