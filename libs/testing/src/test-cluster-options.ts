@@ -3,7 +3,7 @@ import type { MemoryDisk, Milliseconds } from '@orrery/runtime';
 import type { RunMode, SimulatedBackendMode } from '@orrery/service';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
 
-/** `storage`, `apiserver`, `controller-manager`, `scheduler`, `container-runtime`, `kubelet`. */
+/** The name of a built-in service, such as `apiserver`, `scheduler` or `kubelet`. */
 export type TestServiceName = ServicePlan['service'];
 
 /** Settings by service; what is left out stays as the cluster has it. */

@@ -22,7 +22,7 @@ export interface VirtualTimeOptions {
   readonly onAdvance?: ((duration: Milliseconds) => void) | undefined;
 }
 
-/** `runUntil` came to the end of its time, or nothing was left that could happen. */
+/** A wait, such as `waitFor` or `runUntil`, timed out, or nothing was left that could meet its condition. */
 export class ConditionNotMetError extends Error {
   override readonly name = 'ConditionNotMetError';
 }
