@@ -10,7 +10,7 @@ export interface CloudClusterConfig {
   readonly kubeconfig?: string;
 }
 
-/** The cloud: this machine, a server that speaks the protocol of docs/guides/cloud.md, or one in code. */
+/** The cloud: this machine, a server that speaks the protocol of docs/guides/network.md, or one in code. */
 export type CloudChoice = MachineCloudConfig | { readonly url: string } | { readonly cloud: Cloud };
 
 export interface MachineCloudConfig {

@@ -16,7 +16,7 @@ export interface KubeletConfig extends ReleaseChoice {
   readonly nodeIpv6?: string;
   /** File that names an API server to work for over HTTPS. Default: the cluster on the bus. */
   readonly kubeconfig?: string;
-  /** Upstream's `KubeletConfiguration`; docs/reference/node.md lists the fields that count. */
+  /** Upstream's `KubeletConfiguration`; docs/guides/configuration.md lists the fields that count. */
   readonly configuration?: Readonly<Record<string, unknown>>;
   /** Exports spans over OTLP. Default: none are recorded. */
   readonly tracing?: TracingConfig;

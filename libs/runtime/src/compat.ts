@@ -64,7 +64,7 @@ export const earlierBehaviours = {
     instead: '[an exemption](simulated-pods.md#containers-that-did-not-run)',
   },
   defaultClassWins: {
-    now: 'With simulated pods, a PVC without a class [binds to a PV without one](volumes.md).',
+    now: 'With simulated pods, a PVC without a class [binds to a PV without one](../differences.md#volumes).',
     earlier: 'It gets a new volume of the default class.',
     instead: '`storageClassName: orrery-local`',
   },

@@ -9,7 +9,7 @@ const patience: Milliseconds = 30_000;
 const answerLengthMax = 1 << 20;
 const [notFound, notImplemented] = [404, 501];
 
-/** A cloud behind four HTTP requests, which docs/guides/cloud.md describes. The API server checks the values of its answers when they are written. */
+/** A cloud behind four HTTP requests, which docs/guides/network.md describes. The API server checks the values of its answers when they are written. */
 export class HttpCloud implements Cloud {
   constructor(
     private readonly url: string,
