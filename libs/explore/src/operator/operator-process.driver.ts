@@ -1,5 +1,5 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { familyOf, isRunnable, killFamily, Reaper } from '@orrery/runtime';
+import type { ChildProcess } from 'node:child_process';
+import { familyOf, isRunnable, killFamily, Reaper, spawnCommand } from '@orrery/runtime';
 import type { Launch } from './operator-home.driver.ts';
 import type { OperatorLife } from './operator-life.ts';
 import { OperatorOutput } from './operator-output.ts';
@@ -21,7 +21,7 @@ export class OperatorProcess implements OperatorLife {
   static start({ command, wrapper = [], env, directory }: Launch, log: (text: string) => void): OperatorProcess {
     const [binary = '', ...args] = [...wrapper, ...command];
     return new OperatorProcess(
-      spawn(binary, args, { env, detached: true, windowsHide: true, stdio: ['ignore', 'pipe', 'pipe'] }),
+      spawnCommand(binary, args, { env, detached: true, windowsHide: true, stdio: ['ignore', 'pipe', 'pipe'] }),
       directory,
       log,
     );
