@@ -1,18 +1,10 @@
 // Keeps a ConfigMap and a ServiceAccount for each Note. Each argument turns on one bug; `heartbeat` is none.
 import { randomUUID } from 'node:crypto';
-import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { send, watch } from './api.mjs';
+import { call, watch } from './api.mjs';
 
 const has = (bug) => process.argv.includes(bug);
 const notes = '/apis/example.com/v1';
-
-async function call(path, body, method) {
-  const answer = await json(await send(path, body, method));
-  if (answer.code === 404) return undefined;
-  if (answer.code >= 400) throw new Error(answer.message);
-  return answer;
-}
 
 /** `revise` gets the object, if it exists, and returns its new fields, or nothing to leave it as it is. */
 async function keep(collection, metadata, revise) {

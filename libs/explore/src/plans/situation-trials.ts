@@ -4,7 +4,11 @@ import { after, type ObservedSample } from './observed-samples.ts';
 import type { Situation, TrialPlan } from './trial-plan.ts';
 
 /** What ordinary use brings about beside the samples. A copy is tried only where a user could expect it to work. */
-export function situationTrials(samples: readonly ObservedSample[], calm: readonly ObservedStep[]): TrialPlan[] {
+export function situationTrials(
+  samples: readonly ObservedSample[],
+  calm: readonly ObservedStep[],
+  isOriginal = true,
+): TrialPlan[] {
   return samples.flatMap((sample, index) => {
     const { object, content, step } = sample;
     const { name = '', namespace } = object.metadata;
@@ -25,6 +29,9 @@ export function situationTrials(samples: readonly ObservedSample[], calm: readon
         samples.findIndex((one) => one.step === step && one.object.metadata.namespace) === index &&
         created.some((one) => one.namespace === namespace) &&
         named.every((one) => one.namespace === namespace),
+      rival:
+        isOriginal && (named.length > 0 || created.some((one) => namespace && !one.namespace && one.name === name)),
+      bystanders: isOriginal && created.length > 0,
     };
     return (Object.keys(applies) as Situation[])
       .filter((kind) => applies[kind])

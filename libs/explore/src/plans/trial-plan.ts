@@ -40,6 +40,8 @@ export const situationTexts = {
   addition: "another controller's addition",
   'other-name': 'a second instance',
   'other-namespace': 'a second instance in another namespace',
+  rival: 'a conflict between two instances',
+  bystanders: 'a deletion beside unrelated objects',
 };
 
 export type Situation = keyof typeof situationTexts;

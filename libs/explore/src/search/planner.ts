@@ -62,7 +62,7 @@ export class Planner {
     // Skipping a generated state need not end the same: it may have left a PVC.
     const faults = kinds.filter((kind) => !update || kind !== 'missed-states');
     const { plans, mixes, prunedCount } = planTrials(scenario, calm, faults, seed, update ? update.after + 1 : 0);
-    const situations = kinds.includes('situation') ? situationTrials(samples, calm) : [];
+    const situations = kinds.includes('situation') ? situationTrials(samples, calm, !update) : [];
     const suffix = `"${update?.steps[0]?.name}"`;
     const inCourse = (some: readonly TrialPlan[]) =>
       some.map((plan) =>

@@ -67,8 +67,10 @@ export class SampleScreenings {
           update,
           field: { object, field, edits: [edit] },
         };
-        queue.add(tier === 'first' && !this.signs.has(sign) ? 'suspect' : 'further suspect', [plan]);
-        this.signs.add(sign);
+        // Other code handles labels and annotations than the spec, so the same sign has another cause.
+        const cause = field.startsWith('metadata.') ? `${sign} ${field}` : sign;
+        queue.add(tier === 'first' && !this.signs.has(cause) ? 'suspect' : 'further suspect', [plan]);
+        this.signs.add(cause);
       }
       return onResult(screened ?? {});
     });

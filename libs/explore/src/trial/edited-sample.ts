@@ -41,6 +41,13 @@ export class EditedSample {
     );
   }
 
+  /** The conditions that say it is not ready, and did not at first. */
+  get newComplaints(): string[] {
+    const complaints = ({ object }: LiveObject) =>
+      conditionsOf(object).flatMap(({ meaning, text }) => (meaning === 'unready' ? text : []));
+    return complaints(this.live ?? this.original).filter((one) => !complaints(this.original).includes(one));
+  }
+
   async set(text: string, content: Content): Promise<boolean> {
     const { type, object } = this.original;
     const body = patchBetween(this.content, content);
@@ -86,7 +93,7 @@ export class EditedSample {
     ];
   }
 
-  private async remove(): Promise<boolean> {
+  async remove(): Promise<boolean> {
     const { type, object, key } = this.original;
     const { cluster, objects } = this.context;
     const request = () => cluster.api.delete(type, keyOf(object), { propagationPolicy: 'Background' });

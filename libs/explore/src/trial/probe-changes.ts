@@ -1,3 +1,4 @@
+import { abandonedServices } from '../state/abandoned-services.ts';
 import { type Difference, idOf, isMissing, type State } from '../state/comparison.ts';
 import { isImmutable } from '../state/missed-updates.ts';
 import type { SampleChange } from '../updates/sample-changes.ts';
@@ -63,6 +64,7 @@ export class ChangeProbe {
     const { isHealthy, isFailing } = sample;
     const [changes, effects] = [sample.changesSince(before), sample.effectsSince(before)];
     const refused = context.operator.writes.invalid.find(({ isOfImmutable }) => isOfImmutable);
+    const [abandoned] = abandonedServices(before, context.objects.state);
 
     const remaining = () => (verdict.isComparable ? sample.effectsSince(before) : []);
     const isSilent = isHealthy && changes.length === 0;
@@ -76,13 +78,21 @@ export class ChangeProbe {
     const probed = { ...change, effects: new Map(effects.map((one) => [effectId(one), one.actual])) };
     if (!verdict.isComparable) context.record.isUnjudged = true;
     else {
+      if (abandoned) this.suspect(change, `abandoned ${abandoned}`);
+      else if (!sign && isReverted && !isSilent && sample.hasStaleCondition) this.suspect(change, 'stale condition');
+      else if (!sign && isFailing && effects.length === 0) this.suspect(change, 'rejected');
       if (sign) result.suspects.push({ change, sign });
       else if (isHealthy || (!isFailing && effects.length === 0)) this.probed.push(probed);
-      if (isHealthy && !isSilent) result.effective.push(probed);
+      if (isHealthy && !isSilent && !abandoned) result.effective.push(probed);
     }
     if (isReverted && !kept && (isSilent || sample.isHealthy || !verdict.isComparable)) return;
     if (sign) this.current = [];
     await this.goHome();
+  }
+
+  /** Many changes can have such a sign, and one trial tells whether it is a bug. */
+  private suspect(change: SampleChange, sign: string): void {
+    if (!this.result.suspects.some((one) => one.sign === sign)) this.result.suspects.push({ change, sign });
   }
 
   private async goHome(): Promise<void> {
@@ -112,7 +122,7 @@ export class ChangeProbe {
     else if (change && first && isCreated && !sample.isFailing) {
       result.suspects.push({ change, sign: `missed ${signOf(first)}` });
       if (sample.isHealthy) result.delayed.push(change);
-    }
+    } else if (change && first && isCreated && isMissing(first)) this.suspect(change, 'rejected creation');
   }
 }
 

@@ -2,9 +2,10 @@ import { isManifestOf } from '../scenario/samples.ts';
 import type { ManifestObject } from '../scenario/scenario.ts';
 import { isCustom } from '../state/compared-objects.ts';
 import { type Difference, differencesFrom, differencesText, headlineOf, type State } from '../state/comparison.ts';
+import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
 import { contentOf, manifestWith } from '../updates/sample-content.ts';
-import { act, liveObjectOf } from './step-actions.ts';
+import { act, actAtRest, liveObjectOf } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
 import type { TrialParts } from './trial-parts.ts';
 
@@ -42,7 +43,8 @@ export async function tryCopy(
   };
 
   operator.writes.observed = [];
-  if (await act(context, { name: other, action: 'apply', objects: copies })) return false;
+  const creation = { name: other, action: 'apply', objects: copies } as const;
+  if ((await act(context, creation)) && (await actAtRest({ context, rest }, creation))) return false;
   await rest.briefly(() => false);
   const own = (kind === 'other-name' ? sample.metadata.name : sample.metadata.namespace) ?? '';
   const taken = () => differences().filter((one) => isTakenOver(one, own, objects.state));
@@ -56,7 +58,10 @@ export async function tryCopy(
   if (await act(context, { name: other, action: 'delete', objects: deleted })) return true;
   const isGone = () => !deleted.some((one) => liveObjectOf(objects, one));
   await rest.until(() => isGone() && differences().length === 0);
-  if (verdict.isComparable && !verdict.isDisconnected) record.finding ??= verdict.stuckFinalizer();
+  // However stuck the baseline looks, its own deletions may have gone through.
+  const key = liveObjectOf(objects, sample)?.key;
+  const hasDeleted = key && expectations?.slice(record.step).some((one) => !one.baseline.state.has(key));
+  if ((verdict.isComparable || hasDeleted) && !verdict.isDisconnected) record.finding ??= verdict.stuckFinalizer();
   if (isGone()) report(differences(), 'after its deletion');
   else record.isUnjudged = !record.finding;
   return true;
@@ -68,7 +73,8 @@ function isTakenOver({ key, expected, actual }: Difference, own: string, state: 
   return !state.get(key)?.some((fields) => [...fields.values()].includes(expected));
 }
 
-function copiesOf(
+/** Empty if no such copy can work. One in another namespace comes with that, and with what it may refer to. */
+export function copiesOf(
   { objects, scenario, record, expectations = [] }: TrialContext,
   kind: string,
   sample: ManifestObject,
@@ -89,5 +95,14 @@ function copiesOf(
       !created.includes(key) &&
       (inputKinds.includes(object.kind) || isCustom(type) || isManifestOf(sample, object)),
   );
-  return [namespace, ...beside.map(({ object }) => copy(object, { namespace: other }))];
+  const order = steps.flatMap((step) => step.objects);
+  const place = ({ object }: LiveObject) => order.findIndex((one) => isManifestOf(one, object));
+  beside.sort((a, b) => place(a) - place(b));
+  // An operator may serve only namespaces with a label.
+  const own = liveObjectOf(objects, { ...namespace, metadata: { name: live.metadata.namespace ?? '' } });
+  const labels = { ...own?.object.metadata.labels, 'kubernetes.io/metadata.name': other };
+  return [
+    manifestWith(namespace, { metadata: { labels } }),
+    ...beside.map(({ object }) => copy(object, { namespace: other })),
+  ];
 }

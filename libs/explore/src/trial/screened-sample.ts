@@ -44,6 +44,11 @@ export class ScreenedSample {
     return this.isReady && !this.isFailing;
   }
 
+  /** Only its own conditions say that something is wrong. */
+  get hasStaleCondition(): boolean {
+    return this.sample.newComplaints.length > 0 && this.unready.every((key) => key === this.sample.original.key);
+  }
+
   get isFailing(): boolean {
     const { context, verdict } = this.parts;
     if (this.isRetrying) return true;

@@ -5,6 +5,8 @@ import { isCustom } from '../state/compared-objects.ts';
 import { baselineOf, type Difference, differencesFrom, differencesText, idOf } from '../state/comparison.ts';
 import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
+import { tryBystanders } from './bystanders.ts';
+import { tryRival } from './rival-sample.ts';
 import { tryCopy } from './sample-copy.ts';
 import { tryPatch } from './step-actions.ts';
 import type { TrialParts } from './trial-parts.ts';
@@ -21,6 +23,8 @@ export function trySituation(
   parts.verdict.checksInvariants = false;
   parts.context.record.note('test', situationTexts[kind]);
   if (kind === 'resync') return resync(parts);
+  if (kind === 'rival') return tryRival(parts, object);
+  if (kind === 'bystanders') return tryBystanders(parts, object);
   return kind === 'addition' ? addToObjects(parts) : tryCopy(parts, kind, object);
 }
 

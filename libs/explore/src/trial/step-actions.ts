@@ -3,6 +3,7 @@ import { ManifestError } from '@orrery/testing';
 import { isManifestOf } from '../scenario/samples.ts';
 import { type ManifestObject, manifestId, type Step } from '../scenario/scenario.ts';
 import type { LiveObject, LiveObjects } from '../state/live-objects.ts';
+import type { Rest } from './rest.ts';
 import type { TrialContext } from './trial-order.ts';
 
 export function liveObjectOf(objects: LiveObjects, manifest: ManifestObject): LiveObject | undefined {
@@ -27,6 +28,21 @@ export async function act({ cluster, objects }: TrialContext, step: Step): Promi
     if (error instanceof ApiError || error instanceof ManifestError) return error.message;
     throw error;
   }
+}
+
+/** As `act`, once the operator is idle, and again while that gets further: a webhook may look up each object's predecessor in its cache. */
+export async function actAtRest(
+  { context, rest }: { context: TrialContext; rest: Rest },
+  step: Step,
+): Promise<string | undefined> {
+  let last: string | undefined;
+  for (const _ of step.objects) {
+    await rest.until(() => false, 0);
+    const failure = await act(context, step);
+    if (failure === undefined || failure === last) return failure;
+    last = failure;
+  }
+  return last;
 }
 
 /** A JSON merge patch that may as well be rejected. */

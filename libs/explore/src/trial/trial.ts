@@ -9,7 +9,7 @@ import { FaultsAtRest } from './faults-at-rest.ts';
 import { Rest, TrialOver } from './rest.ts';
 import { screenSample } from './screen-sample.ts';
 import { trySituation } from './situations.ts';
-import { act, liveObjectOf } from './step-actions.ts';
+import { act, actAtRest, liveObjectOf } from './step-actions.ts';
 import { observeStep } from './step-observer.ts';
 import type { TrialContext, TrialOutcome } from './trial-order.ts';
 import { Verdict } from './verdict.ts';
@@ -69,7 +69,8 @@ export class Trial {
     record.isSpoiled ||= all.length > 0 || isUnjudged || staleMark !== undefined;
     operator.caches.beginStep();
     // A screening only names suspects, and an operator need not be allowed into a second namespace.
-    const isExcused = plan.screening || (plan.situation?.kind === 'other-namespace' && record.hasNewDenial);
+    const isExcused =
+      plan.screening || (['other-namespace', 'rival'].includes(plan.situation?.kind ?? '') && record.hasNewDenial);
     const findings = isExcused ? [] : all;
     return {
       ...{ findings, lines, struck, step, isUnjudged, noise },
@@ -113,8 +114,7 @@ export class Trial {
     record.note('test', isGenerated ? `${step.name}: ${JSON.stringify(step.objects[0])}` : step.name);
     if ((await act(this.context, step)) === undefined) return;
     operator.caches.release('drop');
-    await this.rest.until(() => false, 0);
-    const failure = await act(this.context, step);
+    const failure = await actAtRest({ context: this.context, rest: this.rest }, step);
     if (failure === undefined) return record.note('test', `${step.name}, again now that the operator has caught up`);
     if (expectations === undefined) throw new ExploreError(`the step "${step.name}" fails: ${failure}`);
     record.find(`the step "${step.name}" fails`, failure);

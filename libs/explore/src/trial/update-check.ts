@@ -4,6 +4,7 @@ import {
   differencesFrom,
   differencesText,
   idOf,
+  isMissing,
   type State,
 } from '../state/comparison.ts';
 import { followsSpec, missedUpdates, missedUpdateText, type UpdateStates } from '../state/missed-updates.ts';
@@ -15,6 +16,9 @@ import type { Verdict } from './verdict.ts';
 
 /** "Create with A, update to B" has to end as "create with B", unless the update is rejected. */
 export class UpdateCheck {
+  /** The edits that `check` has seen the operator create nothing for. */
+  readonly barren: Edit[] = [];
+
   constructor(
     private readonly context: TrialContext,
     private readonly rest: Rest,
@@ -33,10 +37,13 @@ export class UpdateCheck {
     const ownedObjects = [...baseline.state.values()]
       .flat()
       .some((fields) => fields.get('metadata.ownerReferences') === sample.original.object.kind);
+    operator.writes.beginStep();
     if (!(await this.createWith(edit))) return;
     const agrees = () =>
       this.missed({ before: [baseline.state], created: [objects.state], updated: glimpse }).length === 0;
     await rest.until(agrees);
+    const hasCreated = operator.writes.observed.some(({ effect }) => effect === 'creates');
+    if (!hasCreated && differencesFrom(baseline, objects.state).some(isMissing)) this.barren.push(edit);
     // A spec for which the operator creates nothing has turned it off, as `paused` does.
     if (agrees() || (ownedObjects && !sample.ownsObjects)) return;
     await this.examine(edit, objects.state, await sample.objections(position));
@@ -53,11 +60,25 @@ export class UpdateCheck {
     await rest.until(() => false);
     const refused = operator.writes.invalid.find(({ isOfImmutable }) => isOfImmutable);
     if (!refused || (await sample.objections()).some((one) => !usual.includes(one))) return;
-    record.finding ??= {
+    record.remark({
       headline: `the operator tries to change an immutable field of ${refused.key}`,
       detail: `${refused.message}\nReplace the object, or reject the update: by validation, a condition or a Warning Event.`,
       needsStrict: true,
-    };
+    });
+  }
+
+  /** Annotations that updates have added, and that no creation with those specs has, only record what has happened. */
+  async areBookkeeping(kept: readonly Difference[], edits: readonly Edit[]): Promise<boolean> {
+    const { objects } = this.context;
+    if (!kept.every(({ path, expected }) => path.includes('metadata.annotations.') && expected === undefined))
+      return false;
+    const hasOne = () => kept.some(({ key, path }) => objects.state.get(key)?.some((fields) => fields.has(path)));
+    for (const edit of edits) {
+      if (!(await this.createWith(edit))) return false;
+      await this.rest.until(hasOne);
+      if (hasOne()) return false;
+    }
+    return true;
   }
 
   /** Repeats both ways in full. The second creation with each spec shows what is random, or left from an earlier life. */

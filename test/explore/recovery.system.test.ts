@@ -1,0 +1,37 @@
+/** @needs linux */
+import { join } from 'node:path';
+import { afterAll, expect, it, jest } from '@jest/globals';
+import { Explorer, note, operatorsDirectory } from './explorer.ts';
+
+jest.setTimeout(600_000);
+
+const user = new Explorer();
+afterAll(() => user.leave());
+
+const steps = [
+  { name: 'create', apply: { ...note, spec: { text: 'valid' } } },
+  { name: 'delete', delete: note },
+];
+const landlord = ['--', process.execPath, join(operatorsDirectory, 'landlord.mjs')];
+const explore = (...args: string[]) =>
+  user.report({ steps, nodes: 1 }, '--only', 'field,situation', ...landlord, ...args);
+
+it('finds an operator that does not recover, or breaks what worked, and fails only a strict run for that', async () => {
+  const { findings, exitCode } = await explore();
+  expect(findings.map(({ title }) => title).sort()).toEqual([
+    'Namespace hello is still missing when the spec is corrected, after a change of spec.text',
+    'Note default/hello keeps phase=Degraded after a revert, after a change of spec.draft',
+    'Note second/hello keeps phase=Waiting until the operator restarts, after a conflict between two instances',
+    'Service hello/hello selects no pod, after a change of spec.title',
+    "the operator's cleanup deletes ConfigMap hello/unrelated, after a deletion beside unrelated objects",
+  ]);
+  expect(exitCode).toBe(0);
+});
+
+it('finds none of that once the operator is fixed [1 in 4]', async () => {
+  const { findings, unconfirmed, trials } = await explore('fixed');
+  expect([...findings, ...unconfirmed]).toEqual([]);
+  expect(trials.filter(({ status }) => status === 'passed').map(({ name }) => name)).toEqual(
+    expect.arrayContaining(['situation rival Note', 'situation bystanders Note']),
+  );
+});
