@@ -14,7 +14,7 @@ const steps = [
 ];
 const landlord = ['--', process.execPath, join(operatorsDirectory, 'landlord.mjs')];
 const explore = (...args: string[]) =>
-  user.report({ steps, nodes: 1 }, '--only', 'field,situation', ...landlord, ...args);
+  user.report({ steps, nodes: 1 }, '--only', 'field,situation,missed-states', ...landlord, ...args);
 
 it('finds an operator that does not recover, or breaks what worked, and fails only a strict run for that', async () => {
   const { findings, exitCode } = await explore();

@@ -3,6 +3,7 @@ import { call, watch } from './api.mjs';
 
 const isFixed = process.argv.includes('fixed');
 const notes = '/apis/example.com/v1';
+const archive = '/api/v1/namespaces/kube-public/configmaps';
 const [seen, ignored, retitled] = [new Set(), new Set(), new Set()];
 const ownerOf = (namespace) => namespace?.metadata.labels.owner;
 
@@ -16,6 +17,8 @@ async function phaseOf({ metadata: { name, uid, generation }, spec, status }) {
     (await call(path)) ?? (await call('/api/v1/namespaces', { metadata: { name, labels: { owner: uid } } }));
   if (ownerOf(namespace) !== uid) return 'Waiting';
 
+  // This outlives the Note on purpose.
+  if (!(await call(`${archive}/${name}`))) await call(archive, { metadata: { name } });
   const metadata = { name, labels: { app: name } };
   const pod = { metadata, spec: { containers: [{ name, image: 'app' }] } };
   if (!(await call(`${path}/pods/${name}`))) await call(`${path}/pods`, pod);

@@ -12,6 +12,7 @@ import { OperatorLog } from './operator-log.ts';
 import type { OperatorPod } from './operator-pod.ts';
 import { OperatorProcess } from './operator-process.driver.ts';
 import { isAbout, lostResponse, OperatorWrites, requestText } from './operator-writes.ts';
+import { isOptionalRequest } from './optional-requests.ts';
 import { PodProcess } from './pod-process.driver.ts';
 
 export interface OperatorContext extends Pick<Host, 'clock' | 'timers'> {
@@ -131,7 +132,8 @@ export class ExploredOperator {
       this.hasStarted ||= isRead;
       return await this.counted(intercepted);
     } catch (error) {
-      if (error instanceof ApiError) this.rejected(target, error);
+      if (error instanceof ApiError && !isOptionalRequest(target, intercepted.request.header('user-agent')))
+        this.rejected(target, error);
       throw error;
     }
   }

@@ -1,6 +1,7 @@
 import type { Finding } from '@orrery/testing/trials';
 import type { TrialFinding } from '../plans/trial-record.ts';
 import { checkFailure } from '../scenario/checks.ts';
+import { isCustom } from '../state/compared-objects.ts';
 import {
   type Difference,
   differencesFrom,
@@ -14,6 +15,7 @@ import { hiddenVariables } from '../state/hidden-variables.ts';
 import type { Change } from '../state/live-objects.ts';
 import { isScheduled } from '../state/object-fields.ts';
 import { type StepEnding, signsOfBeingStuck, stepEnding } from '../state/step-ending.ts';
+import { liveObjectOf } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
 import { type CountedWrite, excessOf } from './write-counts.ts';
 
@@ -175,7 +177,27 @@ export class Verdict {
   private differences(): Difference[] {
     const { expectations, objects, record } = this.context;
     const baseline = expectations?.[record.step]?.baseline;
-    return baseline ? differencesFrom(baseline, objects.state, this.ignore) : [];
+    return baseline
+      ? differencesFrom(baseline, objects.state, this.ignore).filter((one) => !this.isOfUnseenSample(one))
+      : [];
+  }
+
+  /** What outlives a sample in the baseline, such as a PVC, is rightly missing if the sample came and went unseen. */
+  private isOfUnseenSample(difference: Difference): boolean {
+    const { scenario, record, objects, expectations, initial } = this.context;
+    const missed = record.step - 1;
+    if (
+      !isMissing(difference) ||
+      !record.struck.some(({ fault, step }) => fault === 'missed-states' && step === missed)
+    )
+      return false;
+    const remaining = scenario.steps[missed]?.objects.flatMap((one) => liveObjectOf(objects, one) ?? []) ?? [];
+    const before = expectations?.[missed - 1]?.baseline ?? initial;
+    return (
+      scenario.steps[record.step]?.action === 'delete' &&
+      !remaining.some(({ type }) => isCustom(type)) &&
+      !before?.state.has(difference.key)
+    );
   }
 
   private difference(): TrialFinding | undefined {
