@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { VirtualTime } from '@orrery/runtime';
 import { TrialRecord } from '../plans/trial-record.ts';
@@ -34,4 +35,33 @@ it.each<[string, number, (at: number) => boolean, (at: number) => number]>([
   ['never stops', 1300, () => true, () => 0],
 ])('the cache of an operator that %s lags by %i ms', async (_, lag, isWorking, requestCount) => {
   expect(await sentAt(isWorking, requestCount)).toBe(lag);
+});
+
+it('streams 410 to a watch that has missed events, until its informer lists again under any path', async () => {
+  const time = new VirtualTime();
+  const record = new TrialRecord({ name: 'missed', from: 0, to: 0, chances: [] }, time);
+  const caches = new OperatorCaches(
+    record,
+    time,
+    () => false,
+    () => 0,
+  );
+  const request = (path: string) =>
+    ({
+      request: { query: new URLSearchParams('resourceVersion=5'), signal: new AbortController().signal },
+      target: { resource: 'pods', path },
+      proceed: async () => ({ body: Readable.from([Buffer.from('event')]) }),
+    }) as never;
+  const watch = async () => {
+    const { body } = await caches.watch(request('/api/v1/watch/pods'));
+    return Symbol.asyncIterator in body && text(body);
+  };
+  caches.hold();
+  const broken = watch();
+  await setImmediate();
+  caches.release('drop');
+  expect(await broken).toBe('');
+  expect(await watch()).toContain('"code":410');
+  await caches.list(request('/api/v1/pods'));
+  expect(await watch()).toBe('event');
 });

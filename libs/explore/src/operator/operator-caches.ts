@@ -138,17 +138,29 @@ export class OperatorCaches {
   }
 }
 
-function informerOf({ target: { path, labelSelector, fieldSelector } }: InterceptedRequest): string {
-  return [path, labelSelector, fieldSelector].join(' ');
+/** Not by path, because older clients list under one path and watch under another. */
+function informerOf({ target }: InterceptedRequest): string {
+  return [
+    target.group,
+    target.version,
+    target.resource,
+    target.namespace,
+    target.name,
+    target.labelSelector,
+    target.fieldSelector,
+  ].join(' ');
 }
 
-/** As an event, which is where clients look for it. */
+async function* expiry(): AsyncIterable<Uint8Array> {
+  yield Buffer.from(`${JSON.stringify({ type: 'ERROR', object: expired('too old resource version').status })}\n`);
+}
+
+/** As an event, which is where clients look for it, and as a stream, which a WebSocket can carry. */
 function expiredWatch(): ApiResponse {
-  const event = { type: 'ERROR', object: expired('too old resource version').status };
   return {
     status: 200,
     contentType: 'application/json',
-    body: Buffer.from(`${JSON.stringify(event)}\n`),
+    body: expiry(),
     negotiated: {},
   };
 }
