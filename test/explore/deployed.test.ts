@@ -62,7 +62,7 @@ it('chooses config/default, and tries the host if the operator does not start th
   expect(exitCode).toBe(2);
 });
 
-it('runs on the host where neither kustomize nor kubectl is installed', async () => {
+it('runs on the host where neither kustomize nor kubectl is installed [1 in 3]', async () => {
   writeFileSync(join(user.home, 'quorum.yaml'), JSON.stringify(stepsOf(quorum)));
   const command = [
     process.execPath,

@@ -12,6 +12,7 @@ export interface LoggedError {
 }
 
 const lineLengthMax = 4000;
+const lastingCount = 6;
 const textLengthMax = 240;
 /** Of zap, logrus, slog, klog, and the usual loggers of Java, Python and Node. */
 const errorLevel = /\bERROR\b|"(level|severity)": ?"error"|\blevel=error\b|^E\d{4} |^\w*[Ee]rror:/;
@@ -31,6 +32,11 @@ export function loggedErrors(log: string): LoggedError[] {
   return [...Map.groupBy(errors, ({ id }) => id).values()]
     .map((same) => ({ ...(same.find((one) => one.failsReconcile) ?? (same[0] as LoggedError)), count: same.length }))
     .sort((a, b) => b.count - a.count);
+}
+
+/** Any deletion may cause a passing "not found". One that keeps failing reconciles is about something that the spec refers to. */
+export function isObjection({ id, count, failsReconcile }: LoggedError): boolean {
+  return !/not found/i.test(id) || (failsReconcile && count >= lastingCount);
 }
 
 function errorOf(line: string): LoggedError {

@@ -2,7 +2,7 @@ import { ApiError, type ApiObject, Event, keyOf } from '@orrery/api/objects';
 import { isManifestOf } from '../scenario/samples.ts';
 import { conditionsOf } from '../state/conditions.ts';
 import type { LiveObject } from '../state/live-objects.ts';
-import { loggedErrors } from '../state/logged-errors.ts';
+import { isObjection, loggedErrors } from '../state/logged-errors.ts';
 import { type Content, contentOf, manifestWith, patchBetween } from '../updates/sample-content.ts';
 import type { Rest } from './rest.ts';
 import { liveObjectOf } from './step-actions.ts';
@@ -89,7 +89,9 @@ export class EditedSample {
       ...items.flatMap(({ type, reason, message }) =>
         type === 'Warning' || refusal.test(`${reason} ${message}`) ? `Event ${reason}` : [],
       ),
-      ...loggedErrors(operator.log.since(logPosition)).flatMap(({ id }) => (/not found/i.test(id) ? [] : id)),
+      ...loggedErrors(operator.log.since(logPosition))
+        .filter(isObjection)
+        .map(({ id }) => id),
     ];
   }
 

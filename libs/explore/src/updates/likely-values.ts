@@ -77,6 +77,8 @@ function objects(schema: Schema, path: string, current: Record<string, unknown> 
     const valueFor = (field: string) => likelyValues(properties[field] ?? {}, `${path}.${field}`)[0];
     return [Object.fromEntries(needed.map((field) => [field, valueFor(field)]))];
   }
+  // The API server would prune any key.
+  if (schema.type === 'object' && !values && !schema['x-kubernetes-preserve-unknown-fields']) return [{}];
   const schemaOfValues = typeof values === 'object' ? values : { type: 'string' };
   const [[key, value] = [], ...others] = Object.entries(current ?? {});
   const changed = key === undefined ? [] : likelyValues(schemaOfValues, `${path}.${key}`, value).slice(0, 1);

@@ -62,3 +62,8 @@ it('adds a namespace that is in use to a list of namespaces', () => {
   const patches = sampleChanges({ metadata: {}, skipNamespaces: ['a'] }, {}, ['shop']).map(({ edit }) => edit.patch);
   expect(patches).toContainEqual({ skipNamespaces: ['a', 'shop'] });
 });
+
+it('puts no keys into an object that can have none', () => {
+  const edits = editsOf({ spec: {} }, withSpec({ discard: { type: 'object' } }), 'spec.discard');
+  expect(edits.map((edit) => edited({ spec: {} }, edit))).toEqual([{ spec: { discard: {} } }]);
+});
