@@ -17,8 +17,8 @@ async function phaseOf({ metadata: { name, uid, generation }, spec, status }) {
     (await call(path)) ?? (await call('/api/v1/namespaces', { metadata: { name, labels: { owner: uid } } }));
   if (ownerOf(namespace) !== uid) return 'Waiting';
 
-  // This outlives the Note on purpose.
-  if (!(await call(`${archive}/${name}`))) await call(archive, { metadata: { name } });
+  // All Notes share this, and it outlives them on purpose.
+  if (!(await call(`${archive}/archive`))) await call(archive, { metadata: { name: 'archive' } });
   const metadata = { name, labels: { app: name } };
   const pod = { metadata, spec: { containers: [{ name, image: 'app' }] } };
   if (!(await call(`${path}/pods/${name}`))) await call(`${path}/pods`, pod);
@@ -48,9 +48,13 @@ async function cleanUp({ metadata: { name, uid } }) {
   if (!isFixed || ownerOf(await call(path)) === uid) await call(path, undefined, 'DELETE');
 }
 
+async function keepWatching(path, handle) {
+  for (;;) await watch(path, handle);
+}
+
 await Promise.all([
-  watch(`${notes}/notes`, ({ type, object }) => (type === 'DELETED' ? cleanUp(object) : reconcile(object))),
-  watch('/api/v1/namespaces', async ({ type }) => {
+  keepWatching(`${notes}/notes`, ({ type, object }) => (type === 'DELETED' ? cleanUp(object) : reconcile(object))),
+  keepWatching('/api/v1/namespaces', async ({ type }) => {
     if (type === 'DELETED' && isFixed) for (const note of (await call(`${notes}/notes`)).items) await reconcile(note);
   }),
 ]);
