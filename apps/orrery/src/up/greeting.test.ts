@@ -75,3 +75,9 @@ describe('quoted', () => {
     },
   );
 });
+
+it('suggests a port-forward for rootless containers, and does not call them simulated', () => {
+  const text = greeting({ ...byDefault, example: '/hello.yaml', simulated: false, isRootless: true });
+  expect(text).toContain('kubectl port-forward');
+  expect(text).not.toContain('simulated');
+});

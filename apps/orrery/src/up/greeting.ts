@@ -13,8 +13,9 @@ export interface GreetingFacts {
   readonly name?: string;
   readonly kubeconfig: string;
   readonly logs: string;
-  /** Pods have no network of this machine: their services can only be reached through the API. */
   readonly simulated: boolean;
+  /** As with simulated pods, the host has no route to cluster IPs. */
+  readonly isRootless?: boolean;
   /** A one-time address. */
   readonly dashboard?: string | undefined;
   /** Manifest of the example, where it is at hand. */
@@ -52,14 +53,14 @@ ${[...kubectlCommands(facts), commandOn(facts, 'status'), commandOn(facts, 'down
 ${facts.simulated ? simulationNote : ''}${dashboard === undefined ? '' : `The dashboard is at ${dashboard}\n`}Logs are in ${shown(logs, currentFolder)}.`;
 }
 
-function kubectlCommands({ example, currentFolder, simulated, isWindows }: GreetingFacts): string[] {
+function kubectlCommands({ example, currentFolder, simulated, isRootless, isWindows }: GreetingFacts): string[] {
   const nodes = 'kubectl get nodes -o wide';
   if (example === undefined) return [nodes, 'kubectl get pods --all-namespaces'];
   return [
     nodes,
     `kubectl apply -f ${commandLine([shown(example, currentFolder)], isWindows)}`,
     'kubectl rollout status deployment/hello',
-    simulated
+    simulated || isRootless
       ? 'kubectl port-forward service/hello 8080:80    # and elsewhere: curl http://127.0.0.1:8080/'
       : "curl http://$(kubectl get service hello -o jsonpath='{.spec.clusterIP}')/",
   ];

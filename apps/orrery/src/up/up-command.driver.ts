@@ -83,8 +83,8 @@ export async function up(call: Call<typeof upFlags>): Promise<void> {
     ...placeOf(cluster),
     tookMs,
     mode: [...(asked.kubernetesVersion ? [`Kubernetes ${asked.kubernetesVersion}`] : []), modeOf(options)].join(', '),
-    // The host has no route to the cluster IPs of either.
-    simulated: containers === 'simulated' || process.getuid?.() !== 0,
+    simulated: containers === 'simulated',
+    isRootless: process.getuid?.() !== 0,
     dashboard,
   });
   const server = `https://127.0.0.1:${options.port}`;
