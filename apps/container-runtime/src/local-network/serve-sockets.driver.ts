@@ -7,7 +7,9 @@ const connectTimeoutMs = 30_000;
 /** Opens the sockets that the parent process requests, hands them over, and exits with it. */
 export function serveSockets(): void {
   process.title = 'orrery-socket-agent';
-  process.on('message', open).on('disconnect', () => process.exit());
+  process.on('message', open);
+  // Node does not emit `disconnect` while a socket waits for the parent's acknowledgement.
+  process.stdin.on('close', () => process.exit()).resume();
 }
 
 function open({ id, kind, ...address }: SocketRequest & { id: number }): void {

@@ -101,7 +101,7 @@ export class SocketAgent {
     const program = nodeProgram(import.meta.url, 'socket-agent-program');
     const [command = '', ...args] = [...this.namespaces.enter, program.command, ...program.args];
     const env = { LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH };
-    const child = spawn(command, args, { cwd: '/', env, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
+    const child = spawn(command, args, { cwd: '/', env, stdio: ['pipe', 'ignore', 'pipe', 'ipc'] });
     const responses = new EventEmitter().setMaxListeners(0).on('error', () => undefined);
     let problem = '';
     const note = (text: unknown): void => {
