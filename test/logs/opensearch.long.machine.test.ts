@@ -1,5 +1,5 @@
 /**
- * @needs opensearch, setpriv, curl
+ * @needs opensearch, unshare, curl
  */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

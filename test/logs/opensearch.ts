@@ -1,4 +1,4 @@
-import { chmodSync, cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TestMachine } from '../support/test-machine.ts';
@@ -13,7 +13,7 @@ cluster.routing.allocation.disk.threshold_enabled: false
 `;
 const jvmOptions = ['-Xms384m', '-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 
-/** The `opensearch` on `PATH`, on the loopback of a test machine. It refuses to run as root, and as another user cannot create a missing `plugins` directory in its installation. */
+/** The `opensearch` on `PATH`, on the loopback of a test machine. It refuses to run as root, so a user namespace gives root another ID. */
 export class OpenSearch {
   private readonly folder = mkdtempSync(join(tmpdir(), 'orrery-opensearch-'));
 
@@ -26,12 +26,11 @@ export class OpenSearch {
     writeFileSync(join(folder, 'config/opensearch.yml'), settings(folder));
     const own = [...jvmOptions, `-Djava.io.tmpdir=${folder}`, '21-:-javaagent:agent/opensearch-agent.jar'];
     writeFileSync(join(folder, 'config/jvm.options'), own.join('\n'));
-    chmodSync(folder, 0o755);
-    const start = `chown -R 65534 "$2"
-      export JAVA_HOME="$3" OPENSEARCH_PATH_CONF="$2/config" OPENSEARCH_TMPDIR="$2"
-      setpriv --reuid 65534 --regid 65534 --clear-groups "$1" > "$2/output" 2>&1 < /dev/null &
+    const condaJava = join(dirname(program), '../../../lib/jvm');
+    const start = `export JAVA_HOME="$3" OPENSEARCH_PATH_CONF="$2/config" OPENSEARCH_TMPDIR="$2"
+      unshare --map-user 65534 --map-group 65534 "$1" > "$2/output" 2>&1 < /dev/null &
       echo $! > "$2/pid"`;
-    await machine.shell(start, program, folder, process.env.JAVA_HOME ?? '');
+    await machine.shell(start, program, folder, existsSync(condaJava) ? condaJava : (process.env.JAVA_HOME ?? ''));
   }
 
   async ready(): Promise<void> {

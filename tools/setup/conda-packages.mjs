@@ -7,6 +7,7 @@ const condaPackages = [
   { name: 'go-nocgo=1.26', program: 'go', why: 'the operators and clients in Go' },
   { name: 'kubernetes-helm=4.2', program: 'helm', why: "renders Orrery's chart" },
   { name: 'kubernetes-client=1.34', program: 'kubectl', why: 'the tests with real kubectl' },
+  { name: 'opensearch=3.5', program: 'opensearch', why: 'a real destination for shipped logs', isLong: true },
 ];
 
 const prefixOf = (root, { program }) => join(root, 'node_modules/.cache/orrery/conda', program);
@@ -18,9 +19,9 @@ export function useCondaPackages(root) {
 }
 
 /** Installs the missing ones into the checkout, from conda-forge. A failure is only reported. */
-export async function provideCondaPackages(root) {
+export async function provideCondaPackages(root, { long }) {
   useCondaPackages(root);
-  const missing = condaPackages.filter(({ program }) => !onPath(program));
+  const missing = condaPackages.filter(({ program, isLong }) => (long || !isLong) && !onPath(program));
   if (missing.length === 0) return;
   const list = missing.map(({ program, why }) => `\n  ${program}: ${why}`).join('');
   const installer = ['micromamba', 'mamba', 'conda'].find((name) => onPath(name));

@@ -45,7 +45,7 @@ async function provideDebianPackages() {
 }
 
 async function provideForTests() {
-  await provideCondaPackages(root);
+  await provideCondaPackages(root, purposes);
   await provideDebianPackages();
   await unpackOldKubectl(root);
   if (purposes.long) await unpackKernel(root);
