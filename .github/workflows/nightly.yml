@@ -14,6 +14,10 @@ jobs:
     name: every test, whole
     runs-on: ubuntu-24.04
     timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -24,9 +28,9 @@ jobs:
         with:
           node-version: 20
       # Another seed each night, also without a new commit. A failure prints it in the command that reruns it.
-      - run: sudo env "PATH=$PATH" "ORRERY_TEST_SEED=$GITHUB_RUN_NUMBER" "ORRERY_TEST_REPORTS=$RUNNER_TEMP/reports" npm run test:long
+      - run: sudo env "PATH=$PATH" "ORRERY_TEST_SEED=$GITHUB_RUN_NUMBER" "ORRERY_TEST_REPORTS=$RUNNER_TEMP/reports" npm run test:long -- --shard=${{ matrix.shard }}/4
       - if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: reports
+          name: reports-${{ matrix.shard }}
           path: ${{ runner.temp }}/reports

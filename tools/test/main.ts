@@ -2,6 +2,7 @@
  * Builds, runs checks and tests, repeats the failures, and ends with one line, `N passed, N failed`.
  *
  *   node tools/test/main.ts --quick | --system | --long     a whole tier (`tiers.ts`)
+ *   node tools/test/main.ts TIER --shard=2/4                the second quarter of it
  *   node tools/test/main.ts [TIER] PATTERN … [JEST-OPTION …]   the files whose paths match, without checks
  *   node tools/test/main.ts                                 the two tiers of CI
  *   node tools/test/main.ts --project DIRECTORY             what CI runs of that directory's tests, on the product as it is built: Nx's `test` target
@@ -13,7 +14,7 @@ import { useCondaPackages } from '../setup/conda-packages.mjs';
 import { npmCommand } from '../setup/npm-command.mjs';
 import { returningFilesToCaller } from '../setup/sudo-caller.mjs';
 import { jestNode, runJest, workers } from './jest-step.ts';
-import { type Plan, planOfFiles, planOfTier } from './plans.ts';
+import { type Plan, planOfFiles, planOfTier, shardOf } from './plans.ts';
 import { provideSeed } from './seed.ts';
 import { provideShortTmpdir } from './short-tmpdir.ts';
 import { runCheck, type StepOutcome } from './step.ts';
@@ -31,10 +32,12 @@ const words = process.argv.slice(2);
 const project = words[0] === '--project' ? words.splice(0, 2)[1] : undefined;
 const tier = (['quick', 'system', 'long'] as const).find((name) => words[0] === `--${name}`);
 if (tier !== undefined) words.shift();
+const shardAt = words.findIndex((word) => word.startsWith('--shard'));
+const [shard] = shardAt < 0 ? [] : words.splice(shardAt, 1);
 const firstOption = words.findIndex((word) => word.startsWith('-'));
 const jestOptions = firstOption < 0 ? [] : words.splice(firstOption);
 
-const plans = chosenPlans(words);
+const plans = chosenPlans(words).map(chosenShard);
 process.stderr.write(`seed ${provideSeed()}, ${workers} workers\n`);
 const outcomes = await returningFilesToCaller(process.cwd(), async () => {
   const done = project === undefined && !process.env.ORRERY_TEST_BUILT ? await build() : [];
@@ -46,6 +49,7 @@ const outcomes = await returningFilesToCaller(process.cwd(), async () => {
 const steps = process.env.ORRERY_TEST_SKIPS === 'fail' ? outcomes.map(withSkipsAsFailures) : outcomes;
 if (tier === 'quick')
   process.stdout.write('\nNot run: what needs root, other binaries or more CPU time. Use npm run test:system.\n');
+if (shard !== undefined) process.stdout.write(`\nNot run: the files outside ${shard}.\n`);
 const notes = {
   rotatedFiles: plans.flatMap((plan) => plan.rotatedFiles),
   isTooCostly: tier === 'quick' ? isTooCostlyForQuick : undefined,
@@ -67,6 +71,13 @@ function chosenPlans(patterns: readonly string[]): Plan[] {
     return found;
   });
   return [planOfFiles([...new Set(files)], tier)];
+}
+
+function chosenShard(plan: Plan): Plan {
+  if (shard === undefined) return plan;
+  const [, index = 0, count = 0] = /^--shard=(\d+)\/(\d+)$/.exec(shard)?.map(Number) ?? [];
+  if (index < 1 || index > count) fail(`${shard} names no shard; the second of four is --shard=2/4`);
+  return shardOf(plan, index, count);
 }
 
 function fail(message: string): never {

@@ -57,6 +57,18 @@ export function planOfTier(tier: Tier, files: readonly string[]): Plan {
   };
 }
 
+/** Shard `index` of `count`, from 1. The files of all steps are dealt in turn, so a step may have none. */
+export function shardOf(plan: Plan, index: number, count: number): Plan {
+  let dealt = 0;
+  const isOwn = () => dealt++ % count === index - 1;
+  const rows = plan.rows.map((row) =>
+    row.flatMap<JestStep | string>((step) =>
+      typeof step === 'string' ? [step].filter(isOwn) : { ...step, files: step.files.filter(isOwn) },
+    ),
+  );
+  return { ...plan, rows };
+}
+
 /** These files once, without checks. */
 export function planOfFiles(files: readonly string[], tier?: Tier): Plan {
   if (tier === 'long') return { rows: [[{ name: 'tests', files, variables: long }]], rotatedFiles: [] };

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { runFixtures } from './jest.fixture.ts';
 import { nodeOnlyEnvironment } from './node-only.ts';
-import { type Plan, planOfTier } from './plans.ts';
+import { type Plan, planOfTier, shardOf } from './plans.ts';
 import { seedOf } from './seed.ts';
 import { testFiles, tiersOfFile } from './tiers.ts';
 
@@ -38,6 +38,17 @@ describe('the tiers', () => {
     expect(stepsOf(quick, system, long).filter(({ files }) => files.length === 0)).toEqual([]);
   });
 
+  it.each(['quick', 'long'] as const)('have shards, which together run each part of %s once', (tier) => {
+    const plan = planOfTier(tier, testFiles());
+    const partsOf = ({ rows }: Plan) =>
+      rows
+        .flat()
+        .flatMap((step) => (typeof step === 'string' ? step : step.files.map((path) => `${step.name} ${path}`)));
+    const shards = [1, 2, 3].map((index) => partsOf(shardOf(plan, index, 3)));
+    expect(shards.flat().sort()).toEqual(partsOf(plan).sort());
+    for (const { length } of shards) expect(Math.abs(length - partsOf(plan).length / 3)).toBeLessThan(1);
+  });
+
   it.each([
     ['quick', 'npm test', ['plain']],
     ['system', 'npm run test:system', ['shell', 'inherited']],
@@ -61,6 +72,7 @@ describe('the tiers', () => {
 
   it.each([
     ['no-such-file', 'no test file matches no-such-file'],
+    ['--shard=5/4', '--shard=5/4 names no shard; the second of four is --shard=2/4'],
     ['test/node/crun', 'test/node/crun is in another tier; use npm run check -- test/node/crun'],
   ])('reject npm test -- %s instead of passing no test', (pattern, message) => {
     const outcome = spawnSync(process.execPath, ['tools/test/main.ts', '--quick', pattern], { encoding: 'utf8' });
