@@ -6,7 +6,7 @@ spec: {attachRequired: false}
 apiVersion: storage.k8s.io/v1
 kind: CSINode
 metadata: {name: NAME}
-spec: {drivers: []}
+spec: {drivers: [{name: disk.example.com, nodeID: first}]}
 ---
 apiVersion: storage.k8s.io/v1
 kind: CSIStorageCapacity
