@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { firstRelease } from '../../releases/releases.ts';
 import { repository, run, succeeded } from '../../support/orrery-command.ts';
@@ -19,16 +19,19 @@ export async function buildRelease(commit: string, parent: string): Promise<stri
   const folder = join(parent, commit);
   await shell(`mkdir "$1"; git archive ${commit} | tar -x -C "$1"`, folder);
   linkPackages(folder);
-  await shell('cd "$1"; node tools/generate/messages.ts; node tools/generate/api.ts; tsc -b apps/orrery', folder);
-  if (commit !== firstRelease) await shell('cd "$1"; node tools/bundle/bundle-programs.ts', folder);
+  await shell('cd "$1"; node tools/generate/messages.ts; node tools/generate/api.ts; tsc -b', folder);
+  if (commit !== firstRelease)
+    await shell('cd "$1"; node tools/bundle/bundle-packages.ts; node tools/bundle/bundle-programs.ts', folder);
   return realpathSync(folder);
 }
 
 function linkPackages(folder: string): void {
   const [ours, theirs] = [join(repository, 'node_modules'), join(folder, 'node_modules')];
   mkdirSync(join(theirs, '@orrery'), { recursive: true });
+  // The release's bundler recognizes Nest's files by their real paths.
+  cpSync(join(ours, '@nestjs'), join(theirs, '@nestjs'), { recursive: true });
   for (const name of readdirSync(ours))
-    if (name !== '@orrery' && name !== '.cache') symlinkSync(join(ours, name), join(theirs, name));
+    if (!['@orrery', '@nestjs', '.cache'].includes(name)) symlinkSync(join(ours, name), join(theirs, name));
   for (const group of ['apps', 'libs']) {
     for (const place of readdirSync(join(folder, group)).map((name) => join(folder, group, name))) {
       symlinkSync(place, join(theirs, JSON.parse(readFileSync(join(place, 'package.json'), 'utf8')).name));
