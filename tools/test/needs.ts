@@ -19,9 +19,9 @@ export function needsOfFile(path: string, text = '', storage?: string): string[]
   ];
 }
 
-/** Machine tests take turns, unless they have a `TestMachine` with its own network, mounts and cgroups. */
+/** Machine tests take turns, unless they have a `TestMachine` or a qemu `Guest`, with its own network, mounts and cgroups. */
 export function sharesHost(path: string, text: string): boolean {
-  return path.endsWith('.machine.test.ts') && !/new (Test|Rootless)Machine\(/.test(text);
+  return path.endsWith('.machine.test.ts') && !/new (TestMachine|RootlessMachine|Guest)\(/.test(text);
 }
 
 export function pragmaNeeds(text: string): string[] {

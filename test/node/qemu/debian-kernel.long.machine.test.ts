@@ -45,7 +45,7 @@ it("runs Debian's kernel with systemd and cgroup v2 only", async () => {
   expect(await guest.run("awk '/cgroup/ { print $2, $3 }' /proc/mounts")).toBe('/sys/fs/cgroup cgroup2\n');
 });
 
-describe("the tutorial's session", () => {
+describe("the tutorial's session [ordered]", () => {
   const shell = shellOf('first');
   const answer = (version: number) =>
     shell(eventually(`curl -s "http://$(cat ${guestFolder}/ingress)/" | grep hello:${version}`));
@@ -129,7 +129,7 @@ describe("the tutorial's session", () => {
   });
 });
 
-describe('one node in ipvs mode, in the cgroup namespace of a privileged container', () => {
+describe('one node in ipvs mode, in the cgroup namespace of a privileged container [ordered]', () => {
   const shell = shellOf('nested');
   const pidFile = `${guestFolder}/container.pid`;
   const mountCgroups = 'umount /sys/fs/cgroup; mount -t cgroup2 none /sys/fs/cgroup';
@@ -210,10 +210,10 @@ it("passes kube-proxy's packet test in ipvs mode", async () => {
   const report = `${guestFolder}/packets.json`;
   // The Jest that runs this file has bundled the product already.
   await guest.run(`modprobe br_netfilter
-    ORRERY_TEST_BUNDLED=1 node --experimental-vm-modules node_modules/jest/bin/jest.js --runInBand \\
+    ORRERY_TEST_BUNDLED=1 ORRERY_TEST_ROTATION=off node --experimental-vm-modules node_modules/jest/bin/jest.js --runInBand \\
       --testTimeout=120000 --json --outputFile=${report} --testNamePattern='^ipvs over' apps/kube-proxy/src/modes/packets`);
   const [{ assertionResults }] = JSON.parse(await guest.run(`cat ${report}`)).testResults;
   const passed = assertionResults.filter(({ status }: { status: string }) => status === 'passed');
   const blocks = new Set(passed.map(({ ancestorTitles }: { ancestorTitles: string[] }) => ancestorTitles.join()));
-  expect([...blocks]).toEqual(['ipvs over IPv4', 'ipvs over IPv6']);
+  expect([...blocks]).toEqual(['ipvs over IPv4 [1 of ipvs]', 'ipvs over IPv6 [1 of ipvs]']);
 });
