@@ -77,7 +77,10 @@ function chosenShard(plan: Plan): Plan {
   if (shard === undefined) return plan;
   const [, index = 0, count = 0] = /^--shard=(\d+)\/(\d+)$/.exec(shard)?.map(Number) ?? [];
   if (index < 1 || index > count) fail(`${shard} names no shard; the second of four is --shard=2/4`);
-  return shardOf(plan, index, count);
+  const own = shardOf(plan, index, count);
+  if (own.rows.flat().every((step) => typeof step !== 'string' && step.files.length === 0))
+    fail(`${shard} has no test file; use fewer shards`);
+  return own;
 }
 
 function fail(message: string): never {

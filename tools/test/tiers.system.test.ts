@@ -72,6 +72,7 @@ describe('the tiers', () => {
 
   it.each([
     ['no-such-file', 'no test file matches no-such-file'],
+    ['--shard=99999/99999', '--shard=99999/99999 has no test file; use fewer shards'],
     ['--shard=5/4', '--shard=5/4 names no shard; the second of four is --shard=2/4'],
     ['test/node/crun', 'test/node/crun is in another tier; use npm run check -- test/node/crun'],
   ])('reject npm test -- %s instead of passing no test', (pattern, message) => {
