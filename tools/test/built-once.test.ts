@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { expect, it } from '@jest/globals';
@@ -17,4 +17,16 @@ it('callers share one build until an input changes, and a failed build is not ke
   const changed = await build();
   expect([...shared, changed].map(countIn)).toEqual(['1', '1', '2']);
   for (const path of [source, dirname(changed)]) rmSync(path, { recursive: true });
+});
+
+it('a new build removes old ones, unless a test has just asked for them', async () => {
+  const build = (name: string) =>
+    builtOnce({ kind: `old-${process.pid}`, inputs: [], settings: [name] }, async () => {});
+  const old = [await build('used'), await build('unused')];
+  for (const directory of old) utimesSync(directory, 0, 0);
+
+  await build('used');
+  const added = await build('added');
+  expect(old.map((directory) => existsSync(directory))).toEqual([true, false]);
+  rmSync(dirname(added), { recursive: true });
 });

@@ -1,12 +1,12 @@
 import { hash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { takeLock } from './process-lock.ts';
 
 const root = join(import.meta.dirname, '../..');
 /** What is built from the checkout reads none of these, and running the product writes its compile cache there. */
 const ignored = /(node_modules|dist[\\/](programs|page|from-bundle)|\.tsbuildinfo|\.test\.ts)$/;
-/** Another run may still use an outdated result. */
+/** Since a result was last asked for: that test, or another run, may still use it. */
 const outdatedKeptMs = 3600 * 1000;
 
 /** All that the package and the images are made of. */
@@ -38,7 +38,10 @@ export async function builtOnce(
   const cache = join(root, 'node_modules/.cache/orrery', kind);
   const stamps = inputs.flatMap((path) => stampsOf(resolve(root, path)));
   const directory = join(cache, hash('sha256', [...settings, ...stamps].join()).slice(0, 16));
-  if (existsSync(directory)) return directory;
+  if (existsSync(directory)) {
+    utimesSync(directory, new Date(), new Date());
+    return directory;
+  }
   const release = await takeLock(`${cache}.lock`);
   try {
     if (existsSync(directory)) return directory;
