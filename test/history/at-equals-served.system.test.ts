@@ -30,43 +30,40 @@ const stepCount = isLong ? 60 : 16;
 /** The items of lists, by revision and type. */
 type Lists = Map<number, Map<ResourceType<ApiObject>, unknown[]>>;
 
-it.each(seeds)(
-  'at each revision equals what the API server served, seed %i',
-  async (seed) => {
-    const cluster = await startQuietCluster({ seed, nodes: 2 });
-    try {
-      const served: Lists = new Map();
-      const workload = new RandomWorkload(cluster, new SeededRandom(seed));
+it.each(seeds)('at each revision equals what the API server served, seed %i', async (seed) => {
+  const cluster = await startQuietCluster({ seed, nodes: 2 });
+  try {
+    const served: Lists = new Map();
+    const workload = new RandomWorkload(cluster, new SeededRandom(seed));
+    await noteLists(cluster, served);
+    const first = Math.min(...served.keys());
+    await cluster.apply([cronTabDefinition, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }]);
+    for (let step = 0; step < stepCount; step += 1) {
+      await workload.step();
       await noteLists(cluster, served);
-      const first = Math.min(...served.keys());
-      await cluster.apply([cronTabDefinition, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }]);
-      for (let step = 0; step < stepCount; step += 1) {
-        await workload.step();
-        await noteLists(cluster, served);
-      }
-      const last = Math.max(...served.keys());
-      expect(last - first).toBeGreaterThan(stepCount);
-
-      for (let revision = first; revision <= last; revision += 1) {
-        // Controllers write between two steps: for those revisions, storage is the witness.
-        await noteLists(cluster, served, revision);
-        const past = await cluster.at(revision);
-        for (const [type, items] of served.get(revision) ?? []) {
-          const list = await past.api.list(type).catch(emptyWhereUnserved(revision));
-          const found = { revision: Number(list.metadata.resourceVersion), type, items: list.items.map(withoutType) };
-          // As text: comparing is most of this test's time.
-          if (JSON.stringify(found) !== JSON.stringify({ revision, type, items })) {
-            expect(found).toEqual({ revision, type, items });
-          }
-        }
-        await past.close();
-      }
-    } finally {
-      await cluster.close();
     }
-  },
-  60_000,
-);
+    const last = Math.max(...served.keys());
+    expect(last - first).toBeGreaterThan(stepCount);
+
+    for (let revision = first; revision <= last; revision += 1) {
+      // Controllers write between two steps: for those revisions, storage is the witness.
+      await noteLists(cluster, served, revision);
+      const past = await cluster.at(revision);
+      for (const [type, items] of served.get(revision) ?? []) {
+        const list = await past.api.list(type).catch(emptyWhereUnserved(revision));
+        const found = { revision: Number(list.metadata.resourceVersion), type, items: list.items.map(withoutType) };
+        // As text: comparing is most of this test's time.
+        if (JSON.stringify(found) !== JSON.stringify({ revision, type, items })) {
+          expect(found).toEqual({ revision, type, items });
+        }
+      }
+      served.delete(revision);
+      await past.close();
+    }
+  } finally {
+    await cluster.close();
+  }
+});
 
 /** Lists each type now, or exactly at `revision` unless a list of that revision was already served. */
 async function noteLists(cluster: TestCluster, lists: Lists, revision?: number): Promise<void> {
