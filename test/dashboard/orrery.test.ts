@@ -65,6 +65,7 @@ it('partitions the scheduler by keyboard, so that a pod stays pending until the 
 
   await page.getByRole('button', { name: 'End fault' }).click();
   await cluster.waitFor(Pod, key, (pod) => pod?.spec.nodeName !== undefined);
+  await cluster.api.delete(Pod, key, { gracePeriodSeconds: 0 });
   expect(await cluster.chaos.active()).toEqual([]);
 
   await body(page, /^scheduler-1 healthy/).waitFor();

@@ -17,15 +17,16 @@ import { ForeignDriver } from './foreign-driver.ts';
 import { volumeCluster } from './volume-cluster.ts';
 import { claim, claimed, clusterWide, localClass, named, ofSize, podWith } from './volume-objects.ts';
 
-const { cluster, create, get, merge, remove, running, told } = volumeCluster({
+const options = {
   nodes: 2,
   volumeProvisioner: true,
   settings: { 'volume-provisioner': { capacity: '1Gi' } },
-});
+};
 const onFirst = { nodeName: 'node-1' };
 const first = clusterWide('node-1');
 
 describe('a CSI driver [ordered]', () => {
+  const { cluster, create, get, merge, remove, running, told } = volumeCluster(options);
   const driver = new ForeignDriver('disks.example.com');
   const inline = { csi: { driver: driver.name, nodePublishSecretRef: { name: 'login' } } };
   const startDriver = () => driver.start(cluster().pluginSockets('node-1'));
@@ -139,6 +140,7 @@ describe('a CSI driver [ordered]', () => {
 });
 
 describe('the volume provisioner [ordered]', () => {
+  const { cluster, create, merge, remove, running, told } = volumeCluster(options);
   const hasSize = (name: string, size: string) =>
     cluster().waitFor(PersistentVolumeClaim, named(name), (found) => found?.status.capacity?.storage === size);
   const hasRoom = (sizes: string) =>
