@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { ConfigMap, CustomResourceDefinition } from '@orrery/api';
 import { keyBytes } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import { startCluster, type TestCluster, testStorage } from '@orrery/testing';
 
 const key = { namespace: '', name: 'drums.example.com' };
 const drums = (version: string) => `/apis/example.com/${version}/drums`;
@@ -39,8 +39,13 @@ it('an object that a migration has missed is unreadable, also in a fork, until i
 });
 
 async function storeDirectly(object: object): Promise<void> {
+  const [path, value] = ['/registry/example.com/drums/_/a', JSON.stringify(object)];
+  if (testStorage() === 'etcd') {
+    await cluster.etcd.etcdctl('put', path, value);
+    return;
+  }
   const { bus, subjects } = await cluster.connect('earlier release');
-  const put = { key: keyBytes('/registry/example.com/drums/_/a'), value: Buffer.from(JSON.stringify(object)) };
+  const put = { key: keyBytes(path), value: Buffer.from(value) };
   const request = storagev1.Request.fromPartial({
     operation: { $case: 'txn', value: { success: [{ operation: { $case: 'put', value: put } }] } },
   });
