@@ -1,10 +1,11 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { firstRelease, lastRelease } from '../../releases/releases.ts';
-import { succeeded } from '../../support/orrery-command.ts';
-import { retried, TestMachine } from '../../support/test-machine.ts';
+import { type Outcome, succeeded } from '../../support/orrery-command.ts';
+import { TestMachine } from '../../support/test-machine.ts';
 import { noLosses } from '../../support/writers.ts';
 import { containers, exampleCluster, underLoad } from './example-under-load.ts';
 import type { LoadReport } from './load.fixture.ts';
@@ -40,6 +41,14 @@ async function releasedInstances(): Promise<string[]> {
   return units.filter(({ processId }) => isReleased(processId)).map(({ instance }) => instance);
 }
 
+/** Polls `orrery status` for as long as the upgrade runs. */
+async function statusShows(text: string, upgrading: Promise<Outcome>): Promise<void> {
+  while (!(await machine.orrery('status', '--json')).stdout.includes(text)) {
+    const ended = await Promise.race([upgrading, setTimeout(400)]);
+    if (ended) throw new Error(`the upgrade ended before the status showed ${text}: ${ended.stderr}${ended.stdout}`);
+  }
+}
+
 async function expectNothingLost(report: LoadReport, before: readonly string[]): Promise<void> {
   expect(report).toMatchObject({ losses: noLosses, pages: { failed: 0 } });
   expect(Math.min(report.acknowledged, report.pages.fetched)).toBeGreaterThan(0);
@@ -73,7 +82,7 @@ describe.each([lastRelease, firstRelease])('orrery upgrade, from release %s', (c
 
     const report = await underLoad(machine, url, async () => {
       const upgrading = machine.orrery('upgrade');
-      await machine.shell(retried('"$@" status --json | grep -q "logs/dns-1.log"'), ...machine.orreryCommand);
+      await statusShows('logs/dns-1.log', upgrading);
       const waiting = await releasedInstances();
       expect(waiting).toEqual(expect.arrayContaining(nodeServices));
       expect(waiting.join()).not.toMatch(/storage|apiserver|scheduler/);
