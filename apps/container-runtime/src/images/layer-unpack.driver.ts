@@ -14,6 +14,7 @@ import {
   rmSync,
   type Stats,
   symlinkSync,
+  unlinkSync,
   utimesSync,
   writeSync,
 } from 'node:fs';
@@ -137,7 +138,12 @@ class LayerWriter {
 
   private remove(path: string): void {
     this.parents.clear();
-    rmSync(path, { recursive: true, force: true });
+    try {
+      // Node 24's `rmSync` skips a symbolic link whose target is not on the host, which is usual in an image.
+      unlinkSync(path);
+    } catch {
+      rmSync(path, { recursive: true, force: true });
+    }
   }
 }
 

@@ -63,6 +63,30 @@ describe('unpacking a layer', () => {
     expect(await readdir(join(root, 'b'))).toEqual(['new']);
   });
 
+  describe.each([
+    ['a file that only the image has', '/only-in-image/multicall'],
+    ['a directory', '../only-in-image'],
+    ['itself', 'tool'],
+  ])('over a symbolic link to %s', (_name, linkTarget) => {
+    beforeEach(() => unpack(file('only-in-image/multicall'), { path: 'bin/tool', type: 'symlink', linkTarget }));
+
+    it.each(['bin/.wh.tool', 'bin/.wh..wh..opq', '.wh.bin'])('deletes only the link for %s', async (path) => {
+      await unpack(file(path, ''), file('bin/other'));
+      expect(await readdir(join(root, 'bin'))).toEqual(['other']);
+      expect(await readdir(join(root, 'only-in-image'))).toEqual(['multicall']);
+    });
+
+    it('replaces it with a file', async () => {
+      await unpack(file('bin/tool', 'new'));
+      expect(await readFile(join(root, 'bin/tool'), 'utf8')).toBe('new');
+    });
+
+    it('replaces it with another link', async () => {
+      await unpack({ path: 'bin/tool', type: 'symlink', linkTarget: 'other' });
+      expect(await readlink(join(root, 'bin/tool'))).toBe('other');
+    });
+  });
+
   it.each([
     ['a path that climbs', [file('../../outside/evil')]],
     ['an absolute path', [file('/outside/evil')]],
