@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { chmodSync, existsSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { chmodSync, existsSync, renameSync, statSync, symlinkSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -80,7 +80,7 @@ it('ignores an offer behind a symbolic link', () => {
   renameSync(file, `${file}.target`);
   symlinkSync(`${file}.target`, file);
   const found = findOffer(offer.listen);
-  rmSync(`${file}.target`);
+  renameSync(`${file}.target`, file);
   expect(found).toBeUndefined();
 });
 
