@@ -1,5 +1,6 @@
 /** @needs linux */
 import { cpSync, existsSync, globSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { processFacts } from '@orrery/cluster/basics';
@@ -81,7 +82,8 @@ describe('one data directory [ordered]', () => {
 it('a cluster whose directory is deleted exits, with its broker [needs nats-server]', async () => {
   await up('--data moved --bus nats --containers simulated');
   const records = JSON.parse(readFileSync(inHome('moved/run/processes.json'), 'utf8'));
-  rmSync(inHome('moved'), { recursive: true, force: true, maxRetries: 5 });
+  // `rmSync` returns early, without an error, at a file that the cluster has just removed.
+  await rm(inHome('moved'), { recursive: true, force: true, maxRetries: 5 });
   await exited(records.launcher.processId);
   await exited(records.nats.processId);
 });
