@@ -15,6 +15,7 @@ interface UnitLine {
   readonly healthy: boolean;
   readonly message: string;
   readonly leader?: boolean;
+  readonly lag?: number;
 }
 
 const timers = new SystemTimers();
