@@ -8,15 +8,16 @@ import type { Step } from './steps.ts';
 jest.setTimeout(sequenceTimeoutMs);
 
 /** Returns what the commands printed on standard error. */
-async function play(...steps: Step[]): Promise<string> {
+async function play(bus: 'memory' | 'nats', ...steps: Step[]): Promise<string> {
   const sequence = { seed: 0, version: '1.36', nodes: 2, steps };
-  const subject = new CommandSubject(sequence, 'memory');
+  const subject = new CommandSubject(sequence, bus);
   await runSequence(sequence, subject);
   return subject.stderr;
 }
 
 it('keeps the snapshot that a failed save was to replace, and completes its killed restore', async () => {
   const stderr = await play(
+    'memory',
     { do: 'write', first: 0, count: 100 },
     { do: 'save', name: 'a' },
     { do: 'write', first: 100, count: 100 },
@@ -28,9 +29,21 @@ it('keeps the snapshot that a failed save was to replace, and completes its kill
 
 it('keeps its nodes and its time after a killed advance, fork and import', async () => {
   const stderr = await play(
+    'memory',
     { do: 'advance', minutes: 60, kill: 'effect' },
     { do: 'fork', kill: 'effect' },
     { do: 'import', kill: 'effect' },
   );
   expect(stderr).toContain('an advance was interrupted; the clock is set to its end');
+});
+
+it('recovers with an advance from a restore that failed on a paused clock [needs nats-server]', async () => {
+  const stderr = await play(
+    'nats',
+    { do: 'save', name: 'a' },
+    { do: 'pause' },
+    { do: 'advance', minutes: 3 },
+    { do: 'restore', name: 'a', full: 0 },
+  );
+  expect(stderr).toContain('no space left');
 });
