@@ -26,6 +26,22 @@ const withBetaDevices = (version: string) => ({
   settings: { apiserver: { runtimeConfig: [`resource.k8s.io/${version}=true`] } },
 });
 
+/** As upstream, the quota controller counts from a cache that may lag, and does not recount when an object is added. A new limit makes it recount. */
+async function countedClaims(): Promise<unknown> {
+  const count = 'count/resourceclaims.resource.k8s.io';
+  for (let limit = 5; ; limit += 1) {
+    const patch = { type: 'apply', body: { spec: { hard: { [count]: `${limit}` } } } } as const;
+    await cluster.settle(cluster.api.patch(ResourceQuota, named('q'), patch, { fieldManager: 'test' }));
+    const quota = await cluster.waitFor(
+      ResourceQuota,
+      named('q'),
+      (found) => found?.status.hard?.[count] === `${limit}` && found.status.used?.[count] !== undefined,
+    );
+    const used = quota?.status.used?.[count];
+    if (used !== '0' || limit === 999) return used;
+  }
+}
+
 async function allocatesCountsAndCollects(meanwhile?: () => Promise<void>): Promise<void> {
   await publishDevice(cluster);
   await claimDevice(cluster, 'a');
@@ -34,9 +50,7 @@ async function allocatesCountsAndCollects(meanwhile?: () => Promise<void>): Prom
   expect(claim).toMatchObject({ apiVersion: 'resource.k8s.io/v1', spec: { devices: { requests } } });
   await meanwhile?.();
 
-  const count = 'count/resourceclaims.resource.k8s.io';
-  await cluster.settle(cluster.api.create(ResourceQuota, { metadata: named('q'), spec: { hard: { [count]: '5' } } }));
-  await cluster.waitFor(ResourceQuota, named('q'), (quota) => quota?.status.used?.[count] === '1');
+  expect(await countedClaims()).toBe('1');
   await cluster.settle(cluster.api.delete(Pod, named('a'), { gracePeriodSeconds: 0 }));
   await cluster.waitForAll(ResourceClaim, (all) => all.length === 0);
 }
