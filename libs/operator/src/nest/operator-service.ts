@@ -5,6 +5,7 @@ import { type ApiClient, BusApiClient, resourceName } from '@orrery/client';
 import { followedTypes } from '@orrery/controller';
 import { contextProviders, type Service, type ServiceContext } from '@orrery/service';
 import { serviceRules } from '../manifests/rights.ts';
+import { EventConsumers } from '../messages/event-consumers.ts';
 import { CLIENT, messageClient } from '../messages/message-client.ts';
 import { checkRoles, declaredStreamsOf, type MessageRoles, messageRights } from '../messages/message-roles.ts';
 import { MessageServer } from '../messages/message-server.ts';
@@ -86,11 +87,12 @@ function messagesModules(name: string, roles: MessageRoles, config: unknown, con
     { provide: CLIENT, useValue: messageClient(roles.nest, roles, context) },
   ];
   const useFactory = (delegate: (serve: PlainHandlers) => void) => {
-    const server = new MessageServer(name, roles, context);
+    const consumers = new EventConsumers(name, roles, context);
+    const server = new MessageServer(name, roles, context, consumers);
     delegate((handlers) => server.serve(handlers));
-    return server;
+    return consumers;
   };
-  const providers = [...shared, { provide: MessageServer, inject: [PLAIN_HANDLERS], useFactory }];
+  const providers = [...shared, { provide: EventConsumers, inject: [PLAIN_HANDLERS], useFactory }];
   return [{ module: MessagesModule, global: true, providers, exports: shared.map(({ provide }) => provide) }];
 }
 
