@@ -7,14 +7,19 @@ import { bytes, text } from './bus-world.contract.ts';
 import { MemoryBroker } from './memory/memory-broker.ts';
 import { type ConsumerWork, StreamConsumer } from './streams/stream-consumer.ts';
 import { StreamProducer } from './streams/stream-producer.ts';
-import { consumerSubjects, producerSubjects } from './streams/stream-subjects.ts';
-import type { Delivery, Streams } from './streams/streams.ts';
+import { consumerSubjects, producerSubjects, streamSubjects, surveySubjects } from './streams/stream-subjects.ts';
+import type { ConsumerKey, Delivery, Streams } from './streams/streams.ts';
 import { natsTestServer } from './testing/nats-test-server.ts';
 
 const host = systemHost({ dataFolder: '.', logger: new MemoryLogger() });
 const keyOf = (name: string) => ({ cluster: 'c', name, consumer: 'reader' });
-const keys = ['kept', 'failing', 'silent', 'full', 'guarded'].map(keyOf);
-const users = Object.entries({ writer: producerSubjects, reader: consumerSubjects }).map(([name, subjects]) => ({
+const keys = ['kept', 'failing', 'silent', 'full', 'guarded', 'ordered', 'crowded', 'dead'].map(keyOf);
+const admin = (key: ConsumerKey) => [
+  ...surveySubjects,
+  streamSubjects.stream(key, 'MSG.DELETE'),
+  streamSubjects.consumer(key, 'DELETE'),
+];
+const users = Object.entries({ writer: producerSubjects, reader: consumerSubjects, admin }).map(([name, subjects]) => ({
   name,
   password: name,
   publish: keys.flatMap(subjects),
@@ -102,6 +107,47 @@ describe.each(Object.entries(brokers))('streams on %s', (_, start) => {
     };
     expect(await consume('failing', { handle, deliveriesMax: 3, backoffMs: 200 })).toMatchObject({ event: 'bad' });
     expect(seen.sort()).toEqual(['bad 1', 'bad 2', 'bad 3', 'good 1']);
+  });
+
+  it('store appends that nobody awaits in the order of the calls, through a restart', async () => {
+    const producer = await producerOf('ordered');
+    const twenty = () => Array.from({ length: 20 }, () => producer.append('a', bytes('')));
+    const before = twenty();
+    await before[0];
+    const [restarted, during] = [broker.restart(), twenty()];
+    await restarted;
+    const sequences = await Promise.all([...before, ...during, ...twenty()]);
+    expect(sequences).toEqual(sequences.toSorted((a, b) => a - b));
+    expect(new Set(sequences).size).toBe(60);
+  }, 60_000);
+
+  it('go on while more than 1,000 events wait for their retries, and report them as a backlog', async () => {
+    const [key, producer, admin] = [keyOf('crowded'), await producerOf('crowded'), await streamsOf('admin')];
+    await Promise.all([...Array(1_010).fill('bad'), 'good', 'later'].map((event) => producer.append(event, bytes(''))));
+    const reader = await streamsOf('reader');
+    await reader.ensureConsumer(key, 600_000);
+    let delivery = await reader.next(key, signal);
+    for (; delivery?.event === 'bad'; delivery = await reader.next(key, signal))
+      await reader.acknowledge(key, delivery, 600_000);
+    expect(delivery).toMatchObject({ event: 'good', sequence: 1_011 });
+    expect(await admin.names('c')).toContain('crowded');
+    expect(await admin.names('other')).toEqual([]);
+    expect((await admin.state(key))?.consumers).toMatchObject([{ name: 'reader', pending: 1, unacknowledged: 1_011 }]);
+    await admin.deleteConsumer(key);
+    expect(await admin.state(key)).toMatchObject({ first: 1, last: 1_012, counts: { bad: 1_010 }, consumers: [] });
+  }, 60_000);
+
+  it("keep a dead letter's failure, and read past deleted events", async () => {
+    const [key, producer, reader] = [keyOf('dead'), await producerOf('dead'), await streamsOf('reader')];
+    const failure = { error: 'größer\r\nNats-Msg-Id: 1', time: '2026-01-02T03:04:05Z', sequence: 7 };
+    for (const one of [failure, undefined, failure, failure, failure]) await producer.append('a.b', bytes(''), one);
+    for (const sequence of [3, 5]) await (await streamsOf('admin')).deleteEvent(key, sequence);
+    expect(await reader.read(key, 0, 2)).toMatchObject([
+      { sequence: 2, failure: undefined },
+      { sequence: 4, failure },
+    ]);
+    expect(await reader.peek(key, 2)).toMatchObject({ sequence: 4 });
+    expect(await reader.peek(key, 4)).toBeUndefined();
   });
 
   it('count the deliveries to a consumer that dies of an event', async () => {

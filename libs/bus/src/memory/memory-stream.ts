@@ -2,9 +2,10 @@ import type { Timer, Timers } from '@orrery/runtime';
 import {
   type Acknowledgement,
   type Delivery,
+  type Failure,
   type StoredEvent,
   StreamFullError,
-  unacknowledgedMax,
+  type StreamState,
 } from '../streams/streams.ts';
 
 /** About what JetStream stores beside an event's data. */
@@ -12,13 +13,15 @@ const overheadBytes = 120;
 
 interface Unacknowledged {
   readonly attempt: number;
-  /** Absent when it is due for a redelivery. */
   timer?: Timer | undefined;
 }
 
 interface Consumer {
   ackWaitMs: number;
   delivered: number;
+  deliveries: number;
+  /** The unacknowledged sequences that are due for a redelivery. */
+  readonly due: Set<number>;
   /** By sequence, oldest first. */
   readonly unacknowledged: Map<number, Unacknowledged>;
 }
@@ -39,14 +42,14 @@ export class MemoryStream {
     private readonly timers: Timers,
   ) {}
 
-  append(event: string, data: Uint8Array, id: string): number {
+  append(event: string, data: Uint8Array, id: string, failure?: Failure): number {
     const known = this.sequences.get(id);
     if (known) return known;
     const fits = () => this.bytes + data.length + overheadBytes <= this.bytesMax;
     const slowest = fits() ? undefined : this.removeAcknowledged();
     if (!fits()) throw new StreamFullError(this.name, slowest);
     const sequence = ++this.last;
-    this.events.set(sequence, { event, data, sequence, id });
+    this.events.set(sequence, { event, data, sequence, id, failure });
     this.sequences.set(id, sequence);
     this.bytes += data.length + overheadBytes;
     this.notify();
@@ -54,12 +57,59 @@ export class MemoryStream {
   }
 
   read(after: number, count: number): StoredEvent[] {
-    const from = Math.max(after, this.last - Math.min(count, this.events.size));
-    return Array.from({ length: this.last - from }, (_, at) => this.events.get(from + at + 1) ?? []).flat();
+    const events: StoredEvent[] = [];
+    const from = Math.max(after + 1, this.first);
+    for (let sequence = this.last; sequence >= from && events.length < count; sequence--) {
+      const found = this.events.get(sequence);
+      if (found) events.push(found);
+    }
+    return events.reverse();
+  }
+
+  peek(after: number): StoredEvent | undefined {
+    let sequence = Math.max(after + 1, this.first);
+    while (sequence < this.last && !this.events.has(sequence)) sequence++;
+    return this.events.get(sequence);
+  }
+
+  state(): StreamState {
+    const { name, first, last, events } = this;
+    const counts = new Map<string, number>();
+    for (const { event } of events.values()) counts.set(event, (counts.get(event) ?? 0) + 1);
+    const consumers = [...this.consumers].map(([name, { delivered, deliveries, unacknowledged }]) => ({
+      name,
+      delivered,
+      deliveries,
+      pending: last - delivered,
+      unacknowledged: unacknowledged.size,
+      isPulling: false,
+    }));
+    return {
+      name,
+      count: events.size,
+      counts: Object.fromEntries(counts),
+      first,
+      last,
+      fill: this.bytes / this.bytesMax,
+      consumers,
+    };
+  }
+
+  deleteEvent(sequence: number): void {
+    const found = this.events.get(sequence);
+    if (!found) return;
+    this.events.delete(sequence);
+    this.sequences.delete(found.id);
+    this.bytes -= found.data.length + overheadBytes;
+  }
+
+  deleteConsumer(name: string): void {
+    for (const { timer } of this.consumers.get(name)?.unacknowledged.values() ?? []) timer?.cancel();
+    this.consumers.delete(name);
   }
 
   ensureConsumer(name: string, ackWaitMs: number): void {
-    const fresh = { delivered: this.last - this.events.size, unacknowledged: new Map() };
+    const fresh = { delivered: this.first - 1, deliveries: 0, due: new Set<number>(), unacknowledged: new Map() };
     this.consumers.set(name, { ...fresh, ...this.consumers.get(name), ackWaitMs });
   }
 
@@ -67,10 +117,11 @@ export class MemoryStream {
     const consumer = this.consumers.get(name);
     if (!consumer) return undefined;
     const { unacknowledged } = consumer;
-    const [sequence = consumer.delivered + 1, earlier] = [...unacknowledged].find(([, { timer }]) => !timer) ?? [];
+    const [sequence = consumer.delivered + 1] = consumer.due;
     const stored = this.events.get(sequence);
-    if (!stored || (!earlier && unacknowledged.size >= unacknowledgedMax)) return undefined;
-    const attempt = (earlier?.attempt ?? 0) + 1;
+    if (!stored) return undefined;
+    const attempt = (unacknowledged.get(sequence)?.attempt ?? 0) + 1;
+    consumer.deliveries++;
     consumer.delivered = Math.max(consumer.delivered, sequence);
     unacknowledged.set(sequence, { attempt });
     this.acknowledge(name, sequence, 'working');
@@ -82,25 +133,30 @@ export class MemoryStream {
     const entry = consumer?.unacknowledged.get(sequence);
     if (!consumer || !entry) return;
     entry.timer?.cancel();
+    consumer.due.delete(sequence);
     if (how === 'done') {
       consumer.unacknowledged.delete(sequence);
       this.notify();
       return;
     }
     entry.timer = this.timers.after(how === 'working' ? consumer.ackWaitMs : how, () => {
-      entry.timer = undefined;
+      consumer.due.add(sequence);
       this.notify();
     });
   }
 
   /** The broker stops: whatever is unacknowledged is redelivered when it is back. */
   suspend(): void {
-    for (const { unacknowledged } of this.consumers.values())
-      for (const entry of unacknowledged.values()) {
+    for (const { unacknowledged, due } of this.consumers.values())
+      for (const [sequence, entry] of unacknowledged) {
         entry.timer?.cancel();
-        entry.timer = undefined;
+        due.add(sequence);
       }
     this.notify();
+  }
+
+  private get first(): number {
+    return this.events.keys().next().value ?? this.last + 1;
   }
 
   private notify(): void {
@@ -112,14 +168,12 @@ export class MemoryStream {
     const [slowest] = [...this.consumers]
       .map(([name, { delivered, unacknowledged }]) => ({
         name,
-        needs: Math.min(delivered + 1, ...unacknowledged.keys()),
+        needs: unacknowledged.keys().next().value ?? delivered + 1,
       }))
       .sort((a, b) => a.needs - b.needs);
-    for (const { sequence, id, data } of this.events.values()) {
+    for (const sequence of this.events.keys()) {
       if (!slowest || sequence >= slowest.needs) break;
-      this.events.delete(sequence);
-      this.sequences.delete(id);
-      this.bytes -= data.length + overheadBytes;
+      this.deleteEvent(sequence);
     }
     return slowest?.name;
   }

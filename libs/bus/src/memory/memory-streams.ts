@@ -1,7 +1,16 @@
 import { BusClosedError, NoResponderError, NotPermittedError } from '../bus-errors.ts';
 import { mustFit } from '../messaging/requester.ts';
 import { jetStreamName, streamSubjects } from '../streams/stream-subjects.ts';
-import type { Acknowledgement, ConsumerKey, Delivery, StoredEvent, StreamKey, Streams } from '../streams/streams.ts';
+import type {
+  Acknowledgement,
+  ConsumerKey,
+  Delivery,
+  Failure,
+  StoredEvent,
+  StreamKey,
+  StreamState,
+  Streams,
+} from '../streams/streams.ts';
 import type { MemoryBroker } from './memory-broker.ts';
 import { MemoryStream } from './memory-stream.ts';
 import type { MemoryWire } from './memory-wire.ts';
@@ -22,10 +31,10 @@ export class MemoryStreams implements Streams {
       (await this.open(key, streamSubjects.stream(key, 'UPDATE'))).bytesMax = bytesMax;
   }
 
-  async append(key: StreamKey, event: string, data: Uint8Array, id: string): Promise<number> {
+  async append(key: StreamKey, event: string, data: Uint8Array, id: string, failure?: Failure): Promise<number> {
     const subject = streamSubjects.event(key, event);
     mustFit(this.wire, subject, data);
-    return (await this.open(key, subject)).append(event, data, id);
+    return (await this.open(key, subject)).append(event, data, id, failure);
   }
 
   async ensureConsumer(key: ConsumerKey, ackWaitMs: number): Promise<void> {
@@ -58,6 +67,32 @@ export class MemoryStreams implements Streams {
   async read(key: StreamKey, after: number, count: number): Promise<StoredEvent[]> {
     await this.reach(streamSubjects.stream(key, 'INFO'));
     return this.find(key)?.read(after, count) ?? [];
+  }
+
+  async peek(key: StreamKey, after: number): Promise<StoredEvent | undefined> {
+    await this.reach(streamSubjects.stream(key, 'MSG.GET'));
+    return this.find(key)?.peek(after);
+  }
+
+  async names(cluster: string): Promise<string[]> {
+    await this.reach('$JS.API.STREAM.NAMES');
+    const prefix = jetStreamName({ cluster, name: '' });
+    return [...this.broker.streams.keys()].flatMap((name) =>
+      name.startsWith(prefix) ? name.slice(prefix.length) : [],
+    );
+  }
+
+  async state(key: StreamKey): Promise<StreamState | undefined> {
+    await this.reach(streamSubjects.consumers(key));
+    return this.find(key)?.state();
+  }
+
+  async deleteEvent(key: StreamKey, sequence: number): Promise<void> {
+    (await this.open(key, streamSubjects.stream(key, 'MSG.DELETE'))).deleteEvent(sequence);
+  }
+
+  async deleteConsumer(key: ConsumerKey): Promise<void> {
+    (await this.open(key, streamSubjects.consumer(key, 'DELETE'))).deleteConsumer(key.consumer);
   }
 
   private async open(key: StreamKey, subject: string): Promise<MemoryStream> {

@@ -7,25 +7,23 @@ import {
   type Acknowledgement,
   type ConsumerKey,
   type Delivery,
+  type Failure,
   type StoredEvent,
   StreamFullError,
   type StreamKey,
+  type StreamState,
   type Streams,
-  unacknowledgedMax,
 } from '../streams/streams.ts';
-import { isJetStreamError, type JetStreamApi, type StreamConfig, type StreamInfo } from './jet-stream-api.ts';
+import { isJetStreamError, type JetStreamApi, type StoredMessage } from './jet-stream-api.ts';
+import { type ConsumerList, type EventStreamInfo, streamStateOf } from './nats-stream-state.ts';
 import type { NatsWire } from './nats-wire.ts';
 
 const nanoseconds = 1_000_000;
 /** The broker ends a pull after so long. One that it has forgotten, as in a restart, is noticed a little later. */
 const pullMs = 2_000;
 const pullTimeoutMs = 2 * pullMs;
-
-interface ConsumerList {
-  readonly consumers: readonly { readonly name: string; readonly ack_floor: { readonly stream_seq: number } }[] | null;
-  /** Those of a server that did not respond. */
-  readonly missing?: readonly string[];
-}
+/** A dead letter's `Failure`, as JSON in base64, since a header cannot hold every character. */
+const failureHeader = 'Orrery-Failure';
 
 /** JetStream streams with durable pull consumers. */
 export class NatsStreams implements Streams {
@@ -65,12 +63,13 @@ export class NatsStreams implements Streams {
     });
   }
 
-  async append(key: StreamKey, event: string, data: Uint8Array, id: string): Promise<number> {
+  async append(key: StreamKey, event: string, data: Uint8Array, id: string, failure?: Failure): Promise<number> {
     const subject = streamSubjects.event(key, event);
     mustFit(this.wire, subject, data);
+    const headers = failure && { [failureHeader]: Buffer.from(JSON.stringify(failure)).toString('base64') };
     // nats-server may remember the id of a message that it has rejected, and acknowledge the retry without storing it.
     const tryAs = (messageId: string) =>
-      this.api.publish(subject, data, { 'Nats-Msg-Id': messageId }).catch((error: unknown) => {
+      this.api.publish(subject, data, { ...headers, 'Nats-Msg-Id': messageId }).catch((error: unknown) => {
         if (isJetStreamError(error, 'storeFailed') && error.description.includes('maximum bytes')) return undefined;
         throw error;
       });
@@ -86,7 +85,8 @@ export class NatsStreams implements Streams {
       deliver_policy: 'all',
       ack_policy: 'explicit',
       ack_wait: ackWaitMs * nanoseconds,
-      max_ack_pending: unacknowledgedMax,
+      // Events that wait for a retry would fill any limit, and stop the later ones. The stream's size bounds them.
+      max_ack_pending: -1,
     };
     await this.api.call(streamSubjects.consumer(key, 'DURABLE.CREATE'), { stream_name: jetStreamName(key), config });
   }
@@ -97,8 +97,9 @@ export class NatsStreams implements Streams {
     const message = signal.aborted ? undefined : await this.pull(subject, signal);
     if (message?.isNoResponders) throw new NoResponderError(subject);
     if (message?.reply === undefined) return undefined;
-    // $JS.ACK.<stream>.<consumer>.<deliveries>.<stream sequence>.…
-    const [attempt = 1, sequence = 0] = message.reply.split('.').slice(4).map(Number);
+    // $JS.ACK.<stream>.<consumer>.<deliveries>.<stream sequence>.… has nine tokens. The longer form has two more in front.
+    const tokens = message.reply.split('.');
+    const [attempt = 1, sequence = 0] = tokens.slice(tokens.length === 9 ? 4 : 6).map(Number);
     return { event: eventOf(key, message.subject), data: message.data, sequence, attempt, receipt: message.reply };
   }
 
@@ -109,14 +110,51 @@ export class NatsStreams implements Streams {
   }
 
   async read(key: StreamKey, after: number, count: number): Promise<StoredEvent[]> {
-    const { first_seq: first = 1, last_seq: last = 0 } = (await this.info(key))?.state ?? {};
+    const { last_seq: last = 0, num_deleted: deleted = 0 } = (await this.info(key))?.state ?? {};
     const events: StoredEvent[] = [];
-    for (let sequence = Math.max(first, after + 1, last - count + 1); sequence <= last; sequence++) {
-      const found = await this.api.messageAt(jetStreamName(key), sequence);
-      if (found)
-        events.push({ event: eventOf(key, found.subject), data: Buffer.from(found.data ?? '', 'base64'), sequence });
+    for (let position = Math.max(after, last - count - deleted); position < last; ) {
+      const found = await this.peek(key, position);
+      if (!found || found.sequence > last) break;
+      events.push(found);
+      position = found.sequence;
     }
-    return events;
+    return events.slice(Math.max(0, events.length - count));
+  }
+
+  async peek(key: StreamKey, after: number): Promise<StoredEvent | undefined> {
+    const request = { seq: after + 1, next_by_subj: streamSubjects.event(key, '>') };
+    try {
+      const { message } = await this.api.call<{ message: StoredMessage & { hdrs?: string } }>(
+        streamSubjects.stream(key, 'MSG.GET'),
+        request,
+      );
+      const { subject, seq: sequence, data = '', hdrs = '' } = message;
+      return { event: eventOf(key, subject), data: Buffer.from(data, 'base64'), sequence, ...fromHeaders(hdrs) };
+    } catch (error) {
+      if (isJetStreamError(error, 'messageNotFound') || isJetStreamError(error, 'streamNotFound')) return undefined;
+      throw error;
+    }
+  }
+
+  async names(cluster: string): Promise<string[]> {
+    const prefix = jetStreamName({ cluster, name: '' });
+    const names = await this.api.streamNames(streamSubjects.event({ cluster, name: '*' }, '>'));
+    return names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
+  }
+
+  async state(key: StreamKey): Promise<StreamState | undefined> {
+    const info = await this.info(key, { subjects_filter: '>' });
+    if (!info) return undefined;
+    const consumers = await this.api.call<ConsumerList>(streamSubjects.consumers(key));
+    return streamStateOf(key.name, streamSubjects.event(key, ''), info, consumers);
+  }
+
+  async deleteEvent(key: StreamKey, sequence: number): Promise<void> {
+    await this.api.call(streamSubjects.stream(key, 'MSG.DELETE'), { seq: sequence, no_erase: true });
+  }
+
+  async deleteConsumer(key: ConsumerKey): Promise<void> {
+    await this.api.call(streamSubjects.consumer(key, 'DELETE'));
   }
 
   private pull(subject: string, signal: AbortSignal): Promise<WireMessage | undefined> {
@@ -148,13 +186,24 @@ export class NatsStreams implements Streams {
     return slowest?.name;
   }
 
-  private info(key: StreamKey): Promise<(StreamInfo & { config: StreamConfig }) | undefined> {
+  private info(key: StreamKey, request?: object): Promise<EventStreamInfo | undefined> {
     return this.api
-      .call<StreamInfo & { config: StreamConfig }>(streamSubjects.stream(key, 'INFO'))
+      .call<EventStreamInfo>(streamSubjects.stream(key, 'INFO'), request)
       .catch((error: unknown) => (isJetStreamError(error, 'streamNotFound') ? undefined : Promise.reject(error)));
   }
 }
 
 function eventOf(key: StreamKey, subject: string): string {
   return subject.slice(streamSubjects.event(key, '').length);
+}
+
+function fromHeaders(base64: string): Pick<StoredEvent, 'id' | 'failure'> {
+  const lines = Buffer.from(base64, 'base64').toString().split('\r\n');
+  const header = (name: string) =>
+    lines
+      .find((line) => line.startsWith(`${name}:`))
+      ?.slice(name.length + 1)
+      .trim();
+  const failure = header(failureHeader);
+  return { id: header('Nats-Msg-Id'), failure: failure && JSON.parse(Buffer.from(failure, 'base64').toString()) };
 }

@@ -1,7 +1,9 @@
-import { Backoff, errorMessage, sleepOrStop } from '@orrery/runtime';
+import { Backoff, errorMessage, formatTime, sleepOrStop } from '@orrery/runtime';
 import { BusClosedError } from '../bus-errors.ts';
+import { failureText } from './dead-letters.ts';
+import { type HandlerActivity, RunningHandlers } from './running-handlers.ts';
 import { brokerBackoff, type StreamHost } from './stream-producer.ts';
-import type { Acknowledgement, ConsumerKey, Delivery, Streams } from './streams.ts';
+import type { Acknowledgement, ConsumerKey, Delivery, Failure, StoredEvent, Streams } from './streams.ts';
 
 /** How a service is given the events that it consumes. */
 export interface DeliveryOptions {
@@ -20,7 +22,7 @@ export interface ConsumerWork extends DeliveryOptions {
   readonly bytesMax: number;
   handle(delivery: Delivery): Promise<unknown>;
   /** Stores an event that has had all its deliveries. */
-  giveUp(delivery: Delivery): Promise<unknown>;
+  giveUp(delivery: Delivery, failure: Failure): Promise<unknown>;
 }
 
 /** Handles each event of a stream at least once, across restarts of the consumer and of the broker. */
@@ -30,6 +32,8 @@ export class StreamConsumer {
   private readonly stopping = new AbortController();
   private readonly ackWaitMs: number;
   private readonly workers: Promise<void>[];
+  private readonly handlers: RunningHandlers;
+  private failuresInARow = 0;
   private ensuring: Promise<void> | undefined;
 
   constructor(
@@ -38,7 +42,18 @@ export class StreamConsumer {
     private readonly work: ConsumerWork,
   ) {
     this.ackWaitMs = work.ackWaitMs ?? 10_000;
+    this.handlers = new RunningHandlers(host.clock, work.concurrency ?? 1, this.ackWaitMs);
     this.workers = Array.from({ length: work.concurrency ?? 1 }, () => this.run());
+  }
+
+  get activity(): HandlerActivity {
+    const { handlers, failuresInARow } = this;
+    return { oldest: handlers.list()[0], isSaturated: handlers.isSaturated, failuresInARow };
+  }
+
+  /** Handles an event once more, beside the stream's and within the same concurrency. Rejects as the handler does. */
+  replay(event: StoredEvent): Promise<void> {
+    return this.handlers.run(event, () => this.work.handle({ ...event, attempt: 1, receipt: '' }));
   }
 
   /** Gives the running handlers one ack wait to finish. */
@@ -74,29 +89,40 @@ export class StreamConsumer {
   }
 
   private withHeartbeat(delivery: Delivery): Promise<Acknowledgement> {
+    let hasWarned = false;
     const heartbeat = this.host.timers.every(Math.ceil(this.ackWaitMs / 3), () => {
       if (this.stopping.signal.aborted) heartbeat.cancel();
+      if (!hasWarned) hasWarned = this.warnIfOverdue(delivery);
       // A lost one only causes a redelivery.
       this.streams.acknowledge(this.work.key, delivery, 'working').catch(() => undefined);
     });
     return this.outcomeOf(delivery).finally(() => heartbeat.cancel());
   }
 
+  private warnIfOverdue({ event, sequence }: Delivery): boolean {
+    const isOverdue = this.handlers.list().some((one) => one.sequence === sequence && one.isOverdue);
+    if (isOverdue) this.host.logger.warn('event handler may be hung', { stream: this.work.key.name, event, sequence });
+    return isOverdue;
+  }
+
   private async outcomeOf(delivery: Delivery): Promise<Acknowledgement> {
     const { deliveriesMax = 10, backoffMs = 1_000, key, handle, giveUp } = this.work;
     const { event, sequence, attempt } = delivery;
     const fields = { stream: key.name, event, sequence, attempt };
-    // Beyond the limit, its last delivery has crashed the consumer.
+    let reason = 'its last delivery was never acknowledged, as after a crash of the service';
     if (attempt <= deliveriesMax) {
       try {
-        await handle(delivery);
+        await this.handlers.run(delivery, () => handle(delivery));
+        this.failuresInARow = 0;
         return 'done';
       } catch (error) {
         this.host.logger.warn('event handler failed', { ...fields, error });
+        reason = failureText(error);
+        if (attempt === 1) this.failuresInARow++;
         if (attempt < deliveriesMax) return Math.min(backoffMs * 2 ** (attempt - 1), Math.max(backoffMs, 60_000));
       }
     }
-    await giveUp(delivery);
+    await giveUp(delivery, { error: reason, time: formatTime(this.host.clock.now()), sequence });
     this.host.logger.error('event moved to the dead-letter stream', fields);
     return 'done';
   }

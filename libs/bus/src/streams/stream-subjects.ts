@@ -32,5 +32,10 @@ export function producerSubjects(key: StreamKey): string[] {
 /** A consumer may start before the first producer, so it may create the stream. */
 export function consumerSubjects(key: ConsumerKey): string[] {
   const calls = ['DURABLE.CREATE', 'MSG.NEXT'].map((verb) => streamSubjects.consumer(key, verb));
-  return [...readerSubjects(key), streamSubjects.stream(key, 'CREATE'), ...calls, streamSubjects.acknowledgements(key)];
+  // With `js_ack_fc_v2`, the domain and the account's hash come first.
+  const acks = [streamSubjects.acknowledgements(key), `$JS.ACK.*.*.${jetStreamName(key)}.${key.consumer}.>`];
+  return [...readerSubjects(key), streamSubjects.stream(key, 'CREATE'), ...calls, ...acks];
 }
+
+/** For `names` and `state`. A permission cannot name a prefix, and the streams of removed services are in no plan. */
+export const surveySubjects = ['$JS.API.STREAM.NAMES', '$JS.API.STREAM.INFO.*', '$JS.API.CONSUMER.LIST.*'] as const;
