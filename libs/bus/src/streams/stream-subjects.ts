@@ -20,7 +20,7 @@ export const streamSubjects = {
   acknowledgements: (key: ConsumerKey) => `$JS.ACK.${jetStreamName(key)}.${key.consumer}.>`,
 };
 
-export function readerSubjects(key: StreamKey): string[] {
+function readerSubjects(key: StreamKey): string[] {
   return ['INFO', 'MSG.GET'].map((verb) => streamSubjects.stream(key, verb));
 }
 

@@ -3,12 +3,14 @@ import {
   type BusRole,
   type BusService,
   type DeclaredStream,
+  deadLetterSuffix,
   endsStreamsOf,
   mergedRights,
-  readerSubjects,
   repliesTo,
   rightsOf,
   type Subjects,
+  streamSubjects,
+  surveySubjects,
 } from '@orrery/bus';
 import type { ServicePlan } from '../cluster-plan/service-plan.ts';
 import { withSimulatedMetricsRights } from '../cluster-plan/simulated-metrics-rights.ts';
@@ -25,6 +27,8 @@ const launcher = {
       subjects.backup(),
       subjects.history(),
       subjects.dashboard(),
+      ...surveySubjects,
+      '$JS.API.STREAM.MSG.GET.*',
       endsStreamsOf(),
       repliesTo('apiserver'),
     ],
@@ -37,7 +41,9 @@ export function busServices(plans: readonly ServicePlan[]): BusService[] {
   const brought = new Set(plans.flatMap(({ definition }) => definition ?? []));
   const own = Object.values(services).map((service) => withSimulatedMetricsRights(service, plans));
   const rights = (subjects: Subjects) => {
-    const publish = declaredStreams(plans).flatMap(({ name }) => readerSubjects({ cluster: subjects.cluster, name }));
+    const publish = declaredStreams(plans)
+      .filter(({ name }) => name.endsWith(deadLetterSuffix))
+      .map(({ name }) => streamSubjects.stream({ cluster: subjects.cluster, name }, 'MSG.DELETE'));
     return mergedRights(launcher.rights(subjects), { publish, subscribe: [] });
   };
   return [...own, ...brought, { ...launcher, rights }];

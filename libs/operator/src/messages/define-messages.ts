@@ -1,3 +1,4 @@
+import { deadLetterSuffix } from '@orrery/bus';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 
 /** A protobuf message, as ts-proto generates it. */
@@ -31,7 +32,6 @@ export interface Messages<
 }
 
 export const streamBytesDefault = 64 * 1024 ** 2;
-const deadLetterSuffix = '-dead';
 
 /** Declares events and requests, for the options `emits`, `consumes`, `calls` and `answers` of `operatorService`. */
 export function defineMessages<
@@ -64,11 +64,6 @@ function checkEntry(name: string, key: string, types: readonly (MessageType | un
     throw new DeclarationError(
       `${name}.${key} needs ${types.length > 1 ? '[request, response], each ' : ''}a message from ts-proto, with encode and decode`,
     );
-}
-
-/** The stream of the events that a service has given up. */
-export function deadLetterStream(service: string): string {
-  return service + deadLetterSuffix;
 }
 
 /** By their patterns. */

@@ -1,13 +1,18 @@
 import {
+  deadLetterStream,
+  failureText,
+  handlersPage,
+  type Message,
   type PlainHandler,
   recentEventsPage,
+  replaySubject,
   StreamConsumer,
   StreamProducer,
   type Subscription,
   shownEvent,
 } from '@orrery/bus';
 import type { HealthCheck, MetricsPages, ServiceContext } from '@orrery/service';
-import { deadLetterStream, eventsOf, type Messages, streamBytesDefault } from './define-messages.ts';
+import { eventsOf, type Messages, streamBytesDefault } from './define-messages.ts';
 import { declaredStreamsOf, type MessageRoles, streamAccess } from './message-roles.ts';
 
 /** What an `@EventPattern` method gets with `@Ctx()`. */
@@ -28,7 +33,8 @@ const recentEventsMax = 20;
 /** Consumes the streams that a service has declared, and reports how that goes. */
 export class EventConsumers implements HealthCheck, MetricsPages {
   readonly checkName = 'events';
-  private consumers: StreamConsumer[] = [];
+  /** By stream. */
+  private readonly consumers = new Map<string, StreamConsumer>();
 
   constructor(
     private readonly service: string,
@@ -37,16 +43,36 @@ export class EventConsumers implements HealthCheck, MetricsPages {
   ) {}
 
   /** An event is acknowledged when the handler of its pattern resolves, or if there is none. */
-  start(handlers: Handlers): Subscription {
-    this.consumers = (this.roles.consumes ?? []).map((messages) => this.consume(messages, handlers));
-    return { stop: async () => void (await Promise.all(this.consumers.map((one) => one.stop()))) };
+  async start(handlers: Handlers): Promise<Subscription> {
+    const {
+      service,
+      consumers,
+      context: { bus, subjects },
+      roles: { consumes = [] },
+    } = this;
+    const respond = async ({ data }: Message) => {
+      const replayed = this.replay(Number(Buffer.from(data).toString()), handlers);
+      return Buffer.from(await replayed.then(() => '', failureText));
+    };
+    const served =
+      consumes.length > 0 ? [await bus.serve(replaySubject(subjects, service), respond, { queue: service })] : [];
+    for (const [name, declarations] of Map.groupBy(consumes, ({ name }) => name))
+      consumers.set(name, this.consume(name, declarations, handlers));
+    return { stop: async () => void (await Promise.all([...served, ...consumers.values()].map((one) => one.stop()))) };
   }
 
   health(): string | undefined {
-    return this.consumers.find(({ problem }) => problem)?.problem;
+    return [...this.consumers.values()].find(({ problem }) => problem)?.problem;
   }
 
   async readMetricsPage(path: string): Promise<string | undefined> {
+    if (path === handlersPage) {
+      const activities = (this.roles.consumes ?? []).map(({ name }) => [
+        name,
+        this.consumers.get(name)?.activity ?? {},
+      ]);
+      return JSON.stringify(Object.fromEntries(activities));
+    }
     if (path !== recentEventsPage) return undefined;
     const [streams] = streamAccess(this.context);
     const reads = declaredStreamsOf(this.service, this.roles).map(async (stream) => {
@@ -60,9 +86,22 @@ export class EventConsumers implements HealthCheck, MetricsPages {
     return JSON.stringify((await Promise.all(reads)).flat());
   }
 
-  private consume(messages: Messages, handlers: Handlers): StreamConsumer {
-    const { name, bytesMax } = messages;
-    const [access, types, { cluster }] = [streamAccess(this.context), eventsOf([messages]), this.context.subjects];
+  /** Rejects unless a handler has taken the dead letter, since the caller then deletes it. */
+  private async replay(sequence: number, handlers: Handlers): Promise<void> {
+    const [streams] = streamAccess(this.context);
+    const key = { cluster: this.context.subjects.cluster, name: deadLetterStream(this.service) };
+    const letter = await streams.peek(key, sequence - 1);
+    if (letter?.sequence !== sequence) throw new Error('it has been replayed already');
+    const [stream = '', ...event] = letter.event.split('.');
+    const consumer = this.consumers.get(stream);
+    if (!consumer || !handlers.has(letter.event)) throw new Error(`${this.service} has no handler for it`);
+    // Without its original sequence, it gets one that no other event has, so that it is not taken for a repeat.
+    await consumer.replay({ ...letter, event: event.join('.'), sequence: letter.failure?.sequence ?? -sequence });
+  }
+
+  private consume(name: string, declarations: readonly Messages[], handlers: Handlers): StreamConsumer {
+    const bytesMax = Math.max(...declarations.map((one) => one.bytesMax));
+    const [access, types, { cluster }] = [streamAccess(this.context), eventsOf(declarations), this.context.subjects];
     const deadLetters = new StreamProducer(
       ...access,
       { cluster, name: deadLetterStream(this.service) },
@@ -79,7 +118,7 @@ export class EventConsumers implements HealthCheck, MetricsPages {
         if (!type) return;
         await handlers.get(pattern)?.call(type.decode(data), { pattern, sequence, attempt } satisfies EventContext);
       },
-      giveUp: ({ event, data }) => deadLetters.append(`${name}.${event}`, data),
+      giveUp: ({ event, data }, failure) => deadLetters.append(`${name}.${event}`, data, failure),
     });
   }
 }

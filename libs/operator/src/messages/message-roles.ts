@@ -3,6 +3,7 @@ import {
   consumerSubjects,
   type DeclaredStream,
   type DeliveryOptions,
+  deadLetterStream,
   endsStreamsOf,
   producerSubjects,
   repliesTo,
@@ -12,7 +13,7 @@ import {
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import { invariant } from '@orrery/runtime';
 import type { OwnNest, ServiceContext } from '@orrery/service';
-import { deadLetterStream, eventsOf, type Messages, type MessageType } from './define-messages.ts';
+import { eventsOf, type Messages, type MessageType } from './define-messages.ts';
 
 /** What a service does with the results of `defineMessages`. */
 export interface MessageRoles {

@@ -28,7 +28,7 @@ export class MessageServer {
         response.encode(await handler.call(request.decode(data), { subject, subjects })).finish();
       served.push(await bus.serve(requestSubject(subjects.cluster, pattern), respond, { queue: this.service }));
     }
-    served.push(this.consumers.start(handlers));
+    served.push(await this.consumers.start(handlers));
     return { stop: async () => void (await Promise.all(served.map((one) => one.stop()))) };
   }
 
