@@ -15,18 +15,27 @@ const NOTHING = new Uint8Array(0);
 
 /** Error codes of JetStream's API that mean something to us. */
 export const JET_STREAM_ERROR = {
+  accountLimitsExceeded: 10_002,
   noPeers: 10_005,
   noLeader: 10_008,
   consumerStreamInvalid: 10_012,
   insufficientResources: 10_023,
+  tooManyStreams: 10_027,
   messageNotFound: 10_037,
+  disabledForAccount: 10_039,
   insufficientStorage: 10_047,
+  messageTooLarge: 10_054,
+  streamNameInUse: 10_058,
   streamNotFound: 10_059,
   streamDiffers: 10_060,
   subjectsOverlap: 10_065,
   wrongLastSequence: 10_071,
+  notClustered: 10_074,
+  disabled: 10_076,
   storeFailed: 10_077,
   streamOffline: 10_118,
+  noTierForReplicas: 10_120,
+  streamTooLarge: 10_122,
 } as const;
 
 const TRANSIENT_CODES: readonly number[] = [

@@ -40,7 +40,11 @@ class LaxJetStream {
   }
 
   get inPlace(): string[] {
-    return [...this.streams].filter(([, { subjects }]) => subjects.includes(SUBJECT)).map(([name]) => name);
+    return this.#taking(SUBJECT);
+  }
+
+  #taking(subject: string): string[] {
+    return [...this.streams].filter(([, { subjects }]) => subjects.includes(subject)).map(([name]) => name);
   }
 
   async start(): Promise<void> {
@@ -77,7 +81,7 @@ class LaxJetStream {
     await this.#aMoment();
     const { subject, subjects = [], seq = 1 } = asked;
     if (call === 'NAMES')
-      return { streams: this.#inAnyOrder(subject === undefined ? [...this.streams.keys()] : this.inPlace) };
+      return { streams: this.#inAnyOrder(subject === undefined ? [...this.streams.keys()] : this.#taking(subject)) };
     if (call !== 'CREATE' && !this.streams.has(name)) return refusal('streamNotFound');
     const overlaps = this.inPlace.some((other) => other !== name) && subjects.includes(SUBJECT);
     if (overlaps) return refusal('subjectsOverlap');

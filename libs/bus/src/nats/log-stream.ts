@@ -1,20 +1,12 @@
 import type { Ids, Timers } from '@orrery/runtime';
 import type { LogOptions, LogPosition } from '../bus.ts';
 import { isJetStreamError, type JetStreamApi, type StreamConfig } from './jet-stream-api.ts';
+import { BYTES_MIN, lacksRoom, type Room, withRoom } from './stream-room.ts';
 
 /** Streams of one log differ in so many characters, which no two of them share. */
 const SUFFIX_LENGTH = 12;
 /** How often a stream is looked for again that another writer is making: for about five seconds. */
 const MAKING_MAX = 16;
-
-/** The broker sets aside what a stream may hold; where its disk has no room for that, the log gets half of it, and so on down to this. */
-const BYTES_MIN = 8 * 1024 * 1024;
-
-/** What a stream takes of the broker. */
-interface Room {
-  readonly bytesMax: number;
-  readonly replicas: number;
-}
 
 /** Another writer has begun the log anew at the same time, and was faster. */
 export class LogTakenError extends Error {
@@ -80,7 +72,12 @@ export class LogStream {
   async replace(old: string | undefined, position: LogPosition): Promise<string> {
     const name = this.newName();
     const small = Math.min(BYTES_MIN, this.options.bytesMax);
-    await this.withRoom((room) => this.jetStream.createStream(this.configOf(name, room, [name])), small);
+    const create = () => this.withRoom((room) => this.jetStream.createStream(this.configOf(name, room, [name])), small);
+    await create().catch(async (error: unknown) => {
+      if (old === undefined || !(lacksRoom(error) || isJetStreamError(error, 'tooManyStreams'))) throw error;
+      await this.jetStream.deleteStream(old);
+      await create();
+    });
     try {
       await this.jetStream.purge(name, position);
       if (old !== undefined) await this.jetStream.deleteStream(old);
@@ -119,7 +116,9 @@ export class LogStream {
   /** Streams that a writer has made aside before it died; one that is still at it loses to us. */
   private async removeLeftovers(placed: string): Promise<void> {
     for (const name of await this.jetStream.streamNames()) {
-      if (name !== placed && this.isOurs(name)) await this.jetStream.deleteStream(name);
+      if (name === placed || !this.isOurs(name)) continue;
+      // Somebody else's stream may have such a name too, but not as its subject.
+      if ((await this.jetStream.streamNames(name)).includes(name)) await this.jetStream.deleteStream(name);
     }
   }
 
@@ -127,21 +126,9 @@ export class LogStream {
     return `${this.log}-${this.ids.suffix(SUFFIX_LENGTH)}`;
   }
 
-  /** Calls `change` with as many bytes as the broker has room for, and with a copy less while one of its servers is away. `make` asks for all again. */
-  private async withRoom(change: (room: Room) => Promise<void>, bytesWanted = this.options.bytesMax): Promise<void> {
-    let room: Room = { bytesMax: bytesWanted, replicas: this.replicas };
-    for (;;) {
-      try {
-        return await change(room);
-      } catch (error) {
-        // Several servers give one answer for a missing server and for missing room.
-        const isUnplaced = isJetStreamError(error, 'noPeers') || isJetStreamError(error, 'insufficientResources');
-        if (isUnplaced && room.replicas > 2) room = { ...room, replicas: room.replicas - 1 };
-        else if ((isUnplaced || isJetStreamError(error, 'insufficientStorage')) && room.bytesMax > BYTES_MIN) {
-          room = { bytesMax: Math.max(BYTES_MIN, Math.floor(room.bytesMax / 2)), replicas: this.replicas };
-        } else throw error;
-      }
-    }
+  /** `make` asks for all bytes and replicas again. */
+  private withRoom(change: (room: Room) => Promise<void>, bytesMax = this.options.bytesMax): Promise<void> {
+    return withRoom({ bytesMax, replicas: this.replicas }, change);
   }
 
   private configOf(name: string, { bytesMax, replicas }: Room, subjects = this.options.subjects): StreamConfig {

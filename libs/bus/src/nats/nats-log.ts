@@ -19,6 +19,9 @@ const STORE_FAILURES_MAX = 3;
 /** Copies of a log on a broker of several servers: one of them may be lost. */
 const REPLICAS = 3;
 
+/** A server closes the connection at a longer line than `max_control_line`, by default 4,096 bytes with the reply subject. Names of RBAC objects have no limit. */
+const SUBJECT_BYTES_MAX = 3_900;
+
 const NO_STREAM: StreamState = { messages: 0, first_seq: 0, last_seq: 0 };
 
 /** What became of an append. */
@@ -138,6 +141,8 @@ export class NatsLog implements Log {
     invariant(position > previous, `position ${position} does not come after ${previous}`);
     const sizeMax = wire.payloadBytesMax;
     if (data.length > sizeMax) throw new PayloadTooLargeError(subject, data.length, sizeMax);
+    const subjectBytes = Buffer.byteLength(subject);
+    if (subjectBytes > SUBJECT_BYTES_MAX) throw new PayloadTooLargeError(name, subjectBytes, SUBJECT_BYTES_MAX);
   }
 
   /** The first append on a connection goes alone: it makes the stream, and learns how the broker counts. */
@@ -254,6 +259,8 @@ export class NatsLog implements Log {
       return { kind: 'written' };
     } catch (error) {
       if (error instanceof NoResponderError || isJetStreamError(error, 'streamDiffers')) return { kind: 'nobody' };
+      // The operator has set `max_msg_size` on the stream; the next append restores our configuration.
+      if (isJetStreamError(error, 'messageTooLarge')) this.first = undefined;
       if (isMissingFile(error)) await this.giveUpUnstored(streamName, entry.position);
       if (!isJetStreamError(error, 'wrongLastSequence')) throw error;
       const [, sequence] = /(\d+)\s*$/.exec(error.description) ?? [];

@@ -64,6 +64,8 @@ export class NatsWire implements Wire {
   }
 
   get payloadBytesMax(): number {
+    // An account's own limit comes after the handshake.
+    this.messageBytesMax = this.connection.info?.max_payload ?? this.messageBytesMax;
     return this.messageBytesMax - HEADER_BYTES_MAX;
   }
 
@@ -173,7 +175,6 @@ export class NatsWire implements Wire {
         case 'reconnect':
           this.isConnected = true;
           this.reconnects += 1;
-          this.messageBytesMax = this.connection.info?.max_payload ?? this.messageBytesMax;
           this.logger.info('broker found again', { server: status.server });
           for (const listener of this.reconnectListeners) listener();
           break;

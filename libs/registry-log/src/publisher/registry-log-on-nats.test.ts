@@ -1,10 +1,12 @@
 /** @needs nats-server */
+
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { type Log, NatsBus, NatsServer, Subjects } from '@orrery/bus';
+import { type Log, NatsBus, NatsServer, PAYLOAD_BYTES_MAX, Subjects } from '@orrery/bus';
 import { type Host, MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import { checkWholeRegistryLog, readRegistryLog } from '../testing/check-registry-log.ts';
 import { ModelFollower } from '../testing/model-follower.ts';
 import { RecordedSource } from '../testing/recorded-source.ts';
+import { RegistryCatchUp } from './registry-catch-up.ts';
 import { RegistryLogPublisher } from './registry-log-publisher.ts';
 
 const user = { name: 'tester', password: 'secret', publish: ['>'], subscribe: ['>'] };
@@ -170,6 +172,24 @@ describe('the registry log on a real broker', () => {
     expect(await world.whole()).toHaveLength(2_001);
     await world.untilUpToDate(followers);
     expect(followers.map(({ lists }) => lists)).toEqual([1, 1, 1]);
+  });
+
+  it.each([
+    ['data', { [pod('large')]: object('x'.repeat(PAYLOAD_BYTES_MAX / 2)) }],
+    ['subject', { [pod('x'.repeat(5_000))]: object('long') }],
+  ])('goes on after an entry whose %s the broker cannot take', async (_, change) => {
+    const { cluster: source, subjects, logger } = world;
+    const publisher = await world.publisher();
+    new RegistryCatchUp({ bus: await world.connect(), subjects, source, logger, leads: () => true }).wake();
+    const followers = await world.followers();
+    world.write(2);
+    source.write(change);
+    const leftOut = source.revision;
+    while (publisher.published < leftOut && !publisher.failing) await host.timers.sleep(20);
+    expect(publisher.failing).toBeUndefined();
+    world.write(2);
+    expect(await world.whole()).toEqual([leftOut + 1, leftOut + 2]);
+    await world.untilUpToDate(followers);
   });
 
   it('is filled up again after the broker came back without its newest entries, and nobody lists again', async () => {

@@ -3,6 +3,7 @@ import {
   type Log,
   type LogEntry,
   type LogPosition,
+  PayloadTooLargeError,
   type Subjects,
   WrongPredecessorError,
 } from '@orrery/bus';
@@ -145,7 +146,13 @@ export class RegistryLogPublisher {
   }
 
   #isUpToDate(): boolean {
-    return this.#isSilent() || (this.#position !== undefined && this.#position === this.parts.source.revision);
+    if (this.#position === undefined) return false;
+    return this.#isSilent() || this.#position === this.parts.source.revision || this.#endsWithGap();
+  }
+
+  /** The newest revision stays out of the log, which goes on with the next one. */
+  #endsWithGap(): boolean {
+    return this.#beginsAt === this.parts.source.revision + 1;
   }
 
   /**
@@ -177,8 +184,22 @@ export class RegistryLogPublisher {
     const written = batch[(refused < 0 ? batch.length : refused) - 1]?.position;
     if (written !== undefined) this.#noteWritten(written);
     const refusal = settled[refused];
-    if (refusal?.status === 'rejected') throw refusal.reason;
+    if (refusal?.status === 'rejected') {
+      if (!(refusal.reason instanceof PayloadTooLargeError)) throw refusal.reason;
+      this.#passOver(first + refused, refusal.reason);
+    }
     this.#remember(written ?? position, looks);
+  }
+
+  /** The broker will never take this entry. Consumers fill the gap from `RegistryCatchUp`, whose replies may have any size. */
+  #passOver(revision: LogPosition, { size, sizeMax }: PayloadTooLargeError): void {
+    this.parts.logger.warn('an entry is too large for the broker, the registry log goes on after it', {
+      revision,
+      size,
+      sizeMax,
+    });
+    this.#beginsAt = revision + 1;
+    this.#published = Math.max(this.#published, revision);
   }
 
   #noteWritten(position: LogPosition): void {
@@ -199,7 +220,7 @@ export class RegistryLogPublisher {
       logger.warn('the registry log tells another history than the store', { last });
       await this.#beginBehind(Math.max(last, await source.newestRevision()));
     }
-    this.#published = this.#isSilent(last) ? source.revision : Math.min(last, source.revision);
+    this.#published = this.#isSilent(last) || this.#endsWithGap() ? source.revision : Math.min(last, source.revision);
     return last;
   }
 
@@ -211,7 +232,7 @@ export class RegistryLogPublisher {
     const { source, logger } = this.parts;
     const next = Math.max(last + 1, this.#beginsAt ?? 0, last <= FIRST_REVISION ? this.#endOfSilence : 0);
     if (source.changesAt(next) !== undefined) return next;
-    if (last === source.revision) return undefined;
+    if (last === source.revision || this.#endsWithGap()) return undefined;
     logger.warn('the registry log begins anew', { last, compactRevision: source.compactRevision });
     if (source.compactRevision >= source.revision) yield* awaited(source.skipRevisions(source.revision));
     return Math.max(next, source.compactRevision + 1);
