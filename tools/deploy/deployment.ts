@@ -7,7 +7,7 @@ import { deployedServices } from './user-services.ts';
 const usage =
   'usage: npm run deployment -- FOLDER [--topology dev|ha] [--containers simulated|runc] [--nodes N]\n' +
   '         [--namespace NAME] [--server URL] [--registry HOST[/PATH]] [--node-folder PATH]\n' +
-  '         [--service FILE]… [--reset service]';
+  '         [--nats-url URL] [--service FILE]… [--reset service]';
 const serviceOptions = { service: { type: 'string', multiple: true }, reset: { type: 'string' } } as const;
 
 try {

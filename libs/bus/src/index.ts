@@ -7,8 +7,12 @@ export { MemoryBroker, type MemoryBrokerOptions } from './memory/memory-broker.t
 export { MemoryBus } from './memory/memory-bus.ts';
 export * from './messaging/wire.ts';
 export { WireBus, type WireBusParts } from './messaging/wire-bus.ts';
+export type { NatsAuth } from './nats/nats-auth.ts';
 export { NatsBus, type NatsBusOptions } from './nats/nats-bus.ts';
+export { NatsSetupError } from './nats/nats-setup-error.ts';
 export type { NatsTls } from './nats/nats-tls.driver.ts';
+export type { AccountOwner } from './nats-account/account-claim.ts';
+export { NatsAccount } from './nats-account/nats-account.ts';
 export type { BrokerCertificates } from './nats-server/broker-certificates.ts';
 export * from './nats-server/bus-service.ts';
 export type { JetStreamReport, StreamReplica } from './nats-server/jet-stream-report.ts';

@@ -5,6 +5,7 @@ export { apiServerAddresses } from './cluster-plan/ha-topology.ts';
 export { machineIp, machineIpv6, nodeCidr, nodeCidrIpv6, nodeNames } from './cluster-plan/node-hosts.ts';
 export { UsageError } from './cluster-plan/usage-error.ts';
 export { beginsWith, topicOf, topics } from './events/topics.ts';
+export { absoluteNatsUrl, type NatsUrl, natsAccessOf, parseNatsUrl, withNatsFiles } from './external-nats/nats-url.ts';
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
 export { directoryIdentity } from './process-records/directory-identity.driver.ts';

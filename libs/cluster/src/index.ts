@@ -32,6 +32,7 @@ export { busServices, rightsInMemory } from './launcher/bus-services.ts';
 export type { BusTap, TappedMessage } from './launcher/bus-tap.ts';
 export { ClusterLauncher, type LauncherParts } from './launcher/cluster-launcher.ts';
 export { CrashScope } from './launcher/crash-scope.ts';
+export { ExternalBroker } from './launcher/external-broker.ts';
 export type { Predecessor } from './launcher/predecessor.ts';
 export { Readiness } from './launcher/readiness.ts';
 export { hostInTime, InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';

@@ -1,4 +1,4 @@
-import type { NatsBusOptions } from '@orrery/bus';
+import type { AccountOwner, NatsBusOptions } from '@orrery/bus';
 
 /** The configuration of a service that runs as a process of its own. */
 export interface ServiceFile<Settings> {
@@ -7,10 +7,13 @@ export interface ServiceFile<Settings> {
   /** A name that no other replica has. */
   readonly instance: string;
   /**
-   * `servers`, `user`, `password`, and `tls` with `caFile`, `certFile` and `keyFile`. Left out: a bus inside the process, for a service that works on
+   * `servers`, `user`, `password`, and `tls` with `caFile`, `certFile` and `keyFile`. `auth` replaces the password with `credsFile`, `nkeyFile`, `tokenFile`, or
+   * `user` and `passwordFile`. Left out: a bus inside the process, for a service that works on
    * another cluster's API and is asked by nobody.
    */
-  readonly bus?: Pick<NatsBusOptions, 'servers' | 'user' | 'password' | 'tls'>;
+  readonly bus?: Pick<NatsBusOptions, 'servers' | 'user' | 'password' | 'auth' | 'tls'>;
+  /** The cluster's `id` and `place`. The service starts only if its NATS account is fully configured, and is no other cluster's. Left out: no such check. */
+  readonly accountOwner?: AccountOwner;
   /** The service's own folder, absolute. */
   readonly folder: string;
   /** Default `info`. */
@@ -52,7 +55,7 @@ export interface Override {
 type Fields = Record<string, unknown>;
 
 const variablePrefix = 'ORRERY_SET_';
-const textFields = ['cluster', 'instance', 'folder', 'bus.user', 'bus.password'];
+const textFields = ['cluster', 'instance', 'folder', 'bus.user', 'bus.password', 'bus.auth.user'];
 const logLevels: readonly unknown[] = ['debug', 'info', 'warn', 'error'];
 
 /** For each field, whether it takes a value, and the words for what it takes. */
@@ -60,6 +63,7 @@ const rules: Record<keyof ServiceFile<unknown>, readonly [(value: unknown) => bo
   cluster: [isText, 'text'],
   instance: [isText, 'text'],
   bus: [(bus) => isFields(bus) && Array.isArray(bus.servers), 'an object with a list of servers'],
+  accountOwner: [(owner) => isFields(owner) && isText(owner.id) && isText(owner.place), 'an object with id and place'],
   folder: [isText, 'text'],
   logLevel: [(level) => logLevels.includes(level), `one of ${logLevels.join(', ')}`],
   probePort: [isPort, 'a number from 0 to 65535'],

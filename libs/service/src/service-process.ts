@@ -10,6 +10,7 @@ import {
   useCompilerTiers,
 } from '@orrery/runtime';
 import { passToImporter } from './import-service.ts';
+import { joinAccount } from './join-account.ts';
 import { answerRollCalls } from './roll-call.ts';
 import { type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
@@ -69,11 +70,14 @@ export async function runService<Settings, Config>(
 
   const { timers, clock, ids, random } = host;
   const sharesConsumer = 'follows' in definition && definition.follows === 'everything';
-  const bus = file.bus
-    ? await NatsBus.connect({ ...file.bus, timers, clock, ids, random, logger, sharesConsumer })
+  const subjects = new Subjects(file.cluster);
+  const access = file.bus && { ...file.bus, user: file.bus.user ?? service.name, timers, clock, ids, random, logger };
+  if (access && file.accountOwner && !(await joinAccount(access, subjects, file.accountOwner))) process.exit(1);
+  const bus = access
+    ? await NatsBus.connect({ ...access, sharesConsumer })
     : new MemoryBroker({ timers, logger }).connect();
   const config = await configured(definition, file.settings, host);
-  const context = { host, bus, subjects: new Subjects(file.cluster), instance: file.instance, address: file.address };
+  const context = { host, bus, subjects, instance: file.instance, address: file.address };
   const facts = { processId: process.pid, version: ORRERY_VERSION, ownProcess: true };
   const stopping = new AbortController();
   const asked = new Promise<void>((resolve) => stopping.signal.addEventListener('abort', () => resolve()));

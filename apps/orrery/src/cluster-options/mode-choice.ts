@@ -18,7 +18,7 @@ export interface Mode {
 
 export type ModeOptions = Pick<
   UpOptions,
-  'bus' | 'containers' | 'nodes' | 'processes' | 'topology' | 'nodeIps' | 'cni' | 'runtimeSocket'
+  'bus' | 'natsUrl' | 'containers' | 'nodes' | 'processes' | 'topology' | 'nodeIps' | 'cni' | 'runtimeSocket'
 >;
 
 /** The best that the host can run within the options. `last` is the data folder's last start. Throws `UsageError` where the host lacks what an option needs. */
@@ -27,7 +27,7 @@ export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], l
   if (isSimulated && needsRealNetwork(options)) throw new UsageError('--node-ip and --cni none need real containers');
   if (options.bus === 'memory' && isSimulated) return { bus: 'memory', containers: 'simulated' };
   const obstacles = obstaclesTo('containers', checks).map(problemAndFix);
-  const [noNats] = obstaclesTo('nats', checks).map(problemAndFix);
+  const [noNats] = options.natsUrl ? [] : obstaclesTo('nats', checks).map(problemAndFix);
   if (options.containers === 'runc' || options.runtimeSocket || needsRealNetwork(options)) {
     const needsNats = options.bus === 'nats' ? '--bus nats' : optionThatNeedsNats(options);
     if (needsNats && options.bus === 'memory') throw new UsageError(`${needsNats} needs --bus nats`);
@@ -54,6 +54,7 @@ export function containerWarnings(checks: readonly HostCheck[]): string[] {
 
 /** The option that rules out the in-memory bus, if there is one. */
 export function optionThatNeedsNats(options: ModeOptions): string | undefined {
+  if (options.natsUrl) return '--nats-url';
   if (options.topology) return '--topology ha';
   if (options.processes) return '--processes';
   if (options.runtimeSocket) return '--container-runtime-endpoint';

@@ -14,6 +14,7 @@ export function nodesFlagOf({ nodes, imported }: Pick<UpOptions, 'nodes' | 'impo
 export function argumentsOf(options: UpOptions): string[] {
   return [
     ...['--bus', options.bus],
+    ...(options.natsUrl === undefined ? [] : [`--nats-url=${options.natsUrl}`]),
     ...['--containers', options.containers],
     ...(options.simulatedBackends === undefined ? [] : ['--simulated-backends', options.simulatedBackends]),
     ...(options.runStrict ? ['--run-strict'] : []),

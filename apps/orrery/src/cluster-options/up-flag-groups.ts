@@ -17,6 +17,7 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
   Components: [
     'processes',
     'topology',
+    'nats-url',
     'without',
     'controllers',
     'terminated-pod-gc-threshold',

@@ -14,6 +14,11 @@ export const clusterFlags = {
     default: 'auto',
     about: 'auto: NATS where nats-server is installed\nmemory: one process, no broker, by default simulated pods',
   },
+  'nats-url': {
+    value: 'URL',
+    about:
+      'use your own NATS: nats|tls://HOST:PORT[,HOST:PORT…][?creds=FILE&ca=FILE];\nalso nkey, token-file, user with password-file, and cert with key',
+  },
   processes: { about: 'run each service in its own process' },
   topology: { value: 'single|ha', about: 'ha: a control plane of three machines that tolerates one failure' },
   containers: {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { ReleaseChoice } from '@orrery/api/basics';
-import { UsageError } from '@orrery/cluster/basics';
+import { absoluteNatsUrl, UsageError } from '@orrery/cluster/basics';
 import type { ProxyMode, SimulatedBackendMode } from '@orrery/service';
 import type { Values } from '../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
@@ -21,6 +21,8 @@ type UpValues = Values<typeof clusterFlags>;
 export interface UpOptions extends ReleaseChoice, HostOptions {
   /** `auto`: NATS where nats-server is installed, the in-memory bus elsewhere. */
   readonly bus: 'auto' | 'nats' | 'memory';
+  /** The user's own NATS, with absolute paths. Default: the launcher runs nats-server. */
+  readonly natsUrl?: string;
   /** Every service a process of its own instead of all in one. */
   readonly processes: boolean;
   /** Three NATS servers, storage members and API servers, two controller managers and schedulers. Default: one of each. */
@@ -133,6 +135,7 @@ function singleOptions(values: UpValues): UpOptions {
     nodes: wholeNumber('nodes', values.nodes, 1, nodesMax),
     port: wholeNumber('port', values.port ?? '6443', 0, 65_535),
     recorder: recorderOptions(values['history-size'], values['history-age']),
+    ...natsOption(values),
     ...nodeNameOptions(values),
     ...logOptions(values),
     ...simulationOptions(values),
@@ -152,6 +155,12 @@ function singleOptions(values: UpValues): UpOptions {
     ...(values['otlp-endpoint'] !== undefined && { otlpEndpoint: values['otlp-endpoint'] }),
     ...schedulerOptions(values),
   };
+}
+
+function natsOption({ 'nats-url': url, bus }: UpValues): Pick<UpOptions, 'natsUrl'> {
+  if (url === undefined) return {};
+  if (bus === 'memory') throw new UsageError('--bus memory and --nats-url exclude each other');
+  return { natsUrl: absoluteNatsUrl(url, '.') };
 }
 
 function simulationOptions({ 'simulated-backends': mode }: UpValues): Pick<UpOptions, 'addOns' | 'simulatedBackends'> {

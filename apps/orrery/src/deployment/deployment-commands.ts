@@ -14,6 +14,7 @@ export const deploymentFlags = {
     value: 'dev|ha',
     about: 'ha: three of NATS, storage and API server, and two of each leader (default dev)',
   },
+  'nats-url': { value: 'URL', about: 'use your own NATS, as orrery up does; the files that it names are copied' },
   namespace: { short: 'n', value: 'NAMESPACE', about: 'where the services run in the outer cluster (default orrery)' },
   server: { value: 'URL', about: "the API's external URL, for its certificate (default https://127.0.0.1:16443)" },
   registry: { value: 'HOST[/PATH]', about: 'where the images are (default orrery.local)' },

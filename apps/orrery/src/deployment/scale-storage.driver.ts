@@ -7,11 +7,14 @@ import { NatsBus, Subjects } from '@orrery/bus';
 import { UsageError } from '@orrery/cluster/basics';
 import { readState, recordStorageReplicas } from '@orrery/deploy';
 import { createLogger, type Milliseconds, systemHost } from '@orrery/runtime';
+import type { ServiceFile } from '@orrery/service';
 import { resizeMembers } from '@orrery/storage';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const membersMax = 5;
 const timeout: Milliseconds = 300_000;
+
+type Work = (connection: Parameters<typeof resizeMembers>[0]) => Promise<void>;
 
 /** `orrery deployment scale-storage`. A pod runs before it becomes a member, and stops only after its removal. */
 export async function scaleStorage(directory: string, text: string, terminal: Terminal): Promise<void> {
@@ -33,10 +36,12 @@ export async function scaleStorage(directory: string, text: string, terminal: Te
   };
   const running = Number(await kubectl(namespace, 'get', 'statefulset/storage', '-o=jsonpath={.spec.replicas}'));
   // Connecting first proves that kubectl's context has this deployment, and not another in the same namespace.
-  await withBus(directory, namespace, topology === 'ha' ? 'nats-cluster' : 'nats', async (connection) => {
+  const resize: Work = async (connection) => {
     if (count > running) await scale();
     for await (const step of resizeMembers(connection, members, timeout)) terminal.note(step);
-  });
+  };
+  if (state.flags['nats-url']) await withExternalBus(directory, namespace, resize);
+  else await withBus(directory, namespace, topology === 'ha' ? 'nats-cluster' : 'nats', resize);
   await scale();
   const claims = names.slice(count).map((name) => `pvc/data-${name}`);
   if (claims.length > 0) await kubectl(namespace, 'delete', '--ignore-not-found', '--timeout=5m', ...claims);
@@ -56,12 +61,7 @@ async function kubectl(namespace: string, ...args: string[]): Promise<string> {
 }
 
 /** With the API servers' credentials, which may call storage. */
-async function withBus(
-  directory: string,
-  namespace: string,
-  service: string,
-  work: (connection: Parameters<typeof resizeMembers>[0]) => Promise<void>,
-): Promise<void> {
+async function withBus(directory: string, namespace: string, service: string, work: Work): Promise<void> {
   const args = [`--namespace=${namespace}`, 'port-forward', '--address=127.0.0.1', `service/${service}`, ':4222'];
   const forwarder = spawn('kubectl', args, { stdio: ['ignore', 'pipe', 'inherit'] });
   try {
@@ -71,10 +71,23 @@ async function withBus(
     const { cluster, bus: access } = configOf(directory, 'apiserver');
     const certFile = join(directory, 'bus.pem');
     const tls = { caFile: join(directory, 'bus-ca.pem'), certFile, keyFile: certFile };
-    const host = systemHost({ dataFolder: '.', logger: createLogger({ level: 'error' }) });
-    const bus = await NatsBus.connect({ ...host, ...access, servers: [server], tls });
-    await work({ bus, subjects: new Subjects(cluster), host }).finally(() => bus.close());
+    await connected({ cluster, bus: { ...access, servers: [server], tls } }, work);
   } finally {
     forwarder.kill();
   }
+}
+
+/** The user's own NATS is reached without kubectl, so storage's Secret has to prove the context. */
+async function withExternalBus(directory: string, namespace: string, work: Work): Promise<void> {
+  const secret = await kubectl(namespace, 'get', 'statefulset/storage', '-o=jsonpath={.spec..secretName}');
+  const file = await kubectl(namespace, 'get', `secret/${secret}`, '-o=jsonpath={.data.storage\\.json}');
+  if (!Buffer.from(file, 'base64').includes(configOf(directory, 'storage').accountOwner.id))
+    throw new UsageError(`the namespace ${namespace} of kubectl's context has another deployment than ${directory}`);
+  await connected(JSON.parse(readFileSync(join(directory, 'bus.json'), 'utf8')), work);
+}
+
+async function connected(file: Required<Pick<ServiceFile<unknown>, 'cluster' | 'bus'>>, work: Work): Promise<void> {
+  const host = systemHost({ dataFolder: '.', logger: createLogger({ level: 'error' }) });
+  const bus = await NatsBus.connect({ ...host, ...file.bus });
+  await work({ bus, subjects: new Subjects(file.cluster), host }).finally(() => bus.close());
 }

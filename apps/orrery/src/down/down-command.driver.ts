@@ -4,7 +4,7 @@ import { type ClusterLayout, clusterLayout, ProcessRecords, UsageError } from '@
 import { HostVolumes } from '@orrery/kubelet';
 import { AdminTimeoutError, askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
-import { entriesOf } from '../clusters/known-clusters.driver.ts';
+import { entriesOf, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { type LastStart, lastStart, nodesOf } from '../clusters/last-start.driver.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
@@ -36,12 +36,21 @@ export async function down(
   }
   // Removing a folder with mounts in it would empty what is mounted there.
   const removed = (ephemeral || remove) && !leftovers && existsSync(root);
-  if (removed) await removeDataFolder(root);
+  if (removed) await removeCluster(root, terminal);
   else if (stopped) handOver(root);
   const kept = stopped
     ? `stopped; the data stays in ${root}`
     : `nothing runs from ${root}; orrery list shows the clusters`;
   terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);
+}
+
+/** Deletes the data of a stopped cluster: its directory, and its streams on the user's own NATS. */
+export async function removeCluster(root: string, terminal: Terminal): Promise<void> {
+  const natsUrl = lastOptions(clusterLayout(root))?.natsUrl;
+  const left =
+    natsUrl && (await (await import('../external-nats/cluster-account.driver.ts')).releaseAccount(root, natsUrl));
+  if (left) terminal.warn(left);
+  await removeDataFolder(root);
 }
 
 /** `down --remove` for a directory that a person has chosen, which may hold other files. It deletes only what they cannot. Throws `UsageError`. */

@@ -41,6 +41,7 @@ import { apiChoices } from './choices/api-choices.driver.ts';
 import { etcdChoice } from './choices/etcd-choice.driver.ts';
 import { kubeletChoice } from './choices/kubelet-choice.ts';
 import { logChoice } from './choices/log-choice.ts';
+import { natsChoice } from './choices/nats-choice.ts';
 import { checkProxyMode } from './choices/proxy-choice.ts';
 import { schedulerChoices } from './choices/scheduler-choices.driver.ts';
 import { tracingChoice } from './choices/tracing-choice.ts';
@@ -106,6 +107,8 @@ export async function runCluster(
   const made = await certificates.ensure();
   // Before the machine is changed: planning refuses wrong choices.
   const plans = adapt(planWith(made));
+  const { externalBroker, warnings } = await natsChoice(root, { ...options, takesOver }, host);
+  for (const warning of warnings) tellParent({ warning });
   if (wasLeft) await removeOtherNodes(layout, options, host.logger);
   const isBuildUpgrade = takesOver && (await markedVersion(disk)) === options.kubernetesVersion;
   await markVersion(disk, options.kubernetesVersion);
@@ -125,6 +128,7 @@ export async function runCluster(
     ...parts,
     plans,
     bus: options.bus,
+    externalBroker,
     brokerCertificates: made.broker,
     processes: options.processes,
     ha,

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { absoluteNatsUrl } from '@orrery/cluster/basics';
 import { argumentsOf } from '../cluster-options/run-arguments.ts';
 import { clusterFlags } from '../cluster-options/up-flags.ts';
 import type { UpOptions } from '../cluster-options/up-options.ts';
@@ -17,7 +18,7 @@ const needRealContainers = ['containers=runc', 'container-runtime-endpoint', 'no
 
 /** A given flag of either side replaces the remembered ones of the other. */
 const exclusions: readonly (readonly [readonly string[], readonly string[]])[] = [
-  [['bus=memory'], ['processes', 'topology=ha', ...needRealContainers]],
+  [['bus=memory'], ['processes', 'nats-url', 'topology=ha', ...needRealContainers]],
   [['containers=simulated'], [...needRealContainers, 'publish', 'node-mount']],
   [['storage'], ['storage-replicas', 'etcd-port']],
 ];
@@ -27,6 +28,7 @@ export function flagsToRemember(given: GivenFlags, directory: string): GivenFlag
   const lasting = Object.entries(given).filter(([name]) => name in knownFlags && !oneTimeFlags.includes(name));
   const absolute = (name: string, value: string): string => {
     if (name === 'scheduler-plugin') return value.replace(/(?<==).+/s, (module) => resolve(directory, module));
+    if (name === 'nats-url') return absoluteNatsUrl(value, directory);
     if (name === 'storage') return value.replace(/(?<=\?).+/s, (query) => withAbsoluteFiles(query, directory));
     return knownFlags[name]?.value === 'FILE' && value !== '' ? resolve(directory, value) : value;
   };

@@ -48,3 +48,10 @@ export function nodeCountWarning(root: string, nodes: number): string | undefine
   if (last === undefined || nodes >= last.nodes) return undefined;
   return `the cluster had ${last.nodes} nodes; those after ${nodesOf(last)[nodes - 1]} turn NotReady, and kubectl delete node removes them`;
 }
+
+/** Objects are in storage, and move with the cluster to another NATS. Streams do not. */
+export function brokerChangeWarning(last: UpOptions | undefined, { natsUrl }: UpOptions): string | undefined {
+  const [before, now] = [last?.natsUrl, natsUrl].map((url) => url?.split('?')[0]);
+  if (before === now || !(before || last?.userServices)) return undefined;
+  return `the cluster's streams, with your services' events, stay ${before ? `on ${before}` : 'in the data directory'} and are not copied`;
+}

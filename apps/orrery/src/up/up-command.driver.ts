@@ -6,7 +6,13 @@ import { FileDisk, keepsEarlier, plainLines } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
-import { type Cluster, chosenCluster, entriesOf, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
+import {
+  type Cluster,
+  chosenCluster,
+  entriesOf,
+  lastOptions,
+  newTemporaryCluster,
+} from '../clusters/known-clusters.driver.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import type { Call } from '../command-line/command.ts';
@@ -30,7 +36,7 @@ import { flagsToRemember, flagWords, type GivenFlags, inheritedFlags } from '../
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { checkCreatable, checkDataPath } from './data-path.driver.ts';
-import { checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
+import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
 import { optionsOf, ownerOf, withPort } from './up-choices.ts';
@@ -123,8 +129,8 @@ async function fittedTo(
   if (words) terminal.note(`using the cluster's options ${words}; --reset NAME drops one`);
   const merged = optionsWith(inherited);
   checkFixedOptions(root, merged);
-  const warning = nodeCountWarning(root, merged.nodes);
-  if (warning) terminal.warn(warning);
+  for (const warning of [nodeCountWarning(root, merged.nodes), brokerChangeWarning(lastOptions(cluster), merged)])
+    if (warning) terminal.warn(warning);
   const options = {
     ...(await withStoredRelease(merged, { disk: new FileDisk(root), root }).catch(explainingDenial(root))),
     flags: flagsToRemember({ ...inherited, ...given }, process.cwd()),
@@ -180,7 +186,7 @@ async function start(
     return pid;
   } catch (error) {
     if (ephemeral || error instanceof WaitTimeoutError) await (await stopping()).stopCluster(root, terminal);
-    if (ephemeral) await (await import('../rootless/user-namespace.driver.ts')).removeDataFolder(root);
+    if (ephemeral) await (await stopping()).removeCluster(root, terminal);
     else revertRunChoice();
     if (!hadKubeconfig && otherLaunchers(root).length === 0) rmSync(cluster.kubeconfig, { force: true });
     throw pointingToDoctor(error);
@@ -232,8 +238,8 @@ function placeOf({ name, root, kubeconfig, logs }: Cluster): Omit<GreetingFacts,
   };
 }
 
-function modeOf({ bus, processes, topology }: UpOptions): string {
+function modeOf({ bus, processes, topology, natsUrl }: UpOptions): string {
   if (topology) return 'the control plane as on three machines';
   if (bus === 'memory') return 'in one process, without a broker';
-  return processes ? 'each service its own process, on NATS' : 'all services in one process, on NATS';
+  return `${processes ? 'each service its own process' : 'all services in one process'}, on ${natsUrl ? 'your NATS' : 'NATS'}`;
 }

@@ -5,10 +5,12 @@ import { WireBus, type WireBusParts } from '../messaging/wire-bus.ts';
 import type { Streams } from '../streams/streams.ts';
 import { subjectToken } from '../subjects.ts';
 import { JetStreamApi } from './jet-stream-api.ts';
+import type { NatsAuth } from './nats-auth.ts';
 import { NatsLog } from './nats-log.ts';
 import { NatsStreams } from './nats-streams.ts';
 import type { NatsTls } from './nats-tls.driver.ts';
 import type { NatsWire } from './nats-wire.ts';
+import { missingSettings } from './server-settings.ts';
 
 /** How to connect to NATS. */
 export interface NatsBusOptions {
@@ -18,6 +20,8 @@ export interface NatsBusOptions {
   readonly user: string;
   /** That user's password. */
   readonly password: string;
+  /** Credentials in files. With them, `user` only names the connection, and `password` is ignored. */
+  readonly auth?: NatsAuth;
   /** Only by TLS, and how. Left out: as `servers` says, with the authorities that Node knows. */
   readonly tls?: NatsTls;
   /** For timeouts and reconnects. */
@@ -66,6 +70,7 @@ export class NatsBus extends WireBus {
     const connection = await dial(options);
     const inbox = `_INBOX.${subjectToken(user)}.${ids.suffix(12)}`;
     const wire = new NatsWire(connection, inbox, options);
+    for (const missing of missingSettings(connection.info)) logger.warn('the NATS server lacks a setting', { missing });
     return new NatsBus({ wire, timers, logger }, wire, options);
   }
 

@@ -10,6 +10,8 @@ import {
   type Timers,
 } from '@orrery/runtime';
 import { BrokerTlsError, BrokerUnreachableError } from '../bus-errors.ts';
+import { natsAuthenticator } from './nats-auth.driver.ts';
+import type { NatsAuth } from './nats-auth.ts';
 import { type NatsTls, natsTlsOptions } from './nats-tls.driver.ts';
 
 const CONNECT_TIMEOUT_MS = 30_000;
@@ -25,6 +27,7 @@ export interface DialOptions {
   readonly servers: readonly string[];
   readonly user: string;
   readonly password: string;
+  readonly auth?: NatsAuth;
   readonly tls?: NatsTls;
   readonly timers: Timers;
   readonly clock: Clock;
@@ -39,6 +42,7 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
   // The library itself does not look at schemes.
   const isTlsWanted = options.tls !== undefined || servers.some((server) => server.startsWith('tls://'));
   const tls = isTlsWanted && { tls: natsTlsOptions(options.tls ?? {}, servers) };
+  const login = options.auth ? { authenticator: natsAuthenticator(options.auth) } : { user, pass: password };
   const waitMax = options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
   const start = clock.monotonic();
   const backoff = new Backoff(BACKOFF, random);
@@ -53,8 +57,7 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
     try {
       const connection = await connect({
         servers: [...servers],
-        user,
-        pass: password,
+        ...login,
         name: user,
         maxReconnectAttempts: -1,
         reconnectDelayHandler: reconnectDelays(clock, random),
@@ -96,7 +99,7 @@ function putCurrentServerLast(connection: NatsConnection): void {
 }
 
 /** By its name: the transport may have a copy of the library of its own, whose classes are others. */
-function isRefusal(error: unknown): boolean {
+export function isRefusal(error: unknown): boolean {
   return error instanceof Error && error.name === 'AuthorizationError';
 }
 

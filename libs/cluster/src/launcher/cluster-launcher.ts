@@ -37,6 +37,7 @@ import type { BrokerFaults } from './broker-faults.ts';
 import { busServices, declaredStreams, rightsInMemory } from './bus-services.ts';
 import { BusTap, busObserver } from './bus-tap.ts';
 import { ChildProcesses } from './child-processes.ts';
+import type { ExternalBroker } from './external-broker.ts';
 import { InProcessUnit } from './in-process-unit.ts';
 import { lastErrorIn } from './last-error.ts';
 import { MachineUnit } from './machine-unit.ts';
@@ -52,6 +53,8 @@ import { withLag, withLeaderCheck } from './unit-progress.ts';
 
 /** A member lays the whole file out before it sends the first part. */
 const BACKUP_CHUNK_TIMEOUT_MS = 60_000;
+/** Between samples of storage's revision, by which lag is judged, where no supervisor of NATS takes them. */
+const REVISION_INTERVAL_MS = 5_000;
 
 export interface LauncherParts {
   readonly plans: readonly ServicePlan[];
@@ -59,6 +62,8 @@ export interface LauncherParts {
   readonly bus: 'nats' | 'memory';
   /** Of the NATS server and its clients. Left out: they speak without TLS. */
   readonly brokerCertificates?: BrokerCertificates | undefined;
+  /** In the place of NATS servers of our own. It is closed with the cluster. */
+  readonly externalBroker?: ExternalBroker | undefined;
   /** Every service a process of its own. */
   readonly processes: boolean;
   readonly host: Host;
@@ -296,8 +301,20 @@ export class ClusterLauncher {
   }
 
   private async startBroker(): Promise<void> {
-    if (this.parts.bus === 'memory') await this.startMemoryBroker();
-    else await this.startNats();
+    const { bus, externalBroker } = this.parts;
+    if (bus === 'memory') return this.startMemoryBroker();
+    await this.connectThrough(await (externalBroker ? this.useExternal(externalBroker) : this.startNats()));
+  }
+
+  private async useExternal(broker: ExternalBroker): Promise<ExternalBroker> {
+    this.units.push(broker);
+    await this.startup.run({ stop: () => broker.close() });
+    const record = async () => this.revisions.record((await this.storageRevision().catch(() => 0)) ?? 0);
+    await this.startup.open(
+      async () => this.parts.host.timers.every(REVISION_INTERVAL_MS, () => void record()),
+      (timer) => timer.cancel(),
+    );
+    return broker;
   }
 
   private async startMemoryBroker(): Promise<void> {
@@ -315,9 +332,8 @@ export class ClusterLauncher {
     );
   }
 
-  private async startNats(): Promise<void> {
+  private async startNats(): Promise<NatsBroker> {
     const { layout, host, childProcesses, plans, brokerCertificates: certificates, ha, predecessor } = this.parts;
-    const { timers, clock, ids, random, logger } = host;
     const ofNodes = plans.filter((plan) => (plan.definition ?? services[plan.service]).perNode);
     const nodes = [...new Set(ofNodes.map((plan) => plan.instance))];
     const users = (password: (user: string) => string) =>
@@ -340,6 +356,12 @@ export class ClusterLauncher {
     this.broker = broker;
     this.units.push(...broker.units);
     await this.startup.run(broker);
+    return broker;
+  }
+
+  private async connectThrough(broker: NatsBroker | ExternalBroker): Promise<void> {
+    const { plans, host } = this.parts;
+    const { timers, clock, ids, random, logger } = host;
     const connect = (role: ServicePlan['role']): Promise<Bus> =>
       NatsBus.connect({ ...broker.credentials(role), timers, clock, ids, random, logger });
     if (this.parts.processes) {
@@ -426,7 +448,7 @@ export class ClusterLauncher {
     const file: ServiceFile<unknown> = {
       cluster: clusterName,
       instance: plan.instance,
-      bus: this.broker?.credentials(plan.role, this.parts.ha && machineOf(plan)),
+      bus: (this.parts.externalBroker ?? this.broker)?.credentials(plan.role, this.parts.ha && machineOf(plan)),
       folder: layout.service(plan.unit),
       settings: plan.settings,
     };

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { apiServerNames, ensureClusterCertificates, kubeconfig, UsageError } from '@orrery/cluster';
+import { absoluteNatsUrl } from '@orrery/cluster/basics';
 import { FileDisk, invariant } from '@orrery/runtime';
 import { chartFiles, chartValues } from '../manifests/chart.ts';
 import { composeFile } from '../manifests/compose.ts';
@@ -11,6 +12,7 @@ import { type Command, choicesOf, defaultFlags } from '../plan/choices.ts';
 import { brokerHostsOf, type Choices, componentsOf, nodesOf } from '../plan/components.ts';
 import { apiServiceIp, chaosFiles, partsOf, type Secrets } from '../plan/configuration.ts';
 import { bundleFileOf, readState, writeState } from './deployment-state.driver.ts';
+import { readNatsFiles } from './nats-files.driver.ts';
 import { recordStorageReplicas } from './storage-replicas.driver.ts';
 import { writeFiles } from './write-files.driver.ts';
 
@@ -23,8 +25,8 @@ export type ServiceBundler = (files: readonly string[]) => Promise<Choices['serv
  */
 export async function writeDeployment(command: Command, deployedServices: ServiceBundler): Promise<Choices> {
   const { folder } = command;
-  const { choices, passwordKey } = await claimFolder(command, deployedServices);
-  writeParts(folder, choices, { passwordKey, ...(await certificatesIn(folder, choices)) });
+  const { choices, ...secrets } = await claimFolder(command, deployedServices);
+  writeParts(folder, choices, { ...secrets, ...(await certificatesIn(folder, choices)) });
   const state = readState(folder);
   if (state?.storageReplicas) await recordStorageReplicas(folder, state, state.storageReplicas);
   return choices;
@@ -33,11 +35,12 @@ export async function writeDeployment(command: Command, deployedServices: Servic
 async function claimFolder(
   { folder, flags: given, serviceFiles }: Command,
   deployedServices: ServiceBundler,
-): Promise<{ choices: Choices; passwordKey: string }> {
+): Promise<{ choices: Choices } & Pick<Secrets, 'passwordKey' | 'natsFiles'>> {
   const last = readState(folder);
   if (!last && (await new FileDisk(folder).list('.')).length > 0)
     throw new UsageError(`${folder} is not empty and holds no deployment`);
   const flags = { ...defaultFlags, ...last?.flags, ...given };
+  flags['nats-url'] &&= absoluteNatsUrl(flags['nats-url'], '.');
   const files = serviceFiles ?? last?.services?.map(({ file }) => file) ?? [];
   const choices = choicesOf(flags, await deployedServices(files));
   if (last && last.flags.topology !== flags.topology)
@@ -49,6 +52,11 @@ async function claimFolder(
     throw new UsageError(
       `${folder} has --containers ${lastContainers}, and a cluster keeps its addresses: take a new folder`,
     );
+  if (last && !last.flags['nats-url'] !== !choices.nats)
+    throw new UsageError(
+      `${folder} was written ${choices.nats ? 'without' : 'with'} --nats-url, and its events would stay behind: take a new folder`,
+    );
+  const natsFiles = choices.nats && readNatsFiles(choices.nats);
   const passwordKey = last?.passwordKey ?? randomBytes(32).toString('hex');
   mkdirSync(folder, { recursive: true });
   chmodSync(folder, 0o700);
@@ -59,7 +67,7 @@ async function claimFolder(
     ...(!bundle && { isUnbundled: true }),
   }));
   await writeState(folder, { ...last, flags, passwordKey, services });
-  return { choices, passwordKey };
+  return { choices, passwordKey, natsFiles };
 }
 
 async function certificatesIn(folder: string, choices: Choices): Promise<Omit<Secrets, 'passwordKey'>> {

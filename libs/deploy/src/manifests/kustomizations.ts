@@ -33,8 +33,10 @@ export function baseFiles(all = components): Files {
 /** By path below a deployment's folder, where `bases` holds `baseFiles`: an overlay for each part, one for all, and one for the monitors. */
 export function overlayFiles(parts: readonly Part[], choices: Choices): Files {
   const { namespace, topology, registry } = choices;
-  const controlPlane = parts.filter(({ component }) =>
-    controlPlaneOf(topology).some(({ name }) => name === component.name),
+  // The overlay of a topology contains NATS.
+  const overlays = choices.nats ? [] : [`bases/overlays/${topology}`];
+  const controlPlane = parts.filter(
+    ({ component }) => !choices.nats && controlPlaneOf(topology).some(({ name }) => name === component.name),
   );
   const others = parts.filter((part) => !controlPlane.includes(part)).map(({ component }) => component.name);
   const monitors = parts
@@ -45,7 +47,7 @@ export function overlayFiles(parts: readonly Part[], choices: Choices): Files {
   return {
     ...Object.assign({}, ...parts.map((part) => overlayOf(part, choices))),
     'kustomization.yaml': kustomization({
-      resources: [`bases/overlays/${topology}`, ...others],
+      resources: [...overlays, ...others],
       ...adaptation(controlPlane, choices, ({ name }) => `${name}/config`),
     }),
     'monitors/kustomization.yaml': kustomization({ namespace, resources: monitors, images: [exporterImage] }),

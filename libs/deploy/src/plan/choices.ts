@@ -1,10 +1,16 @@
 import { isAbsolute } from 'node:path';
-import { UsageError } from '@orrery/cluster/basics';
+import { parseNatsUrl, UsageError } from '@orrery/cluster/basics';
 import { type Choices, localRegistry, nodesFolder } from './components.ts';
 
 /** The flags of a deployment as they are typed; a folder keeps those of its last run. */
 export type Flags = Readonly<
-  Record<Exclude<keyof Choices, 'nodeFolder' | 'services' | 'spareNodes'> | 'node-folder' | 'spare-nodes', string>
+  Record<
+    | Exclude<keyof Choices, 'nodeFolder' | 'services' | 'spareNodes' | 'nats'>
+    | 'nats-url'
+    | 'node-folder'
+    | 'spare-nodes',
+    string
+  >
 >;
 
 export const defaultFlags: Flags = {
@@ -16,6 +22,7 @@ export const defaultFlags: Flags = {
   server: 'https://127.0.0.1:16443',
   registry: localRegistry,
   'node-folder': '',
+  'nats-url': '',
 };
 
 /** The files of all nodes, and their rights on the bus, must each fit the annotation that `kubectl apply` keeps of a Secret. */
@@ -60,6 +67,7 @@ export function choicesOf(flags: Flags, services: Choices['services'] = []): Cho
     server: url,
     registry,
     nodeFolder,
+    ...(flags['nats-url'] && { nats: parseNatsUrl(flags['nats-url']) }),
     services,
   };
 }

@@ -1,4 +1,5 @@
 import { type AnyService, services, type UserService } from '@orrery/cluster';
+import type { NatsUrl } from '@orrery/cluster/basics';
 import { ORRERY_VERSION } from '@orrery/service';
 
 /** A part of a deployed cluster: one workload on Kubernetes. Images, manifests, chart and Compose file are made from this table. */
@@ -123,6 +124,8 @@ export interface Choices {
   readonly registry: string;
   /** The folder of the outer machine that real nodes see as `nodesFolder`. */
   readonly nodeFolder: string;
+  /** The user's own NATS. Left out: the deployment has its own servers. */
+  readonly nats?: NatsUrl;
   readonly services: readonly DeployedService[];
 }
 
@@ -142,11 +145,13 @@ export function componentsOf(choices: Choices): Component[] {
   return [...own, ...choices.services.map(({ component }) => component)];
 }
 
-/** Those that belong to the chosen topology and kind of containers. */
+/** Those that belong to the chosen topology, broker and kind of containers. */
 export function chosenComponents(choices: Choices): Component[] {
   return componentsOf(choices).filter(
-    ({ containers = choices.containers, topology = choices.topology }) =>
-      containers === choices.containers && topology === choices.topology,
+    ({ programs, containers = choices.containers, topology = choices.topology }) =>
+      containers === choices.containers &&
+      topology === choices.topology &&
+      !(choices.nats && programs.includes('nats')),
   );
 }
 

@@ -15,6 +15,7 @@ import {
   type ServicePlan,
   services,
 } from '@orrery/cluster';
+import { natsAccessOf, withNatsFiles } from '@orrery/cluster/basics';
 import type { ClusterNetwork, ServiceFile } from '@orrery/service';
 import {
   brokerHostsOf,
@@ -40,6 +41,8 @@ export interface Secrets {
   readonly broker: BrokerCertificates;
   /** The passwords of the bus are derived from it, so that a second run gives the same ones. */
   readonly passwordKey: string;
+  /** The files of `--nats-url`, by name. All services share them. */
+  readonly natsFiles?: Readonly<Record<string, string>> | undefined;
 }
 
 /** A component that the cluster needs, with the files that it finds in `configFolder`, by name. They hold no other component's password or key. */
@@ -84,7 +87,7 @@ export function partsOf(choices: Choices, secrets: Secrets): Part[] {
   });
 }
 
-/** What `orrery chaos --bus-file` needs, for NATS forwarded to loopback. `folder` is absolute. */
+/** What `orrery chaos --bus-file` needs, for the user's own NATS, or ours forwarded to loopback. `folder` is absolute. */
 export function chaosFiles(folder: string, choices: Choices, secrets: Secrets): Record<string, string> {
   const plans = plansOf({ ...choices, spareNodes: 0 }, secrets).filter(({ service }) =>
     componentsOf(choices).some(
@@ -97,7 +100,12 @@ export function chaosFiles(folder: string, choices: Choices, secrets: Secrets): 
     own.map(({ instance }) => instance),
   ]);
   const own = { caFile: `${folder}/bus-ca.pem`, certFile: `${folder}/bus.pem`, keyFile: `${folder}/bus.pem` };
-  const bus = { servers: ['127.0.0.1:14222'], user: 'orrery', password: passwordOf('orrery', secrets), tls: own };
+  const bus = externalBus(choices, folder, 'orrery') ?? {
+    servers: ['127.0.0.1:14222'],
+    user: 'orrery',
+    password: passwordOf('orrery', secrets),
+    tls: own,
+  };
   const serves = choices.services.map(({ definition }) => [definition.name, servedSubjects(definition)]);
   const file = { cluster, bus, instances: Object.fromEntries(instances), serves: Object.fromEntries(serves) };
   return { ...busFiles(secrets.broker.client, secrets), 'bus.json': `${JSON.stringify(file, undefined, 2)}\n` };
@@ -132,8 +140,20 @@ function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
   });
 }
 
-function busFiles({ certificate, key }: BrokerCertificates['client'], { broker }: Secrets): Record<string, string> {
-  return { 'bus-ca.pem': broker.authority.certificate, 'bus.pem': `${certificate}\n${key}` };
+function busFiles(
+  { certificate, key }: BrokerCertificates['client'],
+  { broker, natsFiles }: Secrets,
+): Record<string, string> {
+  return natsFiles ?? { 'bus-ca.pem': broker.authority.certificate, 'bus.pem': `${certificate}\n${key}` };
+}
+
+/** The copy of the file that a parameter of `--nats-url` names. */
+export function natsFileOf(parameter: string): string {
+  return `nats.${parameter}`;
+}
+
+function externalBus({ nats }: Choices, folder: string, user: string): ServiceFile<object>['bus'] {
+  return nats && { ...natsAccessOf(withNatsFiles(nats, (parameter) => `${folder}/${natsFileOf(parameter)}`)), user };
 }
 
 function brokerFile(choices: Choices, secrets: Secrets): string {
@@ -163,7 +183,10 @@ function serviceFile(component: Component, plan: ServicePlan, choices: Choices, 
   return {
     cluster,
     instance: '$(HOSTNAME)',
-    bus: {
+    ...(choices.nats && {
+      accountOwner: { id: passwordOf('account owner', secrets), place: `namespace ${choices.namespace}` },
+    }),
+    bus: externalBus(choices, configFolder, user) ?? {
       servers: brokerHostsOf(choices).map((host) => `${host}:${ports.bus}`),
       user,
       password: passwordOf(user, secrets),

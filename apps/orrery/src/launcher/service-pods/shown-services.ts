@@ -39,7 +39,7 @@ export function shownServices(
     const plan = planned.get(instance);
     const own = plan && nodeOf(plan);
     const node = own ?? nodes[0];
-    if (node === undefined || !nodes.includes(node)) return [];
+    if ((service === 'external-nats' && !plan) || node === undefined || !nodes.includes(node)) return [];
     const logFile = plan && processes ? `${instance}.log` : 'orrery.log';
     return { service, instance, podName: instance, node, tier: own === undefined ? 'control-plane' : 'node', logFile };
   });

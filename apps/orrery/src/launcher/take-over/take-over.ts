@@ -26,9 +26,12 @@ export async function takeOver(
   const accesses = await Promise.all(
     services.map(async (unit) => JSON.parse(await textOf(disk, `run/${unit}.json`)).bus as BusAccess),
   );
-  const users = usersInConfiguration(
-    await textOf(disk, brokers.includes('nats') ? 'nats/nats-server.conf' : 'nats/nats-1/nats-server.conf'),
-  );
+  const isExternal = accesses.some(({ auth }) => auth !== undefined);
+  const users = isExternal
+    ? []
+    : usersInConfiguration(
+        await textOf(disk, brokers.includes('nats') ? 'nats/nats-server.conf' : 'nats/nats-1/nats-server.conf'),
+      );
   // Both kinds are there where an earlier upgrade did not come to its end.
   const [plainPort] = portsOf(accesses.find(({ tls }) => tls === undefined));
   const brokerPorts = portsOf(accesses.find(({ tls }) => tls !== undefined));
