@@ -15,7 +15,6 @@ interface UnitLine {
   readonly healthy: boolean;
   readonly message: string;
   readonly leader?: boolean;
-  readonly lag?: number;
 }
 
 const timers = new SystemTimers();

@@ -158,6 +158,22 @@ describe('one storage member', () => {
     expect(await cluster.read()).toEqual({ '/a': 'newest' });
   });
 
+  it('compacts although it is killed every two minutes, and keeps the last five', async () => {
+    cluster = new StorageCluster(['storage-1']);
+    await cluster.start();
+    const compacted: unknown[] = [];
+    for (let life = 0; life < 7; life++) {
+      await cluster.put('/a', String(life));
+      await cluster.time.advance('2m');
+      const status = await cluster.ask({ $case: 'status', value: {} });
+      compacted.push(status.$case === 'status' && status.value.compactRevision);
+      await cluster.kill('storage-1');
+      await cluster.start();
+    }
+    expect(compacted).toEqual([0, 0, 0, 0, 2, 3, 4]);
+    expect(await cluster.read()).toEqual({ '/a': '6' });
+  });
+
   it('revokes an expired lease, one revision for each key', async () => {
     cluster = new StorageCluster(['storage-1']);
     await cluster.start();

@@ -1,7 +1,9 @@
 import type { storagev1 } from '@orrery/proto';
+import type { Milliseconds } from '@orrery/runtime';
 import type { Applied, ApplyContext, Command, CommandResult } from './command.ts';
 import { CommandRun } from './command-run.ts';
 import { hashVersions, type StoreHash } from './hash/store-hash.ts';
+import { revisionOlderThan } from './history/aged-revision.ts';
 import { type Change, type ChangesChoice, type ChangesUpTo, changesBetween, standingSince } from './history/changes.ts';
 import type { KeyRange } from './key.ts';
 import { CompactedError, FutureRevisionError, InvalidCommandError } from './kv-errors.ts';
@@ -114,6 +116,11 @@ export class KvStore {
   /** Keys of the range that were put at `revision`, which history may no longer tell, and still stood there as it was over. */
   standingSince(range: KeyRange, revision: number): readonly Change[] {
     return standingSince(this.#state.versions, range, revision);
+  }
+
+  /** The revision up to which all changes since the last compaction were made more than `age` apart from the newest one; 0: there is none. */
+  revisionOlderThan(age: Milliseconds): number {
+    return revisionOlderThan(this.#state, age);
   }
 
   /** Calls `listener` before history goes: what it has not read then it may not find any more. */

@@ -59,7 +59,7 @@ export class LeaderDuties {
       timers,
       intervalMs: COMPACTION_INTERVAL_MS,
       crowdedBytes: crowdedBytesOf(new Quota(parts.config.quotaBytes).bytesMax),
-      bytesUsed: () => state.store.bytesUsed,
+      store: state.store,
       leads,
       revision: () => this.publishedRevision,
       compact: (revision) => this.#propose({ $case: 'compact', value: { revision } }),
@@ -101,7 +101,7 @@ export class LeaderDuties {
 
   /** Something was applied, or the leadership changed. */
   wake(): void {
-    this.#compaction.noticeGrowth();
+    this.#compaction.wake();
     this.#publisher.wake();
     this.#catchUp.wake();
     this.leases.wake();

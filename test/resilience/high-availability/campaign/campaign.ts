@@ -69,7 +69,7 @@ class Campaign {
     } catch (error) {
       this.fail('stalled', String(error));
     }
-    const hasRecovered = await this.recovers(fault);
+    const hasRecovered = await this.recovers();
     const episode = { fault, instances, start, end: Date.now() };
     this.episodes.push(episode);
     const { writeMs, watchMs } = this.gapsOf(episode);
@@ -101,28 +101,15 @@ class Campaign {
     this.fail('stalled', `no service at ${unserved()} while only ${instances} had a fault`);
   }
 
-  private async recovers(fault?: Fault): Promise<boolean> {
+  private async recovers(): Promise<boolean> {
     const since = Date.now();
     const isWell = async () => this.unservedSince(since).length === 0 && (await this.askStatus()) === undefined;
     if (await within(recoveryMaxMs, isWell)) return true;
-    const mayBeRefilling = fault?.kind === 'delete-data' && this.unservedSince(since).length === 0;
-    if (mayBeRefilling && (await this.whileLogCatchesUp(isWell))) return true;
     this.fail(
       'no recovery',
       `no service at [${this.unservedSince(since)}]; ${(await this.askStatus()) ?? 'status is healthy'}`,
     );
     return false;
-  }
-
-  /** Storage restarts here too often to compact, so a deleted registry log is refilled with all writes of the campaign. */
-  private async whileLogCatchesUp(condition: () => Promise<boolean>): Promise<boolean> {
-    for (let before = Infinity; ; ) {
-      const lag = await this.cluster.logLag();
-      if (lag === 0 || lag >= before) return condition();
-      print(`the registry log is ${lag} revisions behind`);
-      if (await within(stallMaxMs, condition)) return true;
-      before = lag;
-    }
   }
 
   private unservedSince(time: number): string[] {

@@ -65,15 +65,6 @@ export class HaCluster {
     return units.find(({ instance, leader }) => leader && instancesOf(service).includes(instance))?.instance;
   }
 
-  /** How many revisions the slowest replica of the registry log is behind storage. */
-  async logLag(): Promise<number> {
-    const units = await this.processes.status();
-    return Math.max(
-      0,
-      ...units.filter(({ instance }) => instancesOf('nats').includes(instance)).map(({ lag }) => lag ?? 0),
-    );
-  }
-
   private folderOf(instance: string): string {
     return join(
       this.processes.data,
