@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { recordStorageReplicas } from '@orrery/deploy';
@@ -67,8 +67,6 @@ it.each([
   ['write .', '. is not empty and holds no deployment'],
   ['write inner --topology ha', 'inner has the topology dev'],
   ['write other --nodes many', '--nodes is 0 to 20, not "many"'],
-  ['write other --service mine.js', 'mine.js: there is no such file'],
-  ['write other --service mine.js', 'use npm run deployment in a checkout'],
   ['scale-storage inner 6', 'takes 1 to 5 storage members, not "6"'],
   ['images other', 'other holds no deployment'],
   ['images inner --push', '--push needs a registry'],
@@ -76,4 +74,13 @@ it.each([
 ])('rejects orrery deployment %s', async (args, reason) => {
   const outcome = await user.start(orreryScript, 'deployment', ...args.split(' ')).ended;
   expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(reason) });
+});
+
+it("suggests the checkout's bundler for sources that Node cannot run, but not for a missing file", async () => {
+  const write = () => user.start(orreryScript, 'deployment', 'write', 'other', '--service', 'mine.ts').ended;
+  const missing = await write();
+  expect(missing).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('mine.ts: there is no such file') });
+  expect(missing.stderr).not.toContain('checkout');
+  writeFileSync(join(user.home, 'mine.ts'), '@Module({}) export class Mine {}');
+  expect((await write()).stderr).toContain('use npm run deployment in a checkout');
 });

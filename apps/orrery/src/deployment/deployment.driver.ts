@@ -30,7 +30,7 @@ export async function write({ operands: [folder = ''], given = {}, values, termi
   if (reset !== undefined && reset !== 'service') throw new UsageError(`--reset takes service, not "${reset}"`);
   const serviceFiles = service?.length ? service.map((file) => resolve(file)) : reset && [];
   await writeDeployment({ folder, flags, serviceFiles }, async (files) =>
-    (await importUserServices(files).catch(suggestBundling)).map((one) =>
+    (await importUserServices(files).catch((cause: unknown) => suggestBundling(cause, files))).map((one) =>
       deployedService(one, projectFilesOf(one.file).digest),
     ),
   );
@@ -38,8 +38,9 @@ export async function write({ operands: [folder = ''], given = {}, values, termi
 }
 
 /** This command takes only files that Node can run as they are. */
-function suggestBundling(cause: unknown): never {
-  if (!(cause instanceof UsageError)) throw cause;
+function suggestBundling(cause: unknown, files: readonly string[]): never {
+  const hasSources = files.every((file) => existsSync(file)) && files.some((file) => /\.[cm]?tsx?$/.test(file));
+  if (!(cause instanceof UsageError && hasSources)) throw cause;
   const advice = 'to deploy sources without building them, use npm run deployment in a checkout of Orrery';
   throw new UsageError(`${cause.message}\n${advice}`, { cause });
 }
