@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { ClusterRole, ConfigMap, Pod } from '@orrery/api/objects';
+import { ClusterRole, ConfigMap, Pod, ServiceAccount } from '@orrery/api/objects';
 import { ClusterSnapshot, type TestCluster } from '@orrery/testing';
+import { eventually } from '../support/eventually.ts';
 import { printedFaultWarnings } from '../support/printed-fault-warnings.ts';
 import { startQuietCluster } from '../support/quiet-cluster.ts';
 
@@ -150,6 +151,24 @@ describe('in real time', () => {
     await cluster.clock.pause();
     await cluster.restore(real);
     expect(cluster.clock.now()).toBe(real.content.timeMs);
+  });
+
+  it('a service that starts during an outage of the API recovers on a paused clock', async () => {
+    const cluster = await open(startQuietCluster({ time: 'real' }));
+    await cluster.waitFor(ServiceAccount, key('default'), Boolean);
+    await cluster.crash('scheduler-1');
+    await cluster.api.create(Pod, { metadata: key('late'), spec: { containers: [{ name: 'web', image: 'web' }] } });
+    await cluster.clock.pause();
+    const pausedAt = cluster.clock.now();
+    await cluster.crash('apiserver-1');
+    const starting = cluster.start('scheduler-1');
+    await cluster.start('apiserver-1');
+    await starting;
+    await eventually('the scheduler has seen the pod', async () => {
+      const pod = await cluster.api.get(Pod, key('late'));
+      return pod?.status.conditions?.some(({ type }) => type === 'PodScheduled') === true;
+    });
+    expect(cluster.clock.now()).toBe(pausedAt);
   });
 
   it.each([

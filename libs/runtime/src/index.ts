@@ -76,6 +76,7 @@ export * from './time/deadline.ts';
 export * from './time/duration.ts';
 export * from './time/duration-problem.ts';
 export * from './time/event-loop.ts';
+export * from './time/recovery-timers.ts';
 export { sleepOrStop } from './time/sleep.ts';
 export * from './time/system-clock.ts';
 export * from './time/system-timers.ts';

@@ -9,6 +9,7 @@ import {
   problemText,
 } from '@orrery/controller';
 import type { Manifest, Operator, RunningOperator, WebhookReviews } from '@orrery/operator';
+import { recoveryTimers } from '@orrery/runtime';
 import type { TestCluster } from './test-cluster.ts';
 
 /** Makes a reconciler from the informers whose caches it reads. */
@@ -76,7 +77,7 @@ export class TestedControllers {
   /** Without the registry log: the operator watches, as it does elsewhere, and so needs its rights for that. */
   private async connectAs({ name, user }: Operator) {
     const { bus, subjects, host } = await this.cluster.connect(name);
-    return { host, api: new BusApiClient(bus, subjects, user, { timers: host.timers, fieldManager: name }) };
+    return { host, api: new BusApiClient(bus, subjects, user, { timers: recoveryTimers(host), fieldManager: name }) };
   }
 
   private note(problem: ControllerProblem): void {

@@ -37,7 +37,7 @@ it('keeps its nodes and its time after a killed advance, fork and import', async
   expect(stderr).toContain('an advance was interrupted; the clock is set to its end');
 });
 
-it('recovers with an advance from a restore that failed on a paused clock [needs nats-server]', async () => {
+it('is healthy without an advance after a restore that failed on a paused clock [needs nats-server]', async () => {
   const stderr = await play(
     'nats',
     { do: 'save', name: 'a' },

@@ -10,8 +10,6 @@ const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const labels = { app: 'model' };
 /** Real time: longer than any deadline that an operation is given here. */
 const stepTimeoutMs = 240_000;
-/** The health of a service that has restarted, and whose first requests have failed. */
-const awaitsRetry = /: (no instance leads|\S+ have not been listed yet)$/;
 
 /** A moment of the past, and what `at` must show for it. */
 interface Mark extends Pick<State, 'values' | 'version'> {
@@ -76,12 +74,8 @@ class SequenceRun {
     this.transcript.push(JSON.stringify(step));
     const startedAt = subject.elapsed();
     const isDone = await this.attempt(step);
-    // A restore that fails on a full disk restarts the controllers, and their backoffs do not expire on a paused clock.
-    const needsTime = step.do === 'restore' && step.full !== undefined && !isDone && before.isPaused;
-    const outcomes = (elapsed: number) => this.states.flatMap((state) => this.outcomes(state, step, isDone, elapsed));
-    await this.check(outcomes, step, needsTime ? awaitsRetry : undefined);
+    await this.check((elapsed) => this.states.flatMap((state) => this.outcomes(state, step, isDone, elapsed)), step);
     await this.remember(step, before, startedAt, isDone);
-    if (needsTime) await this.play({ do: 'advance', minutes: 3 });
   }
 
   /** The cluster must still do its work. */
@@ -156,15 +150,13 @@ class SequenceRun {
   }
 
   /** A cluster that says it is healthy must be in one of the states at once, and then bring its pods in line. */
-  private async check(statesAfter: (elapsed: number) => State[], step?: Step, expectedProblem?: RegExp): Promise<void> {
+  private async check(statesAfter: (elapsed: number) => State[], step?: Step): Promise<void> {
     const { subject } = this;
     const isCalm = step?.do !== 'fault' || step.full !== undefined;
     if (isCalm)
-      await subject.retry(async () => {
-        const health = await subject.health();
-        const problems = health.problems.filter((problem) => !expectedProblem?.test(problem));
-        assert.deepEqual({ ...health, problems }, { problems: [], kubelets: this.sequence.nodes });
-      });
+      await subject.retry(async () =>
+        assert.deepEqual(await subject.health(), { problems: [], kubelets: this.sequence.nodes }),
+      );
     const observedAt = subject.elapsed();
     const seen = await this.observe();
     const states = statesAfter(subject.elapsed() - this.since);

@@ -1,5 +1,5 @@
 import type { Bus, Subjects } from '@orrery/bus';
-import type { Host } from '@orrery/runtime';
+import { type Host, recoveryTimers } from '@orrery/runtime';
 import type { DynamicClient } from './api-client.ts';
 import type { ApiWatcher } from './api-watcher.ts';
 import { BusApiClient } from './bus-api-client.ts';
@@ -32,7 +32,7 @@ export function clusterSource(
   kubeconfig?: string,
   observer?: ApiObserver,
 ): ClusterSource {
-  const { timers } = host;
+  const timers = recoveryTimers(host);
   const options = { timers, ...(fieldManager && { fieldManager }), ...(observer && { observer }) };
   if (kubeconfig === undefined) {
     return { api: new BusApiClient(bus, subjects, user, options), bus, subjects, host, close: () => undefined };

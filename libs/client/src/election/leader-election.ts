@@ -7,6 +7,7 @@ import {
   type Host,
   type Logger,
   type Milliseconds,
+  recoveryTimers,
 } from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
 
@@ -269,7 +270,9 @@ export class LeaderElection {
 
   private async pause(delay: Milliseconds): Promise<void> {
     const jitter = 1 + 0.2 * this.host.random.next();
-    await this.host.timers.sleep(delay * jitter, this.stopping.signal).catch(ignoreAbort);
+    await recoveryTimers(this.host)
+      .sleep(delay * jitter, this.stopping.signal)
+      .catch(ignoreAbort);
   }
 }
 

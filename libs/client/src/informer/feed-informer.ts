@@ -8,6 +8,7 @@ import {
   type Host,
   type Logger,
   type Milliseconds,
+  recoveryTimers,
   runTask,
 } from '@orrery/runtime';
 import { ApiUnreachableError } from '../api/api-transport.ts';
@@ -148,7 +149,9 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
         else this.noteFailure(failedIn, error);
       }
       const listsInVain = !isListed && this.failure?.in === 'following';
-      await this.host.timers.sleep((listsInVain ? relists : retries).next(), signal).catch(ignoreAbort);
+      await recoveryTimers(this.host)
+        .sleep((listsInVain ? relists : retries).next(), signal)
+        .catch(ignoreAbort);
     }
   }
 
@@ -187,7 +190,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
 
   /** Until the feed ends; `onWork` is called when it works. */
   private async follow(signal: AbortSignal, onWork: () => void): Promise<void> {
-    const quiet = this.host.timers.after(quietTime, onWork);
+    const quiet = (this.failure ? recoveryTimers(this.host) : this.host.timers).after(quietTime, onWork);
     try {
       await runTask(
         forEachOf(this.feed.follow(String(this.revision), signal), (change) => {
