@@ -1,4 +1,4 @@
-import { Backoff, errorMessage, formatTime, sleepOrStop } from '@orrery/runtime';
+import { Backoff, errorMessage, formatTime, sleepOrStop, unlessAborted } from '@orrery/runtime';
 import { BusClosedError } from '../bus-errors.ts';
 import { failureText } from './dead-letters.ts';
 import { type HandlerActivity, RunningHandlers } from './running-handlers.ts';
@@ -51,9 +51,11 @@ export class StreamConsumer {
     return { oldest: handlers.list()[0], isSaturated: handlers.isSaturated, failuresInARow };
   }
 
-  /** Handles an event once more, beside the stream's and within the same concurrency. Rejects as the handler does. */
+  /** Handles an event once more, beside the stream's and within the same concurrency. Rejects as the handler does, or at a stop. */
   replay(event: StoredEvent): Promise<void> {
-    return this.handlers.run(event, () => this.work.handle({ ...event, attempt: 1, receipt: '' }));
+    const { signal } = this.stopping;
+    const handle = async () => signal.aborted || this.work.handle({ ...event, attempt: 1, receipt: '' });
+    return unlessAborted(this.handlers.run(event, handle), signal);
   }
 
   /** Gives the running handlers one ack wait to finish. */

@@ -55,7 +55,7 @@ export class StreamProducer {
     const { clock, timers, random } = this.host;
     const backoff = new Backoff(brokerBackoff, random);
     for (;;) {
-      const [now, { outage }] = [clock.monotonic(), this];
+      const [now, outage] = [clock.monotonic(), this.outage];
       if (outage && now >= Math.max(calledAt, outage.since) + retryTimeout) throw outage.error;
       this.outage = undefined;
       try {
