@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Node, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
+import { boss, worker } from '../support/job-services.ts';
 import { checkScreen, press, useBrowser, waitInPage } from './browser.ts';
 import { deployApp } from './workload.fixture.ts';
 
@@ -101,6 +102,31 @@ it('shows nodes, pods, leaders and writers of a past moment, without health', as
   expect(await page.getByRole('button', { name: 'Partition' }).count()).toBe(0);
 }, 60_000);
 
+it("shows each consumer's backlog, running handler and dead letters", async () => {
+  const handle = (job: string) => (job === 'bad' ? Promise.reject(new Error('<b>no</b>')) : released.promise);
+  const released = Promise.withResolvers<void>();
+  const moreServices = [
+    boss((client) => ['bad', 'slow', 'last'].map((name) => client.emit('jobs.queued', { name }))),
+    worker('clerk', handle, { deliveriesMax: 1 }),
+  ];
+  const own = await startCluster({ time: 'real', nodes: 0, services: ['storage', 'apiserver'], moreServices });
+  try {
+    const page = await browser.open((await own.dashboard({ path: '/orrery' })).url);
+    await details(page)
+      .getByText(/backlog2dead letters1handlerjobs.queued #2 for/)
+      .waitFor();
+    await body(page, /^clerk-1/).press('Enter');
+    await details(page)
+      .getByText(/was #1, failed at .*: <b>no<\/b>/)
+      .waitFor();
+    await checkScreen(page, 'orrery-consumers');
+    await page.close();
+  } finally {
+    released.resolve();
+    await own.close();
+  }
+}, 60_000);
+
 it('rejects a user who is no administrator, on the server', async () => {
   const page = await browser.open((await cluster.dashboard({ user: 'mallory', path: '/orrery' })).url);
   await page.getByText('For administrators', { exact: true }).waitFor();
@@ -109,6 +135,7 @@ it('rejects a user who is no administrator, on the server', async () => {
     'orrery.end': { units: ['scheduler-1'] },
     'orrery.log': { unit: 'apiserver-1' },
     'orrery.events': { unit: 'apiserver-1' },
+    'orrery.consumers': {},
     'orrery.past': { revision: beforePods },
     'experiments.past': { revision: beforePods },
   };

@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { endsStreamsOf } from '@orrery/bus';
+import { endsStreamsOf, surveySubjects } from '@orrery/bus';
 import { type Service, serviceModule } from '@orrery/service';
 import type { DashboardConfig } from './dashboard-config.ts';
 
@@ -21,6 +21,7 @@ export const dashboardService: Service<DashboardConfig> = {
       `${subjects.cluster}.logs.>`,
       `${subjects.cluster}.status.>`,
       `${subjects.cluster}.chaos.>`,
+      ...surveySubjects,
     ],
     subscribe: [subjects.dashboard()],
   }),

@@ -13,6 +13,7 @@ import { typesCommand } from './crd-types/types-command.ts';
 import { dashboardCommand } from './dashboard/dashboard-command.ts';
 import { deploymentCommands } from './deployment/deployment-commands.ts';
 import { envtestCommandFlags } from './envtest/envtest-flags.ts';
+import { consumerCommands } from './events/consumer-commands.ts';
 import { exploreCommands } from './explore/explore-commands.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
@@ -114,6 +115,7 @@ export const commands: readonly Command[] = [
       await (await import('./logs/search-command.ts')).searchLogs(cluster, service, values, lines, terminal);
     },
   }),
+  ...consumerCommands,
   command({
     name: 'events',
     operands: ['[SUBJECT]'],
@@ -121,6 +123,7 @@ export const commands: readonly Command[] = [
     examples: [
       'orrery events -f',
       'orrery events registry.core.pods',
+      'orrery events events.billing-dead',
       'orrery events -f api.system:kube-scheduler --json',
     ],
     flags: followFlags,

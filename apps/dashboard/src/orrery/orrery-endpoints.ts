@@ -1,4 +1,4 @@
-import { recentEventsPage, type ShownEvent } from '@orrery/bus';
+import { recentEventsPage, type ShownEvent, shownEventText, surveyEvents } from '@orrery/bus';
 import { askOnBus, ChaosError, clusterOnBus } from '@orrery/chaos';
 import { createInformers } from '@orrery/client';
 import { RemoteOperationLog } from '@orrery/history';
@@ -70,9 +70,13 @@ export const orreryEndpoints = {
     const { data } = await askOnBus(bus, subjects.status(found.service, found.instance), request);
     if (!data) throw new RequestError('not-found', `${unit} does not respond with its events.`);
     const events: ShownEvent[] = JSON.parse(statusv1.StatusResponse.decode(data).metrics ?? '[]');
-    return events.map(({ sequence, subject, message }) =>
-      plain(`#${sequence} ${subject} ${JSON.stringify(message)}`).slice(0, logLineLengthMax),
-    );
+    return events.map((event) => plain(shownEventText(event)).slice(0, logLineLengthMax));
+  }),
+
+  'orrery.consumers': call({}, async (_, context) => {
+    const { units: instances = [], bus, subjects } = clusterOf(context);
+    const { consumers, unreadable } = await surveyEvents({ bus, subjects, instances, timers: context.host.timers });
+    return { consumers, unreadable };
   }),
 
   'orrery.inject': call(faultRequest, async (request, context) =>

@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { BeltView, InstanceView, NodeView, Picture, PodCounts } from '../../src/orrery/picture.ts';
 import { Badge, countText, Icon } from '../design/index.ts';
 import { objectHref, param, setParams } from '../navigation/index.ts';
+import { EventConsumers } from './event-consumers.tsx';
 import { ActiveFaults, FaultControls } from './faults.tsx';
 import { Facts, InstanceFacts, Section, ServiceLog, Traffic } from './instance-details.tsx';
 import { type Condition, conditionOf, conditionOfNode, podCount, rateText, sumOf } from './wording.ts';
@@ -81,6 +82,7 @@ function Overview({ picture, select }: Omit<PanelProps, 'selected'>) {
         </Section>
       )}
       <ActiveFaults instances={all} />
+      {isLive && <EventConsumers />}
       {leaders.length > 0 && (
         <Section title="Leaders">
           <Facts rows={leaders.map(({ service, unit }) => [service, unit])} />
@@ -127,6 +129,7 @@ function InstancePanel({ picture, instance, close }: { picture: Picture; instanc
       </Head>
       <ActiveFaults instances={[instance]} />
       {picture.isLive ? <FaultControls aim={{ instance: unit }} instances={[instance]} /> : liveOnly}
+      {picture.isLive && <EventConsumers service={service} />}
       <InstanceFacts instance={instance} />
       <Traffic flows={picture.flows} body={`instance/${unit}`} />
       {picture.isLive && <ServiceLog unit={unit} />}

@@ -51,12 +51,12 @@ export async function completions(
   const command = findCommand(words, commands);
   const choicesOf = (placeholder = '') =>
     placeholder.includes('|') ? placeholder.split('|') : lookUp(placeholder.replace(/[[\].]/g, ''), values);
-  const candidates = () => {
+  const candidates = async () => {
     const awaited = before.at(-1)?.startsWith('--') ? flags[before.at(-1)?.slice(2) ?? '']?.value : undefined;
     if (awaited !== undefined) return choicesOf(awaited);
     if (begun.startsWith('-')) return Object.keys({ ...command?.flags, ...commonFlags }).map((name) => `--${name}`);
-    if (command) return choicesOf(command.operands?.[words.length - command.name.split(' ').length]);
-    return nextWords(words, commands);
+    const operands = command ? await choicesOf(command.operands?.[words.length - command.name.split(' ').length]) : [];
+    return [...operands, ...nextWords(words, commands)];
   };
   return [...new Set(await candidates())].filter((word) => word.startsWith(begun));
 }

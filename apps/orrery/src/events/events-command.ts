@@ -1,3 +1,4 @@
+import { shownEventText } from '@orrery/bus';
 import { beginsWith, topicOf, topics, UsageError } from '@orrery/cluster/basics';
 import { eventText } from '@orrery/cluster/events';
 import { plain } from '@orrery/runtime';
@@ -37,7 +38,7 @@ async function printStreams(adminSocket: string, query: EventQuery, terminal: Te
     `/streams/${encodeURIComponent(JSON.stringify(query))}`,
   )) {
     if (line === 'following') terminal.warn('following; press Ctrl-C to stop');
-    else terminal.result(line, plain(`#${line.sequence} ${line.subject} ${JSON.stringify(line.message)}`));
+    else terminal.result(line, plain(shownEventText(line)));
   }
 }
 

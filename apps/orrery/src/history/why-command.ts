@@ -13,6 +13,7 @@ import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { listed, oneOf } from '../command-line/option-values.ts';
+import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
 import type { whyFlags } from './history-flags.ts';
 import { logReader } from './live-diagnosis.ts';
 import { withHistory } from './with-history.ts';
@@ -35,12 +36,21 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
     const source = { history, at: await revisionOf(values.at), ...present };
     if (object === undefined) {
       const { namespace } = values;
+      const surveyed = isPresent && !namespace ? consumerStatus(chosenCluster(values).adminSocket) : undefined;
       const cluster = await diagnoseCluster(source);
-      const { text, ...report } = await problemReport(cluster, namespace);
+      const { consumers = [], problems = [] } = (await surveyed) ?? {};
+      const behind = consumers.filter((one) => one.backlog > 0 || one.problems.length > 0);
+      const eventLines = [
+        ...(behind.length > 0 ? [consumerTable(behind, terminal.paint), ''] : []),
+        ...(problems.length > 0 ? [...problems, ''] : []),
+      ];
+      const scope = eventLines.length > 0 ? ' in Kubernetes objects' : '';
+      const { text, ...report } = await problemReport(cluster, namespace, scope);
       const suspects = findSuspects(cluster.view, ({ metadata }) => !namespace || metadata.namespace === namespace);
-      const result = { revision: source.at, ...report, suspects };
+      const events = consumers.length + problems.length > 0 ? { consumers, problems } : undefined;
+      const result = { revision: source.at, ...report, suspects, events };
       if (failing.some((kind) => result[kind].length > 0)) process.exitCode = 1;
-      return terminal.result(result, text, ...suspectLines(suspects, listsSuspects));
+      return terminal.result(result, [...eventLines, text].join('\n'), ...suspectLines(suspects, listsSuspects));
     }
     const report = await objectReport(source, { object, namespace: values.namespace ?? 'default', field }).catch(
       (error: unknown) => {

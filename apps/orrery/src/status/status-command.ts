@@ -4,6 +4,7 @@ import { isClockPaused, pausedClockNotice } from '../admin/paused-clock.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { command } from '../command-line/command.ts';
+import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { mappingTable, mappingWarnings } from '../local-binaries/mapping-texts.ts';
 import { withHostProcessIds } from '../rootless/host-process-ids.driver.ts';
@@ -25,10 +26,17 @@ export const statusCommand = command({
   run: async ({ values, operands, terminal }) => {
     const cluster = chosenCluster(values, operands[0]);
     const { adminSocket, root } = cluster;
-    const reported = await askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs);
+    const [reported, { consumers, problems }] = await Promise.all([
+      askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs),
+      consumerStatus(adminSocket),
+    ]);
     const units = lastOptions(cluster)?.rootless ? await withHostProcessIds(root, reported) : reported;
     units.push(...fullDisks(root));
-    terminal.print(values.json ? JSON.stringify(units, undefined, 2) : statusTable(units, terminal.paint));
+    const byService = Map.groupBy(consumers, ({ service }) => service);
+    const detailed = units.map((unit) => ({ ...unit, consumers: byService.get(unit.service) }));
+    terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : statusTable(units, terminal.paint));
+    if (consumers.length > 0 && !values.json) terminal.print(`\n${consumerTable(consumers, terminal.paint)}`);
+    for (const problem of problems) terminal.warn(problem);
     const run = (await currentMappings(adminSocket)) ?? { mappings: [] };
     if (run.mappings.length > 0 && !values.json) terminal.print(`\n${mappingTable(run, terminal.paint)}`);
     for (const warning of mappingWarnings(run)) terminal.warn(warning);

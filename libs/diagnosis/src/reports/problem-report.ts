@@ -21,8 +21,8 @@ export interface ProblemReport {
 const printedMax = 50;
 const waitingMax = 5;
 
-/** Throws `ApiError` for a namespace that does not exist, so that a typo does not pass for good health. */
-export async function problemReport(cluster: DiagnosedCluster, namespace = ''): Promise<ProblemReport> {
+/** Throws `ApiError` for a namespace that does not exist, so that a typo does not pass for good health. `scope` words what was checked, where the caller reports on more. */
+export async function problemReport(cluster: DiagnosedCluster, namespace = '', scope = ''): Promise<ProblemReport> {
   if (namespace && cluster.view.isMissing(objectId(Namespace, '', namespace)))
     throw badRequest(`there is no namespace "${oneLine(namespace)}"`);
   const { unreadable } = cluster;
@@ -32,7 +32,7 @@ export async function problemReport(cluster: DiagnosedCluster, namespace = ''): 
   const rest = problems.length > printedMax ? `; the first ${printedMax} are shown` : '';
   const lines = [
     ...problems.slice(0, printedMax).flatMap((problem) => [...problemLines(problem), '']),
-    `${count} found${namespace && ` in the namespace ${oneLine(namespace)}`}${rest}.`,
+    `${count} found${scope}${namespace && ` in the namespace ${oneLine(namespace)}`}${rest}.`,
     ...(waiting.length > 0 ? ['Still in progress:', ...waiting.map((sentence) => `  ${sentence}`)] : []),
     ...(unreadable.length > 0 ? [`Could not be read, and so not checked: ${oneLine(unreadable.join(', '))}.`] : []),
   ];

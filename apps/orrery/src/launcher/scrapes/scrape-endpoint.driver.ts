@@ -62,7 +62,7 @@ export class ScrapeEndpoint {
   }
 
   private async resume(): Promise<void> {
-    this.ownTargets = targetsOf(this.launcher);
+    this.ownTargets = targetsOf(this.launcher, this.host);
     const stored = await this.host.disk.readFile(accessFile);
     if (stored === undefined) return;
     const access: ScrapeAccess = JSON.parse(Buffer.from(stored).toString('utf8'));

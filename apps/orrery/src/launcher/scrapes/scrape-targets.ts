@@ -2,8 +2,11 @@ import type { ClusterLauncher, ServicePlan } from '@orrery/cluster';
 import type { Unit } from '@orrery/cluster/basics';
 import { jobOf, metricsPathsOf, serviceLabel } from '@orrery/monitoring';
 import { statusv1 } from '@orrery/proto';
+import type { Host } from '@orrery/runtime';
 import { MetricsRegistry, registerProcessMetrics } from '@orrery/service';
 import { scrapeNats } from '../../monitoring/scrape-nats.driver.ts';
+import { eventSurvey } from '../verbs/event-verbs.ts';
+import { registerEventMetrics } from './event-metrics.ts';
 
 const responseTimeoutMs = 8_000;
 
@@ -19,9 +22,9 @@ export interface ScrapeTarget {
 }
 
 /** The launcher itself, its NATS servers, and its services. */
-export function targetsOf(launcher: ClusterLauncher): ScrapeTarget[] {
+export function targetsOf(launcher: ClusterLauncher, host: Host): ScrapeTarget[] {
   return [
-    { service: 'launcher', instance: 'launcher', read: () => launcherMetrics(launcher) },
+    { service: 'launcher', instance: 'launcher', read: () => launcherMetrics(launcher, host) },
     ...launcher.allUnits.filter(({ service }) => service === 'nats').map(natsTarget),
     ...launcher.allPlans.map((plan) => serviceTarget(launcher, plan)),
   ];
@@ -65,10 +68,14 @@ function natsTarget(unit: Unit): ScrapeTarget {
   return { service, instance, read };
 }
 
-async function launcherMetrics(launcher: ClusterLauncher): Promise<string> {
-  const units = await launcher.status();
+async function launcherMetrics(launcher: ClusterLauncher, host: Host): Promise<string> {
+  const [units, events] = await Promise.all([
+    launcher.status(),
+    launcher.streams.length > 0 ? eventSurvey(launcher, host) : undefined,
+  ]);
   const registry = new MetricsRegistry();
   registerProcessMetrics(registry);
+  if (events) registerEventMetrics(registry, events);
   const labels = ['unit'];
   registry.computed(
     'gauge',

@@ -1,4 +1,4 @@
-import { PROTOCOL_VERSION } from '@orrery/bus';
+import { PROTOCOL_VERSION, type ReplayRequest } from '@orrery/bus';
 import type { ClusterLauncher, Readiness } from '@orrery/cluster';
 import type { Host } from '@orrery/runtime';
 import type { MappingRequest } from '../../local-binaries/mapping-requests.ts';
@@ -8,6 +8,7 @@ import type { LauncherControl } from '../launcher-control.ts';
 import type { LocalBinaries } from '../local-binaries.ts';
 import type { ScrapeChoices, ScrapeEndpoint } from '../scrapes/scrape-endpoint.driver.ts';
 import { type EventQuery, eventFeed } from './event-feed.ts';
+import { deleteConsumer, eventSurvey, replayFeed } from './event-verbs.ts';
 import type { RelayedSearch } from './relay-search.ts';
 
 /** What the verbs act on. */
@@ -59,6 +60,9 @@ const verbs: Readonly<Record<string, Verb>> = {
   streams: withJson<EventQuery>(async ({ launcher, host }, query) =>
     (await import('./stream-feed.ts')).streamFeed(launcher, host, query),
   ),
+  'event-survey': ({ launcher, host }, detail) => eventSurvey(launcher, host, detail === 'identified'),
+  replay: withJson<ReplayRequest>(({ launcher }, request) => replayFeed(launcher, request)),
+  'delete-consumer': ({ launcher, host }, service, stream) => deleteConsumer(launcher, host, service, stream),
   logs: withJson<RelayedSearch>(async ({ launcher, host }, search) =>
     (await import('./relay-search.ts')).relaySearch(launcher, host, search),
   ),
