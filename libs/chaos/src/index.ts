@@ -23,4 +23,4 @@ export { readyExperiment, readyExperiments } from './library/ready-experiments.t
 export { html } from './report/markup.ts';
 export { reportPage } from './report/report-page.ts';
 export { sweep } from './sweep/sweep.ts';
-export { type SweepRow, sweepCells, sweepHeadings, sweepPage } from './sweep/sweep-table.ts';
+export { type SweepRow, sweepCells, sweepPage, sweepTable } from './sweep/sweep-table.ts';

@@ -80,6 +80,7 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
       instances,
       kubeconfig,
       ask,
+      events: units.some(({ serves }) => serves) ? () => askAdmin(adminSocket, '/event-survey/identified') : undefined,
       operations: operationsThroughLauncher(place, host.logger),
       user: 'kubernetes-admin',
       clusterNow: () => clusterNow(place, host),
@@ -124,7 +125,11 @@ async function overBus(path: string, host: Host): Promise<Reached> {
 /** Of a user's service, faults need only the subjects that it `serves`: its code is not loaded. */
 function serviceNamed(name: string, serves: unknown): BusService | undefined {
   if (Array.isArray(serves))
-    return { name, rights: ({ cluster }) => ({ publish: [], subscribe: serves.map((one) => `${cluster}.${one}`) }) };
+    return {
+      name,
+      streams: [],
+      rights: ({ cluster }) => ({ publish: [], subscribe: serves.map((one) => `${cluster}.${one}`) }),
+    };
   return Object.values<BusService>(services).find((service) => service.name === name);
 }
 

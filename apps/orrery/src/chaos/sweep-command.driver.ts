@@ -1,6 +1,6 @@
 import { accessSync, constants, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type SweepRow, sweep, sweepCells, sweepHeadings, sweepPage } from '@orrery/chaos';
+import { type SweepRow, sweep, sweepPage, sweepTable } from '@orrery/chaos';
 import { plain } from '@orrery/runtime';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
@@ -27,10 +27,15 @@ export async function sweepCommand(call: Call<typeof sweepFlags>): Promise<void>
     });
   } finally {
     if (rows.length > 0) {
-      const headings = sweepHeadings.map((heading) => heading.toUpperCase());
+      const { headings, cells } = sweepTable(rows);
       terminal.result(
         rows,
-        table(headings, rows.map(sweepCells), terminal.paint, (at) => (hasPassed(rows[at]) ? undefined : 'red')),
+        table(
+          headings.map((heading) => heading.toUpperCase()),
+          cells,
+          terminal.paint,
+          (at) => (hasPassed(rows[at]) ? undefined : 'red'),
+        ),
       );
       if (report !== undefined) writeFileSync(report, sweepPage(rows));
     }

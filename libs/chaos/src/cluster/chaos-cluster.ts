@@ -1,4 +1,12 @@
-import { type Bus, type BusService, isUnanswered, RemoteError, type Subjects } from '@orrery/bus';
+import {
+  type Bus,
+  type BusService,
+  type EventSurvey,
+  isUnanswered,
+  RemoteError,
+  type Subjects,
+  surveyEvents,
+} from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, type DynamicClient } from '@orrery/client';
 import type { ProblemReport } from '@orrery/diagnosis';
 import type { OperationLog } from '@orrery/history';
@@ -34,6 +42,8 @@ export interface ChaosCluster {
   clusterNow?(): Promise<Milliseconds>;
   /** For the report of an experiment that does not pass. */
   readonly diagnose?: (() => Promise<ProblemReport>) | undefined;
+  /** Left out: none of the instances has event streams. */
+  readonly events?: (() => Promise<EventSurvey>) | undefined;
   ask(topic: 'chaos' | 'status', instance: ServiceInstance, data: Uint8Array): Promise<Reply>;
 }
 
@@ -60,7 +70,10 @@ export function clusterOnBus(
   instances: readonly ServiceInstance[],
 ): ChaosCluster {
   const options = { timers: host.timers, attemptsMax: 1, timeoutMs: answerTimeout };
+  const planned = instances.map(({ service, instance }) => ({ service: service.name, instance }));
+  const events = () => surveyEvents({ bus, subjects, timers: host.timers, instances: planned, identifies: true });
   return {
+    ...(instances.some(({ service }) => service.streams) && { events }),
     host,
     instances,
     api: new BusApiClient(bus, subjects, 'system:admin', options),

@@ -59,6 +59,18 @@ export interface Happening {
   readonly label?: string | undefined;
 }
 
+/** What became of the events between the users' services. */
+export interface EventOutcome {
+  /** A sentence for each stream that has lost stored events. */
+  readonly lost: readonly string[];
+  /** The streams that could no longer be read at the end. */
+  readonly unavailable: readonly string[];
+  /** Sentences on what could not be read before the faults. */
+  readonly unchecked: readonly string[];
+  /** A sentence for each consumer that had events and handled none. Left out: the run did not wait for consumers. */
+  readonly stalled?: readonly string[];
+}
+
 /** All that a report shows; plain data. */
 export interface ExperimentResult {
   /** The experiment's name. */
@@ -83,6 +95,8 @@ export interface ExperimentResult {
   readonly warnings?: readonly string[];
   /** Of a failed or inconclusive run: the sentences of `orrery why` at its first failure and at its end. Left out: there are none. */
   readonly problems?: readonly string[];
+  /** Whether stored events were lost. Left out: there are no event streams, or the run ended before its recovery. */
+  readonly events?: EventOutcome;
   /** When each probe passed and failed. */
   readonly probes: readonly ProbeRecord[];
   /** The other entries of the report's timeline. */

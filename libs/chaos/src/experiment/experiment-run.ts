@@ -7,7 +7,15 @@ import { millisecondsOf } from '../description/check-value.ts';
 import type { NamedExperiment } from '../description/experiment.ts';
 import { type Fault, kindOf } from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
-import type { ExperimentResult, FaultRound, Happening, ProbeRecord, Verdict } from '../description/result.ts';
+import type {
+  EventOutcome,
+  ExperimentResult,
+  FaultRound,
+  Happening,
+  ProbeRecord,
+  Verdict,
+} from '../description/result.ts';
+import { EventWatch } from '../events/event-watch.ts';
 import { playFault } from '../faults/injection.ts';
 import { RunningProbes } from '../probes/running-probes.ts';
 import { mayHideFrom } from '../probes/stale-statuses.ts';
@@ -27,6 +35,8 @@ export interface RunOptions {
   readonly rejectsCommands?: boolean;
   /** Recovery is judged no sooner after the faults. Default: the interval, or a second. */
   readonly settleTime?: Milliseconds;
+  /** Recovery includes that each service with waiting events handles one. */
+  readonly awaitsConsumers?: boolean;
 }
 
 /** Of each round; a result goes into an object's status. */
@@ -49,6 +59,7 @@ export class ExperimentRun {
   private readonly problems: RunProblems;
   private readonly rounds: FaultRound[] = [];
   private readonly warnings: string[] = [];
+  private events: EventOutcome | undefined;
   private hasStruck = false;
   private readonly over = new AbortController();
   private readonly signal: AbortSignal;
@@ -114,6 +125,7 @@ export class ExperimentRun {
       to,
       rounds,
       ...(this.warnings.length > 0 && { warnings: this.warnings }),
+      ...(this.events && { events: this.events }),
       ...(problems.length > 0 && { problems }),
       happenings: happenings.sorted(),
     };
@@ -130,6 +142,8 @@ export class ExperimentRun {
     if (!(await probes.allHold(recovery, signal)))
       return this.judged('Inconclusive', 'no steady state before the faults');
 
+    const watch = cluster.events && new EventWatch(cluster.events, cluster.host, signal);
+    if (watch) await watch.start();
     this.from = cluster.host.clock.now();
     for (const track of probes.tracks) track.beginAt(this.from);
     probes.onObjection = () => this.problems.noteObjection();
@@ -142,10 +156,21 @@ export class ExperimentRun {
     happenings.note('step', 'faults and changes are over');
     // A kill is over before anybody has noticed it.
     await sleepOrStop(cluster.host.timers, this.options.settleTime ?? pace, signal);
-    if (await probes.allHold(recovery, signal)) happenings.note('step', 'steady state again');
+    const isSteady = await probes.allHold(recovery, signal);
+    if (isSteady) happenings.note('step', 'steady state again');
+    if (watch) await this.checkEvents(watch, isSteady);
     for (const doubt of this.doubts) this.warn(doubt);
     const isCutShort = probes.tracks.some((track) => track.isViolated);
     return this.judged('Failed', isCutShort ? undefined : `does not hold ${formatDuration(recovery)} after the faults`);
+  }
+
+  private async checkEvents(watch: EventWatch, isSteady: boolean): Promise<void> {
+    // The probes are judged as they are now, however long this takes.
+    const stopped = this.probes.stop();
+    this.events = await watch.outcome(isSteady ? this.recovery : 0, isSteady && this.options.awaitsConsumers === true);
+    await stopped;
+    for (const text of this.events?.unchecked ?? []) this.warn(`lost events would go unnoticed. ${text}`);
+    for (const text of watch.problems) this.happenings.note('step', text);
   }
 
   /** Plays faults and changes side by side. The first one that cannot be carried out ends the others. */
@@ -205,8 +230,12 @@ export class ExperimentRun {
   private judged(verdict: Verdict, missed: string | undefined) {
     const probes = this.probes.tracks.map((track) => track.record(missed));
     const objections = probes.flatMap(({ claim, objection }) => (objection ? [`"${claim}" ${objection}`] : []));
+    const { lost = [], unavailable = [], stalled = [] } = this.events ?? {};
+    objections.push(...lost.map((text) => `stored events were lost: ${text}`));
     if (objections.length > 0) return this.ended(verdict, objections.join('; '), probes);
     if (verdict === 'Inconclusive') return this.ended(verdict, missed ?? '', probes);
+    const open = [...unavailable.map((name) => `the stream ${name} cannot be read after the faults`), ...stalled];
+    if (open.length > 0) return this.ended('Inconclusive', open.join('; '), probes);
     if (!this.hasStruck && this.experiment.spec.faults.map(kindOf).some(mustStrike)) {
       const isUnknown = this.rounds.some(({ strikes, isLowerBound }) => strikes === 0 && isLowerBound);
       const reason = isUnknown ? 'it is unknown whether the faults have struck' : 'the faults have struck nothing';

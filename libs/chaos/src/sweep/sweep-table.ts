@@ -9,7 +9,21 @@ export interface SweepRow {
   readonly result: ExperimentResult;
 }
 
-export const sweepHeadings = ['instance', 'fault', 'writes stopped', 'pods late', 'unhealthy', 'write lost', 'verdict'];
+const headings = ['instance', 'fault', 'writes stopped', 'pods late', 'unhealthy', 'write lost'];
+
+/** The columns of events are there only in a cluster with event streams. */
+export function sweepTable(rows: readonly SweepRow[]): { headings: string[]; cells: string[][] } {
+  const hasEvents = rows.some(({ result }) => result.events);
+  return {
+    headings: [...headings, ...(hasEvents ? ['event lost', 'events stalled'] : []), 'verdict'],
+    cells: rows.map((row) => sweepCells(row).toSpliced(-1, 0, ...(hasEvents ? eventCells(row.result) : []))),
+  };
+}
+
+function eventCells({ events }: ExperimentResult): string[] {
+  const isKnown = events?.unavailable.length === 0 && events.unchecked.length === 0;
+  return [events?.lost, events?.stalled].map((found) => (found?.length ? 'yes' : found && isKnown ? 'no' : '?'));
+}
 
 export function sweepCells({ instance, fault, result }: SweepRow): string[] {
   const { probes, rounds, verdict } = result;
@@ -24,15 +38,16 @@ export function hasLostWrite({ probes }: ExperimentResult): boolean {
 
 /** The table, and the report of each row. */
 export function sweepPage(rows: readonly SweepRow[]): string {
+  const table = sweepTable(rows);
   const lines = rows.map((row, at) => {
-    const [instance = '', ...cells] = sweepCells(row);
+    const [instance = '', ...cells] = table.cells[at] ?? [];
     return html`<tr class="${row.result.verdict === 'Passed' ? '' : 'failing'}"><td><a href="#run-${at}">${instance}</a>${cells.map((cell) => html`<td>${cell}`)}</tr>`;
   });
   const title = `Sweep: ${rows.filter(({ result }) => result.verdict === 'Passed').length} of ${rows.length} passed`;
   return page(
     title,
     html`<h1>${title}</h1>
-<table><tr>${sweepHeadings.map((heading) => html`<th>${heading}`)}</tr>${lines}</table>
+<table><tr>${table.headings.map((heading) => html`<th>${heading}`)}</tr>${lines}</table>
 ${rows.map(({ result }, at) => html`<section id="run-${at}" style="margin-top:4rem">${reportBody(result)}</section>`)}`,
   );
 }

@@ -38,11 +38,13 @@ export async function* sweep(
       const result = await chaos.run(experimentOf(instance, fault, duration), {
         signal,
         settleTime: replacementTime + 1_000,
+        awaitsConsumers: true,
       });
       yield { instance, fault, result };
       // The faults of a cluster that has not recovered would be blamed on the next service.
       const isUnsteady = !hasLostWrite(result) && result.probes.some(({ objection }) => objection);
-      if (isUnsteady || signal?.aborted)
+      const { stalled = [], unavailable = [] } = result.events ?? {};
+      if (isUnsteady || stalled.length + unavailable.length > 0 || signal?.aborted)
         throw new ChaosError(`the sweep has ended early, at ${result.name}: ${result.reason}`);
     }
   }
