@@ -62,10 +62,43 @@ describe('installing Debian packages', () => {
   });
 
   it.each([
+    ['ID=debian', 'kubernetes-client chromium-headless-shell'],
+    ['ID=ubuntu\nID_LIKE=debian', 'chromium-browser'],
+    ['ID=linuxmint\nID_LIKE="ubuntu debian"', 'chromium-browser'],
+  ])('asks a host with %j for %s', (osRelease, names) => {
+    writeFileSync(join(folder, 'os-release'), osRelease);
+    const print = (file: string, value: string) => runWithSetupModule(file, `console.log(${value})`, folder, {}).stdout;
+    const distribution = print('distribution.mjs', "setup.distribution('os-release')").trim();
+    const all = print('debian-packages.mjs', `setup.packagesOf('${distribution}').map(({ name }) => name).join(' ')`);
+    expect(all.match(/(runc|kubernetes|chromium)\S*/g)?.join(' ')).toBe(`runc ${names}`);
+  });
+
+  if (process.arch === 'x64')
+    it("unpacks Ubuntu's kernel with its modules [needs dpkg]", () => {
+      command(
+        'apt-cache',
+        `case $2 in
+          linux-image-generic) printf '  Depends: %s\\n' linux-image-6 linux-modules-extra-6 linux-firmware;;
+          linux-image-6) printf '  Depends: linux-modules-6\\n  Conflicts: linux-image-unsigned-6\\n';;
+        esac`,
+      );
+      command('apt-get', 'case $1 in download) shift 2; /bin/rm calls; for name; do : >$name; done;; esac');
+      command('dpkg-deb', '/bin/mkdir -p $3/$2');
+      runWithSetupModule('unpacked-packages.mjs', "await setup.unpackKernel(process.cwd(), 'ubuntu')", folder, {
+        PATH: folder,
+      });
+      expect(readdirSync(join(folder, 'node_modules/.cache/orrery/linux-image'))).toEqual([
+        'linux-image-6',
+        'linux-modules-6',
+        'linux-modules-extra-6',
+      ]);
+    });
+
+  it.each([
     ['keeps a package that was extracted completely', 0, ['kubernetes-client']],
     ['keeps nothing of a package whose extraction failed', 2, []],
   ])('%s [needs dpkg]', (_name, exitCode, kept) => {
-    command('apt-get');
+    command('apt-get', 'case $1 in download) /bin/mv calls package.deb;; esac');
     command('dpkg-deb', `for last; do :; done; /bin/mkdir "$last"; exit ${exitCode}`);
     const script = 'await setup.unpackOldKubectl(process.cwd())';
     expect(runWithSetupModule('unpacked-packages.mjs', script, folder, { PATH: folder }).status).toBe(0);

@@ -1,8 +1,8 @@
 /**
  * Debian packages that a running cluster and its tests need. One counts as installed if its `program` or one of its `paths` exists; with neither, dpkg is asked.
- * `service` is the system service that it brings and that set-up keeps off.
+ * `service` is the system service that it brings and that set-up keeps off. Ubuntu has the same packages, apart from those with `only`.
  */
-export const debianPackages = [
+const debianPackages = [
   {
     name: 'nats-server',
     program: 'nats-server',
@@ -24,7 +24,13 @@ export const debianPackages = [
   { name: 'e2fsprogs', program: 'mkfs.ext4', for: 'run', why: 'volumes whose size is enforced, and local disks' },
   // Not any `busybox`: a dynamically linked one does not run in a pod's sandbox.
   { name: 'busybox-static', for: 'run', why: 'the first process of a pod, and the content of the example images' },
-  { name: 'kubernetes-client', program: 'kubectl', for: 'test', why: 'the end-to-end tests are run with real kubectl' },
+  {
+    name: 'kubernetes-client',
+    only: 'debian',
+    program: 'kubectl',
+    for: 'test',
+    why: 'the end-to-end tests are run with real kubectl',
+  },
   {
     name: 'etcd-server',
     program: 'etcd',
@@ -35,7 +41,15 @@ export const debianPackages = [
   { name: 'etcd-client', program: 'etcdctl', for: 'test', why: "storage answers etcd's own command line" },
   {
     name: 'chromium-headless-shell',
+    only: 'debian',
     program: 'chromium-headless-shell',
+    for: 'test',
+    why: 'the browser tests of the dashboard',
+  },
+  {
+    name: 'chromium-browser',
+    only: 'ubuntu',
+    program: 'chromium',
     for: 'test',
     why: 'the browser tests of the dashboard',
   },
@@ -73,9 +87,19 @@ export const debianPackages = [
     for: 'long',
     why: 'NFS volumes of the guest in qemu',
   },
-  { name: 'qemu-system-x86', program: 'qemu-system-x86_64', for: 'long', why: "boots Debian's kernel, with cgroup v2" },
+  {
+    name: 'qemu-system-x86',
+    program: 'qemu-system-x86_64',
+    for: 'long',
+    why: "boots the distribution's kernel, with cgroup v2",
+  },
   // Without systemd-sysv it does not become this machine's init.
   { name: 'systemd', paths: ['/lib/systemd/systemd'], for: 'long', why: 'the init of the guest in qemu' },
   { name: 'kmod', program: 'depmod', for: 'long', why: 'kernel modules of the guest in qemu' },
   { name: 'ipvsadm', program: 'ipvsadm', for: 'long', why: 'the proxy mode ipvs' },
 ];
+
+/** The entries for `debian` or `ubuntu`. */
+export function packagesOf(distribution) {
+  return debianPackages.filter(({ only = distribution }) => only === distribution);
+}

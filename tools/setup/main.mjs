@@ -8,7 +8,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installDebianPackages, missingPackages } from './apt.mjs';
 import { provideCondaPackages } from './conda-packages.mjs';
-import { debianPackages } from './debian-packages.mjs';
+import { packagesOf } from './debian-packages.mjs';
+import { distribution } from './distribution.mjs';
 import { installNpmPackages } from './npm-packages.mjs';
 import { onPath } from './on-path.mjs';
 import { requirePinnedNode } from './pinned-node.mjs';
@@ -38,15 +39,16 @@ else say(`done in ${((performance.now() - begin) / 1000).toFixed(1)} s`);
 
 /** A cluster runs without any of them, and `orrery doctor` says what each would add: so there is advice only for the tests. */
 async function provideDebianPackages() {
-  const missing = () => missingPackages(debianPackages.filter((entry) => purposes[entry.for]));
+  const missing = () => missingPackages(packagesOf(distribution()).filter((entry) => purposes[entry.for]));
   if (process.getuid?.() === 0 && onPath('apt-get')) return installDebianPackages(missing());
   const names = purposes.test ? missing().map(({ name }) => name) : [];
-  if (names.length > 0) say(`some tests will be skipped; as root on Debian, this would install ${names.join(', ')}`);
+  if (names.length > 0)
+    say(`some tests will be skipped; as root on Debian or Ubuntu, this would install ${names.join(', ')}`);
 }
 
 async function provideForTests() {
   await provideCondaPackages(root, purposes);
   await provideDebianPackages();
-  await unpackOldKubectl(root);
-  if (purposes.long) await unpackKernel(root);
+  if (distribution() === 'debian') await unpackOldKubectl(root);
+  if (purposes.long) await unpackKernel(root, distribution());
 }

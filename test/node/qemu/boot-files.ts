@@ -1,8 +1,9 @@
-import { copyFileSync, existsSync, mkdirSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { zstdDecompressSync } from 'node:zlib';
 import { repository, run, succeeded } from '../../support/orrery-command.ts';
 
-/** Debian's kernel package, which `tools/setup --long` unpacks without installing it. */
+/** The distribution's kernel, which `tools/setup --long` unpacks without installing it. */
 export const kernelFolder = join(repository, 'node_modules/.cache/orrery/linux-image');
 
 /** What `init.sh` needs. All other modules are loaded on demand, as on a user's machine. */
@@ -42,13 +43,13 @@ export interface BootFiles {
 export async function writeBootFiles(folder: string): Promise<BootFiles> {
   if (!existsSync(kernelFolder))
     throw new Error(
-      `${kernelFolder} is missing: on Debian for x86-64, \`node tools/setup/main.mjs --long\` unpacks it`,
+      `${kernelFolder} is missing: on Debian or Ubuntu for x86-64, \`node tools/setup/main.mjs --tests --long\` unpacks it`,
     );
   const [version = ''] = readdirSync(join(kernelFolder, 'lib/modules'));
   const [tree, initramfs, disk] = [join(folder, 'tree'), join(folder, 'initramfs'), join(folder, 'disk')];
   for (const name of ['bin', 'modules']) mkdirSync(join(tree, name), { recursive: true });
   for (const [index, path] of (await modulesInLoadOrder(version)).entries())
-    copyFileSync(path, join(tree, 'modules', `${String(index).padStart(2, '0')}-${basename(path)}`));
+    writeFileSync(join(tree, 'modules', `${String(index).padStart(2, '0')}-${basename(path, '.zst')}`), moduleAt(path));
   copyFileSync('/bin/busybox', join(tree, 'bin/busybox'));
   copyFileSync(join(import.meta.dirname, 'init.sh'), join(tree, 'init'));
   writeFileSync(join(tree, 'kernel-folder'), realpathSync(kernelFolder));
@@ -59,11 +60,16 @@ export async function writeBootFiles(folder: string): Promise<BootFiles> {
   return { kernel: join(kernelFolder, `boot/vmlinuz-${version}`), initramfs, disk };
 }
 
+/** Ubuntu compresses its modules, which BusyBox's insmod does not expect. */
+function moduleAt(path: string): Buffer {
+  return path.endsWith('.zst') ? zstdDecompressSync(readFileSync(path)) : readFileSync(path);
+}
+
 async function modulesInLoadOrder(version: string): Promise<string[]> {
   // The package leaves its index of modules to the installation.
   if (!existsSync(join(kernelFolder, 'lib/modules', version, 'modules.dep.bin')))
     succeeded(await run('/sbin/depmod', ['--basedir', kernelFolder, version]));
   const options = ['--dirname', kernelFolder, '--set-version', version, '--show-depends', '--all'];
   const listed = succeeded(await run('/sbin/modprobe', [...options, ...bootModules]));
-  return [...new Set([...listed.matchAll(/^insmod (.+\.ko)/gm)].map(([, path = '']) => path))];
+  return [...new Set([...listed.matchAll(/^insmod (.+\.ko(?:\.zst)?)/gm)].map(([, path = '']) => path))];
 }

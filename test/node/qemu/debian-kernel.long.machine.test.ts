@@ -39,8 +39,8 @@ const readLimits = 'echo $(cat cpu.max memory.max)';
 beforeAll(() => guest.boot());
 afterAll(() => guest.remove());
 
-it("runs Debian's kernel with systemd and cgroup v2 only", async () => {
-  expect(await guest.run('cat /proc/version')).toContain('Debian');
+it("runs the distribution's kernel with systemd and cgroup v2 only", async () => {
+  expect(await guest.run('cat /proc/version')).toMatch(/Debian|Ubuntu/);
   expect(await guest.run('cat /proc/1/comm')).toBe('systemd\n');
   expect(await guest.run("awk '/cgroup/ { print $2, $3 }' /proc/mounts")).toBe('/sys/fs/cgroup cgroup2\n');
 });
