@@ -20,25 +20,27 @@ defaults:
 
 jobs:
   test:
-    name: tests as ${{ matrix.user }} on ${{ matrix.os }}
+    name: npm test on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04]
-        user: [an unprivileged user, root]
-        include:
-          - { os: ubuntu-24.04-arm, user: an unprivileged user }
+        os: [ubuntu-24.04, ubuntu-24.04-arm]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - if: matrix.user != 'root'
-        run: npm test
-      - if: matrix.user == 'root'
-        run: sudo env "PATH=$PATH" npm run test:system
+      - run: npm test
+        env:
+          ORRERY_TEST_SKIPS: fail
+          ORRERY_TEST_ROTATION: "off"
+
+  system:
+    uses: ./.github/workflows/tier.yml
+    with:
+      tier: system
 
   checkout:
     name: npm run up on ${{ matrix.os }}, Node ${{ matrix.node }}, npm ${{ matrix.npm }}

@@ -9,6 +9,11 @@ permissions:
   contents: read
 
 jobs:
+  system:
+    uses: ./.github/workflows/tier.yml
+    with:
+      tier: system
+
   pack:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -22,6 +27,9 @@ jobs:
       - name: The tag names the package's version
         run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
       - run: npm test
+        env:
+          ORRERY_TEST_SKIPS: fail
+          ORRERY_TEST_ROTATION: "off"
       - name: Pack, with checksums
         run: |
           mkdir "$RUNNER_TEMP/release"
@@ -42,7 +50,7 @@ jobs:
 
   # A job of its own, so that no dependency's code runs with a token that can write.
   draft:
-    needs: pack
+    needs: [pack, system]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
