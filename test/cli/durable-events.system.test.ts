@@ -1,4 +1,4 @@
-/** @rotates installers and campaigns */
+/** @rotates users' services, 100 CPU-seconds */
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

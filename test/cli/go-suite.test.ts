@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates installers and campaigns
+ * @rotates Go operators, 300 CPU-seconds
  */
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';

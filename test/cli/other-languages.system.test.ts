@@ -1,4 +1,4 @@
-/** @rotates installers and campaigns */
+/** @rotates other clients, 350 CPU-seconds */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

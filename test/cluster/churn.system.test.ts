@@ -1,4 +1,4 @@
-/** @rotates large clusters */
+/** @rotates large clusters, 50 CPU-seconds */
 import { expect, it } from '@jest/globals';
 import { run, succeeded } from '../support/orrery-command.ts';
 

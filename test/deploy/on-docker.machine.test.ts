@@ -1,6 +1,6 @@
 /**
  * @needs dockerd, kubectl
- * @rotates deployments
+ * @rotates deployments, 120 CPU-seconds
  * @ordered
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';

@@ -1,6 +1,6 @@
 /**
  * @needs linux, kubectl, setsid
- * @rotates scenarios of explore
+ * @rotates scenarios of explore, 60 CPU-seconds
  */
 import { execFileSync } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates installers and campaigns
+ * @rotates explore with Go operators, 360 CPU-seconds
  */
 
 import { writeFileSync } from 'node:fs';

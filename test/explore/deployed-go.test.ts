@@ -1,6 +1,6 @@
 /**
  * @needs linux, go, etcd, kubectl, unshare, nsenter, ip, mount, hostname
- * @rotates installers and campaigns
+ * @rotates explore with Go operators, 330 CPU-seconds
  */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates installers and campaigns
+ * @rotates explore with Go operators, 380 CPU-seconds
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

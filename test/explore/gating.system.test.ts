@@ -1,6 +1,6 @@
 /**
  * @needs linux
- * @rotates scenarios of explore
+ * @rotates scenarios of explore, 60 CPU-seconds
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * @needs linux, go, gofmt
- * @rotates installers and campaigns
+ * @rotates explore with Go operators, 300 CPU-seconds
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Explorer, operatorsDirectory } from './explorer.ts';

@@ -1,6 +1,6 @@
 /**
  * @needs linux, kubectl, unshare, nsenter, ip, mount, hostname
- * @rotates scenarios of explore
+ * @rotates scenarios of explore, 30 CPU-seconds
  */
 import { once } from 'node:events';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates installers and campaigns
+ * @rotates explore with Go operators, 300 CPU-seconds
  */
 import { afterAll, beforeAll, it, jest } from '@jest/globals';
 import { create, Explorer, note, operatorsDirectory } from './explorer.ts';

@@ -1,6 +1,6 @@
 /**
  * @needs go, kubectl
- * @rotates installers and campaigns
+ * @rotates Go clock, 400 CPU-seconds
  */
 import { once } from 'node:events';
 import { cpSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * @needs root, go, etcd, kubectl, setpriv, unshare, nsenter, ip, mount, hostname
- * @rotates installers and campaigns
+ * @rotates Go operators, 360 CPU-seconds
  * @ordered
  */
 import { chownSync, cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';

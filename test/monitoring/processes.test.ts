@@ -1,6 +1,6 @@
 /**
  * @needs nats-server, prometheus, kubectl
- * @rotates large clusters
+ * @rotates large clusters, 60 CPU-seconds
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * @ordered
- * @rotates unusual hosts
+ * @rotates unusual hosts, 50 CPU-seconds
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

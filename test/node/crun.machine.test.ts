@@ -1,6 +1,6 @@
 /**
  * @needs crun
- * @rotates unusual hosts
+ * @rotates unusual hosts, 40 CPU-seconds
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

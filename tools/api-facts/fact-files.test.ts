@@ -1,4 +1,7 @@
-/** @needs linux, go, gofmt */
+/**
+ * @needs linux, go, gofmt
+ * @rotates the generator of API facts, 30 CPU-seconds
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from '@jest/globals';

@@ -1,4 +1,4 @@
-/** @rotates deployments */
+/** @rotates deployments, 120 CPU-seconds */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { TestMachine } from '../../test/support/test-machine.ts';
 import { pageTimeoutMs, Reader } from './reader.ts';

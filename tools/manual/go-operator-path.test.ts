@@ -1,6 +1,6 @@
 /**
  * @needs linux, kubectl, go
- * @rotates installers and campaigns
+ * @rotates Go operators, 380 CPU-seconds
  */
 import { afterAll, expect, it, jest } from '@jest/globals';
 import { compileControllerRuntime } from '../../test/support/go-program.ts';

@@ -1,6 +1,6 @@
 /**
  * @needs git, tar
- * @rotates installers and campaigns
+ * @rotates installers, 280 CPU-seconds
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

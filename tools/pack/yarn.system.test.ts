@@ -1,4 +1,4 @@
-/** @rotates installers and campaigns */
+/** @rotates installers, 50 CPU-seconds */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';

@@ -13,6 +13,7 @@
 import { useCondaPackages } from '../setup/conda-packages.mjs';
 import { npmCommand } from '../setup/npm-command.mjs';
 import { returningFilesToCaller } from '../setup/sudo-caller.mjs';
+import { changedFiles } from './changed-files.ts';
 import { jestNode, runJest, workers } from './jest-step.ts';
 import { type Plan, planOfFiles, planOfTier, shardOf } from './plans.ts';
 import { provideSeed } from './seed.ts';
@@ -61,7 +62,10 @@ function chosenPlans(patterns: readonly string[]): Plan[] {
   const all = testFiles();
   if (project !== undefined)
     return [planOfFiles(all.filter((path) => path.startsWith(`${project}/`) && !tiersOfFile(path).includes('long')))];
-  if (patterns.length === 0) return (tier ? [tier] : (['quick', 'system'] as const)).map((one) => planOfTier(one, all));
+  if (patterns.length === 0)
+    return (tier ? [tier] : (['quick', 'system'] as const)).map((one) =>
+      planOfTier(one, all, one === 'system' ? change() : []),
+    );
   const files = patterns.flatMap((pattern) => {
     const expression = new RegExp(pattern.replace(/^\.\//, ''));
     const found = all.filter((path) => expression.test(path));
@@ -71,6 +75,12 @@ function chosenPlans(patterns: readonly string[]): Plan[] {
     return found;
   });
   return [planOfFiles([...new Set(files)], tier)];
+}
+
+function change(): string[] {
+  const changed = changedFiles(process.cwd(), process.env.ORRERY_TEST_BASE);
+  process.stderr.write(changed ? `${changed.length} files changed\n` : 'no git history, so no subject is preferred\n');
+  return changed ?? [];
 }
 
 function chosenShard(plan: Plan): Plan {

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { type JestStep, systemWorkers } from './jest-step.ts';
-import { rotatedFiles, share } from './rotation.ts';
+import { rotatedFiles, rotatingFiles } from './rotated-files.ts';
+import { share } from './rotation.ts';
+import { provideSeed } from './seed.ts';
 import { type Tier, tiersOfFile } from './tiers.ts';
 
 export interface Plan {
@@ -19,8 +21,9 @@ const onEtcd = { ORRERY_TEST_STORAGE: 'etcd' };
 const reversed = { ORRERY_TEST_ORDER: 'reverse' };
 const long = { ORRERY_TEST_LONG: '1' };
 
-/** All that a tier runs. The long tier runs every file, whole. */
-export function planOfTier(tier: Tier, files: readonly string[]): Plan {
+/** All that a tier runs. The long tier runs every file, whole. The others prefer what tests the `changed` paths. */
+export function planOfTier(tier: Tier, files: readonly string[], changed: readonly string[] = []): Plan {
+  provideSeed();
   const matching = (...patterns: RegExp[]) => files.filter((path) => patterns.some((pattern) => pattern.test(path)));
   if (tier === 'long') {
     const steps: JestStep[] = [
@@ -38,7 +41,10 @@ export function planOfTier(tier: Tier, files: readonly string[]): Plan {
     return { rows: [steps], rotatedFiles: [] };
   }
   const all = files.filter((path) => tiersOfFile(path).includes(tier));
-  const rotated = rotatedFiles(all, (path) => readFileSync(path, 'utf8'));
+  const rotated = rotatedFiles(
+    rotatingFiles(all, (path) => readFileSync(path, 'utf8')),
+    changed,
+  );
   const own = all.filter((path) => !rotated.includes(path));
   if (tier === 'quick')
     return { rows: [[{ name: 'tests', files: own, tier }], ['lint', 'typecheck']], rotatedFiles: rotated };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { TestNode } from './needs.ts';
-import { rotatedFiles, rotateTests, share } from './rotation.ts';
+import { rotateTests, share } from './rotation.ts';
 
 const seeded = (seed: number) => ({ ORRERY_TEST_SEED: String(seed) });
 const range = (length: number) => Array.from({ length }, (_, index) => index);
@@ -61,16 +61,4 @@ it('a variation runs for one seed of its period, and in a whole run', () => {
     rotateTests({ name: '', children: [{ name: 'always' }, { name: 'variation [1 in 3]' }] }, env);
   expect([7, 8, 9].map((seed) => leftOut(seeded(seed))).sort()).toEqual([0, 1, 1]);
   expect(wholeRuns.map(leftOut)).toEqual([0, 0]);
-});
-
-it('one of the files that rotate under a name runs, and every other file', () => {
-  const texts = {
-    a: '/** @rotates tools */',
-    b: '/**\n * @needs go\n * @rotates tools\n */',
-    c: '// @rotates tools',
-    d: '',
-  };
-  const leftOut = (env: Record<string, string>) => rotatedFiles(Object.keys(texts), (path) => texts[path as 'a'], env);
-  expect([leftOut(seeded(1)), leftOut(seeded(2))].sort()).toEqual([['a'], ['b']]);
-  expect(wholeRuns.flatMap(leftOut)).toEqual([]);
 });

@@ -4,13 +4,13 @@
  *
  *   tests or blocks   `[2 of NAME]` in their titles: two of the file's with that name run
  *   one variation     `[1 in 4]` in the title of a test or block: it runs for one seed in four
- *   whole files       `@rotates NAME` in the comment at their very top: one of the files with that name runs
+ *   whole files       by subject, within a budget: see `rotated-files.ts`
  *   a test's inputs   `share(items, 2)`, and `repetitions(2, 10)`
  */
 import { createHash } from 'node:crypto';
-import { type TestNode, topComment } from './needs.ts';
+import type { TestNode } from './needs.ts';
 
-type Environment = Readonly<Record<string, string | undefined>>;
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 export function isWhole(env: Environment = process.env): boolean {
   return env.ORRERY_TEST_LONG !== undefined || env.ORRERY_TEST_ROTATION === 'off';
@@ -57,17 +57,4 @@ export function rotateTests(root: TestNode, env: Environment = process.env): num
 
 function testCount({ children }: TestNode): number {
   return children?.reduce((count, child) => count + testCount(child), 0) ?? 1;
-}
-
-/** The files that are not this seed's. */
-export function rotatedFiles(
-  files: readonly string[],
-  textOf: (path: string) => string,
-  env: Environment = process.env,
-): string[] {
-  const groups = Map.groupBy(files, (path) => /@rotates ([^*\n]+)/.exec(topComment(textOf(path)))?.[1]?.trim());
-  return [...groups].flatMap(([name, paths]) => {
-    const chosen = name === undefined ? paths : share(paths, 1, name, env);
-    return paths.filter((path) => !chosen.includes(path));
-  });
 }

@@ -38,7 +38,20 @@ describe('the tiers', () => {
     expect(stepsOf(quick, system, long).filter(({ files }) => files.length === 0)).toEqual([]);
   });
 
-  it.each(['quick', 'long'] as const)('have shards, which together run each part of %s once', (tier) => {
+  it("choose their files by the commit's seed where none is given", () => {
+    const script = `import { planOfTier } from './tools/test/plans.ts';
+      import { provideSeed } from './tools/test/seed.ts';
+      import { testFiles } from './tools/test/tiers.ts';
+      const plan = () => JSON.stringify(planOfTier('system', testFiles()));
+      const first = plan();
+      provideSeed();
+      console.log(first === plan());`;
+    const env = { PATH: process.env.PATH };
+    const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', script], { env, encoding: 'utf8' });
+    expect(stdout).toBe('true\n');
+  });
+
+  it.each(['quick', 'system', 'long'] as const)('have shards, which together run each part of %s once', (tier) => {
     const plan = planOfTier(tier, testFiles());
     const partsOf = ({ rows }: Plan) =>
       rows

@@ -1,6 +1,6 @@
 /**
  * @needs linux, go
- * @rotates installers and campaigns
+ * @rotates other clients, 250 CPU-seconds
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * @needs kubectl
- * @rotates large clusters
+ * @rotates large clusters, 90 CPU-seconds
  */
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';

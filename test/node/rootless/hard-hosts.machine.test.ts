@@ -1,6 +1,6 @@
 /**
  * @needs kubectl, nats-server, slirp4netns, newuidmap, setpriv, mkfs.ext4
- * @rotates unusual hosts
+ * @rotates unusual hosts, 60 CPU-seconds
  */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

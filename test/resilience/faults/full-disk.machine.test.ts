@@ -1,5 +1,5 @@
 /**
- * @rotates installers and campaigns
+ * @rotates cluster campaigns, 60 CPU-seconds
  * @ordered
  */
 import { execFileSync } from 'node:child_process';

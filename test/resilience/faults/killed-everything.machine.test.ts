@@ -1,4 +1,4 @@
-/** @rotates installers and campaigns */
+/** @rotates cluster campaigns, 30 CPU-seconds */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { repetitions } from '../../../tools/test/rotation.ts';

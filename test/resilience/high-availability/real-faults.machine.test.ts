@@ -1,5 +1,5 @@
 /**
- * @rotates installers and campaigns
+ * @rotates cluster campaigns, 180 CPU-seconds
  * @ordered
  */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';

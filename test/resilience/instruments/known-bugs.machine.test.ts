@@ -1,4 +1,4 @@
-/** @rotates installers and campaigns */
+/** @rotates instruments, 50 CPU-seconds */
 import { expect, it, jest } from '@jest/globals';
 import { CommandSubject } from './command-subject.ts';
 import { sequenceTimeoutMs } from './random-sequences.ts';

@@ -1,6 +1,6 @@
 /**
  * @needs nats-server
- * @rotates installers and campaigns
+ * @rotates instruments, 50 CPU-seconds
  */
 
 import { repetitions } from '../../../tools/test/rotation.ts';

@@ -1,4 +1,3 @@
-/** @rotates installers and campaigns */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { SeededRandom, SystemTimers } from '@orrery/runtime';
 import { campaignSeed, faultsCount } from './campaign-size.ts';

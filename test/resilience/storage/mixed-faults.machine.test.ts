@@ -1,4 +1,4 @@
-/** @rotates installers and campaigns */
+/** @rotates storage campaigns, 15 CPU-seconds */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { SeededRandom, SystemTimers } from '@orrery/runtime';
 import { campaignSeed, faultsCount } from './campaign-size.ts';

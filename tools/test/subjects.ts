@@ -1,0 +1,24 @@
+export interface Subject {
+  /** The sources that its files test. A change of one of those files touches it too. */
+  readonly sources: RegExp;
+  /** No other test covers the feature, so one of its files runs every time, outside the budget. */
+  readonly isRequired?: boolean;
+}
+
+/** The subjects under which test files rotate (`rotated-files.ts`). */
+export const subjects: Readonly<Record<string, Subject>> = {
+  'storage campaigns': { sources: /^(apps\/storage|libs\/(raft|kv|registry-log)|test\/resilience\/storage)\// },
+  'cluster campaigns': { sources: /^(apps\/storage|libs\/(bus|cluster|registry-log|service))\/|\/src\/launcher\// },
+  "users' services": { sources: /^libs\/(bus|operator|service)\/|\/src\/(events|new-controller|user-services)\// },
+  instruments: { sources: /^(apps\/recorder|libs\/(control|history))\/|\/src\/(control|time|upgrade)\// },
+  'Go operators': { sources: /^(clients\/go|examples\/controller-runtime)\/|\/(envtest|local-pods)\/|go-operator/ },
+  'Go clock': { sources: /go-clock|clock-followers/ },
+  'other clients': { sources: /^(clients|examples\/fabric8|libs\/api\/(facts|src\/protobuf))\/|other-languages/ },
+  'explore with Go operators': { sources: /\/explore\// },
+  'scenarios of explore': { sources: /\/explore\// },
+  'the generator of API facts': { sources: /^(libs\/api\/facts|tools\/api-facts)\// },
+  installers: { sources: /^tools\/(bundle|pack|setup)\/|^package(-lock)?\.json$/ },
+  'large clusters': { sources: /^(apps\/(apiserver|controller-manager|scheduler)|libs\/(deploy|monitoring))\// },
+  'unusual hosts': { sources: /^apps\/(container-runtime|kubelet|pod-network)\/|\/src\/(data-folder|host|rootless)\// },
+  deployments: { sources: /^(k8s-manifests|(libs|tools)\/deploy)\/|\/src\/deployment\//, isRequired: true },
+};
