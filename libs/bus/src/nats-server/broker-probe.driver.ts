@@ -8,10 +8,10 @@ import type { Jsz } from './jet-stream-report.ts';
 const agent = new Agent({ keepAlive: true });
 
 /** From a server's monitoring port; `undefined` where it does not respond in time. */
-export function readJsz(port: number, timeoutMs: Milliseconds): Promise<Jsz | undefined> {
+export function readJsz(port: number, withConsumers: boolean, timeoutMs: Milliseconds): Promise<Jsz | undefined> {
   return new Promise((resolve) => {
     const fail = (): void => resolve(undefined);
-    const options = { host: '127.0.0.1', port, path: '/jsz?streams=true', agent };
+    const options = { host: '127.0.0.1', port, path: `/jsz?streams=true&consumers=${withConsumers}`, agent };
     get({ ...options, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
       json(response).then((jsz) => resolve(jsz as Jsz), fail);
     }).on('error', fail);

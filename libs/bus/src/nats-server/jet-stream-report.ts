@@ -10,6 +10,7 @@ export interface JetStreamReport {
   readonly reservedBytes: number;
   /** Without streams of users' events, which do not follow storage's revision. */
   readonly replicas: readonly StreamReplica[];
+  readonly eventReplicas?: readonly EventReplica[];
 }
 
 /** A server's own copy of a stream. */
@@ -22,6 +23,15 @@ export interface StreamReplica {
   readonly peers: readonly string[];
 }
 
+/** A server's own copy of a stream of users' events. */
+export interface EventReplica extends Omit<StreamReplica, 'peers'> {
+  /** When its last event was stored; `undefined` where that event may have been removed. */
+  readonly lastTime: string | undefined;
+  /** Sequences between its first and last without an event. nats-server leaves them where it finds damage. */
+  readonly gaps?: number | undefined;
+  readonly consumers: readonly { readonly name: string; readonly leader: StreamReplica['leader'] }[];
+}
+
 /** The fields that we read of `/jsz?streams=true`, nats-server 2.9 or later. */
 export interface Jsz {
   readonly disabled?: boolean;
@@ -32,7 +42,13 @@ export interface Jsz {
 
 interface JszStream {
   readonly name: string;
-  readonly state?: { readonly last_seq?: number };
+  readonly state?: {
+    readonly last_seq?: number;
+    readonly last_ts?: string;
+    readonly messages?: number;
+    readonly num_deleted?: number;
+  };
+  readonly consumer_detail?: readonly (JszStream | null)[];
   readonly cluster?: { readonly leader?: string; readonly replicas?: readonly { readonly name: string }[] };
 }
 
@@ -54,6 +70,18 @@ export function jetStreamReport(jsz: Jsz, memberName: string | undefined): JetSt
         lastSequence: stream.state?.last_seq ?? 0,
         leader: leaderOf(stream),
         peers: (stream.cluster?.replicas ?? []).map(({ name }) => name),
+      })),
+    eventReplicas: streams
+      .filter(({ name }) => isEventStream(name))
+      .map((stream) => ({
+        stream: stream.name,
+        lastSequence: stream.state?.last_seq ?? 0,
+        gaps: stream.state?.messages && stream.state.num_deleted,
+        lastTime: stream.state?.messages && !stream.state.num_deleted ? stream.state.last_ts : undefined,
+        leader: leaderOf(stream),
+        consumers: (stream.consumer_detail ?? []).flatMap((one) =>
+          one ? { name: one.name, leader: leaderOf(one) } : [],
+        ),
       })),
   };
 }

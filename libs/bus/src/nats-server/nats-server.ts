@@ -10,13 +10,11 @@ import {
   type Timers,
 } from '@orrery/runtime';
 import type { NatsTls } from '../nats/nats-tls.driver.ts';
-import { isEventStream } from '../streams/stream-subjects.ts';
 import { type BrokerCertificates, clientTls, serverTls, writeCertificates } from './broker-certificates.ts';
 import { type JetStreamReport, jetStreamReport } from './jet-stream-report.ts';
+import { JetStreamStore } from './jet-stream-store.ts';
 import { type BrokerMember, type BusUser, natsServerConfiguration } from './nats-server-configuration.ts';
 import { BrokerReloadError, BrokerStartError, NatsServerMissingError, PortTakenError } from './nats-server-errors.ts';
-
-const streamsFolder = 'jetstream/jetstream/$G/streams';
 
 /** Generous: a server that is killed while it recovers its streams begins again from the start. */
 const START_TIMEOUT_MS = 300_000;
@@ -26,7 +24,7 @@ const STOP_TIMEOUT_MS = 5_000;
 /** Last lines of the server's log that go into an error. */
 const LOG_LINES_MAX = 20;
 /** What a server logs when it gives up a stream or JetStream until its next start. */
-const STORE_FAILURE = /\[ERR\] .*?(Critical write error.*|JetStream out of .*will be DISABLED)/;
+const STORE_FAILURE = /\[ERR\] .*?([Cc]ritical write error.*|JetStream out of .*will be DISABLED)/;
 
 /** Loaded by those who supervise a server, not by every service. */
 const probes = () => import('./broker-probe.driver.ts');
@@ -61,6 +59,7 @@ export interface NatsServerOptions {
 
 /** A nats-server as our child process. It can be stopped and started again; its streams stay. */
 export class NatsServer {
+  readonly store: JetStreamStore;
   private child: ChildProcess | undefined;
   private portInUse: number;
   /** As the running server has read it: a reload takes no other. */
@@ -76,6 +75,7 @@ export class NatsServer {
   private reloaded: ((problem?: string) => void) | undefined;
 
   constructor(private readonly options: NatsServerOptions) {
+    this.store = new JetStreamStore(options.disk);
     this.portInUse = options.port;
     this.certificates = options.certificates;
     this.users = options.users;
@@ -113,7 +113,8 @@ export class NatsServer {
   /** `undefined` where the server does not respond in time. */
   async report(timeoutMs: Milliseconds): Promise<JetStreamReport | undefined> {
     const port = this.httpPort;
-    const jsz = port === undefined ? undefined : await (await probes()).readJsz(port, timeoutMs);
+    const hasEvents = await this.hasEventStreams();
+    const jsz = port === undefined ? undefined : await (await probes()).readJsz(port, hasEvents, timeoutMs);
     return jsz && jetStreamReport(jsz, this.options.member?.name);
   }
 
@@ -123,18 +124,13 @@ export class NatsServer {
   }
 
   async hasEventStreams(): Promise<boolean> {
-    return (await this.options.disk.list(streamsFolder).catch(() => [])).some(isEventStream);
+    return (await this.store.eventStreams()).length > 0;
   }
 
-  /** Removes the streams of a server that does not run; a single server keeps those of users' events. The store folder stays: it may be a mount point. */
+  /** Removes the streams of a server that does not run. A single server keeps those of users' events; a member gets them from the others. */
   async discardStreams(): Promise<void> {
-    const { disk, member, logger } = this.options;
-    const hasEvents = await this.hasEventStreams();
-    if (hasEvents && member)
-      logger.warn('replicas of event streams discarded: only the other servers have these events now');
-    if (!hasEvents || member) return disk.remove('jetstream/jetstream');
-    for (const name of await disk.list(streamsFolder))
-      if (!isEventStream(name)) await disk.remove(`${streamsFolder}/${name}`);
+    const keepsEvents = !this.options.member && (await this.hasEventStreams());
+    await (keepsEvents ? this.store.discardRegistryLog() : this.store.discardAll());
   }
 
   /**

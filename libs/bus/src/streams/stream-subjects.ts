@@ -6,6 +6,12 @@ export function jetStreamName({ cluster, name }: StreamKey): string {
   return cluster + infix + name;
 }
 
+/** The reverse of `jetStreamName`. */
+export function streamKeyOf(jetStream: string): StreamKey {
+  const at = jetStream.lastIndexOf(infix);
+  return { cluster: jetStream.slice(0, at), name: jetStream.slice(at + infix.length) };
+}
+
 /** Unlike the registry log, such a stream is no copy of storage. */
 export function isEventStream(jetStream: string): boolean {
   return jetStream.includes(infix);

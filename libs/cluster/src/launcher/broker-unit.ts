@@ -12,13 +12,22 @@ const replacementBytes = 8 * 1024 * 1024;
 /** After so many failed starts in a row the JetStream data counts as damaged. */
 const failedStartsMax = 2;
 
+export interface StartRequest {
+  /** Called with the reason while the start has to wait. */
+  onWait(reason: string): void;
+  start(discardsData: boolean): Promise<void>;
+}
+
 export interface BrokerUnitParts {
   readonly instance: string;
   readonly server: NatsServer;
   readonly host: Pick<Host, 'timers' | 'random' | 'logger'>;
   health(): Promise<UnitHealth>;
+  /** Decides when it starts, and on which data. */
+  admit(request: StartRequest): Promise<void>;
   /** What the streams of the running servers may grow to. */
   reservedBytes(): Promise<number>;
+  onStarted(): void;
   /** Called with each new process, and with `undefined` when it has ended. */
   onProcess(processId: number | undefined): Promise<void>;
 }
@@ -30,14 +39,15 @@ export class BrokerUnit implements Unit {
   readonly server: NatsServer;
   /** By an injected fault. */
   isDiskFull = false;
+  /** Its JetStream data may be damaged. */
+  isSuspect = false;
+  /** In a row. */
+  failedStarts = 0;
   private readonly restarts: RestartSchedule;
   private wanted = false;
   private launching: Promise<void> | undefined;
-  /** Before the next start. */
-  private discardsData = false;
-  /** Why the last start has failed. */
+  /** Why the last start has failed, or what the next one waits for. */
   private failure = '';
-  private failedStarts = 0;
   private starts = 0;
   private lastExitCode = 0;
 
@@ -67,6 +77,7 @@ export class BrokerUnit implements Unit {
       this.launching = undefined;
     });
     await this.launching;
+    this.parts.onStarted();
     await this.parts.onProcess(this.server.processId);
   }
 
@@ -87,10 +98,23 @@ export class BrokerUnit implements Unit {
     await this.ended({ kind: 'signalled', signal: 'SIGKILL' });
   }
 
-  /** Like `kill`; the next start is without the JetStream data. */
+  /** Like `kill`; the next start is without the JetStream data that has another copy. */
   async rebuild(): Promise<void> {
-    this.discardsData = true;
+    this.isSuspect = true;
     await this.kill();
+  }
+
+  /** Like `kill`, but the server first writes what it has buffered. */
+  async restart(): Promise<void> {
+    if (this.server.processId === undefined) return;
+    this.server.signal('SIGCONT');
+    await this.server.stop();
+    await this.ended({ kind: 'exited', exitCode: 0 });
+  }
+
+  trustData(): void {
+    this.isSuspect = false;
+    this.failedStarts = 0;
   }
 
   /** The server is gone; unless that was wanted, it comes back. */
@@ -122,32 +146,37 @@ export class BrokerUnit implements Unit {
   }
 
   private async launch(): Promise<void> {
-    const { server, parts } = this;
-    if (server.processId !== undefined) return;
+    if (this.server.processId !== undefined) return;
+    const onWait = (reason: string): void => {
+      this.failure = reason;
+    };
     try {
-      if (this.discardsData) await server.discardStreams();
-      this.discardsData = false;
-      if (!(await this.hasRoom())) throw new DiskFullError(`the JetStream data of ${this.instance}`);
-      const storeBytesMax = await this.storeBytesMax();
-      if (!this.wanted) return;
-      this.starts++;
-      await server.start({ storeBytesMax });
+      await this.parts.admit({ onWait, start: (discardsData) => this.startServer(discardsData) });
     } catch (error) {
       this.noteFailure(error);
       throw error;
     }
+  }
+
+  private async startServer(discardsData: boolean): Promise<void> {
+    const { server, parts } = this;
+    if (discardsData) await server.discardStreams();
+    if (!(await this.hasRoom())) throw new DiskFullError(`the JetStream data of ${this.instance}`);
+    const storeBytesMax = await this.storeBytesMax();
+    if (!this.wanted) return;
+    this.starts++;
+    await server.start({ storeBytesMax });
     this.failure = '';
-    this.failedStarts = 0;
+    this.trustData();
     this.restarts.started();
     parts.host.logger.info('nats-server started', { address: server.address, pid: server.processId });
   }
 
   /** By itself nats-server refuses a replica whose limit exceeds three quarters of its free space, however little the stream holds. */
   private async storeBytesMax(): Promise<number | undefined> {
-    const [reserved, free = Number.POSITIVE_INFINITY] = await Promise.all([
-      this.parts.reservedBytes(),
-      this.server.freeBytes(),
-    ]);
+    const { server, parts } = this;
+    const [ofOthers, free = Number.POSITIVE_INFINITY] = await Promise.all([parts.reservedBytes(), server.freeBytes()]);
+    const reserved = Math.max(ofOthers, (await server.hasEventStreams()) ? await server.store.reservedBytes() : 0);
     const needed = reserved + replacementBytes;
     return reserved > 0 && needed > 0.75 * free ? needed : undefined;
   }
@@ -157,7 +186,7 @@ export class BrokerUnit implements Unit {
     const [failure = ''] = error instanceof DiskFullError ? ['the disk is full'] : (error as Error).message.split('\n');
     if (failure !== this.failure) this.parts.host.logger.error('nats-server did not start', { error });
     this.failure = failure;
-    if (error instanceof BrokerStartError && ++this.failedStarts >= failedStartsMax) this.discardsData = true;
+    if (error instanceof BrokerStartError && ++this.failedStarts >= failedStartsMax) this.isSuspect = true;
     this.restartLater();
   }
 
@@ -166,7 +195,7 @@ export class BrokerUnit implements Unit {
     if (this.wanted) this.restarts.later(() => this.start().catch(() => undefined));
   }
 
-  private async hasRoom(): Promise<boolean> {
+  async hasRoom(): Promise<boolean> {
     return !this.isDiskFull && ((await this.server.freeBytes()) ?? freeBytesMin) >= freeBytesMin;
   }
 }

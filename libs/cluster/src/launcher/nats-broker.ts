@@ -13,6 +13,8 @@ import { FileDisk, type Host, type Milliseconds, type Processes } from '@orrery/
 import type { ServiceFile } from '@orrery/service';
 import { BrokerFaults } from './broker-faults.ts';
 import { BrokerSupervisor } from './broker-health/broker-supervisor.ts';
+import { EventKeeper } from './broker-health/event-keeper.ts';
+import { KnownStreams } from './broker-health/known-streams.ts';
 import { BrokerUnit } from './broker-unit.ts';
 import type { Predecessor } from './predecessor.ts';
 import { privately } from './private-processes.ts';
@@ -45,14 +47,21 @@ export class NatsBroker {
   readonly faults: ReadonlyMap<string, BrokerFaults>;
   private readonly users: readonly BusUser[];
   private readonly supervisor: BrokerSupervisor;
+  private readonly known: KnownStreams;
+  private readonly keeper: EventKeeper;
   private isStopped = false;
 
   constructor(private readonly parts: NatsBrokerParts) {
     const formerUsers = parts.predecessor?.users ?? [];
     this.users = parts.users((user) => formerUsers.find(({ name }) => name === user)?.password ?? this.newPassword());
     const users = withRightsOf(formerUsers, this.users);
-    this.units = this.members().map((member, index) => this.unitOf(member, index, users));
-    this.supervisor = new BrokerSupervisor({ ...parts, units: this.units });
+    const places = this.members().map((member) => ({ member, folder: join(parts.folder, member?.name ?? '') }));
+    this.units = places.map(({ member, folder }, index) => this.unitOf(member, folder, index, users));
+    this.known = new KnownStreams(new FileDisk(parts.folder), parts.host.logger);
+    const shared = { ...parts, units: this.units, known: this.known };
+    const probe = async () => (await this.supervisor.diagnose()).events;
+    this.keeper = new EventKeeper({ ...shared, places, processes: privately(parts.childProcesses), probe });
+    this.supervisor = new BrokerSupervisor({ ...shared, keeper: this.keeper });
     const faultsOf = (unit: BrokerUnit) =>
       new BrokerFaults(unit, this.units.length > 1, parts.host, parts.childProcesses);
     this.faults = new Map(this.units.map((unit) => [unit.instance, faultsOf(unit)]));
@@ -60,6 +69,7 @@ export class NatsBroker {
 
   async start(): Promise<void> {
     const { predecessor } = this.parts;
+    await this.known.load();
     try {
       await this.startOnEarlierData();
     } catch (error) {
@@ -68,6 +78,9 @@ export class NatsBroker {
       if (this.isStopped) throw error;
       await Promise.all(this.units.map((unit) => unit.start()));
     }
+    const stuck = this.known.all.size > 0 && (await this.supervisor.diagnose()).stuckEvents;
+    if (stuck) await this.keeper.rebuild(stuck);
+    if (stuck && !this.isStopped) await Promise.all(this.units.map((unit) => unit.start()));
     if (!this.isStopped) this.supervisor.start();
     const server = this.units[0]?.server;
     if (server?.clientTls) await predecessor?.bridgeTo({ port: server.port, tls: server.clientTls });
@@ -77,8 +90,9 @@ export class NatsBroker {
   async stop(): Promise<void> {
     this.isStopped = true;
     this.supervisor.stop();
-    const holdEvents = () => Promise.all(this.units.map(({ server }) => server.hasEventStreams()));
-    if (this.supervisor.isTroubled && !(await holdEvents()).includes(true)) await this.discardData();
+    await this.keeper.stop();
+    await this.supervisor.saveSequences();
+    if (this.supervisor.isTroubled && !(await this.keeper.hasEvents())) await this.discardData();
     else await Promise.all(this.units.map((unit) => unit.stop()));
   }
 
@@ -116,9 +130,10 @@ export class NatsBroker {
     await Promise.all(this.units.map((unit) => unit.start())).finally(() => timer.cancel());
   }
 
-  /** Stops the servers. Storage's leader writes the log again. */
+  /** Stops the servers. Storage's leader writes the log again, and users' events are kept. */
   private async discardData(): Promise<void> {
     await Promise.all(this.units.map((unit) => unit.stop()));
+    if (await this.keeper.hasEvents()) return this.keeper.rebuild('a server does not start on its data');
     this.parts.host.logger.warn('discarding the JetStream data');
     await Promise.all(this.units.map(({ server }) => server.discardStreams()));
   }
@@ -130,12 +145,16 @@ export class NatsBroker {
     return routePorts.map((routePort, index) => ({ name: `nats-${index + 1}`, routePort, ...shared }));
   }
 
-  private unitOf(member: BrokerMember | undefined, index: number, users: readonly BusUser[]): BrokerUnit {
+  private unitOf(
+    member: BrokerMember | undefined,
+    folder: string,
+    index: number,
+    users: readonly BusUser[],
+  ): BrokerUnit {
     const { certificates, predecessor, host, childProcesses, onProcess } = this.parts;
     const name = member?.name ?? 'nats';
     const { timers } = host;
     const logger = host.logger.child({ unit: name });
-    const folder = join(this.parts.folder, member?.name ?? '');
     const server = new NatsServer({
       folder,
       disk: new FileDisk(folder),
@@ -150,13 +169,16 @@ export class NatsBroker {
       onEnded: (exit) => void unit.ended(exit),
       onStoreFailure: () => this.supervisor.check(),
     });
-    const unit = new BrokerUnit({
+    const unit: BrokerUnit = new BrokerUnit({
       instance: name,
       server,
       host: { timers, random: host.random, logger },
       health: () => this.supervisor.healthOf(name),
+      admit: (request) => this.keeper.admit(unit, request),
       reservedBytes: () => this.reservedBytes(),
       onProcess: (processId) => onProcess(name, processId),
+      // Before new events hide that a stream has lost its end.
+      onStarted: () => this.known.all.size > 0 && this.supervisor.check(),
     });
     return unit;
   }

@@ -2,6 +2,7 @@ import type { JetStreamReport, StreamReplica } from '@orrery/bus';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import type { RevisionHistory } from '../revision-history.ts';
 import type { UnitHealth } from '../unit.ts';
+import { Stalls } from './stalls.ts';
 
 /** A replica that lacks a revision of this age is not healthy. */
 const laggingAfter: Milliseconds = 5_000;
@@ -23,10 +24,15 @@ export interface BrokerObservation {
   readonly hasRoom: boolean;
 }
 
+/** It responds, and can store messages. */
+export function isWorking({ report, storeFailure, hasRoom }: BrokerObservation): boolean {
+  return hasRoom && storeFailure === undefined && report?.isEnabled === true;
+}
+
 export interface BrokerDiagnosis {
   readonly health: UnitHealth;
   readonly hasRoom: boolean;
-  /** `restart` keeps the server's JetStream data, `rebuild` discards it. */
+  /** `restart` keeps the server's JetStream data, `rebuild` discards what has another copy. */
   readonly remedy: 'restart' | 'rebuild' | undefined;
 }
 
@@ -34,31 +40,26 @@ export interface Diagnosis {
   /** By name. */
   readonly brokers: ReadonlyMap<string, BrokerDiagnosis>;
   readonly isLogStuck: boolean;
+  /** Why the event streams need a rebuild. */
+  readonly stuckEvents?: string | undefined;
 }
 
 /** Derives the health of NATS servers, and what would heal them, from consecutive observations. */
 export class BrokerDiagnoser {
-  /** Since when each condition has held, and with which state. */
-  private stalls = new Map<string, { readonly state: string; readonly since: Milliseconds }>();
+  private readonly stalls: Stalls;
   /** Servers whose disk has been full since they were last healthy. */
   private readonly hadFullDisk = new Set<string>();
 
   constructor(
-    private readonly clock: Pick<Clock, 'monotonic'>,
+    clock: Pick<Clock, 'monotonic'>,
     private readonly revisions: RevisionHistory,
-  ) {}
+  ) {
+    this.stalls = new Stalls(clock);
+  }
 
   /** `storageRevision`: that of storage's leader, where one responds. */
   diagnose(observations: readonly BrokerObservation[], storageRevision: number | undefined): Diagnosis {
-    const earlier = this.stalls;
-    const now = this.clock.monotonic();
-    this.stalls = new Map();
-    const lasts = (condition: string, state: string, duration: Milliseconds): boolean => {
-      const known = earlier.get(condition);
-      const stall = known?.state === state ? known : { state, since: now };
-      this.stalls.set(condition, stall);
-      return now - stall.since >= duration;
-    };
+    const lasts = this.stalls.nextRound();
     const replicas = observations.flatMap(({ report }) => report?.replicas ?? []);
     const newest = newestOf(replicas.filter(({ leader }) => leader !== 'none')) ?? newestOf(replicas);
     const end = newest?.lastSequence ?? 0;

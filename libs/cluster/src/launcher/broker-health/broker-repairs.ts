@@ -4,8 +4,10 @@ import type { Diagnosis } from './broker-diagnoser.ts';
 export interface Repair {
   /** Names of the servers to restart. */
   readonly brokers: readonly string[];
-  /** Their JetStream data is discarded. */
+  /** Their JetStream data is discarded, as far as it has another copy. */
   readonly discards: boolean;
+  /** The event streams are the reason. */
+  readonly isForEvents?: boolean;
   readonly reason: string;
 }
 
@@ -58,7 +60,8 @@ export class BrokerRepairs {
   }
 
   /** Without a majority or without room a new log would be stuck too. */
-  private ofAll({ brokers, isLogStuck }: Diagnosis): Repair | undefined {
+  private ofAll({ brokers, isLogStuck, stuckEvents }: Diagnosis): Repair | undefined {
+    if (stuckEvents) return { brokers: this.names, discards: true, isForEvents: true, reason: stuckEvents };
     const canWork = 2 * brokers.size > this.names.length && [...brokers.values()].every(({ hasRoom }) => hasRoom);
     if (!isLogStuck || !canWork) return undefined;
     return { brokers: this.names, discards: true, reason: 'the registry log makes no progress' };

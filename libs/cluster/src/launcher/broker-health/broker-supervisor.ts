@@ -4,12 +4,19 @@ import type { RevisionHistory } from '../revision-history.ts';
 import type { UnitHealth } from '../unit.ts';
 import { BrokerDiagnoser, type Diagnosis } from './broker-diagnoser.ts';
 import { BrokerRepairs } from './broker-repairs.ts';
+import type { EventKeeper } from './event-keeper.ts';
+import { EventStreamDiagnoser, type EventStreamDiagnosis } from './event-stream-diagnoser.ts';
+import type { KnownStreams } from './known-streams.ts';
 
 const probeInterval: Milliseconds = 1_000;
 /** Longer than an election. */
 const troubledAfter: Milliseconds = 10_000;
 
+type FullDiagnosis = Diagnosis & { readonly events: EventStreamDiagnosis };
+
 export interface BrokerSupervisorParts {
+  readonly keeper: EventKeeper;
+  readonly known: KnownStreams;
   readonly units: readonly BrokerUnit[];
   readonly revisions: RevisionHistory;
   /** That of storage's leader, where one responds. */
@@ -20,8 +27,9 @@ export interface BrokerSupervisorParts {
 /** Probes the NATS servers, and restarts those that do not recover by themselves. See docs/adr/0048. */
 export class BrokerSupervisor {
   private readonly diagnoser: BrokerDiagnoser;
+  private readonly eventDiagnoser: EventStreamDiagnoser;
   private readonly repairs: BrokerRepairs;
-  private probing: Promise<Diagnosis> | undefined;
+  private probing: Promise<FullDiagnosis> | undefined;
   private probes: Timer | undefined;
   private isChecking = false;
   private unhealthySince: Milliseconds | undefined;
@@ -30,6 +38,7 @@ export class BrokerSupervisor {
     const { units, host, revisions } = parts;
     const names = units.map(({ instance }) => instance);
     this.diagnoser = new BrokerDiagnoser(host.clock, revisions);
+    this.eventDiagnoser = new EventStreamDiagnoser(units.length, parts.known, host.clock);
     this.repairs = new BrokerRepairs(names, host);
   }
 
@@ -54,6 +63,18 @@ export class BrokerSupervisor {
     return brokers.get(name)?.health ?? { healthy: false, message: 'starting', version: '' };
   }
 
+  /** Before the servers stop. */
+  async saveSequences(): Promise<void> {
+    const { units, keeper, known } = this.parts;
+    if (!(await keeper.hasEvents())) return;
+    const observations = await Promise.all(units.map((unit) => unit.observe()));
+    this.eventDiagnoser.diagnose(
+      observations.filter((observed) => observed !== undefined),
+      await keeper.storedStreams(),
+    );
+    await known.save();
+  }
+
   /** Probes now, and repairs what is due. */
   check(): void {
     if (this.isChecking || this.probes === undefined) return;
@@ -66,37 +87,46 @@ export class BrokerSupervisor {
   }
 
   private async repair(): Promise<void> {
-    const { units, host } = this.parts;
+    const { units, host, keeper, known } = this.parts;
     const diagnosis = await this.diagnose();
+    await known.save();
     const isHealthy = units.every((unit) => !unit.isWanted || diagnosis.brokers.get(unit.instance)?.health.healthy);
     this.unhealthySince = isHealthy ? undefined : (this.unhealthySince ?? host.clock.monotonic());
-    const isOneStarting = units.some(({ isStarting }) => isStarting);
+    const isOneStarting = keeper.isRebuilding || units.some(({ isStarting }) => isStarting);
     const repair = this.probes && this.repairs.next(diagnosis, isOneStarting);
     if (!repair) return;
     host.logger.warn('restarting NATS servers', { ...repair });
+    if (repair.isForEvents || (repair.brokers.length > 1 && (await keeper.hasEvents())))
+      return keeper.rebuild(repair.reason);
     const chosen = units.filter(({ instance }) => repair.brokers.includes(instance));
     await Promise.all(chosen.map((unit) => (repair.discards ? unit.rebuild() : unit.kill())));
   }
 
   /** Callers share a probe that is under way. */
-  private diagnose(): Promise<Diagnosis> {
+  diagnose(): Promise<FullDiagnosis> {
     this.probing ??= this.probe().finally(() => {
       this.probing = undefined;
     });
     return this.probing;
   }
 
-  private async probe(): Promise<Diagnosis> {
-    const { units, storageRevision } = this.parts;
-    const [revision, observations] = await Promise.all([
+  private async probe(): Promise<FullDiagnosis> {
+    const { units, storageRevision, keeper, known } = this.parts;
+    const [stored, revision, observations] = await Promise.all([
+      keeper.storedStreams(),
       storageRevision(),
       Promise.all(units.map((unit) => unit.observe())),
     ]);
     // A server may have ended while the slowest probe took its time.
     const current = observations.filter((observed, index) => observed?.processId === units[index]?.server.processId);
-    return this.diagnoser.diagnose(
-      current.filter((observed) => observed !== undefined),
-      revision,
-    );
+    const running = current.filter((observed) => observed !== undefined);
+    const diagnosis = this.diagnoser.diagnose(running, revision);
+    const events = this.eventDiagnoser.diagnose(running, stored);
+    const brokers = [...diagnosis.brokers].map(([name, broker]) => {
+      const problem = broker.health.message || events.problems.get(name);
+      const health = { ...broker.health, healthy: !problem, message: problem ?? known.lossMessage };
+      return [name, { ...broker, health }] as const;
+    });
+    return { ...diagnosis, brokers: new Map(brokers), stuckEvents: events.stuck, events };
   }
 }

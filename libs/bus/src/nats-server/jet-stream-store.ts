@@ -1,0 +1,126 @@
+import { type Disk, formatTime } from '@orrery/runtime';
+import { isEventStream } from '../streams/stream-subjects.ts';
+
+/** All below `jetstream`, which may be a mount point: a rename there needs no free space. */
+const live = 'jetstream/jetstream';
+const setAside = 'jetstream/set-aside';
+const removed = 'jetstream/removed';
+
+/** What we use of the configuration that nats-server stores with a stream or a consumer. Empty where it is unreadable. */
+export interface StoredConfig {
+  readonly max_bytes?: number;
+  readonly ack_wait?: number;
+  readonly max_ack_pending?: number;
+}
+
+/** The files of one nats-server's JetStream. Change them only while it is not running. */
+export class JetStreamStore {
+  /** `disk`: the server's directory. */
+  constructor(private readonly disk: Disk) {}
+
+  /** Names of its streams of users' events. */
+  eventStreams(): Promise<string[]> {
+    return this.eventStreamsIn(live);
+  }
+
+  /** It knows which streams its cluster has. nats-server before 2.12.9 deletes that after a write error. */
+  async hasClusterState(): Promise<boolean> {
+    return (await this.disk.list(`${live}/$SYS/_js_/_meta_`)).includes('meta.inf');
+  }
+
+  /** What its streams may grow to. */
+  async reservedBytes(): Promise<number> {
+    let sum = 0;
+    for (const stream of await this.disk.list(streamPath(live)))
+      sum += Math.max(0, (await this.configOf(live, stream)).max_bytes ?? 0);
+    return sum;
+  }
+
+  discardAll(): Promise<void> {
+    return this.remove(live);
+  }
+
+  discardRegistryLog(): Promise<void> {
+    return this.discardRegistryLogIn(live);
+  }
+
+  /** A rebuild has begun, and has not finished. */
+  async isSetAside(): Promise<boolean> {
+    return (await this.disk.list(setAside)).length > 0;
+  }
+
+  /** Leaves the server without data. What an interrupted rebuild has set aside stays, and what that has restored goes. */
+  async setAside(): Promise<void> {
+    if (!(await this.isSetAside()) && (await this.eventStreams()).length > 0) await this.disk.rename(live, setAside);
+    await this.discardAll();
+    await this.discardRegistryLogIn(setAside);
+  }
+
+  setAsideStreams(): Promise<string[]> {
+    return this.eventStreamsIn(setAside);
+  }
+
+  setAsideConfig(stream: string, consumer?: string): Promise<StoredConfig> {
+    return this.configOf(setAside, consumer ? `${stream}/obs/${consumer}` : stream);
+  }
+
+  setAsideConsumers(stream: string): Promise<string[]> {
+    return this.disk.list(`${streamPath(setAside, stream)}/obs`);
+  }
+
+  /**
+   * Copies the messages and the consumers' positions of a stream that is set aside. Without their configurations, a server takes them over when the
+   * stream and its consumers are created, also outside their cluster.
+   */
+  async copySetAside(stream: string, target: JetStreamStore): Promise<void> {
+    const from = streamPath(setAside, stream);
+    const blocks = (await this.disk.list(`${from}/msgs`)).map((name) => `msgs/${name}`);
+    const positions = (await this.setAsideConsumers(stream)).map((name) => `obs/${name}/o.dat`);
+    for (const file of [...blocks, ...positions]) {
+      const data = await this.disk.readFile(`${from}/${file}`);
+      if (data?.length) await target.disk.writeFile(`${streamPath(live, stream)}/${file}`, data);
+    }
+  }
+
+  discardSetAside(): Promise<void> {
+    return this.remove(setAside);
+  }
+
+  /** Returns its new path, which nothing deletes. */
+  async keepSetAside(time: number): Promise<string> {
+    const path = `jetstream/damaged-${formatTime(time).replaceAll(':', '')}`;
+    await this.disk.rename(setAside, path);
+    return path;
+  }
+
+  private async eventStreamsIn(root: string): Promise<string[]> {
+    // nats-server renames a stream to a hidden name before it deletes it.
+    return (await this.disk.list(streamPath(root))).filter((name) => isEventStream(name) && !name.startsWith('.'));
+  }
+
+  private async discardRegistryLogIn(root: string): Promise<void> {
+    for (const stream of await this.disk.list(streamPath(root)))
+      if (!isEventStream(stream)) await this.disk.remove(streamPath(root, stream));
+  }
+
+  private async configOf(root: string, stream: string): Promise<StoredConfig> {
+    try {
+      return {
+        ...JSON.parse(new TextDecoder().decode(await this.disk.readFile(`${streamPath(root, stream)}/meta.inf`))),
+      };
+    } catch {
+      return {};
+    }
+  }
+
+  /** A crash must not leave a part of it, which would pass for a copy. */
+  private async remove(path: string): Promise<void> {
+    await this.disk.remove(removed);
+    if ((await this.disk.list(path)).length > 0) await this.disk.rename(path, removed);
+    await this.disk.remove(removed);
+  }
+}
+
+function streamPath(root: string, stream = ''): string {
+  return `${root}/$G/streams/${stream}`;
+}

@@ -1,0 +1,103 @@
+import { FileDisk, type Host, type Milliseconds, type Processes } from '@orrery/runtime';
+import { isTransient } from '../nats/jet-stream-api.ts';
+import type { JetStreamReport } from '../nats-server/jet-stream-report.ts';
+import { NatsServer } from '../nats-server/nats-server.ts';
+import type { BrokerMember, BusUser } from '../nats-server/nats-server-configuration.ts';
+import type { StreamAdmin } from './stream-admin.ts';
+
+const waitMax: Milliseconds = 60_000;
+const pollInterval: Milliseconds = 100;
+/** Only the disk limits what is restored, and not what the streams reserve. */
+const storeBytesMax = 2 ** 50;
+
+export interface PrivateServersParts {
+  readonly host: Host;
+  readonly processes: Processes;
+  readonly signal: AbortSignal;
+  /** Called with each new process, and with `undefined` when it has exited. */
+  onProcess(name: string, processId: number | undefined): Promise<void>;
+}
+
+export interface ServerPlace {
+  readonly folder: string;
+  readonly member?: BrokerMember | undefined;
+}
+
+/** One NATS server or a cluster, with ports and a password that no service knows. */
+export class PrivateServers {
+  private readonly user: BusUser;
+  private readonly servers: readonly NatsServer[];
+  private readonly admins: StreamAdmin[] = [];
+  private readonly disconnect = () => Promise.all(this.admins.splice(0).map((admin) => admin.close()));
+
+  constructor(
+    private readonly name: string,
+    places: readonly ServerPlace[],
+    private readonly parts: PrivateServersParts,
+  ) {
+    const { timers, logger, ids } = parts.host;
+    const password = Buffer.from(ids.bytes(24)).toString('base64url');
+    this.user = { name: 'rebuild', password, publish: ['>'], subscribe: ['>'] };
+    const shared = { port: 0, users: [this.user], processes: parts.processes, timers, logger, isMonitored: true };
+    this.servers = places.map((place) => new NatsServer({ ...shared, ...place, disk: new FileDisk(place.folder) }));
+  }
+
+  async start(): Promise<void> {
+    this.parts.signal.addEventListener('abort', this.disconnect);
+    for (const [index, server] of this.servers.entries()) {
+      await server.start({ storeBytesMax });
+      await this.parts.onProcess(`${this.name}-${index + 1}`, server.processId);
+    }
+    await this.until('elect a leader', ({ hasMetaLeader }) => hasMetaLeader);
+  }
+
+  /** Also after a start that has failed. */
+  async stop(): Promise<void> {
+    this.parts.signal.removeEventListener('abort', this.disconnect);
+    await this.disconnect();
+    await Promise.all(this.servers.map((server) => server.stop()));
+    for (const index of this.servers.keys()) await this.parts.onProcess(`${this.name}-${index + 1}`, undefined);
+  }
+
+  /** Creates the stream on all of them. */
+  async open(stream: string): Promise<StreamAdmin> {
+    // Loaded here, so that a cluster in memory does not pay for the client library.
+    const { StreamAdmin } = await import('./stream-admin.ts');
+    const { name: user, password } = this.user;
+    const servers = this.servers.slice(0, 1).map(({ address }) => address);
+    const admin = await StreamAdmin.connect({ ...this.parts.host, servers, user, password }, stream);
+    this.admins.push(admin);
+    // A new leader places a stream only on servers that have reported to it.
+    await this.poll('create a stream', () => admin.create(this.servers.length).then(() => true, this.unlessUnplaced));
+    return admin;
+  }
+
+  /** Waits until the condition holds on each of them. */
+  until(what: string, condition: (report: JetStreamReport) => boolean): Promise<void> {
+    return this.poll(what, async () => {
+      const reports = await Promise.all(this.servers.map((server) => server.report(waitMax)));
+      return reports.every((report) => report && condition(report));
+    });
+  }
+
+  /** Throws where one of them could not write. */
+  checkWrites(): void {
+    const failure = this.servers.find(({ storeFailure }) => storeFailure)?.storeFailure;
+    if (failure) throw new Error(failure);
+  }
+
+  private readonly unlessUnplaced = (error: unknown): boolean => {
+    if (this.servers.length > 1 && isTransient(error)) return false;
+    throw error;
+  };
+
+  private async poll(what: string, isDone: () => Promise<boolean>): Promise<void> {
+    const { clock, timers } = this.parts.host;
+    for (const deadline = clock.monotonic() + waitMax; clock.monotonic() < deadline; await timers.sleep(pollInterval)) {
+      this.parts.signal.throwIfAborted();
+      this.checkWrites();
+      if (await isDone()) return;
+    }
+    throw new Error(`the NATS servers did not ${what} within ${waitMax} ms`);
+  }
+}

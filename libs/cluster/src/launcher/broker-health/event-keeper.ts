@@ -1,0 +1,136 @@
+import { StreamRebuild, type StreamRebuildParts, UnreadableCopyError } from '@orrery/bus';
+import { DiskFullError, type Milliseconds } from '@orrery/runtime';
+import type { BrokerUnit, StartRequest } from '../broker-unit.ts';
+import type { EventStreamDiagnosis } from './event-stream-diagnoser.ts';
+import type { KnownStreams } from './known-streams.ts';
+import { planStart } from './plan-start.ts';
+
+const probeInterval: Milliseconds = 500;
+/** After so many failed starts in a row, the event streams count as the cause. */
+const failedStartsMax = 4;
+/** A copy is given up when so many rebuilds in a row could not read it. */
+const failedReadsMax = 2;
+
+export interface EventKeeperParts extends Pick<StreamRebuildParts, 'places' | 'host' | 'processes' | 'onProcess'> {
+  readonly units: readonly BrokerUnit[];
+  readonly known: KnownStreams;
+  probe(): Promise<EventStreamDiagnosis>;
+}
+
+/** Every start of a NATS server passes here, so that no repair deletes the last copy of a user's events. See docs/adr/0048. */
+export class EventKeeper {
+  private readonly stopping = new AbortController();
+  private readonly starts = new Set<Promise<void>>();
+  private rebuilding: Promise<void> | undefined;
+
+  constructor(private readonly parts: EventKeeperParts) {}
+
+  get isRebuilding(): boolean {
+    return this.rebuilding !== undefined;
+  }
+
+  /** The next launcher finishes an interrupted rebuild. */
+  async stop(): Promise<void> {
+    this.stopping.abort();
+    await Promise.allSettled([this.rebuilding]);
+  }
+
+  /** The event streams on any server's disk. */
+  async storedStreams(): Promise<string[]> {
+    return (await Promise.all(this.parts.units.map(({ server }) => server.store.eventStreams()))).flat();
+  }
+
+  async hasEvents(): Promise<boolean> {
+    return this.parts.known.all.size > 0 || (await this.storedStreams()).length > 0 || this.isSetAside();
+  }
+
+  /** Starts the server once its data is safe to start on. Returns without that if the unit is stopped meanwhile. */
+  async admit(unit: BrokerUnit, request: StartRequest): Promise<void> {
+    const { clock, timers } = this.parts.host;
+    const since = clock.monotonic();
+    for (let round = 0; unit.isWanted; round++) {
+      // The second probe shows whether the others have what the first one has seen.
+      const step = this.rebuilding ? 'rebuild' : await this.plan(unit, round > 1, clock.monotonic() - since);
+      if (step === 'rebuild' || this.rebuilding) {
+        request.onWait('the event streams are being rebuilt');
+        await this.rebuild(`${unit.instance} has no healthy copy to start from`);
+      } else if (step === 'wait') {
+        const isFull = !(await unit.hasRoom());
+        request.onWait(isFull ? 'the disk is full' : 'waiting for healthy copies of the event streams');
+        await timers.sleep(probeInterval);
+      } else {
+        const start = request.start(step === 'discard').finally(() => this.starts.delete(start));
+        this.starts.add(start);
+        return start;
+      }
+    }
+  }
+
+  /** Restarts all servers on new data with the events of all their copies. Throws `DiskFullError` while one lacks room. */
+  rebuild(reason: string): Promise<void> {
+    this.rebuilding ??= this.rebuildAll(reason).finally(() => {
+      this.rebuilding = undefined;
+    });
+    return this.rebuilding;
+  }
+
+  private async plan(
+    unit: BrokerUnit,
+    trustsProbe: boolean,
+    waitedMs: Milliseconds,
+  ): Promise<ReturnType<typeof planStart>> {
+    const { units, known, probe } = this.parts;
+    const { isSuspect } = unit;
+    const stored = await this.storedStreams();
+    const isOneGone = [...known.all.keys()].some((stream) => !stored.includes(stream));
+    if (isOneGone || (await this.isSetAside())) return 'rebuild';
+    if (stored.length > 0 && units.filter((one) => one.failedStarts >= failedStartsMax).length > units.length / 2)
+      return 'rebuild';
+    if (stored.length === 0 || units.length === 1) return isSuspect ? 'discard' : 'keep';
+    const { healthyCopies, working } = await probe();
+    const peers = units
+      .filter((peer) => peer !== unit)
+      .map(async ({ instance, server }) => ({
+        hasClusterState: await server.store.hasClusterState(),
+        isWorking: working.includes(instance),
+        hasHealthyCopy: trustsProbe && healthyCopies.includes(instance),
+      }));
+    const hasClusterState = await unit.server.store.hasClusterState();
+    return planStart({ isSuspect, hasClusterState, peers: await Promise.all(peers), waitedMs });
+  }
+
+  private async rebuildAll(reason: string): Promise<void> {
+    const { units, host } = this.parts;
+    this.stopping.signal.throwIfAborted();
+    for (const unit of units)
+      if (!(await unit.hasRoom())) throw new DiskFullError(`the JetStream data of ${unit.instance}`);
+    host.logger.warn('rebuilding the event streams', { reason });
+    await Promise.allSettled(this.starts);
+    await Promise.all(units.map((unit) => unit.restart()));
+    await this.restoreStreams();
+    for (const unit of units) unit.trustData();
+    host.logger.info('event streams rebuilt');
+  }
+
+  private async restoreStreams(): Promise<void> {
+    const { known, host } = this.parts;
+    for (let failedReads = 0; ; failedReads++) {
+      try {
+        return await new StreamRebuild({
+          ...this.parts,
+          signal: this.stopping.signal,
+          known: known.all,
+          skipsUnreadable: failedReads >= failedReadsMax,
+          onRestored: (streams) => known.rebuilt(streams),
+        }).run();
+      } catch (error) {
+        if (!(error instanceof UnreadableCopyError)) throw error;
+        host.logger.warn('event streams not rebuilt', { error });
+      }
+    }
+  }
+
+  private async isSetAside(): Promise<boolean> {
+    return (await Promise.all(this.parts.units.map(({ server }) => server.store.isSetAside()))).includes(true);
+  }
+}

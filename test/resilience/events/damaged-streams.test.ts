@@ -1,0 +1,127 @@
+/** @needs nats-server */
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { NatsBus, StreamProducer } from '@orrery/bus';
+import { MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
+import { freePort } from '@orrery/testing';
+import { NatsBroker } from '../../../libs/cluster/src/launcher/nats-broker.ts';
+import { RevisionHistory } from '../../../libs/cluster/src/launcher/revision-history.ts';
+import { eventually } from '../../support/eventually.ts';
+
+const key = { cluster: 'c', name: 'orders', consumer: 'billing' };
+const messages = 'jetstream/jetstream/$G/streams/c_events_orders/msgs';
+const host = systemHost({ dataFolder: '.', logger: new MemoryLogger() });
+let root: string;
+let broker: NatsBroker;
+let bus: NatsBus;
+const path = (...parts: string[]) => join(root, ...parts);
+
+async function start(folder: string, servers = 1): Promise<void> {
+  broker = new NatsBroker({
+    folder: path(folder),
+    users: (password) => [{ name: 'tester', password: password('tester'), publish: ['>'], subscribe: ['>'] }],
+    certificates: undefined,
+    routePorts: servers > 1 ? [await freePort(), await freePort(), await freePort()] : undefined,
+    predecessor: undefined,
+    host,
+    childProcesses: systemProcesses,
+    revisions: new RevisionHistory(host.clock),
+    storageRevision: async () => undefined,
+    onProcess: async () => undefined,
+  });
+  await broker.start();
+  bus = await NatsBus.connect({ ...host, ...broker.credentials('tester') });
+}
+
+async function stop(): Promise<void> {
+  await bus.close();
+  await broker.stop();
+}
+
+const emit = (name: string) => new StreamProducer(bus.streams, host, key, 1 << 20).append(name, Buffer.from(name));
+const statusMessage = async () => (await broker.units[0]?.status())?.message;
+
+/** The next deliveries, each as its sequence and data. */
+async function consume(count: number): Promise<string[]> {
+  const seen: string[] = [];
+  await eventually(`${count} events are delivered`, async () => {
+    const delivery = await bus.streams.next(key, new AbortController().signal);
+    if (delivery) {
+      await bus.request(delivery.receipt, Buffer.from('+ACK'));
+      seen.push(`${delivery.sequence}${Buffer.from(delivery.data)}`);
+    }
+    return seen.length === count;
+  });
+  return seen;
+}
+
+beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), 'orrery-streams-'));
+  await start('one');
+  for (const name of 'abc') await emit(name);
+  await bus.streams.ensureConsumer(key, 10_000);
+  await consume(1);
+  await stop();
+});
+
+afterEach(async () => {
+  await stop();
+  rmSync(root, { recursive: true });
+});
+
+it('an interrupted rebuild is finished, with the sequences and the position of the consumer', async () => {
+  renameSync(path('one/jetstream/jetstream'), path('one/jetstream/set-aside'));
+  mkdirSync(path('one', messages), { recursive: true });
+  await start('one');
+  await emit('d');
+  expect(await consume(3)).toEqual(['2b', '3c', '4d']);
+  expect(await statusMessage()).toBe('');
+  expect(readdirSync(path('one/jetstream'))).toEqual(['jetstream']);
+});
+
+it('dead letters keep their failures through a rebuild, and replayed ones neither return nor count as lost', async () => {
+  const dead = { ...key, name: 'billing-dead' };
+  const failure = { error: 'no: stock', time: '2026-01-01T00:00:00Z', sequence: 7 };
+  await start('one');
+  await bus.streams.ensure(dead, 1 << 20, true);
+  for (const id of 'abcde') await bus.streams.append(dead, 'orders.placed', Buffer.from(id), id, failure);
+  for (const sequence of [1, 3, 5]) await bus.streams.deleteEvent(dead, sequence);
+  await stop();
+  renameSync(path('one/jetstream/jetstream'), path('one/jetstream/set-aside'));
+  await start('one');
+  expect(await bus.streams.read(dead, 0, 9)).toMatchObject([2, 4].map((sequence) => ({ sequence, failure })));
+  expect(await statusMessage()).toBe('');
+});
+
+it('a stream whose files are deleted reports that, and its sequences go on', async () => {
+  rmSync(path('one/jetstream'), { recursive: true });
+  await start('one');
+  expect(await statusMessage()).toBe('the stream orders has lost events from #1 to #3');
+  expect(await emit('d')).toBe(4);
+});
+
+it('a stream whose end is cut off reports that, and its consumer skips no new event', async () => {
+  const block = path('one', messages, '1.blk');
+  truncateSync(block, statSync(block).size - 5);
+  await start('one');
+  expect(await statusMessage()).toBe('the stream orders has lost events from #3 to #3');
+  await emit('d');
+  expect(await consume(3)).toEqual(['1a', '2b', '4d']);
+});
+
+it('copies that disagree are merged, and an unreadable one is kept', async () => {
+  for (const [server, names] of Object.entries({ 'nats-1': 'de', 'nats-2': 'x', 'nats-3': '' })) {
+    cpSync(path('one'), path('three', server), { recursive: true });
+    await start(`three/${server}`);
+    for (const name of names) await emit(name);
+    await consume(2 + names.length);
+    await stop();
+  }
+  mkdirSync(path('three/nats-3', messages, '2.blk'));
+  await start('three', 3);
+  expect(new Set(await consume(3))).toEqual(new Set(['4d', '5e', '6x']));
+  expect(await emit('f')).toBe(7);
+  expect(readdirSync(path('three/nats-3/jetstream'))).toEqual([expect.stringMatching(/^damaged-/), 'jetstream']);
+}, 180_000);
