@@ -1,0 +1,3 @@
+import { consumer } from './numbers.mjs';
+
+export default consumer('latecomer');
