@@ -1,8 +1,5 @@
-/**
- * What `ORRERY_COMPAT=fef783f5` restores, where that release and `f18ee052` contradict each other. The upgrade guide's table is generated from it.
- * It gains no row for a later release, since defaults no longer change.
- */
-export const earlierBehaviours = {
+/** Where 0.1.0 and 0.2.0 contradict each other. */
+const untilFirst = {
   ignoresKubeconfig: {
     now: 'Where no cluster runs in `./.orrery`, commands act on the one that `KUBECONFIG` names, also `orrery down`.',
     earlier: 'They act on `./.orrery`.',
@@ -70,15 +67,58 @@ export const earlierBehaviours = {
   },
 } as const;
 
+/** Where 0.2.0 and 0.3.0 do. Results that were corrected towards upstream's are not among them. */
+const untilSecond = {
+  ignoresForeignFlags: {
+    now: 'A flag that the command lacks is an error if it would change the result, as `-n` would for `orrery events`.',
+    earlier: 'It is ignored, with a warning.',
+    instead: "`--` before a client's command, or no such flag",
+  },
+  noVerificationEvents: {
+    now: 'Simulated pods get the Event `Simulated`, and Jobs can get the Warning `NotVerified`.',
+    earlier: 'They get neither.',
+    instead: '[an exemption](simulated-pods.md#containers-that-did-not-run)',
+  },
+  unrunExecPasses: {
+    now: "With `--run-strict`, a `kubectl exec` that did not run exits with 127, as does a local binary's probe or hook.",
+    earlier: 'It succeeds.',
+    instead: 'an exemption',
+  },
+  fewerExploreChecks: {
+    now: '`orrery explore` has situations, generated updates and further checks that fail a `--strict` run.',
+    earlier: 'It leaves them out, except with `--require-core`.',
+    instead: '[`--accepted`](explore.md#in-ci)',
+  },
+  acceptsNoBreakSpaces: {
+    now: 'A YAML file that is indented with no-break spaces is an error.',
+    earlier: 'They become part of its keys.',
+    instead: 'ordinary spaces',
+  },
+} as const;
+
+/** What `ORRERY_COMPAT` restores, by the last release that behaved so. The upgrade guide's tables are generated from it. */
+export const earlierBehaviours = { '0.2.0': untilSecond, '0.1.0': untilFirst };
+
+/** The values of the variable, oldest first. A release also has the behaviours that later ones still had. */
+const releases = [
+  { names: /^(v?0\.1(\.0)?|fef783f5?)$/, behaviours: { ...untilFirst, ...untilSecond } },
+  { names: /^(v?0\.2(\.0)?|f18ee052?)$/, behaviours: untilSecond },
+  { names: /^(v?0\.[34](\.0)?|a5dd8dab?)$/, behaviours: {} },
+];
+
 let warnedOf: string | undefined;
 
-/** Whether this process is to behave as `fef783f5` did. */
-export function keepsEarlier(_behaviour: keyof typeof earlierBehaviours): boolean {
-  const release = process.env.ORRERY_COMPAT;
-  if (!release || /^f18ee052?$/.test(release)) return false;
-  if (/^fef783f5?$/.test(release)) return true;
-  if (warnedOf !== release)
-    process.emitWarning(`ORRERY_COMPAT takes fef783f5; "${release}" is ignored`, 'OptionWarning');
-  warnedOf = release;
+/** Whether the release that `ORRERY_COMPAT` names had this behaviour. */
+export function keepsEarlier(behaviour: keyof typeof untilFirst | keyof typeof untilSecond): boolean {
+  const name = process.env.ORRERY_COMPAT;
+  if (!name) return false;
+  const release = releases.find(({ names }) => names.test(name));
+  if (release) return behaviour in release.behaviours;
+  if (warnedOf !== name)
+    process.emitWarning(
+      `ORRERY_COMPAT takes a release, such as 0.2.0 or fef783f5; "${name}" is ignored`,
+      'OptionWarning',
+    );
+  warnedOf = name;
   return false;
 }

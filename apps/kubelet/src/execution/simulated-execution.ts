@@ -11,7 +11,7 @@ import {
   strictExecKey,
 } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
-import type { Milliseconds, Task } from '@orrery/runtime';
+import { keepsEarlier, type Milliseconds, type Task } from '@orrery/runtime';
 import type { RunChecks } from '@orrery/service';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import { plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
@@ -65,7 +65,7 @@ export class SimulatedExecution implements PodExecution {
   annotate(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const check = this.runCheck(pod, container);
     if (check) annotations[runCheckKey] = JSON.stringify(check);
-    if (this.node.runChecks === 'strict' && !isExempt(pod, container))
+    if (this.node.runChecks === 'strict' && !isExempt(pod, container) && !keepsEarlier('unrunExecPasses'))
       annotations[strictExecKey] = container.image ?? '';
     const access = fileAccessOf(pod, container);
     if (access) annotations[fileAccessKey] = JSON.stringify(access);
@@ -73,7 +73,8 @@ export class SimulatedExecution implements PodExecution {
 
   started(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const { name } = container;
-    if (this.node.runChecks !== 'off' && this.isSimulated(container) && !isExempt(pod, container))
+    const hasNotices = this.node.runChecks !== 'off' && !keepsEarlier('noVerificationEvents');
+    if (hasNotices && this.isSimulated(container) && !isExempt(pod, container))
       this.node.notices.report(this.context.events, pod, container);
     const check = readRunCheck(annotations);
     // The other failed checks are reported with the container's exit.

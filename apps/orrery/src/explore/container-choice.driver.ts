@@ -16,7 +16,9 @@ type Choice = Values<typeof containerFlags & typeof localBinaryFlags>;
 
 /** Throws `UsageError`, also for a host that cannot run real containers, and the error of a file that cannot be read. */
 export async function containersOf(values: Choice): Promise<Scenario['containers']> {
-  if (oneOf('containers', values.containers ?? 'simulated', ['simulated', 'runc']) === 'simulated') {
+  // `auto` is a value of `orrery up`, whose flags scripts pass on.
+  const chosen = values.containers === 'auto' ? undefined : values.containers;
+  if (oneOf('containers', chosen ?? 'simulated', ['simulated', 'runc']) === 'simulated') {
     const idle = imageFlagNames.find((flag) => values[flag] !== undefined);
     if (idle) throw new UsageError(`--${idle} needs --containers runc`);
     return undefined;

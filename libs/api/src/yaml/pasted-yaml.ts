@@ -1,3 +1,4 @@
+import { keepsEarlier } from '@orrery/runtime';
 import { CST, Lexer } from 'yaml';
 
 const noBreakSpace = /[\u00A0\u2007\u202F]/;
@@ -11,6 +12,7 @@ const misplacedSpace = new RegExp(`^ *(?:-|[\\w./-]+:)?${noBreakSpace.source}`);
  */
 export function pasteProblem(text: string, { isInvalid = false } = {}): string | undefined {
   if (!noBreakSpace.test(text) && !(isInvalid && /```|~~~/.test(text))) return undefined;
+  if (!isInvalid && keepsEarlier('acceptsNoBreakSpaces')) return undefined;
   for (const { scalar, line, before } of plainScalars(text)) {
     if (!(isInvalid ? /^[ -]*$/ : /^ *$/).test(before)) continue;
     for (const [index, part] of scalar.split('\n', isInvalid ? undefined : 1).entries()) {

@@ -40,18 +40,23 @@ export class Planner {
   plan(course: Course): void {
     const samples = observedSamples(course.scenario, course.calm);
     this.planFaults(course, samples);
+    if (course.scenario.hasFewerChecks) this.gaps.push('ORRERY_COMPAT leaves out the checks that came after 0.2.0');
     if (!this.options.kinds.includes('field')) return;
     if (samples.length === 0) this.options.onNote('There are no field trials: no sample is a custom resource.');
     for (const sample of samples) {
-      const changes = sampleChanges(sample.content, sample.schema, sample.namespaces);
-      const screenings = new SampleScreenings(this.queue, sample);
-      const isStuck = course.diagnosis.doubts[sample.step] === 'stuck';
-      if (isStuck) this.gaps.push(`${sample.object.kind} gets no update, because the baseline looks stuck`);
-      const count = isStuck ? 0 : Math.ceil(coreChangesMax / samples.length);
-      screenings.generateUpdate(changes.slice(0, count), (result) => this.planUpdate(sample, screenings, result));
-      screenings.probe('further screening', changes.slice(count));
+      if (!course.scenario.hasFewerChecks) this.planScreenings(course, sample, samples.length);
       this.queue.add('field', fieldTrials(sample));
     }
+  }
+
+  private planScreenings(course: Course, sample: ObservedSample, sampleCount: number): void {
+    const changes = sampleChanges(sample.content, sample.schema, sample.namespaces);
+    const screenings = new SampleScreenings(this.queue, sample);
+    const isStuck = course.diagnosis.doubts[sample.step] === 'stuck';
+    if (isStuck) this.gaps.push(`${sample.object.kind} gets no update, because the baseline looks stuck`);
+    const count = isStuck ? 0 : Math.ceil(coreChangesMax / sampleCount);
+    screenings.generateUpdate(changes.slice(0, count), (result) => this.planUpdate(sample, screenings, result));
+    screenings.probe('further screening', changes.slice(count));
   }
 
   private planFaults({ scenario, calm, update }: Course, samples: readonly ObservedSample[]): void {
@@ -62,7 +67,8 @@ export class Planner {
     // Skipping a generated state need not end the same: it may have left a PVC.
     const faults = kinds.filter((kind) => !update || kind !== 'missed-states');
     const { plans, mixes, prunedCount } = planTrials(scenario, calm, faults, seed, update ? update.after + 1 : 0);
-    const situations = kinds.includes('situation') ? situationTrials(samples, calm, !update) : [];
+    const situations =
+      kinds.includes('situation') && !scenario.hasFewerChecks ? situationTrials(samples, calm, !update) : [];
     const suffix = `"${update?.steps[0]?.name}"`;
     const inCourse = (some: readonly TrialPlan[]) =>
       some.map((plan) =>

@@ -16,6 +16,7 @@ import { UpdateCheck } from './update-check.ts';
 export async function editField(parts: TrialParts, { object, field, edits }: FieldEdits): Promise<boolean> {
   const { context, rest, verdict } = parts;
   const { objects, record, expectations } = context;
+  const { hasFewerChecks } = context.scenario;
   const live = liveObjectOf(objects, object);
   const baseline = expectations?.[record.step]?.baseline;
   if (live === undefined || baseline === undefined) return false;
@@ -28,6 +29,7 @@ export async function editField(parts: TrialParts, { object, field, edits }: Fie
     if (!(await sample.set(edit.text, edited(sample.originalContent, edit)))) continue;
     await rest.untilQuiet();
     accepted.set(edit, objects.state);
+    if (hasFewerChecks) continue;
     if (context.operator.writes.invalid.some(({ isOfImmutable }) => isOfImmutable)) refused.add(edit);
     if (!/selector/i.test(`${field} ${edit.text}`)) await checkServices(parts, sample, baseline.state);
   }
@@ -47,14 +49,14 @@ export async function editField(parts: TrialParts, { object, field, edits }: Fie
   verdict.checksInvariants = false;
   const recovery = new RecoveryCheck(parts, sample, baseline);
   const updates = new UpdateCheck(context, rest, sample, baseline, field, verdict);
-  if (isReverted && !first) await recovery.checkConditions();
+  if (isReverted && !first && !hasFewerChecks) await recovery.checkConditions();
   for (const edit of refused) if (!record.finding) await updates.checkRefusal(edit);
   if (first && !(await updates.areBookkeeping(differences, [...accepted.keys()]))) {
     const detail = `Before → after:\n${differencesText(differences)}`;
     record.find(`${idOf(first.key, first.path)} does not revert`, detail, differences);
   }
   for (const [edit, state] of accepted) if (!record.finding) await updates.check(edit, state);
-  if (updates.barren[0] && !record.finding) await recovery.checkCorrection(updates.barren[0]);
+  if (updates.barren[0] && !record.finding && !hasFewerChecks) await recovery.checkCorrection(updates.barren[0]);
   return true;
 }
 

@@ -76,7 +76,7 @@ export class Verdict {
     if (!change.isByOperator) return;
     this.hasCreated ||= change.effect === 'creates';
     if (change.effect !== 'updates') this.count(change);
-    if (this.context.plan.isCalm) this.checkVariables(change);
+    if (this.context.plan.isCalm && !scenario.hasFewerChecks) this.checkVariables(change);
     for (const [index, expression] of this.checksInvariants ? scenario.always.entries() : []) {
       const failure = checkFailure(expression, objects.byName);
       if (failure) record.find(`always[${index}] does not hold`, failure);
@@ -93,7 +93,7 @@ export class Verdict {
     // In a trial, a failed connection that the baseline does not have may be what the fault has broken.
     const { expectations, scenario, record } = this.context;
     if (expectations ? this.isComparable : scenario.steps[record.step]?.check || !this.isDisconnected) return problem;
-    if (this.isBehindStuckBaseline(problem)) return { ...problem, needsStrict: true };
+    if (!scenario.hasFewerChecks && this.isBehindStuckBaseline(problem)) return { ...problem, needsStrict: true };
     record.isUnjudged = true;
     return this.failedCheck();
   }
