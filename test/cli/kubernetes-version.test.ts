@@ -55,7 +55,10 @@ describe('a data directory [ordered]', () => {
   });
 
   it('passes its version on to forks and backups', async () => {
-    await orrery('fork copy --name old');
+    expect(await attempt('fork copy --name old --kubernetes-version 1.37')).toMatchObject(
+      rejected('keeps the value of its original'),
+    );
+    await orrery('fork copy --name old --kubernetes-version 1.38 --nodes 1 --containers simulated');
     expect(await minorOf('copy')).toBe('38');
     await orrery('down copy --remove');
     await orrery('backup saved --name old');

@@ -252,6 +252,10 @@ describe('completion', () => {
 describe('a flag of another command', () => {
   it.each([
     ['at 10m kubectl get pods -n shop', 'put -- before kubectl'],
+    ['fork copy --containers runc', 'has no --containers'],
+    ['fork copy --volumes --containers simulated', 'has no --containers'],
+    ['down --kubeconfig elsewhere', 'has no --kubeconfig'],
+    ['explore bin/manager --port 0', 'put -- before bin/manager'],
     ['events -n shop', 'orrery events has no --namespace'],
     ['snapshot restore saved -n shop', 'has no --namespace'],
     ['check chart --enable-admission-plugins AlwaysDeny', 'has no --enable-admission-plugins'],
@@ -259,12 +263,24 @@ describe('a flag of another command', () => {
     expect(() => understood(line.split(' '))).toThrow(message);
   });
 
-  it.each(['down --nodes 3', 'up --remove', 'status --processes', 'fork copy --bus memory'])(
-    'only warns in %s',
-    (line) => {
-      expect(parseCommandLine(line.split(' '), commands).ignored).toHaveLength(1);
-    },
-  );
+  it.each([
+    'down --nodes 3',
+    'up --remove',
+    'status --processes',
+    'fork copy --bus memory',
+    'down -n default',
+    'snapshot save a -n default',
+    'fork copy --containers simulated',
+    'fork copy --volumes --containers runc',
+    'envtest bin --containers simulated',
+    'envtest bin --without dashboard',
+    'down --kubeconfig .orrery/kubeconfig',
+    'down dev --kubeconfig elsewhere',
+    'explore --port 0 bin/manager',
+    'chaos run a -n default',
+  ])('only warns in %s', (line) => {
+    expect(parseCommandLine(line.split(' '), commands).ignored).toHaveLength(1);
+  });
 
   it('does not take a letter from the command', () => {
     expect(parseCommandLine(['logs', '-f', 'scheduler'], commands)).toMatchObject({

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { UsageError } from '@orrery/cluster/basics';
+import { keepsEarlier } from '@orrery/runtime';
 import { type Call, type Command, commonFlags, type Flags, type Values } from './command.ts';
 import { refuseForeignFlags } from './foreign-flags.ts';
 import { dashProblem, flagAdvice, operandAdvice, unknownCommand } from './usage-advice.ts';
@@ -22,7 +23,7 @@ export function parseCommandLine(args: readonly string[], commands: readonly Com
   if (!command) throw new UsageError(unknownCommand(words, commands));
   const own = { ...commonFlags, ...command.flags };
   const wrongDash = dashProblem(args, own);
-  if (wrongDash) throw new UsageError(wrongDash);
+  if (wrongDash && !keepsEarlier('ignoresForeignFlags')) throw new UsageError(wrongDash);
   // A letter stands for the first flag that has it, which is to be the command's own.
   const known = { ...own, ...all, ...own };
   const typed = parse(args, known, command);
@@ -32,7 +33,12 @@ export function parseCommandLine(args: readonly string[], commands: readonly Com
   const mistyped = ignored.find((name) => `${name}s` in own && !(`${name}s` in typed));
   if (mistyped) throw new UsageError(`orrery ${command.name} has no --${mistyped}; did you mean --${mistyped}s?`);
   const afterDashes = args.includes('--') ? args.slice(args.indexOf('--') + 1) : undefined;
-  refuseForeignFlags(command, ignored, { operands, afterDashes }, findCommand(['up'], commands));
+  const name = afterDashes ? undefined : operands[command.operands?.findIndex((one) => /^\[?COMMAND/.test(one)) ?? -1];
+  const client = name ? { name, flags: Object.keys(skim(args.slice(args.indexOf(name)), known).values) } : undefined;
+  refuseForeignFlags(
+    { command, operands, given: { ...typed }, ignored, client },
+    findCommand(['up'], commands)?.flags ?? {},
+  );
   return { command, operands, afterDashes, values: { ...defaultValues(own), ...typed }, given: typed, ignored };
 }
 

@@ -1,16 +1,20 @@
+import { chosenVersion } from '@orrery/api/basics';
 import { encodeObject, storageKeyOf } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
 import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
 import { objectOf, refText } from '@orrery/history';
 import { VolumeDirectory } from '@orrery/kubelet';
-import { FileDisk, formatTime, systemIds } from '@orrery/runtime';
+import { FileDisk, formatTime, keepsEarlier, systemIds } from '@orrery/runtime';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
+import { inheritedByForks } from '../command-line/foreign-flags.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { withHistory } from '../history/with-history.ts';
 import { withNodes } from '../launcher/imported-cluster.ts';
 import { localPodsDirectory, readRunChoice } from '../local-binaries/run-choice-file.driver.ts';
+import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
+import { flagsOf, flagsToRemember } from '../remembered-flags/remembered-flags.ts';
 import { runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
 import { awaitForkedPods, copyNodeData, realForkOptions, withoutRootCa } from './real-fork.driver.ts';
@@ -26,6 +30,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   if (!sourceOptions) throw new UsageError(`there is no cluster in ${source.root}; orrery list shows the clusters`);
   if (values.at !== undefined && values.volumes)
     throw new UsageError('the history has no volumes: choose either --at or --volumes');
+  await refuseOtherOptions(call.given ?? {}, source, sourceOptions);
   const real = values.volumes ? realForkOptions(sourceOptions) : undefined;
   const timeoutMs = timeoutOf(values);
   const target = newNamedCluster(operands[0]);
@@ -52,6 +57,22 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   const { value, lines } = await startCopy(target, snapshot, kept, timeoutMs, terminal);
   if (real) for (const warning of await awaitForkedPods(target, taken)) terminal.warn(warning);
   terminal.result(value, ...lines);
+}
+
+/** A script may repeat the flags of the original's `up`. Throws `UsageError` for one with another value. */
+async function refuseOtherOptions(given: object, { root }: Cluster, options: UpOptions): Promise<void> {
+  const repeated = Object.entries(given).filter(([flag]) => inheritedByForks.test(flag));
+  if (repeated.length === 0 || keepsEarlier('ignoresForeignFlags')) return;
+  const original: Record<string, unknown> = {
+    ...flagsOf(options),
+    ...(await rememberedFlags(root)),
+    nodes: options.nodes,
+    'kubernetes-version': chosenVersion(options),
+    'simulated-backends': options.simulatedBackends ?? 'healthy',
+  };
+  const absolute: Record<string, unknown> = flagsToRemember(given, process.cwd());
+  const [other] = repeated.find(([flag, value]) => String(absolute[flag] ?? value) !== String(original[flag])) ?? [];
+  if (other) throw new UsageError(`orrery fork has no --${other}; a fork keeps the value of its original`);
 }
 
 /** What shapes the API and the controllers, and nothing that reaches outside: no etcd, cloud provider, log or trace destination. */
