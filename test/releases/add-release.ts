@@ -25,7 +25,10 @@ if (step === 'programs') {
   if (step === 'sample')
     process.env.NODE_OPTIONS = `--import=${import.meta.resolve('./samples/anonymous-host.fixture.ts')}`;
   const session = new Session(join(project, 'node_modules/.bin/orrery'));
-  await (step === 'flags' ? writeFlags(session) : writeSample(session, release)).finally(() => session.close());
+  await (step === 'flags'
+    ? writeFlags(session)
+    : writeSample(session, release, new UserProject(resolve(project)))
+  ).finally(() => session.close());
 }
 
 async function writeFlags(session: Session): Promise<void> {

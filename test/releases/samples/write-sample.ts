@@ -1,8 +1,11 @@
 import { rejects } from 'node:assert/strict';
-import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { keptOf } from '../releases.ts';
+import type { UserProject } from '../../../tools/pack/user-project.ts';
+import { installPrograms } from '../released-programs.ts';
+import { isSince, keptOf } from '../releases.ts';
 import { freePort, type Session, until } from '../session.ts';
+import { EventCluster, eventsRelease } from './event-cluster.ts';
 import { archiveOf } from './sample-archive.ts';
 import { core, deployments, storedObjects } from './stored-objects.ts';
 
@@ -11,6 +14,7 @@ const keptFiles = [
   '{.orrery,state/orrery/*}/{orrery,cluster,certificates,clock,up-flags,local-binaries,kind}.json',
   '{.orrery,state/orrery/*}/services/{storage,recorder,log-collector}-*/**',
   '{.orrery,state/orrery/*}/{snapshots,loaded-images}/*',
+  'state/orrery/*/nats/jetstream/**',
   'backup/*',
   '{objects.json,revision.txt,storage.db,run.orrery}',
 ];
@@ -19,7 +23,7 @@ const keptFiles = [
 const rememberedFlag = '--disable-admission-plugins=DefaultTolerationSeconds';
 
 /** Has a release store a small cluster in each format that it has, and archives the files. */
-export async function writeSample(session: Session, release: string): Promise<void> {
+export async function writeSample(session: Session, release: string, project: UserProject): Promise<void> {
   const help = await session.orrery('help');
   const has = (command: string) => help.includes(`\n  ${command} `);
   // With that command came remembered options, image mappings, and operations in the history.
@@ -40,6 +44,7 @@ export async function writeSample(session: Session, release: string): Promise<vo
   if (has('recording save')) await session.orrery('recording save run.orrery');
   await session.orrery('down');
   if (hasKind) await leaveKindCluster(session);
+  if (isSince(release, eventsRelease)) await leaveEvents(session, project);
   writeFileSync(keptOf(release, 'sample.br'), archiveOf(filesOf(session)));
 }
 
@@ -128,6 +133,29 @@ async function leaveKindCluster(session: Session): Promise<void> {
   const kind = (line: string) => session.run(join(session.directory, 'bin/kind'), line.split(' '));
   await kind('create cluster --name dock');
   await kind('load docker-image barge:1 --name dock').finally(() => session.orrery('down kind-dock'));
+}
+
+/** A handled event, a dead letter and a waiting event, and a snapshot with a file that an exec wrote. */
+async function leaveEvents(session: Session, project: UserProject): Promise<void> {
+  // faketime does not reach nats-server, which would reject the certificates. This cluster keeps none, and nothing else of it expires.
+  delete process.env.LD_PRELOAD;
+  const cluster = new EventCluster(session);
+  await cluster.up(installPrograms(project, eventsRelease));
+  for (const tons of [11, 99]) await cluster.emit(tons);
+  await until(async () => (await cluster.tonsIn('customs-dead')).length > 0);
+  await cluster.orrery('stop customs-1');
+  await cluster.emit(12);
+
+  await cluster.kubectl('run clerk --image clerk');
+  await cluster.kubectl('wait --for=condition=Ready pod/clerk');
+  await cluster.kubectl('exec clerk -- sh -c', 'echo calm > /tmp/logbook');
+  await cluster.orrery('snapshot save with-logbook');
+  await cluster.kubectl('delete pod clerk');
+  await cluster.orrery('down');
+  // The remembered services are paths of this host.
+  await cluster.up();
+  await cluster.orrery('down');
+  rmSync(join(session.directory, 'state/orrery/port/certificates.json'));
 }
 
 function filesOf({ directory }: Session): Map<string, Buffer> {
