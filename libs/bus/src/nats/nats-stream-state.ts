@@ -3,7 +3,7 @@ import type { ConsumerInfo, StreamConfig, StreamInfo } from './jet-stream-api.ts
 
 /** The response to `STREAM.INFO`. */
 export interface EventStreamInfo {
-  readonly config: StreamConfig;
+  readonly config: StreamConfig & { readonly subjects?: readonly string[] };
   readonly cluster?: { readonly leader?: string };
   readonly state: StreamInfo['state'] & {
     readonly bytes: number;

@@ -2,7 +2,7 @@ import type { Timers } from '@orrery/runtime';
 import { BusClosedError, NoResponderError, NotPermittedError, RequestTimeoutError } from '../bus-errors.ts';
 import { mustFit } from '../messaging/requester.ts';
 import type { WireMessage } from '../messaging/wire.ts';
-import { jetStreamName, streamSubjects } from '../streams/stream-subjects.ts';
+import { jetStreamName, parseAckSubject, streamSubjects } from '../streams/stream-subjects.ts';
 import {
   type Acknowledgement,
   type ConsumerKey,
@@ -17,6 +17,7 @@ import {
 import { isJetStreamError, type JetStreamApi, type StoredMessage } from './jet-stream-api.ts';
 import { type ConsumerList, type EventStreamInfo, streamStateOf } from './nats-stream-state.ts';
 import type { NatsWire } from './nats-wire.ts';
+import { isUnreplicated } from './stream-room.ts';
 
 const nanoseconds = 1_000_000;
 /** The broker ends a pull after so long. One that it has forgotten, as in a restart, is noticed a little later. */
@@ -52,15 +53,19 @@ export class NatsStreams implements Streams {
         await this.api.updateStream({ ...found.config, max_bytes: bytesMax });
       return;
     }
-    await this.api.createStream({
-      name: jetStreamName(key),
-      subjects: [streamSubjects.event(key, '>')],
-      retention: 'limits',
-      discard: 'new',
-      storage: 'file',
-      num_replicas: this.wire.isClustered ? 3 : 1,
-      max_bytes: bytesMax,
-    });
+    const create = (replicas: number) =>
+      this.api.createStream({
+        name: jetStreamName(key),
+        subjects: [streamSubjects.event(key, '>')],
+        retention: 'limits',
+        discard: 'new',
+        storage: 'file',
+        num_replicas: replicas,
+        max_bytes: bytesMax,
+      });
+    await create(this.wire.isClustered ? 3 : 1).catch((error: unknown) =>
+      isUnreplicated(error) ? create(1) : Promise.reject(error),
+    );
   }
 
   async append(key: StreamKey, event: string, data: Uint8Array, id: string, failure?: Failure): Promise<number> {
@@ -97,9 +102,7 @@ export class NatsStreams implements Streams {
     const message = signal.aborted ? undefined : await this.pull(subject, signal);
     if (message?.isNoResponders) throw new NoResponderError(subject);
     if (message?.reply === undefined) return undefined;
-    // $JS.ACK.<stream>.<consumer>.<deliveries>.<stream sequence>.… has nine tokens. The longer form has two more in front.
-    const tokens = message.reply.split('.');
-    const [attempt = 1, sequence = 0] = tokens.slice(tokens.length === 9 ? 4 : 6).map(Number);
+    const { attempt, sequence } = parseAckSubject(message.reply);
     return { event: eventOf(key, message.subject), data: message.data, sequence, attempt, receipt: message.reply };
   }
 
@@ -186,10 +189,16 @@ export class NatsStreams implements Streams {
     return slowest?.name;
   }
 
-  private info(key: StreamKey, request?: object): Promise<EventStreamInfo | undefined> {
-    return this.api
+  private async info(key: StreamKey, request?: object): Promise<EventStreamInfo | undefined> {
+    const found = await this.api
       .call<EventStreamInfo>(streamSubjects.stream(key, 'INFO'), request)
       .catch((error: unknown) => (isJetStreamError(error, 'streamNotFound') ? undefined : Promise.reject(error)));
+    // On the user's own server, another application may have taken the name.
+    if (found && !found.config.subjects?.includes(streamSubjects.event(key, '>')))
+      throw new Error(
+        `the NATS stream ${jetStreamName(key)} has other subjects than ${streamSubjects.event(key, '>')}`,
+      );
+    return found;
   }
 }
 

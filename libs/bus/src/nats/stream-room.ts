@@ -26,10 +26,13 @@ export function lacksRoom(error: unknown): boolean {
   return kinds.some((kind) => isJetStreamError(error, kind));
 }
 
+/** The server or the account has no replicas. A single leaf node has a cluster name too. */
+export function isUnreplicated(error: unknown): boolean {
+  return isJetStreamError(error, 'notClustered') || isJetStreamError(error, 'noTierForReplicas');
+}
+
 function smallerRoom({ bytesMax, replicas }: Room, wanted: Room, error: unknown): Room | undefined {
-  // A single leaf node has a cluster name too.
-  const isUnreplicated = isJetStreamError(error, 'notClustered') || isJetStreamError(error, 'noTierForReplicas');
-  if (isUnreplicated && replicas > 1) return { bytesMax, replicas: 1 };
+  if (isUnreplicated(error) && replicas > 1) return { bytesMax, replicas: 1 };
   // Several servers give one response for a missing server and for missing room.
   const isUnplaced = isJetStreamError(error, 'noPeers') || isJetStreamError(error, 'insufficientResources');
   if (isUnplaced && replicas > 2) return { bytesMax, replicas: replicas - 1 };

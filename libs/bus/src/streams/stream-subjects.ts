@@ -26,6 +26,13 @@ export const streamSubjects = {
   acknowledgements: (key: ConsumerKey) => `$JS.ACK.${jetStreamName(key)}.${key.consumer}.>`,
 };
 
+/** `$JS.ACK.<stream>.<consumer>.<deliveries>.<stream sequence>.…` has nine tokens. The longer form has two more in front. */
+export function parseAckSubject(subject: string): { attempt: number; sequence: number } {
+  const tokens = subject.split('.');
+  const [attempt = 1, sequence = 0] = tokens.slice(tokens.length === 9 ? 4 : 6).map(Number);
+  return { attempt, sequence };
+}
+
 function readerSubjects(key: StreamKey): string[] {
   return ['INFO', 'MSG.GET'].map((verb) => streamSubjects.stream(key, verb));
 }
