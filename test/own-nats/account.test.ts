@@ -111,6 +111,7 @@ describe('the check', () => {
     expect((await account.check(false)).join()).toMatch(/max_payload: 8MB.*max_file: 1GB.*max_streams: 10/);
     const bus = await NatsBus.connect(server.options());
     opened.push(bus);
+    expect(JSON.stringify(server.logger.lines)).toContain('max_payload: 8MB');
     const log = await openRegistryLogToWrite(bus, subjects);
     const entry = (position: number, bytes = 1) => ({
       subject: 'orrery.registry.a',

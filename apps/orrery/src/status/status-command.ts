@@ -42,7 +42,7 @@ export const statusCommand = command({
     for (const warning of mappingWarnings(run)) terminal.warn(warning);
     if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
     const unhealthy = units.filter(({ healthy }) => !healthy);
-    const hasServices = units.some(({ service }) => service !== 'nats' && service !== 'load-balancer');
+    const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
   },
 });
