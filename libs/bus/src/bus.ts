@@ -137,6 +137,10 @@ export interface Message {
   readonly subject: string;
   /** The payload. */
   readonly data: Uint8Array;
+  /** With `streamsOnDemand`: the requester's option of that name. */
+  readonly metadata?: string | undefined;
+  /** With `streamsOnDemand`: the requester's option of that name. */
+  readonly demandsStream?: boolean;
 }
 
 export type MessageHandler = (message: Message) => void | Promise<void>;
@@ -157,6 +161,8 @@ export interface ServeOptions {
   readonly queue?: string;
   /** Requests handled at once; more wait. Default 1,024. */
   readonly concurrencyMax?: number;
+  /** For `serveMany`: a request without `demandsStream` gets the first chunk, as from `serve`. Default false. */
+  readonly streamsOnDemand?: boolean;
 }
 
 /** Options of `bus.request`. */
@@ -165,6 +171,8 @@ export interface RequestOptions {
   readonly timeoutMs?: number;
   /** Aborting it ends the wait. */
   readonly signal?: AbortSignal;
+  /** One line of ASCII, for a responder with `streamsOnDemand`. */
+  readonly metadata?: string | undefined;
 }
 
 /** Options of `bus.requestMany`. */
@@ -174,6 +182,8 @@ export interface StreamRequestOptions extends RequestOptions {
    * learn two seconds late that the requester is gone. Default false.
    */
   readonly readsWhole?: boolean;
+  /** For a responder with `streamsOnDemand`. `timeoutMs` then bounds the wait for each chunk, even if the responder is at work. Default false. */
+  readonly demandsStream?: boolean;
 }
 
 /** The result of `bus.subscribe`, `serve` and `serveMany`. */

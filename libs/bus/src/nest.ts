@@ -1,4 +1,5 @@
 /** Second door, for Nest applications whose controllers serve subjects: `@orrery/bus/nest`. */
-export * from './nest/bus-error-filter.ts';
+export { BusErrorFilter } from './nest/bus-error-filter.ts';
 export * from './nest/bus-patterns.ts';
 export * from './nest/bus-server.ts';
+export * from './nest/instance-bus-server.ts';

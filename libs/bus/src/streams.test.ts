@@ -140,11 +140,12 @@ describe.each(Object.entries(brokers))('streams on %s', (_, start) => {
   it("keep a dead letter's failure, and read past deleted events", async () => {
     const [key, producer, reader] = [keyOf('dead'), await producerOf('dead'), await streamsOf('reader')];
     const failure = { error: 'größer\r\nNats-Msg-Id: 1', time: '2026-01-02T03:04:05Z', sequence: 7 };
-    for (const one of [failure, undefined, failure, failure, failure]) await producer.append('a.b', bytes(''), one);
+    for (const one of [failure, undefined, failure, failure, failure])
+      await producer.append('a.b', bytes(''), one, 'trace=1');
     for (const sequence of [3, 5]) await (await streamsOf('admin')).deleteEvent(key, sequence);
     expect(await reader.read(key, 0, 2)).toMatchObject([
       { sequence: 2, failure: undefined },
-      { sequence: 4, failure },
+      { sequence: 4, failure, metadata: 'trace=1' },
     ]);
     expect(await reader.peek(key, 2)).toMatchObject({ sequence: 4 });
     expect(await reader.peek(key, 4)).toBeUndefined();

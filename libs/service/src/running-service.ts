@@ -55,7 +55,7 @@ export async function startService<Config>(
     host.timers,
     createApplication(
       service.module(config, tracing?.context ?? seams.context),
-      { seams, facts: instanceFacts, logger, nest: service.nest },
+      { seams, facts: instanceFacts, logger, nest: service.nest, streams: service.streams },
       inFleet,
     ),
   );

@@ -74,7 +74,7 @@ export interface Service<Config, Settings = Config> extends BusService {
 }
 
 /** As much of a service as is needed to start it where its configuration is at hand. */
-export type Startable<Config> = Pick<Service<Config, unknown>, 'name' | 'module' | 'tracing' | 'nest'>;
+export type Startable<Config> = Pick<Service<Config, unknown>, 'name' | 'module' | 'tracing' | 'nest' | 'streams'>;
 
 /** A provider that takes part in the service's health, found by this token-less contract: `health()` on any provider. */
 export interface HealthCheck {

@@ -42,16 +42,16 @@ export class MemoryStream {
     private readonly timers: Timers,
   ) {}
 
-  append(event: string, data: Uint8Array, id: string, failure?: Failure): number {
+  append(event: string, data: Uint8Array, id: string, failure?: Failure, metadata?: string): number {
     const known = this.sequences.get(id);
     if (known) return known;
-    const fits = () => this.bytes + data.length + overheadBytes <= this.bytesMax;
+    const fits = () => this.bytes + sizeOf({ data, metadata }) <= this.bytesMax;
     const slowest = fits() ? undefined : this.removeAcknowledged();
     if (!fits()) throw new StreamFullError(this.name, slowest);
     const sequence = ++this.last;
-    this.events.set(sequence, { event, data, sequence, id, failure });
+    this.events.set(sequence, { event, data, sequence, id, failure, metadata });
     this.sequences.set(id, sequence);
-    this.bytes += data.length + overheadBytes;
+    this.bytes += sizeOf({ data, metadata });
     this.notify();
     return sequence;
   }
@@ -100,7 +100,7 @@ export class MemoryStream {
     if (!found) return;
     this.events.delete(sequence);
     this.sequences.delete(found.id);
-    this.bytes -= found.data.length + overheadBytes;
+    this.bytes -= sizeOf(found);
   }
 
   deleteConsumer(name: string): void {
@@ -177,4 +177,8 @@ export class MemoryStream {
     }
     return slowest?.name;
   }
+}
+
+function sizeOf({ data, metadata = '' }: Pick<StoredEvent, 'data' | 'metadata'>): number {
+  return data.length + metadata.length + overheadBytes;
 }

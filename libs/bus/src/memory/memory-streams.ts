@@ -31,10 +31,17 @@ export class MemoryStreams implements Streams {
       (await this.open(key, streamSubjects.stream(key, 'UPDATE'))).bytesMax = bytesMax;
   }
 
-  async append(key: StreamKey, event: string, data: Uint8Array, id: string, failure?: Failure): Promise<number> {
+  async append(
+    key: StreamKey,
+    event: string,
+    data: Uint8Array,
+    id: string,
+    failure?: Failure,
+    metadata?: string,
+  ): Promise<number> {
     const subject = streamSubjects.event(key, event);
     mustFit(this.wire, subject, data);
-    return (await this.open(key, subject)).append(event, data, id, failure);
+    return (await this.open(key, subject)).append(event, data, id, failure, metadata);
   }
 
   async ensureConsumer(key: ConsumerKey, ackWaitMs: number): Promise<void> {

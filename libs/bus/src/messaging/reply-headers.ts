@@ -1,5 +1,8 @@
 /** Header of a request whose requester also takes a stream of one short chunk as a plain reply. Older responders do not know it. */
 export const WHOLE_HEADER = 'Orrery-Whole';
+/** Headers of a request with the options `demandsStream` and `metadata`. Older responders do not know them. */
+export const DEMAND_HEADER = 'Orrery-Stream';
+export const METADATA_HEADER = 'Orrery-Metadata';
 
 /** Headers of replies. A plain reply has none. */
 

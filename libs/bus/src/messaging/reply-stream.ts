@@ -31,6 +31,7 @@ export class ReplyStream {
     private readonly timeoutMs: number,
     private readonly wire: Wire,
     private readonly timers: Timers,
+    private readonly ignoresLifeSigns = false,
   ) {}
 
   receive(message: WireMessage): void {
@@ -42,7 +43,7 @@ export class ReplyStream {
     }
     const sequence = Number(message.headers[SEQUENCE_HEADER]);
     if (sequence === 0) {
-      this.listenAnew();
+      if (!this.ignoresLifeSigns) this.listenAnew();
       return;
     }
     if (sequence !== this.expectedSequence) {

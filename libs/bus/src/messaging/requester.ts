@@ -8,7 +8,14 @@ import {
   RemoteError,
   RequestTimeoutError,
 } from '../bus-errors.ts';
-import { CONTROL_CANCEL, ERROR_HEADER, SEQUENCE_HEADER, WHOLE_HEADER } from './reply-headers.ts';
+import {
+  CONTROL_CANCEL,
+  DEMAND_HEADER,
+  ERROR_HEADER,
+  METADATA_HEADER,
+  SEQUENCE_HEADER,
+  WHOLE_HEADER,
+} from './reply-headers.ts';
 import { ReplyStream } from './reply-stream.ts';
 import type { Wire, WireHeaders, WireMessage } from './wire.ts';
 
@@ -16,6 +23,7 @@ export const REQUEST_TIMEOUT_MS = 5_000;
 
 const NOTHING = new Uint8Array(0);
 const READS_WHOLE: WireHeaders = { [WHOLE_HEADER]: '1' };
+const DEMANDS_STREAM: WireHeaders = { [DEMAND_HEADER]: '1' };
 
 /** Whoever waits on an inbox subject. */
 interface Waiter {
@@ -77,7 +85,7 @@ export class Requester {
       if (this.isClosed) return fail(new BusClosedError());
       if (options.signal?.aborted) return abort();
       options.signal?.addEventListener('abort', abort, { once: true });
-      this.wire.send(subject, data, this.replySubject(token), headers);
+      this.wire.send(subject, data, this.replySubject(token), withMetadata(headers, options));
     });
   }
 
@@ -87,9 +95,9 @@ export class Requester {
 
   private *chunks(subject: string, data: Uint8Array, options: StreamRequestOptions): Producer<Uint8Array> {
     if (this.isClosed) throw new BusClosedError();
-    mustFit(this.wire, subject, data);
+    mustFit(this.wire, subject, data, options.metadata);
     const timeoutMs = options.timeoutMs ?? REQUEST_TIMEOUT_MS;
-    const stream = new ReplyStream(subject, timeoutMs, this.wire, this.timers);
+    const stream = new ReplyStream(subject, timeoutMs, this.wire, this.timers, options.demandsStream);
     const abort = (): void => stream.fail(new AbortedError(`request ${subject}`, { cause: options.signal?.reason }));
     const receive = (message: WireMessage): void => {
       const failure = failureOf(subject, message);
@@ -100,7 +108,8 @@ export class Requester {
     if (options.signal?.aborted) abort();
     options.signal?.addEventListener('abort', abort, { once: true });
     try {
-      const headers = options.readsWhole === true ? READS_WHOLE : undefined;
+      const whole = options.readsWhole === true ? READS_WHOLE : undefined;
+      const headers = withMetadata(options.demandsStream ? DEMANDS_STREAM : whole, options);
       if (!options.signal?.aborted) this.wire.send(subject, data, this.replySubject(token), headers);
       for (let value = yield* stream.next(); value; value = yield* stream.next()) yield { value };
     } finally {
@@ -146,8 +155,14 @@ export class Requester {
 }
 
 /** Throws `PayloadTooLargeError` for data that does not fit into one message. */
-export function mustFit({ payloadBytesMax }: Wire, subject: string, data: Uint8Array): void {
-  if (data.length > payloadBytesMax) throw new PayloadTooLargeError(subject, data.length, payloadBytesMax);
+export function mustFit({ payloadBytesMax }: Wire, subject: string, data: Uint8Array, metadata = ''): void {
+  const size = data.length + metadata.length;
+  if (size > payloadBytesMax) throw new PayloadTooLargeError(subject, size, payloadBytesMax);
+}
+
+function withMetadata(headers: WireHeaders | undefined, { metadata }: RequestOptions): WireHeaders | undefined {
+  // Quoted, so that it may be empty.
+  return metadata === undefined ? headers : { ...headers, [METADATA_HEADER]: `"${metadata.replace(/[\r\n]/g, ' ')}"` };
 }
 
 /** The reply to `request` that came as a stream: one chunk, no end. */

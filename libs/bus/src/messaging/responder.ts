@@ -1,13 +1,15 @@
 import { awaited, forEachOf, type Logger, type Task, type Timers } from '@orrery/runtime';
 import type { Message, RequestHandler, ServeOptions, StreamHandler, Subscription } from '../bus.ts';
 import { ConcurrencyGate } from './concurrency-gate.ts';
-import { ERROR_HEADER, WHOLE_HEADER } from './reply-headers.ts';
+import { DEMAND_HEADER, ERROR_HEADER, METADATA_HEADER, WHOLE_HEADER } from './reply-headers.ts';
 import { PART_BYTES_MAX } from './reply-parts.ts';
 import { StreamedReply } from './streamed-reply.ts';
 import type { Wire, WireMessage } from './wire.ts';
 
 const CONCURRENCY_MAX = 1_024;
 const WAITING_MAX = 65_536;
+/** Of an error, whose name travels in a header. */
+const NAME_LENGTH_MAX = 256;
 
 /** The answering side of requests. */
 export class Responder {
@@ -27,6 +29,8 @@ export class Responder {
   }
 
   serveMany(subject: string, handler: StreamHandler, options: ServeOptions = {}): Subscription {
+    if (options.streamsOnDemand)
+      return this.serveWith(subject, options, (message, reply) => this.streamOnDemand(message, reply, handler));
     return this.serveWith(subject, options, ({ subject, data, headers }, reply) =>
       this.stream({ subject, data }, reply, headers[WHOLE_HEADER] !== undefined, handler),
     );
@@ -59,6 +63,16 @@ export class Responder {
         await gate.drained();
       },
     };
+  }
+
+  private *streamOnDemand({ subject, data, headers }: WireMessage, reply: string, handler: StreamHandler): Task<void> {
+    const demandsStream = headers[DEMAND_HEADER] !== undefined;
+    const message = { subject, data, demandsStream, metadata: headers[METADATA_HEADER]?.slice(1, -1) };
+    if (demandsStream) return yield* this.stream(message, reply, false, handler);
+    yield* this.answer(message, reply, async () => {
+      for await (const chunk of handler(message, new AbortController().signal)) return chunk;
+      throw new Error(`the handler of ${subject} returned no reply`);
+    });
   }
 
   private *answer(message: Message, reply: string, handler: RequestHandler): Task<void> {
@@ -106,7 +120,8 @@ export class Responder {
 
   private sendError(reply: string, error: unknown): void {
     const { name, message } = namedError(error);
-    this.wire.send(reply, Buffer.from(message), undefined, { [ERROR_HEADER]: name });
+    const data = Buffer.from(message).subarray(0, this.wire.payloadBytesMax);
+    this.wire.send(reply, data, undefined, { [ERROR_HEADER]: name.replace(/\s/g, ' ').slice(0, NAME_LENGTH_MAX) });
   }
 }
 

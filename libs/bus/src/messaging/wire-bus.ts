@@ -74,7 +74,7 @@ export abstract class WireBus implements Bus {
   request(subject: string, data: Uint8Array, options?: RequestOptions): Promise<Uint8Array> {
     try {
       this.mustBeOpen();
-      mustFit(this.parts.wire, subject, data);
+      mustFit(this.parts.wire, subject, data, options?.metadata);
     } catch (error) {
       return Promise.reject(error);
     }

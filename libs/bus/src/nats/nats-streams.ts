@@ -1,5 +1,6 @@
 import type { Timers } from '@orrery/runtime';
 import { BusClosedError, NoResponderError, NotPermittedError, RequestTimeoutError } from '../bus-errors.ts';
+import { METADATA_HEADER } from '../messaging/reply-headers.ts';
 import { mustFit } from '../messaging/requester.ts';
 import type { WireMessage } from '../messaging/wire.ts';
 import { jetStreamName, parseAckSubject, streamSubjects } from '../streams/stream-subjects.ts';
@@ -68,10 +69,20 @@ export class NatsStreams implements Streams {
     );
   }
 
-  async append(key: StreamKey, event: string, data: Uint8Array, id: string, failure?: Failure): Promise<number> {
+  async append(
+    key: StreamKey,
+    event: string,
+    data: Uint8Array,
+    id: string,
+    failure?: Failure,
+    metadata?: string,
+  ): Promise<number> {
     const subject = streamSubjects.event(key, event);
-    mustFit(this.wire, subject, data);
-    const headers = failure && { [failureHeader]: Buffer.from(JSON.stringify(failure)).toString('base64') };
+    mustFit(this.wire, subject, data, metadata);
+    const headers = {
+      ...(failure && { [failureHeader]: Buffer.from(JSON.stringify(failure)).toString('base64') }),
+      ...(metadata && { [METADATA_HEADER]: metadata }),
+    };
     // nats-server may remember the id of a message that it has rejected, and acknowledge the retry without storing it.
     const tryAs = (messageId: string) =>
       this.api.publish(subject, data, { ...headers, 'Nats-Msg-Id': messageId }).catch((error: unknown) => {
@@ -103,7 +114,14 @@ export class NatsStreams implements Streams {
     if (message?.isNoResponders) throw new NoResponderError(subject);
     if (message?.reply === undefined) return undefined;
     const { attempt, sequence } = parseAckSubject(message.reply);
-    return { event: eventOf(key, message.subject), data: message.data, sequence, attempt, receipt: message.reply };
+    return {
+      event: eventOf(key, message.subject),
+      data: message.data,
+      sequence,
+      attempt,
+      receipt: message.reply,
+      metadata: message.headers[METADATA_HEADER],
+    };
   }
 
   async acknowledge(_key: ConsumerKey, { receipt }: Delivery, how: Acknowledgement): Promise<void> {
@@ -206,7 +224,7 @@ function eventOf(key: StreamKey, subject: string): string {
   return subject.slice(streamSubjects.event(key, '').length);
 }
 
-function fromHeaders(base64: string): Pick<StoredEvent, 'id' | 'failure'> {
+function fromHeaders(base64: string): Pick<StoredEvent, 'id' | 'failure' | 'metadata'> {
   const lines = Buffer.from(base64, 'base64').toString().split('\r\n');
   const header = (name: string) =>
     lines
@@ -214,5 +232,9 @@ function fromHeaders(base64: string): Pick<StoredEvent, 'id' | 'failure'> {
       ?.slice(name.length + 1)
       .trim();
   const failure = header(failureHeader);
-  return { id: header('Nats-Msg-Id'), failure: failure && JSON.parse(Buffer.from(failure, 'base64').toString()) };
+  return {
+    id: header('Nats-Msg-Id'),
+    metadata: header(METADATA_HEADER),
+    failure: failure && JSON.parse(Buffer.from(failure, 'base64').toString()),
+  };
 }

@@ -129,7 +129,9 @@ export class BusServer extends Server implements CustomTransportStrategy {
   }
 
   private async *stream(handler: BusHandler, message: Message, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const result: unknown = await handler(message.data, { ...this.contextOf(message), signal });
+    const returned: unknown = await handler(message.data, { ...this.contextOf(message), signal });
+    // Interceptors and filters return Observables.
+    const result = isChunks(returned) ? returned : await lastOf(this.transformToObservable(returned));
     if (!isChunks(result)) throw new TypeError(`the handler of ${message.subject} returned no stream`);
     yield* result;
   }

@@ -25,6 +25,11 @@ export interface ConsumerWork extends DeliveryOptions {
   giveUp(delivery: Delivery, failure: Failure): Promise<unknown>;
 }
 
+/** From `handle`: no retry can help, so the event becomes a dead letter at once. */
+export class UndeliverableError extends Error {
+  override readonly name = 'UndeliverableError';
+}
+
 /** Handles each event of a stream at least once, across restarts of the consumer and of the broker. */
 export class StreamConsumer {
   /** Why it gets no events. */
@@ -121,7 +126,8 @@ export class StreamConsumer {
         this.host.logger.warn('event handler failed', { ...fields, error });
         reason = failureText(error);
         if (attempt === 1) this.failuresInARow++;
-        if (attempt < deliveriesMax) return Math.min(backoffMs * 2 ** (attempt - 1), Math.max(backoffMs, 60_000));
+        if (attempt < deliveriesMax && !(error instanceof UndeliverableError))
+          return Math.min(backoffMs * 2 ** (attempt - 1), Math.max(backoffMs, 60_000));
       }
     }
     await giveUp(delivery, { error: reason, time: formatTime(this.host.clock.now()), sequence });

@@ -31,10 +31,10 @@ export class StreamProducer {
   ) {}
 
   /** Resolves with the event's sequence. After a timeout, it may or may not have been stored. */
-  append(event: string, data: Uint8Array, failure?: Failure): Promise<number> {
+  append(event: string, data: Uint8Array, failure?: Failure, metadata?: string): Promise<number> {
     if (this.waiting >= waitingMax) return Promise.reject(new OverloadedError(waitingMax));
     const [id, calledAt] = [this.host.ids.suffix(20), this.host.clock.monotonic()];
-    const attempt = () => this.streams.append(this.key, event, data, id, failure);
+    const attempt = () => this.streams.append(this.key, event, data, id, failure, metadata);
     const stored = this.queue.then(() => this.retrying(attempt, calledAt));
     const leave = () => this.waiting--;
     this.waiting++;

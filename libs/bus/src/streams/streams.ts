@@ -31,6 +31,8 @@ export interface StoredEvent {
   readonly id?: string | undefined;
   /** Of a dead letter, unless release 0.3 stored it. */
   readonly failure?: Failure | undefined;
+  /** The producer's headers, from `packedHeaders`. */
+  readonly metadata?: string | undefined;
 }
 
 export interface Delivery extends StoredEvent {
@@ -77,7 +79,14 @@ export interface Streams {
   /** Creates the stream. With `resizes`, one that exists gets this size. */
   ensure(stream: StreamKey, bytesMax: number, resizes: boolean): Promise<void>;
   /** Resolves with its sequence once it is stored. A recent `id` is stored once. Makes room by removing what all consumers have acknowledged, or throws `StreamFullError`. */
-  append(stream: StreamKey, event: string, data: Uint8Array, id: string, failure?: Failure): Promise<number>;
+  append(
+    stream: StreamKey,
+    event: string,
+    data: Uint8Array,
+    id: string,
+    failure?: Failure,
+    metadata?: string,
+  ): Promise<number>;
   /** A new consumer begins with the oldest event. */
   ensureConsumer(consumer: ConsumerKey, ackWaitMs: number): Promise<void>;
   /** Waits for a delivery. `undefined` when `signal` aborts, or the broker has had none for a while. */

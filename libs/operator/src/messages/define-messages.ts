@@ -29,6 +29,8 @@ export interface Messages<
   readonly requests: Requests;
   /** The size of the stream. Default 64 MiB. */
   readonly bytesMax: number;
+  /** By key, a second pattern for decorators, `emit` and `send`, such as `{ cmd: 'sum' }` or `'user_created'`. */
+  readonly aliases?: Readonly<Record<string, string | number | object>>;
 }
 
 export const streamBytesDefault = 64 * 1024 ** 2;
@@ -39,7 +41,7 @@ export function defineMessages<
   Events extends EventTypes = None,
   Requests extends RequestTypes = None,
 >(options: { readonly name: Name } & Partial<Messages<Name, Events, Requests>>): Messages<Name, Events, Requests> {
-  checkOptionNames('defineMessages', options, ['name', 'events', 'requests', 'bytesMax']);
+  checkOptionNames('defineMessages', options, ['name', 'events', 'requests', 'bytesMax', 'aliases']);
   const { name, events = {} as Events, requests = {} as Requests, bytesMax = streamBytesDefault } = options;
   if (!/^[a-z][a-z0-9-]{0,62}$/.test(name ?? '') || name.endsWith(deadLetterSuffix))
     throw new DeclarationError(
@@ -52,7 +54,14 @@ export function defineMessages<
     checkEntry(name, key, [types?.[0], types?.[1]]);
     if (Object.hasOwn(events, key)) throw new DeclarationError(`${name}.${key} is both an event and a request`);
   }
-  return { name, events, requests, bytesMax };
+  const { aliases } = options;
+  for (const [key, alias] of Object.entries(aliases ?? {})) {
+    if (!Object.hasOwn({ ...events, ...requests }, key))
+      throw new DeclarationError(`${name}: aliases has the key ${JSON.stringify(key)}, which is no event or request`);
+    if (!['string', 'number', 'object'].includes(typeof alias) || /^(null)?$|(^|\.)[*>](\.|$)/.test(routeOf(alias)))
+      throw new DeclarationError(`${name}.${key}: an alias is a string without wildcards, a number or an object`);
+  }
+  return { name, events, requests, bytesMax, ...(aliases && { aliases }) };
 }
 
 function checkEntry(name: string, key: string, types: readonly (MessageType | undefined)[]): void {
@@ -64,6 +73,27 @@ function checkEntry(name: string, key: string, types: readonly (MessageType | un
     throw new DeclarationError(
       `${name}.${key} needs ${types.length > 1 ? '[request, response], each ' : ''}a message from ts-proto, with encode and decode`,
     );
+}
+
+/** A pattern as text. As in Nest, the order of an object's keys does not matter. */
+export function routeOf(pattern: unknown): string {
+  if (typeof pattern !== 'object') return String(pattern);
+  const sorted = (value: object) => Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return JSON.stringify(pattern, (_, value) => (value && typeof value === 'object' ? sorted(value) : value));
+}
+
+/** Their routes, by `NAME.KEY`. Throws `DeclarationError` for one that names two messages. */
+export function aliasesOf(all: readonly Messages[] = []): Map<string, string> {
+  const owners = new Map([...eventsOf(all).keys(), ...requestsOf(all).keys()].map((pattern) => [pattern, pattern]));
+  const routes = all.flatMap(({ name, aliases = {} }) =>
+    Object.entries(aliases).map(([key, alias]) => [`${name}.${key}`, routeOf(alias)] as const),
+  );
+  for (const [pattern, route] of routes) {
+    const owner = owners.get(route) ?? pattern;
+    if (owner !== pattern) throw new DeclarationError(`${route} is a pattern of both ${owner} and ${pattern}`);
+    owners.set(route, pattern);
+  }
+  return new Map(routes);
 }
 
 /** By their patterns. */

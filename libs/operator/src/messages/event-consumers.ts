@@ -3,19 +3,19 @@ import {
   failureText,
   handlersPage,
   type Message,
-  type PlainHandler,
   recentEventsPage,
   replaySubject,
   StreamConsumer,
   StreamProducer,
   type Subscription,
   shownEvent,
+  UndeliverableError,
 } from '@orrery/bus';
 import type { HealthCheck, MetricsPages, ServiceContext } from '@orrery/service';
 import { eventsOf, type Messages, streamBytesDefault } from './define-messages.ts';
 import { declaredStreamsOf, type MessageRoles, streamAccess } from './message-roles.ts';
 
-/** What an `@EventPattern` method gets with `@Ctx()`. */
+/** What an `@EventPattern` method gets with `@Ctx()`, which is also a `NatsContext`. */
 export interface EventContext {
   /** `NAME.KEY`. */
   readonly pattern: string;
@@ -25,7 +25,15 @@ export interface EventContext {
   readonly attempt: number;
 }
 
-type Handlers = ReadonlyMap<string, Pick<PlainHandler, 'call'>>;
+interface Handlers {
+  /** By declared pattern. Each handler decodes its own copy of the event. */
+  readonly calls: ReadonlyMap<
+    string,
+    (decode: () => unknown, context: EventContext, metadata?: string) => Promise<void>
+  >;
+  /** Of a handler that matches the pattern, declared or not. */
+  nameFor(pattern: string): string | undefined;
+}
 
 /** Of each stream, for the dashboard. */
 const recentEventsMax = 20;
@@ -94,7 +102,7 @@ export class EventConsumers implements HealthCheck, MetricsPages {
     if (letter?.sequence !== sequence) throw new Error('it has been replayed already');
     const [stream = '', ...event] = letter.event.split('.');
     const consumer = this.consumers.get(stream);
-    if (!consumer || !handlers.has(letter.event)) throw new Error(`${this.service} has no handler for it`);
+    if (!consumer || !handlers.calls.has(letter.event)) throw new Error(`${this.service} has no handler for it`);
     // Without its original sequence, it gets one that no other event has, so that it is not taken for a repeat.
     await consumer.replay({ ...letter, event: event.join('.'), sequence: letter.failure?.sequence ?? -sequence });
   }
@@ -111,14 +119,16 @@ export class EventConsumers implements HealthCheck, MetricsPages {
       ...this.roles.delivery,
       key: { cluster, name, consumer: this.service },
       bytesMax,
-      handle: async ({ event, data, sequence, attempt }) => {
+      handle: async ({ event, data, sequence, attempt, metadata }) => {
         const pattern = `${name}.${event}`;
         const type = types.get(pattern);
-        // A newer producer may emit types that this service does not know.
-        if (!type) return;
-        await handlers.get(pattern)?.call(type.decode(data), { pattern, sequence, attempt } satisfies EventContext);
+        if (type)
+          return handlers.calls.get(pattern)?.(() => type.decode(data), { pattern, sequence, attempt }, metadata);
+        // A newer producer may emit types that this service does not know. Only a wildcard wants them.
+        const wildcard = handlers.nameFor(pattern);
+        if (wildcard) throw new UndeliverableError(`${wildcard} matches ${pattern}, which the option consumes lacks`);
       },
-      giveUp: ({ event, data }, failure) => deadLetters.append(`${name}.${event}`, data, failure),
+      giveUp: ({ event, data, metadata }, failure) => deadLetters.append(`${name}.${event}`, data, failure, metadata),
     });
   }
 }

@@ -1,9 +1,13 @@
 import type { ClientProxy, ReadPacket, WritePacket } from '@nestjs/microservices';
-import { StreamProducer } from '@orrery/bus';
+import { packedHeaders, StreamProducer } from '@orrery/bus';
 import { DeclarationError } from '@orrery/controller';
+import { invariant } from '@orrery/runtime';
 import type { OwnNest, ServiceContext } from '@orrery/service';
-import { eventsOf, type Messages, requestsOf } from './define-messages.ts';
+import { aliasesOf, eventsOf, type Messages, requestsOf, routeOf } from './define-messages.ts';
 import { type MessageRoles, requestSubject, streamAccess } from './message-roles.ts';
+import { undeclared } from './message-routes.ts';
+import { nestClasses, recordOf } from './nest-classes.ts';
+import { observableError, promiseError, responsesIn } from './replies.ts';
 
 /** Injects the service's `MessageClient`, which is a `ClientProxy` of its Nest. */
 export const CLIENT = Symbol('CLIENT');
@@ -24,28 +28,29 @@ type RequestPart<M extends Messages, P, At extends 0 | 1> =
 export interface MessageClient<M extends Messages> {
   /** Resolves with the event's sequence once it is stored. Retries for a minute while NATS is away. */
   emitAsync<P extends Pattern<M, 'events'>>(pattern: P, event: Decoded<Entry<M, 'events', P>>): Promise<number>;
-  /** Resolves with the response. A request is not stored or retried, and times out after five seconds. */
+  /** Resolves with the last response. A request is not stored or retried, and times out after `requestTimeoutMs`. An error's `cause` is the object of an `RpcException`. */
   sendAsync<P extends Pattern<M, 'requests'>>(pattern: P, request: RequestPart<M, P, 0>): Promise<RequestPart<M, P, 1>>;
   /** As `emitAsync`, with Nest's Observable. */
   emit<P extends Pattern<M, 'events'>>(
     pattern: P,
     event: Decoded<Entry<M, 'events', P>>,
   ): ReturnType<ClientProxy['emit']>;
-  /** As `sendAsync`, with Nest's Observable. */
+  /** As `sendAsync`, with Nest's Observable, which emits every response and fails with the object of an `RpcException`. */
   send<P extends Pattern<M, 'requests'>>(pattern: P, request: RequestPart<M, P, 0>): ReturnType<ClientProxy['send']>;
 }
 
-export function messageClient(
-  { microservices }: OwnNest,
-  { emits = [], calls }: MessageRoles,
-  context: ServiceContext,
-): object {
+/** A dispatch hook of Nest 12 may add `metadata`, which becomes headers. */
+type Packet = ReadPacket & { readonly metadata?: unknown };
+
+export function messageClient({ microservices }: OwnNest, roles: MessageRoles, context: ServiceContext): object {
   const {
     bus,
     subjects: { cluster },
     host,
   } = context;
-  const [events, requests] = [eventsOf(emits), requestsOf(calls)];
+  const { emits = [], calls = [], requestTimeoutMs: timeoutMs } = roles;
+  const nest = nestClasses(roles);
+  const [eventFor, requestFor] = [finder(emits, eventsOf(emits), 'emits'), finder(calls, requestsOf(calls), 'calls')];
   const producers = new Map(
     emits.map(({ name, bytesMax }) => [
       name,
@@ -53,40 +58,65 @@ export function messageClient(
     ]),
   );
 
+  async function store(packet: Packet): Promise<number> {
+    const [pattern, type] = eventFor(packet.pattern);
+    const { data, headers } = recordOf(nest, packet.data);
+    const [stream = '', key = ''] = pattern.split('.');
+    const producer = producers.get(stream);
+    invariant(producer, 'each declaration has a producer');
+    return producer.append(key, type.encode(data).finish(), undefined, packedHeaders(headers, packet.metadata));
+  }
+
+  function prepare(packet: Packet, signal: AbortSignal | undefined) {
+    const [pattern, [request, response]] = requestFor(packet.pattern);
+    const { data, headers } = recordOf(nest, packet.data);
+    // Even empty metadata tells the responder that this caller reads Nest's errors.
+    const options = { signal, timeoutMs, metadata: packedHeaders(headers, packet.metadata) ?? '' };
+    return { subject: requestSubject(cluster, pattern), data: request.encode(data).finish(), options, response };
+  }
+
+  async function observe(packet: Packet, signal: AbortSignal, respond: (packet: WritePacket) => void): Promise<void> {
+    const { subject, data, options, response: type } = prepare(packet, signal);
+    const chunks = bus.requestMany(subject, data, { ...options, demandsStream: true });
+    for await (const response of responsesIn(type, chunks)) respond({ response });
+    respond({ isDisposed: true });
+  }
+
   class BusClient extends microservices.ClientProxy {
-    async emitAsync(pattern: string, event: unknown): Promise<number> {
-      const data = declared(events, pattern, 'emits').encode(event).finish();
-      const [stream = '', key = ''] = pattern.split('.');
-      return declared(producers, stream, 'emits').append(key, data);
+    emitAsync(pattern: unknown, data: unknown): Promise<number> {
+      return store({ pattern, data });
     }
 
-    async sendAsync(pattern: string, message: unknown, signal?: AbortSignal): Promise<unknown> {
-      const [request, response] = declared(requests, pattern, 'calls');
-      return response.decode(
-        await bus.request(requestSubject(cluster, pattern), request.encode(message).finish(), { signal }),
-      );
+    async sendAsync(pattern: unknown, message: unknown, signal?: AbortSignal): Promise<unknown> {
+      const { subject, data, options, response } = prepare({ pattern, data: message }, signal);
+      const reply = bus.request(subject, data, options);
+      return response.decode(await reply.catch((error: unknown) => Promise.reject(promiseError(error))));
     }
 
     /** Nest drops the error of an `emit` that nobody subscribes to. */
-    dispatchEvent({ pattern, data }: ReadPacket): Promise<number> {
-      const stored = this.emitAsync(pattern, data);
-      stored.catch((error: unknown) => host.logger.error('event not emitted', { pattern, error }));
+    dispatchEvent(packet: Packet): Promise<number> {
+      const stored = store(packet);
+      stored.catch((error: unknown) => host.logger.error('event not emitted', { pattern: packet.pattern, error }));
       return stored;
     }
 
-    publish({ pattern, data }: ReadPacket, respond: (packet: WritePacket) => void): () => void {
+    publish(packet: Packet, respond: (packet: WritePacket) => void): () => void {
       const unsubscribed = new AbortController();
-      this.sendAsync(pattern, data, unsubscribed.signal).then(
-        (response) => respond({ response, isDisposed: true }),
-        (err: unknown) => respond({ err }),
-      );
+      observe(packet, unsubscribed.signal, respond).catch((error: unknown) => respond({ err: observableError(error) }));
       return () => unsubscribed.abort();
     }
 
     /** The connection is the service's. */
     async connect(): Promise<void> {}
 
-    close(): void {}
+    /** Waits for the emits that nobody awaits. */
+    async close(): Promise<void> {
+      await Promise.all([...producers.values()].map((one) => one.flush()));
+    }
+
+    onApplicationShutdown(): Promise<void> {
+      return this.close();
+    }
 
     unwrap(): unknown {
       return bus;
@@ -95,11 +125,14 @@ export function messageClient(
   return new BusClient();
 }
 
-/** Throws `DeclarationError` with the patterns that `option` has. */
-export function declared<T>(known: ReadonlyMap<string, T>, pattern: string, option: keyof MessageRoles): T {
-  const found = known.get(pattern);
-  if (found) return found;
-  throw new DeclarationError(
-    `the option ${option} has no pattern ${JSON.stringify(pattern)}; it has ${[...known.keys()].join(', ') || 'none'}`,
-  );
+/** Finds `NAME.KEY` and its entry by a pattern or an alias, or throws `DeclarationError`. */
+function finder<T>(declarations: readonly Messages[], known: ReadonlyMap<string, T>, option: keyof MessageRoles) {
+  const byAlias = new Map([...aliasesOf(declarations)].map(([pattern, alias]) => [alias, pattern]));
+  return (given: unknown): [string, T] => {
+    const route = routeOf(given);
+    const pattern = byAlias.get(route) ?? route;
+    const found = known.get(pattern);
+    if (!found) throw new DeclarationError(undeclared(known, given, option));
+    return [pattern, found];
+  };
 }

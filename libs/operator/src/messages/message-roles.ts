@@ -29,11 +29,22 @@ export interface MessageRoles {
   readonly answers?: readonly Messages[] | undefined;
   /** Retries and concurrency for the events that it consumes. */
   readonly delivery?: DeliveryOptions | undefined;
+  /** How long its `CLIENT` waits for a response, and `send` for each further one. Default 5,000. */
+  readonly requestTimeoutMs?: number | undefined;
+  /** As on Nest, its callers get "Internal server error" for an unfiltered exception that is no `RpcException`. Default false: they get its name and message. */
+  readonly masksErrors?: boolean | undefined;
 }
 
 const deliveryLimits = { deliveriesMax: 1_000_000, backoffMs: 3_600_000, ackWaitMs: 3_600_000, concurrency: 256 };
 
-export function checkRoles(service: string, { nest, delivery = {}, ...lists }: MessageRoles): void {
+/** The longest delay of a Node timer. */
+const requestTimeoutMaxMs = 2 ** 31 - 1;
+
+export function checkRoles(service: string, roles: MessageRoles): void {
+  const { nest, delivery = {}, requestTimeoutMs = 1, masksErrors = false, ...lists } = roles;
+  if (!Number.isInteger(requestTimeoutMs) || requestTimeoutMs < 1 || requestTimeoutMs > requestTimeoutMaxMs)
+    throw new DeclarationError(`${service}: requestTimeoutMs is a whole number from 1 to ${requestTimeoutMaxMs}`);
+  if (typeof masksErrors !== 'boolean') throw new DeclarationError(`${service}: masksErrors is true or false`);
   const isUsed = nest !== undefined || Object.values(lists).some(Boolean);
   if (isUsed && !(nest?.core?.NestFactory && nest.microservices?.ClientProxy))
     throw new DeclarationError(

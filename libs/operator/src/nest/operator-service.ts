@@ -33,8 +33,8 @@ export interface OperatorServiceOptions
 export function operatorService(operator: Operator, options: OperatorServiceOptions = {}): Service<unknown> {
   const { name, reconcilers } = operator;
   const servesWebhooks = operator.webhooks.length > 0;
-  const { nest, emits, consumes, calls, answers, delivery, ...ofModule } = options;
-  const roles = { nest, emits, consumes, calls, answers, delivery };
+  const { nest, emits, consumes, calls, answers, delivery, requestTimeoutMs, masksErrors, ...ofModule } = options;
+  const roles = { nest, emits, consumes, calls, answers, delivery, requestTimeoutMs, masksErrors };
   checkRoles(name, roles);
   const user = `operator:${name}`;
   const { serves = [], sends = [], imports = [], providers = [], settings = {}, ...others } = ofModule;
@@ -89,7 +89,7 @@ function messagesModules(name: string, roles: MessageRoles, config: unknown, con
   const useFactory = (delegate: (serve: PlainHandlers) => void) => {
     const consumers = new EventConsumers(name, roles, context);
     const server = new MessageServer(name, roles, context, consumers);
-    delegate((handlers) => server.serve(handlers));
+    delegate((_, handlers = []) => server.serve(handlers));
     return consumers;
   };
   const providers = [...shared, { provide: EventConsumers, inject: [PLAIN_HANDLERS], useFactory }];

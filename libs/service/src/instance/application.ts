@@ -19,4 +19,6 @@ export interface ApplicationParts {
   readonly facts: InstanceFacts;
   readonly logger: Logger;
   readonly nest?: OwnNest | undefined;
+  /** Only a user's service has them. */
+  readonly streams?: readonly { readonly name: string }[] | undefined;
 }

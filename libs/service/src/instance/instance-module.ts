@@ -1,10 +1,9 @@
 import type { DynamicModule } from '@nestjs/common';
-import { ModulesContainer } from '@nestjs/core';
+import { APP_FILTER, type ModulesContainer } from '@nestjs/core';
 import { PLAIN_HANDLERS } from '@orrery/bus';
-import { BusServer } from '@orrery/bus/nest';
+import { BusErrorFilter, BusServer } from '@orrery/bus/nest';
 import type { Logger } from '@orrery/runtime';
 import { FaultSeams } from '../faults/fault-seams.ts';
-import { InstanceController } from './instance.controller.ts';
 import { InstanceOrders } from './instance-orders.ts';
 import { type InstanceFacts, InstanceStatus } from './instance-status.ts';
 import { providersOf } from './providers-of.ts';
@@ -18,15 +17,16 @@ export function instanceModule(
   facts: InstanceFacts,
   logger: Logger,
   seams: FaultSeams,
-  container = ModulesContainer,
+  container: typeof ModulesContainer,
 ): DynamicModule {
   return {
     module: InstanceModule,
     global: true,
     imports: [service],
-    controllers: [InstanceController],
     exports: [BusServer, PLAIN_HANDLERS],
     providers: [
+      // Nest registers the root module's filter first, and so tries it after all of the service's.
+      { provide: APP_FILTER, useValue: new BusErrorFilter() },
       { provide: BusServer, useValue: server },
       { provide: PLAIN_HANDLERS, useValue: server.delegate.bind(server) },
       { provide: FaultSeams, useValue: seams },

@@ -1,17 +1,15 @@
-import { Controller, Inject } from '@nestjs/common';
 import { BusRequest } from '@orrery/bus/nest';
 import { controlv1, statusv1 } from '@orrery/proto';
-import { FaultSeams } from '../faults/fault-seams.ts';
-import { InstanceOrders } from './instance-orders.ts';
-import { InstanceStatus } from './instance-status.ts';
+import type { FaultSeams } from '../faults/fault-seams.ts';
+import type { InstanceOrders } from './instance-orders.ts';
+import type { InstanceStatus } from './instance-status.ts';
 
-/** What every instance of every service answers on the bus. */
-@Controller()
+/** What every instance of every service answers on the bus. No module lists it, so that a service's global guards and interceptors leave it alone. */
 export class InstanceController {
   constructor(
-    @Inject(InstanceStatus) private readonly current: InstanceStatus,
-    @Inject(InstanceOrders) private readonly orders: InstanceOrders,
-    @Inject(FaultSeams) private readonly seams: FaultSeams,
+    private readonly current: InstanceStatus,
+    private readonly orders: InstanceOrders,
+    private readonly seams: FaultSeams,
   ) {}
 
   @BusRequest('status.{service}.{instance}', { whileStarting: true })
