@@ -3,6 +3,7 @@ import { CustomResourceDefinition } from '@orrery/api/objects';
 import { mergedRights, PLAIN_HANDLERS, type PlainHandlers, repliesTo } from '@orrery/bus';
 import { type ApiClient, BusApiClient, resourceName } from '@orrery/client';
 import { followedTypes } from '@orrery/controller';
+import { recoveryTimers } from '@orrery/runtime';
 import { contextProviders, type Service, type ServiceContext } from '@orrery/service';
 import { serviceRules } from '../manifests/rights.ts';
 import { EventConsumers } from '../messages/event-consumers.ts';
@@ -56,7 +57,7 @@ export function operatorService(operator: Operator, options: OperatorServiceOpti
       }),
     module(config, context) {
       const { bus, subjects, host, instance, address = '127.0.0.1' } = context;
-      const api = new BusApiClient(bus, subjects, user, { timers: host.timers, fieldManager: name });
+      const api = new BusApiClient(bus, subjects, user, { timers: recoveryTimers(host), fieldManager: name });
       return operatorModule(
         { ...operator, namespace: 'kube-system' },
         {
