@@ -104,7 +104,8 @@ export const cases: Record<string, readonly [Call, string]> = {
 
 /** The JSON of each case's values, followed by its error. Waits for the responders first. */
 export async function runCases(client: ClientProxy): Promise<string> {
-  for (const pattern of ['shop.plain', 'bank.plain'])
+  // The last request that each service declares, and so the last that it subscribes to.
+  for (const pattern of ['shop.scoped', 'bank.plain'])
     await lastValueFrom(send(pattern, 'value')(client).pipe(retry({ count: 1_200, delay: 100 })));
   const results: Record<string, unknown[]> = {};
   const shown = (error: unknown) => of({ error, isError: error instanceof Error });

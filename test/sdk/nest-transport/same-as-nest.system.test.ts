@@ -24,6 +24,8 @@ const versions = [
   ['12.8.0', '12.6.3', '@nats-io/transport-node@3.4.0'],
 ];
 const services = ['shop', 'bank', 'caller'];
+const without =
+  '--without=scheduler,controller-manager,kubelet,container-runtime,kube-proxy,pod-network,dns,dashboard,recorder,log-collector,cloud-controller-manager,ingress-controller,metrics-server,volume-provisioner';
 
 async function projectWith(directory: string, nest: readonly string[]): Promise<UserProject> {
   const packages = [...nest, '@nats-io/nats-core@3.4.0', 'reflect-metadata@0.2.2', 'rxjs@7.8.2'];
@@ -88,7 +90,7 @@ describe.each(versions)('Nest %s [1 of versions]', (version, ofMicroservices, cl
     beforeAll(async () => {
       const orrery = (...args: string[]) => project.run('orrery', [...args, `--data=data${mode}`]);
       const files = services.map((name) => `--service=${name}.mjs`);
-      await orrery('up', mode, '--nodes=0', '--containers=simulated', '--port=0', `--owner=${process.pid}`, ...files);
+      await orrery('up', mode, without, '--containers=simulated', '--port=0', `--owner=${process.pid}`, ...files);
       try {
         actual = await takeResults(project);
         status = await orrery('status');
