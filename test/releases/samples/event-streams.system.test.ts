@@ -1,4 +1,5 @@
 /** @needs nats-server, kubectl */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { UserProject } from '../../../tools/pack/user-project.ts';
@@ -19,6 +20,9 @@ it.each(releases.filter((release) => isSince(release, eventsRelease)))(
     session = openSample(release);
     const project = new UserProject(join(session.directory, 'project'));
     await project.installOrrery();
+    // The command must not refuse a project whose package has the release's version.
+    const manifest = join(project.folder, 'node_modules/orrery/package.json');
+    writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), version: '0.3.0' }));
     const cluster = new EventCluster(session);
     await cluster.up(installPrograms(project, eventsRelease));
     expect(await cluster.tonsIn('cargo')).toEqual([11, 99, 12]);

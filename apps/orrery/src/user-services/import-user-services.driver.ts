@@ -3,12 +3,14 @@ import { pathToFileURL } from 'node:url';
 import { loadUserServices, UsageError, type UserService } from '@orrery/cluster';
 import { ORRERY_VERSION } from '@orrery/service';
 
+/** A service gets this process's bus and host, whose interfaces have only grown since the first of these. */
+const compatibleVersions = ['0.2.0', '0.3.0', ORRERY_VERSION];
+
 /** Imports the files of `--service` into this process. Throws `UsageError`. */
 export function importUserServices(files: readonly string[] = []): Promise<UserService[]> {
   return loadUserServices(files, async (file) => {
     const version = packageVersionAt(file) ?? ORRERY_VERSION;
-    // The service gets this process's bus and host, whose interfaces change between versions.
-    if (version !== ORRERY_VERSION)
+    if (!compatibleVersions.includes(version))
       throw new UsageError(
         `its project has Orrery ${version}, and this command is ${ORRERY_VERSION}; install the same version there`,
       );
