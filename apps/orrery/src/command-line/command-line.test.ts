@@ -256,6 +256,7 @@ describe('a flag of another command', () => {
     ['fork copy --volumes --containers simulated', 'has no --containers'],
     ['down --kubeconfig elsewhere', 'has no --kubeconfig'],
     ['explore bin/manager --port 0', 'put -- before bin/manager'],
+    ['events replay billing --since 1h', 'has no --since'],
     ['events -n shop', 'orrery events has no --namespace'],
     ['snapshot restore saved -n shop', 'has no --namespace'],
     ['check chart --enable-admission-plugins AlwaysDeny', 'has no --enable-admission-plugins'],

@@ -25,9 +25,10 @@ const creating = /^(envtest|explore|kind|fork|import|deployment write)$/;
 const requests: Record<string, { readonly flags: RegExp; readonly commands: RegExp }> = {
   someObjects: {
     flags: /^(namespace|selector|pods?|container|node|kind)$/,
-    commands: /^(events|logs|diff|why|at|import|(snapshot |storage )?restore|chaos (inject|run|sweep|controller))$/,
+    commands:
+      /^(events( replay)?|logs|diff|why|at|import|(snapshot |storage )?restore|chaos (inject|run|sweep|controller))$/,
   },
-  someLines: { flags: /^(search|regex|since|until)$/, commands: /^(events|diff|why)$/ },
+  someLines: { flags: /^(search|regex|since|until)$/, commands: /^(events( replay)?|diff|why)$/ },
   allTargets: { flags: /^all$/, commands: /^(down|upgrade|kill|stop|start|snapshot delete|image unmap)$/ },
   anotherNamespace: { flags: /^namespace$/, commands: /^(explore|deployment scale-storage)$/ },
   anotherState: {
