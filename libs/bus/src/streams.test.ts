@@ -13,7 +13,7 @@ import { natsTestServer } from './testing/nats-test-server.ts';
 
 const host = systemHost({ dataFolder: '.', logger: new MemoryLogger() });
 const keyOf = (name: string) => ({ cluster: 'c', name, consumer: 'reader' });
-const keys = ['kept', 'failing', 'silent', 'full', 'guarded', 'ordered', 'crowded', 'dead'].map(keyOf);
+const keys = ['kept', 'failing', 'silent', 'full', 'retried', 'guarded', 'ordered', 'crowded', 'dead'].map(keyOf);
 const admin = (key: ConsumerKey) => [
   ...surveySubjects,
   streamSubjects.stream(key, 'MSG.DELETE'),
@@ -173,6 +173,21 @@ describe.each(Object.entries(brokers))('streams on %s', (_, start) => {
     await reader.read(key, 0, 2);
     expect(await append()).toBe(3);
     expect(await reader.read(key, 0, 9)).toMatchObject([{ sequence: 2 }, { sequence: 3 }]);
+  });
+
+  it('still redeliver a failed event after making room', async () => {
+    const [key, reader, producer] = [keyOf('retried'), await streamsOf('reader'), await producerOf('retried', 25_000)];
+    const append = () => producer.append('big', new Uint8Array(10_000));
+    const next = async () => (await reader.next(key, signal)) as Delivery;
+    await append().then(append);
+    await reader.ensureConsumer(key, 10_000);
+    await reader.acknowledge(key, await next(), 'done');
+    const failed = await next();
+    await reader.read(key, 0, 2);
+    await append();
+    expect(await next()).toMatchObject({ sequence: 3 });
+    await reader.acknowledge(key, failed, 1);
+    expect(await next()).toMatchObject({ sequence: 2, attempt: 2 });
   });
 
   it('deny what a user has not declared', async () => {

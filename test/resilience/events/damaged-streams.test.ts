@@ -111,12 +111,13 @@ it('a stream whose end is cut off reports that, and its consumer skips no new ev
   expect(await consume(3)).toEqual(['1a', '2b', '4d']);
 });
 
-it('copies that disagree are merged, and an unreadable one is kept', async () => {
+it('copies that have made room and disagree are merged, and an unreadable one is kept', async () => {
   for (const [server, names] of Object.entries({ 'nats-1': 'de', 'nats-2': 'x', 'nats-3': '' })) {
     cpSync(path('one'), path('three', server), { recursive: true });
     await start(`three/${server}`);
     for (const name of names) await emit(name);
     await consume(2 + names.length);
+    await bus.streams.deleteEvent(key, 1);
     await stop();
   }
   mkdirSync(path('three/nats-3', messages, '2.blk'));

@@ -23,8 +23,10 @@ export const JET_STREAM_ERROR = {
   tooManyStreams: 10_027,
   messageNotFound: 10_037,
   disabledForAccount: 10_039,
+  sequenceNotFound: 10_043,
   insufficientStorage: 10_047,
   messageTooLarge: 10_054,
+  deleteFailed: 10_057,
   streamNameInUse: 10_058,
   streamNotFound: 10_059,
   streamDiffers: 10_060,
@@ -79,6 +81,15 @@ export interface StoredMessage {
   readonly seq: number;
   /** Base64; missing where there is none. */
   readonly data?: string;
+  /** Base64 too. */
+  readonly hdrs?: string;
+}
+
+export function headersOf({ hdrs = '' }: StoredMessage): Record<string, string> {
+  const fields = Buffer.from(hdrs, 'base64')
+    .toString()
+    .matchAll(/\r\n([^:\r]+): ?([^\r]*)/g);
+  return Object.fromEntries([...fields].map(([, name, value]) => [name, value]));
 }
 
 export interface ConsumerInfo {
@@ -143,6 +154,10 @@ export class JetStreamApi {
       if (isJetStreamError(error, 'messageNotFound') || isJetStreamError(error, 'streamNotFound')) return undefined;
       throw error;
     }
+  }
+
+  async deleteMessage(stream: string, sequence: number): Promise<void> {
+    await this.call(`$JS.API.STREAM.MSG.DELETE.${stream}`, { seq: sequence, no_erase: true });
   }
 
   /** Removes messages before `sequence`; the next message gets that number at least. */

@@ -15,9 +15,16 @@ import {
   type StreamState,
   type Streams,
 } from '../streams/streams.ts';
-import { isJetStreamError, type JetStreamApi, type StoredMessage } from './jet-stream-api.ts';
+import {
+  headersOf,
+  isJetStreamError,
+  type JetStreamApi,
+  type StoredMessage,
+  type StreamConfig,
+} from './jet-stream-api.ts';
 import { type ConsumerList, type EventStreamInfo, streamStateOf } from './nats-stream-state.ts';
 import type { NatsWire } from './nats-wire.ts';
+import { removeAcknowledged } from './remove-acknowledged.ts';
 import { isUnreplicated } from './stream-room.ts';
 
 const nanoseconds = 1_000_000;
@@ -54,16 +61,7 @@ export class NatsStreams implements Streams {
         await this.api.updateStream({ ...found.config, max_bytes: bytesMax });
       return;
     }
-    const create = (replicas: number) =>
-      this.api.createStream({
-        name: jetStreamName(key),
-        subjects: [streamSubjects.event(key, '>')],
-        retention: 'limits',
-        discard: 'new',
-        storage: 'file',
-        num_replicas: replicas,
-        max_bytes: bytesMax,
-      });
+    const create = (replicas: number) => this.api.createStream(eventStreamConfig(key, replicas, bytesMax));
     await create(this.wire.isClustered ? 3 : 1).catch((error: unknown) =>
       isUnreplicated(error) ? create(1) : Promise.reject(error),
     );
@@ -89,10 +87,13 @@ export class NatsStreams implements Streams {
         if (isJetStreamError(error, 'storeFailed') && error.description.includes('maximum bytes')) return undefined;
         throw error;
       });
-    const sequence = await tryAs(id);
-    if (sequence) return sequence;
-    const slowest = await this.removeAcknowledged(key);
-    return (await tryAs(`${id}+`)) || Promise.reject(new StreamFullError(key.name, slowest));
+    let sequence = await tryAs(id);
+    for (let round = 1; !sequence; round++) {
+      const { slowest, hasMore } = await removeAcknowledged(this.api, key, this.wire.serverVersion);
+      sequence = await tryAs(`${id}+${round}`);
+      if (!sequence && !hasMore) throw new StreamFullError(key.name, slowest);
+    }
+    return sequence;
   }
 
   async ensureConsumer(key: ConsumerKey, ackWaitMs: number): Promise<void> {
@@ -145,12 +146,12 @@ export class NatsStreams implements Streams {
   async peek(key: StreamKey, after: number): Promise<StoredEvent | undefined> {
     const request = { seq: after + 1, next_by_subj: streamSubjects.event(key, '>') };
     try {
-      const { message } = await this.api.call<{ message: StoredMessage & { hdrs?: string } }>(
+      const { message } = await this.api.call<{ message: StoredMessage }>(
         streamSubjects.stream(key, 'MSG.GET'),
         request,
       );
-      const { subject, seq: sequence, data = '', hdrs = '' } = message;
-      return { event: eventOf(key, subject), data: Buffer.from(data, 'base64'), sequence, ...fromHeaders(hdrs) };
+      const { subject, seq: sequence, data = '' } = message;
+      return { event: eventOf(key, subject), data: Buffer.from(data, 'base64'), sequence, ...fromHeaders(message) };
     } catch (error) {
       if (isJetStreamError(error, 'messageNotFound') || isJetStreamError(error, 'streamNotFound')) return undefined;
       throw error;
@@ -171,7 +172,7 @@ export class NatsStreams implements Streams {
   }
 
   async deleteEvent(key: StreamKey, sequence: number): Promise<void> {
-    await this.api.call(streamSubjects.stream(key, 'MSG.DELETE'), { seq: sequence, no_erase: true });
+    await this.api.deleteMessage(jetStreamName(key), sequence);
   }
 
   async deleteConsumer(key: ConsumerKey): Promise<void> {
@@ -197,16 +198,6 @@ export class NatsStreams implements Streams {
     });
   }
 
-  /** Returns the consumer that is furthest behind. */
-  private async removeAcknowledged(key: StreamKey): Promise<string | undefined> {
-    const { consumers, missing } = await this.api.call<ConsumerList>(streamSubjects.consumers(key));
-    if (missing?.length) return missing[0];
-    const [slowest] = (consumers ?? []).toSorted((a, b) => a.ack_floor.stream_seq - b.ack_floor.stream_seq);
-    // A purge up to 1 would remove everything.
-    if (slowest?.ack_floor.stream_seq) await this.api.purge(jetStreamName(key), slowest.ack_floor.stream_seq + 1);
-    return slowest?.name;
-  }
-
   private async info(key: StreamKey, request?: object): Promise<EventStreamInfo | undefined> {
     const found = await this.api
       .call<EventStreamInfo>(streamSubjects.stream(key, 'INFO'), request)
@@ -220,21 +211,23 @@ export class NatsStreams implements Streams {
   }
 }
 
+export function eventStreamConfig(key: StreamKey, replicas: number, bytesMax: number): StreamConfig {
+  return {
+    name: jetStreamName(key),
+    subjects: [streamSubjects.event(key, '>')],
+    retention: 'limits',
+    discard: 'new',
+    storage: 'file',
+    num_replicas: replicas,
+    max_bytes: bytesMax,
+  };
+}
+
 function eventOf(key: StreamKey, subject: string): string {
   return subject.slice(streamSubjects.event(key, '').length);
 }
 
-function fromHeaders(base64: string): Pick<StoredEvent, 'id' | 'failure' | 'metadata'> {
-  const lines = Buffer.from(base64, 'base64').toString().split('\r\n');
-  const header = (name: string) =>
-    lines
-      .find((line) => line.startsWith(`${name}:`))
-      ?.slice(name.length + 1)
-      .trim();
-  const failure = header(failureHeader);
-  return {
-    id: header('Nats-Msg-Id'),
-    metadata: header(METADATA_HEADER),
-    failure: failure && JSON.parse(Buffer.from(failure, 'base64').toString()),
-  };
+function fromHeaders(message: StoredMessage): Pick<StoredEvent, 'id' | 'failure' | 'metadata'> {
+  const { 'Nats-Msg-Id': id, [METADATA_HEADER]: metadata, [failureHeader]: failure } = headersOf(message);
+  return { id, metadata, failure: failure && JSON.parse(Buffer.from(failure, 'base64').toString()) };
 }

@@ -43,6 +43,7 @@ export class NatsWire implements Wire {
   private refusedVersion: string | undefined;
   /** As the broker said last: without a connection it says nothing. */
   private messageBytesMax: number;
+  private lastVersion: string;
   /** The broker is several servers. */
   readonly isClustered: boolean;
   private readonly timers: WireHost['timers'];
@@ -59,8 +60,15 @@ export class NatsWire implements Wire {
     this.logger = host.logger;
     this.moveBackoff = new Backoff(MOVE_BACKOFF, host.random);
     this.messageBytesMax = connection.info?.max_payload ?? 0;
+    this.lastVersion = connection.info?.version ?? '';
     this.isClustered = Boolean(connection.info?.cluster);
     void this.watchStatus();
+  }
+
+  /** Of the server that it is connected to. */
+  get serverVersion(): string {
+    this.lastVersion = this.connection.info?.version ?? this.lastVersion;
+    return this.lastVersion;
   }
 
   get payloadBytesMax(): number {

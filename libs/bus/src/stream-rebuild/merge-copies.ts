@@ -39,10 +39,17 @@ export interface MergedStream {
   readonly lost: { readonly from: number; readonly to: number } | undefined;
 }
 
-type Target = Pick<StreamAdmin, 'stream' | 'beginAt' | 'store' | 'createConsumer' | 'skip'>;
+type Target = Pick<StreamAdmin, 'stream' | 'store' | 'createConsumer' | 'skip'>;
+
+/** The sequences that a merge of these copies covers. */
+export function rangeOf(copies: readonly StreamCopy[], known: KnownStream): { first: number; last: number } {
+  const positions = positionsOf(copies);
+  const last = Math.max(known.lastSequence, ...copies.map((copy) => copy.last), ...positions.values());
+  return { first: firstOf(copies, positions) ?? last + 1, last };
+}
 
 /**
- * Writes every event of any copy into an empty stream, at its sequence. Where copies disagree, the longest one decides, the others' events follow at
+ * Writes every event of any copy into an empty stream that begins with their range, at its sequence. Where copies disagree, the longest one decides, the others' events follow at
  * the end, and consumers continue from before the disagreement.
  */
 export async function mergeCopies(
@@ -53,12 +60,10 @@ export async function mergeCopies(
   const copies = unsorted.toSorted((a, b) => b.last - a.last);
   const positions = positionsOf(copies);
   const end = copies[0]?.last ?? 0;
-  const last = Math.max(end, known.lastSequence, ...positions.values());
-  const first = firstOf(copies, positions) ?? last + 1;
+  const { first, last } = rangeOf(copies, known);
   const size = Math.max(1, ...copies.map(({ bytesPerEvent }) => bytesPerEvent));
   const batch = Math.min(batchMax, Math.ceil(batchBytesMax / size));
   const merge = new Merge(target);
-  await target.beginAt(first);
   for (let from = first; from <= last; from += batch) {
     const sequences = Array.from({ length: Math.min(batch, last - from + 1) }, (_, index) => from + index);
     const versions = await Promise.all(sequences.map((sequence) => versionsAt(copies, sequence)));

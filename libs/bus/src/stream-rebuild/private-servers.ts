@@ -59,31 +59,51 @@ export class PrivateServers {
     for (const index of this.servers.keys()) await this.parts.onProcess(`${this.name}-${index + 1}`, undefined);
   }
 
-  /** Creates the stream on all of them. */
-  async open(stream: string): Promise<StreamAdmin> {
-    // Loaded here, so that a cluster in memory does not pay for the client library.
-    const { StreamAdmin } = await import('./stream-admin.ts');
-    const { name: user, password } = this.user;
-    const servers = this.servers.slice(0, 1).map(({ address }) => address);
-    const admin = await StreamAdmin.connect({ ...this.parts.host, servers, user, password }, stream);
-    this.admins.push(admin);
+  /** Creates the stream on all of them. Its first event gets the sequence `first`. */
+  async open(stream: string, first = 1): Promise<StreamAdmin> {
+    const admin = await this.connect(stream);
     // A new leader places a stream only on servers that have reported to it.
     await this.poll('create a stream', () => admin.create(this.servers.length).then(() => true, this.unlessUnplaced));
-    return admin;
+    if (first === 1) return admin;
+    await admin.beginAt(first);
+    await this.untilReplicated(stream, first - 1);
+    // nats-server 2.9 counts from the new beginning only after a restart.
+    await this.stop();
+    await this.start();
+    await this.untilReplicated(stream, first - 1);
+    const reconnected = await this.connect(stream);
+    await reconnected.state();
+    return reconnected;
   }
 
-  /** Waits until the condition holds on each of them. */
-  until(what: string, condition: (report: JetStreamReport) => boolean): Promise<void> {
-    return this.poll(what, async () => {
-      const reports = await Promise.all(this.servers.map((server) => server.report(waitMax)));
-      return reports.every((report) => report && condition(report));
-    });
+  untilReplicated(stream: string, last: number): Promise<void> {
+    return this.until(`replicate ${stream}`, ({ eventReplicas = [] }) =>
+      eventReplicas.some((one) => one.stream === stream && one.lastSequence === last && one.leader !== 'none'),
+    );
   }
 
   /** Throws where one of them could not write. */
   checkWrites(): void {
     const failure = this.servers.find(({ storeFailure }) => storeFailure)?.storeFailure;
     if (failure) throw new Error(failure);
+  }
+
+  private async connect(stream: string): Promise<StreamAdmin> {
+    // Loaded here, so that a cluster in memory does not pay for the client library.
+    const { StreamAdmin } = await import('./stream-admin.ts');
+    const { name: user, password } = this.user;
+    const servers = this.servers.slice(0, 1).map(({ address }) => address);
+    const admin = await StreamAdmin.connect({ ...this.parts.host, servers, user, password }, stream);
+    this.admins.push(admin);
+    return admin;
+  }
+
+  /** Waits until the condition holds on each of them. */
+  private until(what: string, condition: (report: JetStreamReport) => boolean): Promise<void> {
+    return this.poll(what, async () => {
+      const reports = await Promise.all(this.servers.map((server) => server.report(waitMax)));
+      return reports.every((report) => report && condition(report));
+    });
   }
 
   private readonly unlessUnplaced = (error: unknown): boolean => {

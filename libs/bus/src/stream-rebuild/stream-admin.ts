@@ -1,7 +1,8 @@
 import { headers, type NatsConnection } from '@nats-io/nats-core';
 import type { Host, Milliseconds } from '@orrery/runtime';
-import { JetStreamApi, type StreamState } from '../nats/jet-stream-api.ts';
+import { headersOf, JetStreamApi, type StreamState } from '../nats/jet-stream-api.ts';
 import { type DialOptions, dial } from '../nats/nats-dial.ts';
+import { eventStreamConfig } from '../nats/nats-streams.ts';
 import type { StoredConfig } from '../nats-server/jet-stream-store.ts';
 import { streamKeyOf, streamSubjects } from '../streams/stream-subjects.ts';
 
@@ -60,32 +61,27 @@ export class StreamAdmin {
   }
 
   async eventAt(sequence: number): Promise<RawEvent | undefined> {
-    const found: { subject: string; data?: string; hdrs?: string } | undefined = await this.api.messageAt(
-      this.stream,
-      sequence,
+    const found = await this.api.messageAt(this.stream, sequence);
+    return (
+      found && { subject: found.subject, headers: headersOf(found), data: Buffer.from(found.data ?? '', 'base64') }
     );
-    if (!found) return undefined;
-    const fields = Buffer.from(found.hdrs ?? '', 'base64')
-      .toString()
-      .matchAll(/\r\n([^:\r]+): ?([^\r]*)/g);
-    return {
-      subject: found.subject,
-      headers: Object.fromEntries([...fields].map(([, name, value]) => [name, value])),
-      data: Buffer.from(found.data ?? '', 'base64'),
-    };
   }
 
   /** The first event of an empty stream gets that sequence. */
   async beginAt(sequence: number): Promise<void> {
-    if (sequence > 1) await this.api.purge(this.stream, sequence);
+    await this.api.purge(this.stream, sequence);
   }
 
   /** Calls are stored in their order. Without an event, the sequence stays unused. */
   async store(sequence: number, event: RawEvent | undefined): Promise<void> {
-    const { subject = this.subject('gap'), data = new Uint8Array(), headers = {} } = event ?? {};
+    const {
+      subject = streamSubjects.event(streamKeyOf(this.stream), 'gap'),
+      data = new Uint8Array(),
+      headers = {},
+    } = event ?? {};
     const stored = await this.api.publish(subject, data, headers);
     if (stored !== sequence) throw new Error(`event ${sequence} of ${this.stream} was stored as ${stored}`);
-    if (!event) await this.api.call(`$JS.API.STREAM.MSG.DELETE.${this.stream}`, { seq: sequence, no_erase: true });
+    if (!event) await this.api.deleteMessage(this.stream, sequence);
   }
 
   /** Also updates one. Returns the sequence up to which it has acknowledged all events. */
@@ -107,18 +103,7 @@ export class StreamAdmin {
     }
   }
 
-  private subject(event: string): string {
-    return streamSubjects.event(streamKeyOf(this.stream), event);
-  }
-
   private config(replicas: number, bytesMax: number) {
-    const storage = { retention: 'limits', discard: 'new', storage: 'file' };
-    return {
-      name: this.stream,
-      subjects: [this.subject('>')],
-      ...storage,
-      num_replicas: replicas,
-      max_bytes: bytesMax,
-    };
+    return eventStreamConfig(streamKeyOf(this.stream), replicas, bytesMax);
   }
 }

@@ -1,6 +1,6 @@
 import { DiskFullError, FileDisk } from '@orrery/runtime';
 import { JetStreamStore, type StoredConfig } from '../nats-server/jet-stream-store.ts';
-import { type KnownStream, type MergedStream, mergeCopies, type StreamCopy } from './merge-copies.ts';
+import { type KnownStream, type MergedStream, mergeCopies, rangeOf, type StreamCopy } from './merge-copies.ts';
 import { PrivateServers, type PrivateServersParts, type ServerPlace } from './private-servers.ts';
 import type { StreamAdmin } from './stream-admin.ts';
 
@@ -77,12 +77,11 @@ export class StreamRebuild {
         );
         if (copy) copies.push(copy);
       }
-      const target = await servers.open(stream);
-      const merged = await mergeCopies(copies, this.parts.known.get(stream) ?? { lastSequence: 0 }, target);
+      const known = this.parts.known.get(stream) ?? { lastSequence: 0 };
+      const target = await servers.open(stream, rangeOf(copies, known).first);
+      const merged = await mergeCopies(copies, known, target);
       await this.configure(target, holders);
-      await servers.until(`replicate ${stream}`, ({ eventReplicas = [] }) =>
-        eventReplicas.some((one) => one.stream === stream && one.lastSequence === merged.lastSequence),
-      );
+      await servers.untilReplicated(stream, merged.lastSequence);
       this.isIncomplete ||= merged.lost !== undefined;
       return merged;
     } finally {

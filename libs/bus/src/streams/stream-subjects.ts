@@ -38,7 +38,7 @@ function readerSubjects(key: StreamKey): string[] {
 }
 
 export function producerSubjects(key: StreamKey): string[] {
-  const changes = ['CREATE', 'UPDATE', 'PURGE'].map((verb) => streamSubjects.stream(key, verb));
+  const changes = ['CREATE', 'UPDATE', 'PURGE', 'MSG.DELETE'].map((verb) => streamSubjects.stream(key, verb));
   return [...readerSubjects(key), ...changes, streamSubjects.consumers(key), streamSubjects.event(key, '>')];
 }
 

@@ -1,0 +1,42 @@
+import { jetStreamName, streamSubjects } from '../streams/stream-subjects.ts';
+import type { StreamKey } from '../streams/streams.ts';
+import { isJetStreamError, type JetStreamApi } from './jet-stream-api.ts';
+import type { ConsumerList } from './nats-stream-state.ts';
+
+/** An emit waits for no more deletions than these before it tries again. */
+const deletionsMax = 500;
+
+interface Removal {
+  /** The consumer that is furthest behind. */
+  readonly slowest: string | undefined;
+  /** Another call would remove more. */
+  readonly hasMore?: boolean;
+}
+
+/** Makes room in a stream of users' events, by removing those that all its consumers have acknowledged. */
+export async function removeAcknowledged(api: JetStreamApi, key: StreamKey, serverVersion: string): Promise<Removal> {
+  const { consumers, missing } = await api.call<ConsumerList>(streamSubjects.consumers(key));
+  if (missing?.length) return { slowest: missing[0] };
+  const [consumer] = (consumers ?? []).toSorted((a, b) => a.ack_floor.stream_seq - b.ack_floor.stream_seq);
+  const [stream, slowest, last] = [jetStreamName(key), consumer?.name, consumer?.ack_floor.stream_seq];
+  // A purge up to 1 would remove everything.
+  if (!last) return { slowest };
+  // At a purge, 2.9 forgets the events that wait for a retry. After a crash its replicas repeat the purge, up to the stream's end.
+  if (serverVersion.startsWith('2.9.')) return { slowest, hasMore: await deleteOldest(api, stream, last) };
+  await api.purge(stream, last + 1);
+  return { slowest };
+}
+
+/** One by one, so that a lost request leaves no gap. Returns whether it has stopped before `last`. */
+async function deleteOldest(api: JetStreamApi, stream: string, last: number): Promise<boolean> {
+  const oldest = async () => (await api.streamInfo(stream)).state.first_seq;
+  const first = await oldest();
+  for (let sequence = first; sequence <= Math.min(last, first + deletionsMax - 1); sequence++) {
+    await api.deleteMessage(stream, sequence).catch((error: unknown) => {
+      // Another producer was faster.
+      if (!isJetStreamError(error, 'sequenceNotFound') && !isJetStreamError(error, 'deleteFailed')) throw error;
+    });
+  }
+  const next = await oldest();
+  return first < next && next <= last;
+}
