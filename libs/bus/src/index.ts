@@ -27,6 +27,7 @@ export * from './payload-limit.ts';
 export * from './protocol-version.ts';
 export { openRegistryLog, openRegistryLogToWrite, REGISTRY_LOG_AGE_MAX_MS } from './registry-log.ts';
 export { hasNewGaps, type KnownStream, type MergedStream } from './stream-rebuild/merge-copies.ts';
+export { ReplicaAudit } from './stream-rebuild/replica-audit.ts';
 export * from './stream-rebuild/stream-rebuild.ts';
 export { type ConsumerReport, isFailing } from './streams/consumer-report.ts';
 export * from './streams/dead-letters.ts';

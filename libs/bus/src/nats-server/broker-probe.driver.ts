@@ -1,6 +1,7 @@
+import { createReadStream } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { Agent, get } from 'node:http';
-import { json } from 'node:stream/consumers';
+import { buffer, json } from 'node:stream/consumers';
 import type { Milliseconds } from '@orrery/runtime';
 import type { Jsz } from './jet-stream-report.ts';
 
@@ -22,4 +23,9 @@ export function readJsz(port: number, withConsumers: boolean, timeoutMs: Millise
 export async function freeBytesIn(folder: string): Promise<number | undefined> {
   const stats = await statfs(folder).catch(() => undefined);
   return stats && stats.bavail * stats.bsize;
+}
+
+/** The end of a file that its server may be deleting; empty where it cannot be read. */
+export function readFrom(path: string, offset: number): Promise<Buffer> {
+  return buffer(createReadStream(path, { start: offset })).catch(() => Buffer.alloc(0));
 }

@@ -121,6 +121,11 @@ export class JetStreamStore {
   }
 }
 
+/** Of a stream's message files, in the server's directory. */
+export function blocksPath(stream: string): string {
+  return `${streamPath(live, stream)}/msgs`;
+}
+
 function streamPath(root: string, stream = ''): string {
   return `${root}/$G/streams/${stream}`;
 }

@@ -10,9 +10,10 @@ import {
   type Timers,
 } from '@orrery/runtime';
 import type { NatsTls } from '../nats/nats-tls.driver.ts';
+import type { BlockFiles } from '../stream-rebuild/replica-audit.ts';
 import { type BrokerCertificates, clientTls, serverTls, writeCertificates } from './broker-certificates.ts';
 import { type JetStreamReport, jetStreamReport } from './jet-stream-report.ts';
-import { JetStreamStore } from './jet-stream-store.ts';
+import { blocksPath, JetStreamStore } from './jet-stream-store.ts';
 import { type BrokerMember, type BusUser, natsServerConfiguration } from './nats-server-configuration.ts';
 import { BrokerReloadError, BrokerStartError, NatsServerMissingError, PortTakenError } from './nats-server-errors.ts';
 
@@ -60,6 +61,8 @@ export interface NatsServerOptions {
 /** A nats-server as our child process. It can be stopped and started again; its streams stay. */
 export class NatsServer {
   readonly store: JetStreamStore;
+  /** Known after the first start. */
+  version = '';
   private child: ChildProcess | undefined;
   private portInUse: number;
   /** As the running server has read it: a reload takes no other. */
@@ -70,7 +73,8 @@ export class NatsServer {
   private readonly lastLines: string[] = [];
   private certificates: BrokerCertificates | undefined;
   private users: readonly BusUser[];
-  private isIsolated = false;
+  /** By `isolate`. */
+  isIsolated = false;
   /** Called with the outcome of a reload, which is a problem or none. */
   private reloaded: ((problem?: string) => void) | undefined;
 
@@ -121,6 +125,15 @@ export class NatsServer {
   /** On the disk of its streams; `undefined` before the first start. */
   async freeBytes(): Promise<number | undefined> {
     return (await probes()).freeBytesIn(`${this.options.folder}/jetstream`);
+  }
+
+  blockFiles(stream: string): BlockFiles {
+    const { disk, folder } = this.options;
+    const path = blocksPath(stream);
+    return {
+      numbers: async () => (await disk.list(path)).flatMap((name) => /^(\d+)\.blk$/.exec(name)?.[1] ?? []).map(Number),
+      read: async (block, offset) => (await probes()).readFrom(`${folder}/${path}/${block}.blk`, offset),
+    };
   }
 
   async hasEventStreams(): Promise<boolean> {
@@ -270,6 +283,7 @@ export class NatsServer {
   private readLine(line: string, ready: () => void): void {
     if (this.lastLines.length >= LOG_LINES_MAX) this.lastLines.shift();
     this.lastLines.push(line);
+    this.version = /\[INF\] +Version: +(\S+)$/.exec(line)?.[1] ?? this.version;
     const [, port] = /Listening for client connections on .*:(\d+)$/.exec(line) ?? [];
     if (port !== undefined) this.portInUse = Number(port);
     const [, monitoringPort] = /Starting http monitor on .*:(\d+)$/.exec(line) ?? [];

@@ -29,14 +29,15 @@ export async function removeAcknowledged(api: JetStreamApi, key: StreamKey, serv
 
 /** One by one, so that a lost request leaves no gap. Returns whether it has stopped before `last`. */
 async function deleteOldest(api: JetStreamApi, stream: string, last: number): Promise<boolean> {
-  const oldest = async () => (await api.streamInfo(stream)).state.first_seq;
-  const first = await oldest();
-  for (let sequence = first; sequence <= Math.min(last, first + deletionsMax - 1); sequence++) {
+  const { first_seq: first, messages } = (await api.streamInfo(stream)).state;
+  // The recent events stay: a repair needs them if the replicas turn out to differ.
+  const count = Math.min(deletionsMax, Math.ceil(messages / 4));
+  for (let sequence = first; sequence <= Math.min(last, first + count - 1); sequence++) {
     await api.deleteMessage(stream, sequence).catch((error: unknown) => {
       // Another producer was faster.
       if (!isJetStreamError(error, 'sequenceNotFound') && !isJetStreamError(error, 'deleteFailed')) throw error;
     });
   }
-  const next = await oldest();
+  const next = (await api.streamInfo(stream)).state.first_seq;
   return first < next && next <= last;
 }

@@ -130,7 +130,7 @@ export class BrokerUnit implements Unit {
     const { processId } = server;
     if (processId === undefined || this.isStarting) return undefined;
     const [report, hasRoom] = await Promise.all([server.report(probeTimeout), this.hasRoom()]);
-    return { name, processId, report, hasRoom, storeFailure: server.storeFailure };
+    return { name, processId, report, hasRoom, storeFailure: server.storeFailure, isIsolated: server.isIsolated };
   }
 
   async status(): Promise<UnitStatus> {

@@ -5,8 +5,8 @@ import { defineMessages, operatorService } from '@orrery/operator/nest';
 import { controlv1 } from '@orrery/proto';
 import { HOST } from '@orrery/service';
 
-/** Any message with a text will do. */
-export const Numbers = defineMessages({ name: 'numbers', events: { counted: controlv1.SetLogLevel } });
+/** Any message with a text will do. The stream is small, so that it has to make room during a campaign. */
+export const Numbers = defineMessages({ name: 'numbers', events: { counted: controlv1.SetLogLevel }, bytesMax: 1 << 20 });
 
 /** A service that appends the number of each event to its file `handled`. It is slow while it has a file `slow`. */
 export function consumer(name, options) {

@@ -22,6 +22,8 @@ export interface BrokerObservation {
   /** It has logged a write error from which it does not recover. */
   readonly storeFailure: string | undefined;
   readonly hasRoom: boolean;
+  /** By an injected partition. */
+  readonly isIsolated?: boolean;
 }
 
 /** It responds, and can store messages. */

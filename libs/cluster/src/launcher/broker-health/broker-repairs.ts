@@ -35,9 +35,13 @@ export class BrokerRepairs {
       this.last = undefined;
     }
     if (isOneStarting || !(isDue || hasHelped)) return undefined;
-    const repair = this.ofOne(diagnosis) ?? this.ofAll(diagnosis);
+    const repair = this.ofEvents(diagnosis) ?? this.ofOne(diagnosis) ?? this.ofAll(diagnosis);
     if (repair) this.last = { brokers: repair.brokers, nextAt: now + this.backoff.next() };
     return repair;
+  }
+
+  private ofEvents({ stuckEvents: reason }: Diagnosis): Repair | undefined {
+    return reason ? { brokers: this.names, discards: true, isForEvents: true, reason } : undefined;
   }
 
   /**
@@ -60,8 +64,7 @@ export class BrokerRepairs {
   }
 
   /** Without a majority or without room a new log would be stuck too. */
-  private ofAll({ brokers, isLogStuck, stuckEvents }: Diagnosis): Repair | undefined {
-    if (stuckEvents) return { brokers: this.names, discards: true, isForEvents: true, reason: stuckEvents };
+  private ofAll({ brokers, isLogStuck }: Diagnosis): Repair | undefined {
     const canWork = 2 * brokers.size > this.names.length && [...brokers.values()].every(({ hasRoom }) => hasRoom);
     if (!isLogStuck || !canWork) return undefined;
     return { brokers: this.names, discards: true, reason: 'the registry log makes no progress' };

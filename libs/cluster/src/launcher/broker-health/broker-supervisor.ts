@@ -7,6 +7,7 @@ import { BrokerRepairs } from './broker-repairs.ts';
 import type { EventKeeper } from './event-keeper.ts';
 import { EventStreamDiagnoser, type EventStreamDiagnosis } from './event-stream-diagnoser.ts';
 import type { KnownStreams } from './known-streams.ts';
+import { ReplicaAudits } from './replica-audits.ts';
 
 const probeInterval: Milliseconds = 1_000;
 /** Longer than an election. */
@@ -28,6 +29,7 @@ export interface BrokerSupervisorParts {
 export class BrokerSupervisor {
   private readonly diagnoser: BrokerDiagnoser;
   private readonly eventDiagnoser: EventStreamDiagnoser;
+  private readonly audits: ReplicaAudits;
   private readonly repairs: BrokerRepairs;
   private probing: Promise<FullDiagnosis> | undefined;
   private probes: Timer | undefined;
@@ -39,6 +41,7 @@ export class BrokerSupervisor {
     const names = units.map(({ instance }) => instance);
     this.diagnoser = new BrokerDiagnoser(host.clock, revisions);
     this.eventDiagnoser = new EventStreamDiagnoser(units.length, parts.known, host.clock);
+    this.audits = new ReplicaAudits(units.map(({ server }) => server));
     this.repairs = new BrokerRepairs(names, host);
   }
 
@@ -117,6 +120,7 @@ export class BrokerSupervisor {
       storageRevision(),
       Promise.all(units.map((unit) => unit.observe())),
     ]);
+    for (const stream of await this.audits.diverged(stored)) known.distrust(stream);
     // A server may have ended while the slowest probe took its time.
     const current = observations.filter((observed, index) => observed?.processId === units[index]?.server.processId);
     const running = current.filter((observed) => observed !== undefined);
@@ -127,6 +131,7 @@ export class BrokerSupervisor {
       const health = { ...broker.health, healthy: !problem, message: problem ?? known.lossMessage };
       return [name, { ...broker, health }] as const;
     });
-    return { ...diagnosis, brokers: new Map(brokers), stuckEvents: events.stuck, events };
+    const stuckEvents = events.stuck && !(await keeper.fullUnit()) ? events.stuck : undefined;
+    return { ...diagnosis, brokers: new Map(brokers), stuckEvents, events };
   }
 }

@@ -50,7 +50,14 @@ describe('an event stream', () => {
         replicas: [],
         eventReplicas,
       };
-      return { name: `nats-${index + 1}`, processId: index, report, storeFailure: undefined, hasRoom: true };
+      return {
+        name: `nats-${index + 1}`,
+        processId: index,
+        report,
+        storeFailure: undefined,
+        hasRoom: true,
+        isIsolated: copy === 'cut off',
+      };
     });
     return diagnoser.diagnose(observations, [stream]);
   }

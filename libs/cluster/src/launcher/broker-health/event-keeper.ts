@@ -44,6 +44,12 @@ export class EventKeeper {
     return this.parts.known.all.size > 0 || (await this.storedStreams()).length > 0 || this.isSetAside();
   }
 
+  /** A server whose disk is full, which a rebuild has to wait for. */
+  async fullUnit(): Promise<BrokerUnit | undefined> {
+    for (const unit of this.parts.units) if (!(await unit.hasRoom())) return unit;
+    return undefined;
+  }
+
   /** Starts the server once its data is safe to start on. Returns without that if the unit is stopped meanwhile. */
   async admit(unit: BrokerUnit, request: StartRequest): Promise<void> {
     const { clock, timers } = this.parts.host;
@@ -102,8 +108,8 @@ export class EventKeeper {
   private async rebuildAll(reason: string): Promise<void> {
     const { units, host } = this.parts;
     this.stopping.signal.throwIfAborted();
-    for (const unit of units)
-      if (!(await unit.hasRoom())) throw new DiskFullError(`the JetStream data of ${unit.instance}`);
+    const full = await this.fullUnit();
+    if (full) throw new DiskFullError(`the JetStream data of ${full.instance}`);
     host.logger.warn('rebuilding the event streams', { reason });
     await Promise.allSettled(this.starts);
     await Promise.all(units.map((unit) => unit.restart()));

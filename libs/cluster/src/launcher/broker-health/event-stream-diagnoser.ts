@@ -6,7 +6,7 @@ import { Stalls } from './stalls.ts';
 
 /** Longer than an election. */
 const unhealthyAfter: Milliseconds = 10_000;
-/** Counted only while all servers serve, so that no fault explains it. */
+/** Counted only while no fault explains it. */
 const stuckAfter: Milliseconds = 30_000;
 
 interface StreamEnd {
@@ -42,7 +42,7 @@ export class EventStreamDiagnoser {
     const lasts = this.stalls.nextRound();
     const working = observations.filter(isWorking);
     const serving = working.filter(({ report }) => report?.hasMetaLeader);
-    const allServe = serving.length === this.serverCount;
+    const isFaultless = working.length === this.serverCount && !working.some(({ isIsolated }) => isIsolated);
     const problems = new Map<string, string>();
     const healthy = new Set(serving.map(({ name }) => name));
     let stuck: string | undefined;
@@ -51,15 +51,17 @@ export class EventStreamDiagnoser {
       const copies = working.flatMap((observed) => replicaOf(observed, stream) ?? []);
       if (this.hasDiverged(stream, copies)) this.known.distrust(stream);
       const isDistrusted = this.known.all.get(stream)?.redelivers === true;
-      for (const observed of serving) {
+      for (const observed of working) {
         const own = replicaOf(observed, stream);
-        const problem = isDistrusted ? 'has diverged' : this.problemOf(stream, own, replicas);
+        const problem = isDistrusted ? 'has diverged' : this.problemOf(own, replicas);
         if (problem === undefined) continue;
         const message = `the event stream ${streamKeyOf(stream).name} ${problem}`;
-        const [condition, state] = [`${observed.name} ${stream}`, `${observed.processId} ${problem}`];
+        // A replica that is catching up is not stuck.
+        const progress = own && this.isBehind(own) ? own.lastSequence : '';
+        const [condition, state] = [`${observed.name} ${stream}`, `${observed.processId} ${progress}`];
         healthy.delete(observed.name);
         if (isDistrusted || lasts(condition, state, unhealthyAfter)) problems.set(observed.name, message);
-        if (allServe && (isDistrusted || lasts(`${condition} stuck`, state, stuckAfter))) stuck = message;
+        if (isDistrusted || (isFaultless && lasts(`${condition} stuck`, state, stuckAfter))) stuck = message;
       }
       for (const copy of copies) this.known.record(copy);
     }
@@ -71,16 +73,20 @@ export class EventStreamDiagnoser {
     };
   }
 
-  /** The text changes when a replica makes progress. */
-  private problemOf(stream: string, own: EventReplica | undefined, all: readonly EventReplica[]): string | undefined {
+  /** `all`: the replicas on the servers that know JetStream's leader. */
+  private problemOf(own: EventReplica | undefined, all: readonly EventReplica[]): string | undefined {
     if (own === undefined) return 'is missing';
-    if (own.leader === 'none' || !all.some(({ leader }) => leader === 'self')) return 'has no leader';
-    if (own.lastSequence < (this.known.all.get(stream)?.lastSequence ?? 0))
-      return `lacks the events after ${own.lastSequence}`;
+    if (own.leader === 'none' || !all.includes(own) || !all.some(({ leader }) => leader === 'self'))
+      return 'has no leader';
+    if (this.isBehind(own)) return `lacks the events after ${own.lastSequence}`;
     const consumers = all.flatMap((replica) => replica.consumers);
     const led = new Set(consumers.filter(({ leader }) => leader === 'self').map(({ name }) => name));
     const leaderless = own.consumers.find(({ name }) => !led.has(name));
     return leaderless && `has no leader for its consumer ${leaderless.name}`;
+  }
+
+  private isBehind({ stream, lastSequence }: EventReplica): boolean {
+    return lastSequence < (this.known.all.get(stream)?.lastSequence ?? 0);
   }
 
   /** Its copies contradict each other, or what was seen before. */
