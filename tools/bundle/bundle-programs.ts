@@ -15,7 +15,7 @@ import { bundlePage } from './bundle-page.ts';
 import { commonOptions } from './common-options.ts';
 import { checkout, type Destination, programsFolder } from './destination.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
-import { onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
+import { metadataBeforeDecorators, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading, requiredModules } from './quick-loading.ts';
 import { sourceCommit } from './source-commit.ts';
 
@@ -47,7 +47,7 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
     chunkNames: 'part-[hash]',
     splitting: true,
     define: { ORRERY_COMMIT: JSON.stringify(sourceCommit(root)) },
-    plugins: [...plugins, placesOfModules(join(root, programsFolder)), asciiScripts],
+    plugins: [...plugins, metadataBeforeDecorators, placesOfModules(join(root, programsFolder)), asciiScripts],
   });
   await bundlePage(destination);
   if (destination.isRelease) await bundleHelpers(destination, Object.keys(metafile.inputs));

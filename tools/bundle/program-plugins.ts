@@ -19,6 +19,16 @@ export function placesOfModules(folder: string, placeOf = (path: string) => path
   };
 }
 
+/** Nest imports the polyfill only in its index, which code splitting may put into a later part than a decorated class. */
+export const metadataBeforeDecorators: Plugin = {
+  name: "Nest's decorators load reflect-metadata",
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /@nestjs[\\/].*\.decorator\.js$/ }, ({ path }) => ({
+      // An import without names would not order the parts.
+      contents: `require('reflect-metadata');${readFileSync(path, 'utf8')}`,
+    })),
+};
+
 /** Where the compiler writes a source file of ours. */
 export function compiledPath(source: string): string {
   return source.replace(/^(.*[\\/](?:apps|libs)[\\/][^\\/]+[\\/])src([\\/].*)\.ts$/, '$1dist$2.js');
