@@ -13,7 +13,19 @@ import { natsTestServer } from './testing/nats-test-server.ts';
 
 const host = systemHost({ dataFolder: '.', logger: new MemoryLogger() });
 const keyOf = (name: string) => ({ cluster: 'c', name, consumer: 'reader' });
-const keys = ['kept', 'failing', 'silent', 'full', 'retried', 'guarded', 'ordered', 'crowded', 'dead'].map(keyOf);
+const keys = [
+  'kept',
+  'failing',
+  'silent',
+  'full',
+  'retried',
+  'brim',
+  'shrunk',
+  'guarded',
+  'ordered',
+  'crowded',
+  'dead',
+].map(keyOf);
 const admin = (key: ConsumerKey) => [
   ...surveySubjects,
   streamSubjects.stream(key, 'MSG.DELETE'),
@@ -173,6 +185,24 @@ describe.each(Object.entries(brokers))('streams on %s', (_, start) => {
     await reader.read(key, 0, 2);
     expect(await append()).toBe(3);
     expect(await reader.read(key, 0, 9)).toMatchObject([{ sequence: 2 }, { sequence: 3 }]);
+  });
+
+  it('never drop an unacknowledged event for one that nearly fits', async () => {
+    const [key, writer] = [keyOf('brim'), await streamsOf('writer')];
+    await writer.ensure(key, 1_024, true);
+    await writer.append(key, 'a', new Uint8Array(500), 'first');
+    for (let size = 520; size > 200; size -= 20)
+      await writer
+        .append(key, 'a', new Uint8Array(size), `${size}`)
+        .catch((error) => expect(error.name).toBe('StreamFullError'));
+    expect(await writer.read(key, 0, 9)).toMatchObject([{ sequence: 1 }, { sequence: 2 }]);
+  });
+
+  it('keep unacknowledged events when their size is lowered', async () => {
+    const [key, writer, producer] = [keyOf('shrunk'), await streamsOf('writer'), await producerOf('shrunk')];
+    for (const _ of [1, 2, 3]) await producer.append('a', new Uint8Array(1_000));
+    await writer.ensure(key, 2_000, true);
+    expect(await writer.read(key, 0, 9)).toHaveLength(3);
   });
 
   it('still redeliver a failed event after making room', async () => {

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { type Disk, formatTime } from '@orrery/runtime';
 import { isEventStream } from '../streams/stream-subjects.ts';
 
@@ -25,13 +26,13 @@ export class JetStreamStore {
 
   /** It knows which streams its cluster has. nats-server before 2.12.9 deletes that after a write error. */
   async hasClusterState(): Promise<boolean> {
-    return (await this.disk.list(`${live}/$SYS/_js_/_meta_`)).includes('meta.inf');
+    return (await this.list(`${live}/$SYS/_js_/_meta_`)).includes('meta.inf');
   }
 
   /** What its streams may grow to. */
   async reservedBytes(): Promise<number> {
     let sum = 0;
-    for (const stream of await this.disk.list(streamPath(live)))
+    for (const stream of await this.list(streamPath(live)))
       sum += Math.max(0, (await this.configOf(live, stream)).max_bytes ?? 0);
     return sum;
   }
@@ -46,7 +47,7 @@ export class JetStreamStore {
 
   /** A rebuild has begun, and has not finished. */
   async isSetAside(): Promise<boolean> {
-    return (await this.disk.list(setAside)).length > 0;
+    return (await this.list(setAside)).length > 0;
   }
 
   /** Leaves the server without data. What an interrupted rebuild has set aside stays, and what that has restored goes. */
@@ -65,7 +66,7 @@ export class JetStreamStore {
   }
 
   setAsideConsumers(stream: string): Promise<string[]> {
-    return this.disk.list(`${streamPath(setAside, stream)}/obs`);
+    return this.list(`${streamPath(setAside, stream)}/obs`);
   }
 
   /**
@@ -74,7 +75,7 @@ export class JetStreamStore {
    */
   async copySetAside(stream: string, target: JetStreamStore): Promise<void> {
     const from = streamPath(setAside, stream);
-    const blocks = (await this.disk.list(`${from}/msgs`)).map((name) => `msgs/${name}`);
+    const blocks = (await this.list(`${from}/msgs`)).map((name) => `msgs/${name}`);
     const positions = (await this.setAsideConsumers(stream)).map((name) => `obs/${name}/o.dat`);
     for (const file of [...blocks, ...positions]) {
       const data = await this.disk.readFile(`${from}/${file}`);
@@ -93,13 +94,20 @@ export class JetStreamStore {
     return path;
   }
 
+  /** A file in place of a directory has no streams. Any other error must not pass for that. */
+  private list(path: string): Promise<string[]> {
+    return this.disk
+      .list(path)
+      .catch((error: NodeJS.ErrnoException) => (error.code === 'ENOTDIR' ? [] : Promise.reject(error)));
+  }
+
   private async eventStreamsIn(root: string): Promise<string[]> {
     // nats-server renames a stream to a hidden name before it deletes it.
-    return (await this.disk.list(streamPath(root))).filter((name) => isEventStream(name) && !name.startsWith('.'));
+    return (await this.list(streamPath(root))).filter((name) => isEventStream(name) && !name.startsWith('.'));
   }
 
   private async discardRegistryLogIn(root: string): Promise<void> {
-    for (const stream of await this.disk.list(streamPath(root)))
+    for (const stream of await this.list(streamPath(root)))
       if (!isEventStream(stream)) await this.disk.remove(streamPath(root, stream));
   }
 
@@ -116,7 +124,7 @@ export class JetStreamStore {
   /** A crash must not leave a part of it, which would pass for a copy. */
   private async remove(path: string): Promise<void> {
     await this.disk.remove(removed);
-    if ((await this.disk.list(path)).length > 0) await this.disk.rename(path, removed);
+    if ((await this.list('jetstream')).includes(basename(path))) await this.disk.rename(path, removed);
     await this.disk.remove(removed);
   }
 }

@@ -24,6 +24,7 @@ import {
 } from './jet-stream-api.ts';
 import { type ConsumerList, type EventStreamInfo, streamStateOf } from './nats-stream-state.ts';
 import type { NatsWire } from './nats-wire.ts';
+import { canOverflow, OverflowGuard } from './overflow-guard.ts';
 import { removeAcknowledged } from './remove-acknowledged.ts';
 import { isUnreplicated } from './stream-room.ts';
 
@@ -38,6 +39,7 @@ const failureHeader = 'Orrery-Failure';
 export class NatsStreams implements Streams {
   /** The subject of each waiting pull, by the function that fails it. */
   private readonly pulls = new Map<(error: Error) => void, string>();
+  private readonly guard = new OverflowGuard();
   private pullCount = 0;
 
   constructor(
@@ -55,9 +57,12 @@ export class NatsStreams implements Streams {
   }
 
   async ensure(key: StreamKey, bytesMax: number, resizes: boolean): Promise<void> {
-    const found = await this.info(key);
+    let found = await this.info(key);
+    for (let mayShrink = resizes; mayShrink && found && found.state.bytes > bytesMax; found = await this.info(key))
+      mayShrink = (await removeAcknowledged(this.api, key, this.wire.serverVersion)).hasMore === true;
     if (found) {
-      if (resizes && found.config.max_bytes !== bytesMax)
+      // A limit below what it holds would remove the oldest events, acknowledged or not.
+      if (resizes && found.config.max_bytes !== bytesMax && found.state.bytes <= bytesMax)
         await this.api.updateStream({ ...found.config, max_bytes: bytesMax });
       return;
     }
@@ -78,19 +83,28 @@ export class NatsStreams implements Streams {
     const subject = streamSubjects.event(key, event);
     mustFit(this.wire, subject, data, metadata);
     const headers = {
+      'Nats-Msg-Id': id,
       ...(failure && { [failureHeader]: Buffer.from(JSON.stringify(failure)).toString('base64') }),
       ...(metadata && { [METADATA_HEADER]: metadata }),
     };
-    // nats-server may remember the id of a message that it has rejected, and acknowledge the retry without storing it.
-    const tryAs = (messageId: string) =>
-      this.api.publish(subject, data, { ...headers, 'Nats-Msg-Id': messageId }).catch((error: unknown) => {
-        if (isJetStreamError(error, 'storeFailed') && error.description.includes('maximum bytes')) return undefined;
-        throw error;
-      });
-    let sequence = await tryAs(id);
-    for (let round = 1; !sequence; round++) {
+    const publish = () =>
+      this.api
+        .publish(subject, data, { ...headers })
+        .catch((error: unknown) => {
+          if (!isJetStreamError(error, 'storeFailed') || !error.description.includes('maximum bytes')) throw error;
+          return undefined;
+        })
+        .finally(() => {
+          // nats-server may remember the id of a message that it has rejected, and acknowledge the retry without storing it.
+          headers['Nats-Msg-Id'] += '+';
+        });
+    const bytes = data.length + Buffer.byteLength(subject + JSON.stringify(headers));
+    const guarded = () => this.guard.ifFits(jetStreamName(key), bytes, () => this.info(key), publish);
+    const attempt = canOverflow(this.wire.serverVersion) ? guarded : publish;
+    let sequence = await attempt();
+    while (!sequence) {
       const { slowest, hasMore } = await removeAcknowledged(this.api, key, this.wire.serverVersion);
-      sequence = await tryAs(`${id}+${round}`);
+      sequence = await attempt();
       if (!sequence && !hasMore) throw new StreamFullError(key.name, slowest);
     }
     return sequence;

@@ -17,6 +17,9 @@ interface Removal {
 export async function removeAcknowledged(api: JetStreamApi, key: StreamKey, serverVersion: string): Promise<Removal> {
   const { consumers, missing } = await api.call<ConsumerList>(streamSubjects.consumers(key));
   if (missing?.length) return { slowest: missing[0] };
+  // During an election, two servers may respond for one consumer, and that ends the list before it is complete.
+  if (new Set(consumers?.map(({ name }) => name)).size < (consumers?.length ?? 0))
+    throw new Error(`the consumers of ${key.name} are electing leaders`);
   const [consumer] = (consumers ?? []).toSorted((a, b) => a.ack_floor.stream_seq - b.ack_floor.stream_seq);
   const [stream, slowest, last] = [jetStreamName(key), consumer?.name, consumer?.ack_floor.stream_seq];
   // A purge up to 1 would remove everything.

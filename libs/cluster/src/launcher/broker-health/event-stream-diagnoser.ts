@@ -49,7 +49,7 @@ export class EventStreamDiagnoser {
     for (const stream of new Set([...stored, ...this.known.all.keys()])) {
       const replicas = serving.flatMap((observed) => replicaOf(observed, stream) ?? []);
       const copies = working.flatMap((observed) => replicaOf(observed, stream) ?? []);
-      if (this.hasDiverged(stream, copies)) this.known.distrust(stream);
+      if (this.hasDiverged(stream, copies)) this.known.distrust(stream, copies);
       const isDistrusted = this.known.all.get(stream)?.redelivers === true;
       for (const observed of working) {
         const own = replicaOf(observed, stream);

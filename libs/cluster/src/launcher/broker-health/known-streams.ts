@@ -57,11 +57,13 @@ export class KnownStreams {
   }
 
   /** A sequence may mean two events, so the stream is due for a rebuild. */
-  distrust(stream: string): void {
+  distrust(stream: string, seen?: readonly EventReplica[]): void {
     const known = this.streams.get(stream);
     if (known?.redelivers) return;
     this.logger.error('event stream diverged: sequences may have been used twice', {
       stream: streamKeyOf(stream).name,
+      known,
+      seen: seen?.map(({ lastSequence, lastTime, gaps }) => ({ lastSequence, lastTime, gaps })),
     });
     this.streams.set(stream, { lastSequence: 0, ...known, redelivers: true });
   }
