@@ -1,3 +1,4 @@
+/** @needs root, nats-server, prlimit */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { campaignSeed } from '../storage/campaign-size.ts';
 import { EventCampaign } from './event-campaign.ts';
