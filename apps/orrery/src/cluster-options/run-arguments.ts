@@ -41,6 +41,7 @@ export function argumentsOf(options: UpOptions): string[] {
       : [`--terminated-pod-gc-threshold=${options.terminatedPodGcThreshold}`]),
     ...(options.topology === undefined ? [] : ['--topology', options.topology]),
     ...(options.processes ? ['--processes'] : []),
+    ...(options.nodeProcesses === undefined ? [] : ['--node-processes', options.nodeProcesses]),
     ...(options.nodeIps === undefined ? [] : [`--node-ip=${options.nodeIps.join()}`]),
     ...(options.cni === undefined ? [] : ['--cni', options.cni]),
     ...(options.dualStack ? ['--dual-stack'] : []),

@@ -16,6 +16,7 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
   'Tests and CI': ['ephemeral', 'detach', 'owner', 'start-time', 'control-api', 'simulated-backends'],
   Components: [
     'processes',
+    'node-processes',
     'topology',
     'nats-url',
     'without',

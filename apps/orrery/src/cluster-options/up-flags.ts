@@ -20,6 +20,10 @@ export const clusterFlags = {
       'use your own NATS: nats|tls://HOST:PORT[,HOST:PORT…][?creds=FILE&ca=FILE];\nalso nkey, token-file, user with password-file, and cert with key',
   },
   processes: { about: 'run each service in its own process' },
+  'node-processes': {
+    value: 'separate|shared',
+    about: 'shared: with --processes, all simulated nodes run in one further process (default separate)',
+  },
   topology: { value: 'single|ha', about: 'ha: a control plane of three machines that tolerates one failure' },
   containers: {
     value: 'auto|runc|simulated',

@@ -25,6 +25,8 @@ export interface UpOptions extends ReleaseChoice, HostOptions {
   readonly natsUrl?: string;
   /** Every service a process of its own instead of all in one. */
   readonly processes: boolean;
+  /** The services of all simulated nodes share one process. Default: each has its own. */
+  readonly nodeProcesses?: 'shared';
   /** Three NATS servers, storage members and API servers, two controller managers and schedulers. Default: one of each. */
   readonly topology?: 'ha';
   /** `auto`: real containers where the machine can, simulated ones elsewhere. */
@@ -132,6 +134,7 @@ function singleOptions(values: UpValues): UpOptions {
     ...(storage !== undefined && { storage }),
     ...(etcdPort !== undefined && { etcdPort: wholeNumber('etcd-port', etcdPort, 1, 65_535 - storageReplicas) }),
     processes: values.processes,
+    ...(values['node-processes'] === 'shared' && { nodeProcesses: 'shared' }),
     nodes: wholeNumber('nodes', values.nodes, 1, nodesMax),
     port: wholeNumber('port', values.port ?? '6443', 0, 65_535),
     recorder: recorderOptions(values['history-size'], values['history-age']),

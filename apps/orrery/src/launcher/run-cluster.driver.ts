@@ -131,6 +131,7 @@ export async function runCluster(
     externalBroker,
     brokerCertificates: made.broker,
     processes: options.processes,
+    nodeProcesses: options.nodeProcesses,
     ha,
     predecessor,
     time: control.time,

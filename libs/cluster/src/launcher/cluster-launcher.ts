@@ -66,6 +66,8 @@ export interface LauncherParts {
   readonly externalBroker?: ExternalBroker | undefined;
   /** Every service a process of its own. */
   readonly processes: boolean;
+  /** With `processes`: the services of all simulated nodes share one further process. */
+  readonly nodeProcesses?: 'shared' | undefined;
   readonly host: Host;
   readonly childProcesses: Processes;
   readonly records: ProcessRecords;
