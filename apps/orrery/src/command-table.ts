@@ -309,6 +309,14 @@ export const commands: readonly Command[] = [
       (await import('./user-services/run-user-service.ts')).runUserService(module, file),
   }),
   command({
+    name: 'run-simulated-nodes',
+    operands: ['DIRECTORY'],
+    summary: 'be the process of --node-processes shared; the launcher starts it',
+    internal: true,
+    run: async ({ operands: [root = ''] }) =>
+      (await import('./launcher/run-simulated-nodes.ts')).runSimulatedNodes(root),
+  }),
+  command({
     name: 'complete',
     operands: ['[WORD...]'],
     summary: 'the ways to finish the last word; completion scripts ask it',

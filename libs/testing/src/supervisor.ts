@@ -1,3 +1,4 @@
+import { pauseFor } from '@orrery/cluster';
 import type { Life, Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import type { ProcessControl } from '@orrery/service';
 
@@ -27,17 +28,7 @@ export class Supervisor {
           void this.cluster.crash(unit);
           this.restart(unit);
         }),
-      pause: (duration) => {
-        const resume = (): void => {
-          timer.cancel();
-          life.death.removeEventListener('abort', resume);
-          life.resume();
-        };
-        const timer = this.timers.after(duration, resume);
-        life.death.addEventListener('abort', resume);
-        life.pause();
-        return resume;
-      },
+      pause: (duration) => pauseFor(life, duration, this.timers),
     };
   }
 

@@ -3,6 +3,7 @@ import {
   hostInTime,
   InProcessLinks,
   launchInProcess,
+  mortalBus,
   rightsInMemory,
   type ServicePlan,
   startStage,
@@ -23,7 +24,6 @@ import {
   virtualHost,
 } from '@orrery/runtime';
 import type { RunningService } from '@orrery/service';
-import { mortalBus } from './mortal-bus.ts';
 import { Supervisor } from './supervisor.ts';
 import type { TestClusterParts } from './test-cluster-parts.ts';
 

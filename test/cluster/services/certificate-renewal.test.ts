@@ -65,7 +65,7 @@ describe('the certificates of a cluster that runs for three years [ordered]', ()
       childProcesses: systemProcesses,
       records: new ProcessRecords(new FileDisk(folder)),
       processId: process.pid,
-      serviceCommand: () => ['false'],
+      serviceCommand: () => ({ program: 'false', args: [] }),
     });
     await launcher.start();
     keeper.start((renewed) => launcher.renewCertificates(planWith(renewed), renewed.broker));

@@ -4,10 +4,9 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { Namespace } from '@orrery/api/objects';
 import { clusterOnBus, Experiment, ExperimentController, serviceInstance } from '@orrery/chaos';
-import { services } from '@orrery/cluster';
+import { mortalBus, services } from '@orrery/cluster';
 import { Life, mortalHost } from '@orrery/runtime';
 import { type ExperimentSpec, startCluster, type TestCluster } from '@orrery/testing';
-import { mortalBus } from '../../../libs/testing/src/mortal-bus.ts';
 
 const key = { namespace: '', name: 'slow' };
 const spec: ExperimentSpec = {

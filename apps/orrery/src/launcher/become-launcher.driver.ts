@@ -1,5 +1,12 @@
 import { fileURLToPath } from 'node:url';
-import { CrashScope, clusterLayout, ProcessRecords, type ServicePlan } from '@orrery/cluster';
+import {
+  CrashScope,
+  clusterLayout,
+  type LauncherParts,
+  ProcessRecords,
+  type ServicePlan,
+  sharedProcessName,
+} from '@orrery/cluster';
 import {
   createLogger,
   FileDisk,
@@ -64,8 +71,13 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
   return { parts, disk, lock, startedAt, wasLeft, exit };
 }
 
-/** The program of a service's own process. */
-function serviceCommand({ service, definition }: ServicePlan): [string, ...string[]] {
-  if (definition && 'file' in definition) return [process.execPath, ownProgram, 'run-service', definition.file];
-  return [process.execPath, fileURLToPath(new URL(`../programs/${service}.js`, import.meta.url))];
+function serviceCommand(plan: ServicePlan | typeof sharedProcessName): ReturnType<LauncherParts['serviceCommand']> {
+  return { program: process.execPath, args: programOf(plan) };
+}
+
+function programOf(plan: ServicePlan | typeof sharedProcessName): string[] {
+  if (plan === sharedProcessName) return [ownProgram, 'run-simulated-nodes'];
+  const { service, definition } = plan;
+  if (definition && 'file' in definition) return [ownProgram, 'run-service', definition.file];
+  return [fileURLToPath(new URL(`../programs/${service}.js`, import.meta.url))];
 }

@@ -14,7 +14,7 @@ it('lets nobody stop a part of a cluster that is still starting, which would end
     childProcesses: systemProcesses,
     records: new ProcessRecords(new MemoryDisk()),
     processId: process.pid,
-    serviceCommand: () => ['false'],
+    serviceCommand: () => ({ program: 'false', args: [] }),
   });
   const started = launcher.start();
   expect(() => launcher.unit('storage-1')).toThrow(StillStartingError);

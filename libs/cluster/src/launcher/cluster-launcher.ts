@@ -43,10 +43,12 @@ import { lastErrorIn } from './last-error.ts';
 import { MachineUnit } from './machine-unit.ts';
 import { NatsBroker } from './nats-broker.ts';
 import type { Predecessor } from './predecessor.ts';
-import { EndedWhileStartingError, ProcessUnit } from './process-unit.ts';
+import { EndedWhileStartingError, ProcessUnit, type ServiceCommand, type SpawnedService } from './process-unit.ts';
 import { RevisionHistory } from './revision-history.ts';
-import { hostInTime, InProcessLinks, launchInProcess } from './service-catalog.ts';
+import { hostInTime, InProcessLinks, isOfSimulatedNode, launchInProcess } from './service-catalog.ts';
 import { askStatus, awaitStatus } from './service-status.ts';
+import { SharedProcess } from './shared-process.driver.ts';
+import { type SharedProcessFile, sharedProcessName } from './shared-process-messages.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
 import { withLag, withLeaderCheck } from './unit-progress.ts';
@@ -72,8 +74,8 @@ export interface LauncherParts {
   readonly childProcesses: Processes;
   readonly records: ProcessRecords;
   readonly processId: number;
-  /** Program and first arguments that run a service as its own process; the configuration file follows. */
-  readonly serviceCommand: (plan: ServicePlan) => readonly [string, ...string[]];
+  /** Runs a service as its own process, or the process that simulated nodes share. The configuration file, or the data directory, is appended. */
+  readonly serviceCommand: (plan: ServicePlan | typeof sharedProcessName) => ServiceCommand;
   /** With `--topology ha`: a port for the routes of each NATS server, and what stands before the API servers. */
   readonly ha?: { readonly routePorts: readonly number[]; readonly loadBalancer: Unit } | undefined;
   /** The clock of the services in this process. Default: the host's. */
@@ -107,6 +109,7 @@ export class ClusterLauncher {
     throw new Error('the broker has not been started');
   };
   private broker: NatsBroker | undefined;
+  private sharedProcess: SharedProcess | undefined;
   private ownBus: Bus | undefined;
   /** What each unit has been given, by its name. */
   private readonly plans: Map<string, ServicePlan>;
@@ -153,11 +156,12 @@ export class ClusterLauncher {
       (bus) => bus.close(),
     );
     await startup.run(this.links.routing);
+    if (this.parts.processes && this.parts.nodeProcesses === 'shared') await this.prepareSharedProcess();
     const services: Unit[] = [];
     for (const plan of this.parts.plans) services.push(await this.unitOf(plan, this.links));
     this.units.push(...services);
     let late: Unit[] = [];
-    for (const group of predecessor ? services.map((unit) => [unit]) : startGroups(services)) {
+    for (const group of predecessor ? this.upgradeGroups(services) : startGroups(services)) {
       await this.startTogether(group.filter((unit) => !late.includes(unit)));
       if (!group.includes(services.findLast(({ service }) => service === 'apiserver') as Unit)) continue;
       await this.parts.afterApiServers?.();
@@ -168,6 +172,12 @@ export class ClusterLauncher {
     if (predecessor === undefined) return;
     await predecessor.endAll();
     await this.broker?.forgetPredecessor();
+  }
+
+  /** One by one, except for the instances of a shared process, which is replaced as a whole. */
+  private upgradeGroups(services: readonly Unit[]): Unit[][] {
+    const groups = Map.groupBy(services, (unit) => this.sharedProcessOf(this.plans.get(unit.instance)) ?? unit);
+    return [...groups.values()];
   }
 
   private async startTogether(group: readonly Unit[]): Promise<void> {
@@ -388,7 +398,12 @@ export class ClusterLauncher {
     const unit = this.processUnit(plan);
     const prepare = () => this.writeServiceFile(plan);
     const health = () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance));
-    if (predecessor) return new SuccessorUnit({ unit, predecessor, timers: host.timers, prepare, health });
+    const succeed = async () => {
+      // An instance in the shared process has no process of its own to take the old one's place in the records.
+      await this.children.note(plan.unit, undefined);
+      await prepare();
+    };
+    if (predecessor) return new SuccessorUnit({ unit, predecessor, timers: host.timers, prepare: succeed, health });
     await prepare();
     return unit;
   }
@@ -423,25 +438,58 @@ export class ClusterLauncher {
   }
 
   private processUnit(plan: ServicePlan): Unit {
-    const { host, layout, childProcesses, serviceCommand } = this.parts;
-    const subject = this.subjects.status(plan.service, plan.instance);
+    const { host, layout } = this.parts;
+    const shared = this.sharedProcessOf(plan);
     return new ProcessUnit({
       service: plan.service,
       instance: plan.unit,
-      processes: childProcesses,
       timers: host.timers,
       random: host.random,
       logger: this.logger,
-      command: [...serviceCommand(plan), layout.serviceFile(plan.unit)],
       logFile: layout.logFile(plan.unit),
-      ready: (child, gone) => awaitStatus(this.bus, subject, child.pid, host.timers, gone),
+      spawn: async () => (shared ? shared.spawn(plan) : this.spawnOwnProcess(plan)),
       lastError: async () => {
         const log = await new FileDisk(layout.logs).readFile(`${plan.unit}.log`);
         return log && lastErrorIn(Buffer.from(log).toString('utf8'));
       },
-      health: () => askStatus(this.bus, subject),
-      onProcess: (processId) => this.children.note(plan.unit, processId),
+      health: () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance)),
+      ...(!shared && { onProcess: (processId) => this.children.note(plan.unit, processId) }),
     });
+  }
+
+  private sharedProcessOf(plan: ServicePlan | undefined): SharedProcess | undefined {
+    return plan && isOfSimulatedNode(plan) ? this.sharedProcess : undefined;
+  }
+
+  private async spawnOwnProcess(plan: ServicePlan): Promise<SpawnedService> {
+    const { host, layout, childProcesses, serviceCommand } = this.parts;
+    const { program, args, env } = serviceCommand(plan);
+    const log = { file: layout.logFile(plan.unit) };
+    const options = { ...(env && { env }), stdout: log, stderr: log, detached: true };
+    const child = await childProcesses.spawn(program, [...args, layout.serviceFile(plan.unit)], options);
+    const subject = this.subjects.status(plan.service, plan.instance);
+    return {
+      pid: child.pid,
+      exited: child.exited,
+      kill: (signal) => child.kill(signal),
+      ready: (gone) => awaitStatus(this.bus, subject, child.pid, host.timers, gone),
+    };
+  }
+
+  /** Its file lists the instances in it, for the launcher of an upgrade. */
+  private async prepareSharedProcess(): Promise<void> {
+    const { layout, host, plans, serviceCommand } = this.parts;
+    const command = serviceCommand(sharedProcessName);
+    const shared = new SharedProcess({
+      command: { ...command, args: [...command.args, layout.root] },
+      logFile: layout.logFile(sharedProcessName),
+      host,
+      onProcess: (processId) => this.children.note(sharedProcessName, processId),
+    });
+    this.sharedProcess = shared;
+    await this.startup.run({ stop: () => shared.stop() });
+    const file: SharedProcessFile = { units: plans.filter(isOfSimulatedNode).map(({ unit }) => unit) };
+    await new FileDisk(layout.root).writeFile(`run/${sharedProcessName}.json`, Buffer.from(JSON.stringify(file)));
   }
 
   /** What the service reads at each start of its process. */

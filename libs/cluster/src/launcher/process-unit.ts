@@ -3,33 +3,42 @@ import {
   exitCodeOf,
   type Logger,
   type Milliseconds,
-  type Processes,
   type Random,
   type Timers,
 } from '@orrery/runtime';
 import { RestartSchedule } from './restart-schedule.ts';
 import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 
+/** How a process of the cluster is started. */
+export interface ServiceCommand {
+  readonly program: string;
+  readonly args: readonly string[];
+  /** The whole environment. Default: the launcher's. */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** A service's process, or its place in a shared one. */
+export interface SpawnedService extends ChildProcess {
+  /** Resolves when the service is ready for work; rejects when `gone` aborts first. */
+  ready(gone: AbortSignal): Promise<void>;
+}
+
 /** What a process unit needs. */
 export interface ProcessParts {
   readonly service: string;
   readonly instance: string;
-  readonly processes: Processes;
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
-  /** Program and arguments. */
-  readonly command: readonly [string, ...string[]];
   /** Where the process writes its log lines. */
   readonly logFile: string;
-  /** Resolves when the process is ready for work; rejects when `gone` aborts first. */
-  ready(child: ChildProcess, gone: AbortSignal): Promise<void>;
+  spawn(): Promise<SpawnedService>;
   /** Why the process ended, as far as its log tells. */
   lastError(): Promise<string | undefined>;
   /** Health as the process itself reports it. */
   health(): Promise<UnitHealth>;
   /** Called with each new process, and with `undefined` when it has ended. */
-  onProcess(processId: number | undefined): Promise<void>;
+  onProcess?(processId: number | undefined): Promise<void>;
 }
 
 /** The process ended before it was ready for work. */
@@ -105,13 +114,8 @@ export class ProcessUnit implements Unit {
   }
 
   private async launch(): Promise<void> {
-    const { processes, command, logFile, onProcess } = this.parts;
-    const [program, ...args] = command;
-    const child = await processes.spawn(program, args, {
-      stdout: { file: logFile },
-      stderr: { file: logFile },
-      detached: true,
-    });
+    const { spawn, onProcess } = this.parts;
+    const child = await spawn();
     this.child = child;
     this.starts++;
     const gone = new AbortController();
@@ -121,16 +125,16 @@ export class ProcessUnit implements Unit {
       this.child = undefined;
       this.lastExitCode = exitCodeOf(exit);
       if (this.wanted) this.restartLater(exit);
-      await onProcess(undefined);
+      await onProcess?.(undefined);
     });
-    await onProcess(child.pid);
+    await onProcess?.(child.pid);
     await this.untilReady(child, gone.signal);
   }
 
-  private async untilReady(child: ChildProcess, gone: AbortSignal): Promise<void> {
-    const { ready, lastError, instance, logFile } = this.parts;
+  private async untilReady(child: SpawnedService, gone: AbortSignal): Promise<void> {
+    const { lastError, instance, logFile } = this.parts;
     try {
-      await ready(child, gone);
+      await child.ready(gone);
     } catch (error) {
       if (!gone.aborted) throw error;
       throw new EndedWhileStartingError(instance, logFile, await lastError(), { cause: error });

@@ -150,7 +150,8 @@ export async function launchInProcess(
   return startService(service, config, context, { ...facts, inFleet: isOfSimulatedNode(plan) }, signal);
 }
 
-function isOfSimulatedNode(plan: ServicePlan): boolean {
+/** Whether it is one of Orrery's own services on a simulated node. */
+export function isOfSimulatedNode(plan: ServicePlan): boolean {
   if (plan.definition !== undefined) return false;
   switch (plan.service) {
     case 'container-runtime':

@@ -9,8 +9,8 @@ import {
   failureOf,
   RestApiClient,
 } from '@orrery/client';
+import { mortalBus } from '@orrery/cluster';
 import { type Host, Life, type Milliseconds, mortalHost, never } from '@orrery/runtime';
-import { mortalBus } from '../mortal-bus.ts';
 import type { TestConnection } from '../test-cluster.ts';
 import { injectedError, writeWithFaults } from '../trials/write-faults.ts';
 import { type AnsweredCall, type ApiCall, callOf, changeOf } from './api-call.ts';

@@ -1,5 +1,6 @@
 import { usersInConfiguration } from '@orrery/bus';
 import type { Predecessor, ProcessRecords } from '@orrery/cluster';
+import { type SharedProcessFile, sharedProcessName } from '@orrery/cluster/basics';
 import type { Disk } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { openPlainBridge } from './plain-bridge.driver.ts';
@@ -22,7 +23,9 @@ export async function takeOver(
 ): Promise<Predecessor> {
   const units = await records.earlierUnits();
   const brokers = units.filter((unit) => /^nats(-\d+)?$/.test(unit));
-  const services = units.filter((unit) => unit !== 'launcher' && unit !== 'reaper' && !brokers.includes(unit));
+  const sharing = await sharingUnits(disk, records);
+  const others = ['launcher', 'reaper', sharedProcessName, ...brokers];
+  const services = [...units.filter((unit) => !others.includes(unit)), ...sharing];
   const accesses = await Promise.all(
     services.map(async (unit) => JSON.parse(await textOf(disk, `run/${unit}.json`)).bus as BusAccess),
   );
@@ -45,8 +48,13 @@ export async function takeOver(
   await Promise.all(brokers.map((unit) => records.end(unit, 'SIGTERM')));
 
   const running = new Set(services);
+  const recordOf = (unit: string) => (sharing.includes(unit) ? sharedProcessName : unit);
+  // One signal for each process, since a second would cut its shutdown short.
+  const endings = new Map<string, Promise<void>>();
   const end = async (unit: string): Promise<void> => {
-    if (running.has(unit)) await records.end(unit, 'SIGTERM');
+    const record = recordOf(unit);
+    if (running.has(unit) && !endings.has(record)) endings.set(record, records.end(record, 'SIGTERM'));
+    await endings.get(record);
     running.delete(unit);
   };
   let closeBridge: (() => void) | undefined;
@@ -55,7 +63,7 @@ export async function takeOver(
     users,
     onReplaced,
     end,
-    processOf: (unit) => (running.has(unit) ? records.processOf(unit) : undefined),
+    processOf: (unit) => (running.has(unit) ? records.processOf(recordOf(unit)) : undefined),
     bridgeTo: async (broker) => {
       if (plainPort !== undefined) closeBridge = await openPlainBridge(plainPort, broker);
     },
@@ -64,6 +72,13 @@ export async function takeOver(
       closeBridge?.();
     },
   };
+}
+
+/** The instances in the process of `--node-processes shared`, where one runs. */
+async function sharingUnits(disk: Disk, records: ProcessRecords): Promise<readonly string[]> {
+  if (records.processOf(sharedProcessName) === undefined) return [];
+  const { units }: SharedProcessFile = JSON.parse(await textOf(disk, `run/${sharedProcessName}.json`));
+  return units;
 }
 
 function portsOf(access: BusAccess | undefined): number[] {
