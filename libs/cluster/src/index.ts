@@ -33,6 +33,7 @@ export type { BusTap, TappedMessage } from './launcher/bus-tap.ts';
 export { ClusterLauncher, type LauncherParts } from './launcher/cluster-launcher.ts';
 export { CrashScope } from './launcher/crash-scope.ts';
 export { ExternalBroker } from './launcher/external-broker.ts';
+export { heapEnvironment, heapVariables } from './launcher/heap-environment.ts';
 export { mortalBus } from './launcher/mortal-bus.ts';
 export { pauseFor } from './launcher/pause-for.ts';
 export type { Predecessor } from './launcher/predecessor.ts';

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import {
   CrashScope,
   clusterLayout,
+  heapEnvironment,
   type LauncherParts,
   ProcessRecords,
   type ServicePlan,
@@ -71,13 +72,12 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
   return { parts, disk, lock, startedAt, wasLeft, exit };
 }
 
+/** A user's service keeps Node's defaults: its needs are unknown. */
 function serviceCommand(plan: ServicePlan | typeof sharedProcessName): ReturnType<LauncherParts['serviceCommand']> {
-  return { program: process.execPath, args: programOf(plan) };
-}
-
-function programOf(plan: ServicePlan | typeof sharedProcessName): string[] {
-  if (plan === sharedProcessName) return [ownProgram, 'run-simulated-nodes'];
+  const program = process.execPath;
+  const envOf = (service: string) => heapEnvironment(service, process.env as Record<string, string>);
+  if (plan === sharedProcessName) return { program, args: [ownProgram, 'run-simulated-nodes'], env: envOf(plan) };
   const { service, definition } = plan;
-  if (definition && 'file' in definition) return [ownProgram, 'run-service', definition.file];
-  return [fileURLToPath(new URL(`../programs/${service}.js`, import.meta.url))];
+  if (definition && 'file' in definition) return { program, args: [ownProgram, 'run-service', definition.file] };
+  return { program, args: [fileURLToPath(new URL(`../programs/${service}.js`, import.meta.url))], env: envOf(service) };
 }

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
+import { heapVariables, services } from '@orrery/cluster';
 import { UsageError } from '@orrery/cluster/basics';
 import { buildImages, busyboxFiles, type ImageRecipe } from '@orrery/container-runtime';
 import { ORRERY_VERSION } from '@orrery/service';
@@ -129,6 +130,7 @@ function recipeOf(program: string, layers: readonly Files[]): ImageRecipe {
     baseLayers: layers.slice(0, -1),
     files: layers.at(-1) ?? {},
     entrypoint: entrypoints[program] ?? ['node', programFileOf(program)],
+    ...(Object.hasOwn(services, program) && { env: heapVariables(program) }),
     user: `${userId}:${userId}`,
     labels: {
       'org.opencontainers.image.title': `Orrery ${program}`,
