@@ -238,8 +238,9 @@ function placeOf({ name, root, kubeconfig, logs }: Cluster): Omit<GreetingFacts,
   };
 }
 
-function modeOf({ bus, processes, topology, natsUrl }: UpOptions): string {
+function modeOf({ bus, processes, nodeProcesses, topology, natsUrl }: UpOptions): string {
   if (topology) return 'the control plane as on three machines';
   if (bus === 'memory') return 'in one process, without a broker';
-  return `${processes ? 'each service its own process' : 'all services in one process'}, on ${natsUrl ? 'your NATS' : 'NATS'}`;
+  const separate = nodeProcesses ? 'separate services, with one process for all nodes' : 'each service its own process';
+  return `${processes ? separate : 'all services in one process'}, on ${natsUrl ? 'your NATS' : 'NATS'}`;
 }

@@ -45,10 +45,11 @@ import { NatsBroker } from './nats-broker.ts';
 import type { Predecessor } from './predecessor.ts';
 import { EndedWhileStartingError, ProcessUnit, type ServiceCommand, type SpawnedService } from './process-unit.ts';
 import { RevisionHistory } from './revision-history.ts';
-import { hostInTime, InProcessLinks, isOfSimulatedNode, launchInProcess } from './service-catalog.ts';
+import { hostInTime, InProcessLinks, launchInProcess } from './service-catalog.ts';
 import { askStatus, awaitStatus } from './service-status.ts';
 import { SharedProcess } from './shared-process.driver.ts';
 import { type SharedProcessFile, sharedProcessName } from './shared-process-messages.ts';
+import { sharingPlans } from './sharing-plans.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
 import { withLag, withLeaderCheck } from './unit-progress.ts';
@@ -109,7 +110,8 @@ export class ClusterLauncher {
     throw new Error('the broker has not been started');
   };
   private broker: NatsBroker | undefined;
-  private sharedProcess: SharedProcess | undefined;
+  /** Of the units that have no process of their own, by their names. */
+  private readonly sharedProcesses = new Map<string, SharedProcess>();
   private ownBus: Bus | undefined;
   /** What each unit has been given, by its name. */
   private readonly plans: Map<string, ServicePlan>;
@@ -176,7 +178,7 @@ export class ClusterLauncher {
 
   /** One by one, except for the instances of a shared process, which is replaced as a whole. */
   private upgradeGroups(services: readonly Unit[]): Unit[][] {
-    const groups = Map.groupBy(services, (unit) => this.sharedProcessOf(this.plans.get(unit.instance)) ?? unit);
+    const groups = Map.groupBy(services, (unit) => this.sharedProcesses.get(unit.instance) ?? unit);
     return [...groups.values()];
   }
 
@@ -439,7 +441,7 @@ export class ClusterLauncher {
 
   private processUnit(plan: ServicePlan): Unit {
     const { host, layout } = this.parts;
-    const shared = this.sharedProcessOf(plan);
+    const shared = this.sharedProcesses.get(plan.unit);
     return new ProcessUnit({
       service: plan.service,
       instance: plan.unit,
@@ -455,10 +457,6 @@ export class ClusterLauncher {
       health: () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance)),
       ...(!shared && { onProcess: (processId) => this.children.note(plan.unit, processId) }),
     });
-  }
-
-  private sharedProcessOf(plan: ServicePlan | undefined): SharedProcess | undefined {
-    return plan && isOfSimulatedNode(plan) ? this.sharedProcess : undefined;
   }
 
   private async spawnOwnProcess(plan: ServicePlan): Promise<SpawnedService> {
@@ -486,9 +484,9 @@ export class ClusterLauncher {
       host,
       onProcess: (processId) => this.children.note(sharedProcessName, processId),
     });
-    this.sharedProcess = shared;
+    const file: SharedProcessFile = { units: sharingPlans(plans).map(({ unit }) => unit) };
+    for (const unit of file.units) this.sharedProcesses.set(unit, shared);
     await this.startup.run({ stop: () => shared.stop() });
-    const file: SharedProcessFile = { units: plans.filter(isOfSimulatedNode).map(({ unit }) => unit) };
     await new FileDisk(layout.root).writeFile(`run/${sharedProcessName}.json`, Buffer.from(JSON.stringify(file)));
   }
 
