@@ -2,9 +2,15 @@ import { expect, it } from '@jest/globals';
 import { MarkdownPage } from './markdown-page.ts';
 
 const wordsMax = 40_000;
-const generated = ['cis-benchmark', 'command-line', 'faults', 'package-api', 'rbac-permissions', 'settings'].map(
-  (name) => `docs/reference/${name}.md`,
-);
+const generated = [
+  'cis-benchmark',
+  'command-line',
+  'faults',
+  'package-api',
+  'rbac-permissions',
+  'settings',
+  'specification',
+].map((name) => `docs/reference/${name}.md`);
 
 it('the written manual stays within its word limit, as `wc -w` counts', () => {
   const words = MarkdownPage.all()

@@ -1,13 +1,14 @@
 import { UsageError } from '@orrery/cluster/basics';
 import { checkFlags } from './check/check-flags.ts';
 import { upFlagGroups } from './cluster-options/up-flag-groups.ts';
-import { upFlags } from './cluster-options/up-flags.ts';
+import { sameConfigFlag, upFlags } from './cluster-options/up-flags.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
 import { completionScripts } from './command-line/completion.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
 import { help, overview } from './command-line/help.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
+import { configCommands } from './config/config-commands.ts';
 import { controlCommands } from './control/control-commands.ts';
 import { typesCommand } from './crd-types/types-command.ts';
 import { dashboardCommand } from './dashboard/dashboard-command.ts';
@@ -38,6 +39,7 @@ export const commands: readonly Command[] = [
     summary: 'start or resume a cluster, and wait until it is ready',
     examples: [
       'orrery up dev --bus memory --kubeconfig-merge',
+      'orrery up --config orrery.yaml',
       'orrery up --run controller:latest=bin/manager',
       'orrery up --detach --ephemeral --port 0 --json',
     ],
@@ -90,6 +92,7 @@ export const commands: readonly Command[] = [
     run: async (call) => (await import('./list/list-command.ts')).list(call),
   }),
   statusCommand,
+  ...configCommands,
   dashboardCommand,
   ...deploymentCommands,
   ...monitoringCommands,
@@ -233,9 +236,12 @@ export const commands: readonly Command[] = [
     operands: ['DIR'],
     summary: 'create a data directory from a backup',
     examples: ['orrery restore saved --name again --topology ha'],
-    flags: { topology: { value: 'single|ha', about: 'topology of the restored cluster (default: unchanged)' } },
+    flags: {
+      topology: { value: 'single|ha', about: 'topology of the restored cluster (default: unchanged)' },
+      ...sameConfigFlag,
+    },
     run: async ({ values, operands: [folder = ''], terminal }) =>
-      (await wholeCluster()).restore(chosenCluster(values), folder, values.topology, terminal),
+      (await wholeCluster()).restore(chosenCluster(values), folder, values, terminal),
   }),
   command({
     name: 'storage backup',

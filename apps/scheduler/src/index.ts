@@ -4,6 +4,7 @@ import { readSettings } from './configuration/read-settings.driver.ts';
 import type { SchedulerConfig, SchedulerSettings } from './scheduler-config.ts';
 
 export type { NodeInfo, PodInfo } from './cluster-cache/node-info.ts';
+export { readSchedulerConfiguration } from './configuration/read-configuration.ts';
 export * from './framework/plugin.ts';
 export * from './framework/wake-ups.ts';
 export type { SchedulerConfig, SchedulerSettings } from './scheduler-config.ts';

@@ -11,8 +11,8 @@ export interface SchedulerSettings extends ReleaseChoice {
   readonly leaderElect: boolean;
   /** Path of a kubeconfig: pods of that cluster, which may be any Kubernetes, are scheduled, over HTTPS. Default: the cluster that this service is part of. */
   readonly kubeconfig?: string;
-  /** Path of a `KubeSchedulerConfiguration` as upstream's scheduler reads it. */
-  readonly config?: string;
+  /** Path of a `KubeSchedulerConfiguration` as upstream's scheduler reads it, or the document itself. */
+  readonly config?: string | object;
   /** Plugins of users: names, as `config` may use them, with the paths of modules whose default export is a `Plugin` class. */
   readonly plugins?: Readonly<Record<string, string>>;
   /** Exports spans over OTLP. Default: none are recorded. */

@@ -9,6 +9,11 @@ export { absoluteNatsUrl, type NatsUrl, natsAccessOf, parseNatsUrl, withNatsFile
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { type SharedProcessFile, sharedProcessName } from './launcher/shared-process-messages.ts';
 export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
+export { checkModes, decisionsOf, fieldsKeptBy, fitToMode, rejectionsOf } from './modes/fit-to-mode.ts';
+export { instrumentObstacles, obstacleTo } from './modes/instruments.ts';
+export { cellOf } from './modes/mode-table.ts';
+export { type Cell, modesOf, runModes, startModes } from './modes/modes.ts';
+export { displacedFields } from './modes/override-spec.ts';
 export { directoryIdentity } from './process-records/directory-identity.driver.ts';
 export {
   endWithParent,
@@ -18,3 +23,28 @@ export {
   terminateSelf,
 } from './process-records/process-facts.driver.ts';
 export { ProcessRecords } from './process-records/process-records.driver.ts';
+export { checkReferences, logFields } from './spec/check-references.ts';
+export { type ClusterSpec, type ConfigFile, type SpecField, specHeader, type TextFile } from './spec/cluster-spec.ts';
+export { type PublishedPort, publishedPort } from './spec/host-mappings.ts';
+export { choiceOf, listed, numberOf } from './spec/option-values.ts';
+export { SpecError } from './spec/spec-error.ts';
+export {
+  type FieldEntry,
+  fieldEntries,
+  fieldOfFlag,
+  mapFields,
+  nodesMax,
+  type SpecFlag,
+  specFields,
+  withoutFields,
+  withoutUsual,
+} from './spec/spec-fields.ts';
+export {
+  absoluteValue,
+  type FlagValues,
+  flagsOfSpec,
+  flagText,
+  flagWords,
+  specOfFlags,
+  withAbsolutePaths,
+} from './spec/spec-flags.ts';

@@ -44,4 +44,8 @@ export { askStatus } from './launcher/service-status.ts';
 export { startStage } from './launcher/start-stage.ts';
 export * from './manifests.ts';
 export { services } from './services.ts';
+export { etcdChoice } from './spec-plan/etcd-choice.driver.ts';
+export { logChoice } from './spec-plan/log-choice.ts';
+export { readSpec, type WrittenSpec, writtenSpec } from './spec-plan/read-spec.driver.ts';
+export { shapeOf } from './spec-plan/shape-of.ts';
 export { loadUserServices } from './user-services/load-user-services.driver.ts';

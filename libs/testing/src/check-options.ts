@@ -41,6 +41,10 @@ function clusterRules({
   ]);
   const port = rule.object({ apiPort: rule.integer(0, 65_535) }, { required: ['apiPort'] });
   return {
+    config: rule.that(
+      'a path or an object',
+      (config) => typeof config === 'string' || config?.constructor?.name === 'Object',
+    ),
     seed: warn(rule.that('a number', Number.isFinite)),
     time: warn(rule.oneOf(['virtual', 'real'])),
     skipIdle: rule.boolean,

@@ -1,3 +1,4 @@
+export type { ClusterSpec } from '@orrery/cluster';
 export { SnapshotError } from '@orrery/control';
 export { ImportError, type ImportOptions } from '@orrery/control/import';
 export type { Diagnosis, ObjectReport, Problem, ProblemReport } from '@orrery/diagnosis';

@@ -1,8 +1,8 @@
 import type { EtcdConfig } from '@orrery/apiserver';
-import { type ClusterCertificates, clusterLayout, planCluster, type ServicePlan } from '@orrery/cluster';
-import { tracingTo } from '@orrery/service';
+import { type ClusterCertificates, clusterLayout, planCluster, type ServicePlan, shapeOf } from '@orrery/cluster';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 import { testRetention } from './test-recording.ts';
+import { testSpecOf } from './test-spec.driver.ts';
 
 export interface TestClusterFacts {
   readonly nodes: readonly string[];
@@ -20,28 +20,23 @@ export function planTestCluster(
   options: TestClusterOptions,
   { nodes, certificates, apiPorts, etcd, root }: TestClusterFacts,
 ): ServicePlan[] {
-  const { storageReplicas = 1, apiServers = 1, controllers = ['*'] } = options;
-  const { addOns, volumeProvisioner, simulatedBackends, version: kubernetesVersion, featureGates } = options;
-  const containers = root === undefined ? ('simulated' as const) : ('runc' as const);
-  const shape = { containers, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
-  const choices = {
-    controllers: [...controllers],
+  const { apiServers = 1, addOns, volumeProvisioner } = options;
+  const specified = shapeOf({ ...testSpecOf(options), containers: root === undefined ? 'simulated' : 'runc' });
+  const hasLogCollector = options.logCollector || options.services?.includes('log-collector');
+  const shape = {
+    ...specified,
+    nodes,
+    apiPort: apiPorts[0] ?? 0,
+    etcd,
     addOns,
-    runStrict: options.runStrict,
-    runsLocalBinaries: options.run !== undefined,
     volumeProvisioner,
-    simulatedBackends,
+    runsLocalBinaries: options.run !== undefined,
+    controlApi: true,
     recorder: testRetention,
+    logCollector: hasLogCollector ? specified.logCollector : undefined,
+    without: [...(specified.without ?? []), ...(isWanted('kubelet', options) ? [] : ['metrics-server'])],
   };
-  const tracing = options.otlpEndpoint === undefined ? undefined : tracingTo(options.otlpEndpoint);
-  const logCollector = options.logCollector || options.services?.includes('log-collector') ? {} : undefined;
-  const without = isWanted('kubelet', options) ? [] : ['metrics-server'];
-  return planCluster(
-    { ...shape, ...choices, without, logCollector, tracing, kubernetesVersion, featureGates, controlApi: true },
-    clusterLayout(root ?? '/orrery'),
-    certificates,
-    options.moreServices,
-  )
+  return planCluster(shape, clusterLayout(root ?? '/orrery'), certificates, options.moreServices)
     .filter(({ service, definition }) => definition !== undefined || isWanted(service, options))
     .map((plan) => adapted(plan, options, apiPorts.length > 0))
     .flatMap((plan) => (plan.service === 'apiserver' ? replicas(plan, apiServers, apiPorts) : [plan]));

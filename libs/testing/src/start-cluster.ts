@@ -1,3 +1,4 @@
+import { testSpecOf, withConfigRead } from './test-spec.driver.ts';
 // Every service needs it: loaded with this package, not within the first cluster's start.
 import '@orrery/bus/nest';
 import {
@@ -69,14 +70,14 @@ export async function assembleCluster(
 ): Promise<TestCluster> {
   checkClusterOptions(given);
   checkRealTimers();
-  const options = { ...given.from?.options, ...given };
+  const options = { ...given.from?.options, ...(given.config === undefined ? given : await withConfigRead(given)) };
   const snapshot = options.from?.content;
   const start = snapshot?.timeMs ?? parseStartTime(options.startTime ?? '');
   const { seed = 1, time = 'virtual', bus = 'memory', disks = new Map() } = options;
   const { patience = '5m', skipIdle } = options;
   const https = options.https || keep !== undefined || (options.run !== undefined && time === 'real');
   if (bus === 'nats' && time === 'virtual') throw new Error('a NATS server lives in real time: add time: "real"');
-  const nodes = snapshot?.nodes ?? nodeNames(options.nodes ?? 1);
+  const nodes = snapshot?.nodes ?? nodeNames(options.nodes ?? 1, testSpecOf(options).nodeNames);
   const certificates =
     https || bus === 'nats' ? await certificatesFor(nodes, bus, realNodes) : await silentClusterCertificates();
   const apiPorts = await portsOf(https, options.apiServers ?? 1);

@@ -1,4 +1,4 @@
-import type { AnyService, ServicePlan } from '@orrery/cluster';
+import type { AnyService, ClusterSpec, ServicePlan } from '@orrery/cluster';
 import type { MemoryDisk, Milliseconds } from '@orrery/runtime';
 import type { RunMode, SimulatedBackendMode } from '@orrery/service';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
@@ -13,6 +13,8 @@ export type TestSettings = {
 
 /** The options of `startCluster`. Everything has a default: `startCluster()` is a whole cluster with one node. */
 export interface TestClusterOptions {
+  /** The file of `orrery up --config`, or its fields. The other options override it, and `addOns` is on by default. Default: none. */
+  readonly config?: string | ClusterSpec;
   /** The Kubernetes version, from `1.33` to `1.38`. Default: 1.36, with the fields of all its feature gates. */
   readonly version?: string;
   /** As upstream's `--feature-gates`: `{ HPAScaleToZero: true }`. A gate without effect gets a process warning. */

@@ -18,6 +18,7 @@ export {
   type ClusterDiffOptions,
   type ClusterFetch,
   ClusterSnapshot,
+  type ClusterSpec,
   type ClusterWhyOptions,
   ConditionNotMetError,
   type Dashboard,

@@ -90,6 +90,8 @@ export interface AuthorizationConfig {
    * are taken up. Default: nodes, roles, and the rules of `abac`.
    */
   readonly configurationFile?: string;
+  /** Such a document itself, in place of `configurationFile`. */
+  readonly configuration?: object;
 }
 
 export interface AuditConfig extends AuditBackendsConfig {

@@ -26,6 +26,8 @@ import { ValueTransformError } from './value-transformer.ts';
 export interface EncryptionConfig {
   /** Of an `EncryptionConfiguration`, on the machine: upstream's `--encryption-provider-config`. */
   readonly path: string;
+  /** The document itself. `path` then only names it in messages. */
+  readonly configuration?: object;
   /** Take up changes of the file while the server runs: upstream's `--encryption-provider-config-automatic-reload`. Default: no. */
   readonly reload?: boolean;
 }
@@ -110,7 +112,8 @@ export class Encryption {
   }
 
   private async source(): Promise<Uint8Array> {
-    const { path } = this.config;
+    const { path, configuration } = this.config;
+    if (configuration) return Buffer.from(JSON.stringify(configuration));
     try {
       return await holdTime(this.host.timers, this.readFile(path));
     } catch (cause) {

@@ -12,6 +12,7 @@ import {
   type AuthorizerConfiguration,
 } from '../authorization/configuration/authorization-configuration.ts';
 import { ConfiguredAuthorization } from '../authorization/configuration/configured-authorization.ts';
+import { readAuthorizationConfiguration } from '../authorization/configuration/read-authorization-configuration.ts';
 import { CountedAuthorization } from '../authorization/counted-authorization.ts';
 import { MastersAuthorization } from '../authorization/masters-authorization.ts';
 import { WebhookAuthorization } from '../authorization/webhook/webhook-authorization.ts';
@@ -40,7 +41,7 @@ export interface Authorization {
 /** Puts together what decides who may do what. Starts nothing. */
 export function authorizerChain(inputs: AuthorizationInputs): Authorization {
   const { config, metrics, host } = inputs;
-  const { abac, configurationFile } = config.authorization ?? {};
+  const { abac, configurationFile, configuration } = config.authorization ?? {};
   const counters = new AuthorizationMetrics(metrics);
   const chain = (authorizers: readonly AuthorizerConfiguration[]): Authorizer =>
     new Authorizer(
@@ -61,10 +62,12 @@ export function authorizerChain(inputs: AuthorizationInputs): Authorization {
     { type: 'RBAC', name: 'rbac' },
     ...(abac ? [{ type: 'ABAC', name: 'abac' } as const] : []),
   ];
+  const inline =
+    configuration && readAuthorizationConfiguration(Buffer.from(JSON.stringify(configuration)), machineFiles);
   const authorizer = new Authorizer([
     new MastersAuthorization(),
     new ComponentAuthorization(config.componentRights),
-    configured ?? chain(usual),
+    configured ?? chain(inline?.authorizers ?? usual),
   ]);
   return { authorizer, configured };
 }

@@ -1,16 +1,27 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import {
+  type ClusterSpec,
+  type FlagValues,
+  fitToMode,
+  flagsOfSpec,
+  flagWords,
+  rejectionsOf,
+  specHeader,
+} from '@orrery/cluster/basics';
+import { selfContained } from '@orrery/cluster/user-files';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
-import { releaseArguments } from '../cluster-options/release-options.ts';
-import type { UpOptions } from '../cluster-options/up-options.ts';
+import { askedSpec, specOf, type UpOptions } from '../cluster-options/up-options.ts';
 import { type Cluster, entriesOf, lastOptions } from '../clusters/known-clusters.driver.ts';
+import { migratedOptions, type StoredOptions } from '../clusters/stored-options.ts';
 import { oneOf } from '../command-line/option-values.ts';
+import { lastSpec } from '../config/last-spec.driver.ts';
+import { hasConfig, writeOwnConfig } from '../config/own-config.driver.ts';
 import { markVersion } from '../data-folder/data-folder.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
 import { rememberFlags } from '../remembered-flags/flags-file.driver.ts';
-import { flagsIn } from '../remembered-flags/remembered-flags.ts';
 import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -29,7 +40,9 @@ const bumpRevision = 1_000_000_000;
 interface Manifest {
   readonly format: number;
   /** As the cluster was started. */
-  readonly options: UpOptions;
+  readonly options: StoredOptions;
+  /** The cluster had a `--config`, so the restored one keeps its configuration. */
+  readonly hasConfig?: boolean;
   /** SHA-256 of each file beside the storage file, which has its own. */
   readonly checksums: Readonly<Record<string, string>>;
 }
@@ -43,9 +56,8 @@ export class ClusterBackupError extends Error {
 export async function backUp(cluster: Cluster, target: string, terminal: Terminal): Promise<void> {
   await askAdmin(cluster.adminSocket, '/status');
   const options = lastOptions(cluster);
-  if (!options?.storageReplicas || options.storage !== undefined) {
+  if (!options?.storageReplicas || rejectionsOf('restore', options).length > 0)
     throw new ClusterBackupError('no storage service runs here; back up where the objects are kept');
-  }
   const folder = resolve(target);
   if (existsSync(folder)) throw new ClusterBackupError(`${folder} exists already; a backup never replaces anything`);
   mkdirSync(dirname(folder), { recursive: true });
@@ -55,7 +67,11 @@ export async function backUp(cluster: Cluster, target: string, terminal: Termina
     const { revision } = await statusOf(join(folder, files.storage), false);
     const keys = await keysOf(cluster, options);
     const checksums = Object.fromEntries([...keys].map(([name, content]) => [name, checksumOf(content)]));
-    const manifest: Manifest = { format: FORMAT, options, checksums };
+    // The encryption configuration has a file of its own.
+    const { spec, problems } = await lastSpec(cluster, options, ({ flag }) => flag !== 'encryption-provider-config');
+    for (const problem of problems) terminal.warn(`the backup lacks a file: ${problem}`);
+    const saved = { ...options, spec: { ...specHeader, ...spec } };
+    const manifest: Manifest = { format: FORMAT, options: saved, hasConfig: await hasConfig(cluster.root), checksums };
     await writeAll(folder, [...keys, [files.manifest, Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)]]);
     terminal.result(
       { folder, revision },
@@ -71,16 +87,21 @@ export async function backUp(cluster: Cluster, target: string, terminal: Termina
 export async function restore(
   { root, name }: Cluster,
   source: string,
-  topology: string | undefined,
+  choices: { readonly topology: string | undefined; readonly 'same-config': boolean },
   terminal: Terminal,
 ): Promise<void> {
-  const { options, checksums } = manifestIn(source);
+  const { options, checksums, ...manifest } = manifestIn(source);
+  const sameConfig = choices['same-config'] || manifest.hasConfig === true;
   const keys = [files.keys, ...(files.encryption in checksums ? [files.encryption] : [])].map(
     (file) => [file, checked(join(source, file), checksums[file])] as const,
   );
-  const isHa =
-    topology === undefined ? options.topology === 'ha' : oneOf('topology', topology, ['single', 'ha']) === 'ha';
-  const count = isHa ? 3 : topology === undefined ? options.storageReplicas : 1;
+  const encryption = files.encryption in checksums ? files.encryption : undefined;
+  const { spec, warnings } = restoredSpec(options, choices.topology, sameConfig);
+  const config = sameConfig && {
+    ...selfContained({ ...spec, encryptionProviderConfig: undefined }, '.'),
+    encryptionProviderConfig: encryption,
+  };
+  const count = spec.topology === 'ha' ? 3 : (spec.storageReplicas ?? 1);
   const members = Array.from({ length: count }, (_, index) => `storage-${index + 1}`);
   if (entriesOf(root).length > 0) throw new FolderNotEmptyError(root);
   mkdirSync(root, { recursive: true, mode: 0o700 });
@@ -92,16 +113,15 @@ export async function restore(
     });
     await writeAll(root, keys);
     await markVersion(new FileDisk(root), options.kubernetesVersion);
+    const flags = flagsOfSpec({ ...spec, encryptionProviderConfig: encryption && join(root, encryption) });
+    await (config ? writeOwnConfig(root, config) : rememberFlags(root, flags));
     const start = [
-      ...['orrery', 'up', ...(name === undefined ? ['--data', root] : [name]), '--port', String(options.port)],
-      ...(isHa ? ['--topology', 'ha'] : count > 1 ? ['--storage-replicas', String(count)] : []),
-      ...['--containers', options.containers, ...(options.nodes > 1 ? ['--nodes', String(options.nodes)] : [])],
-      ...(options.nodeNames ? ['--node-names', options.nodeNames.join()] : []),
-      ...releaseArguments(options),
-      ...(options.dualStack ? ['--dual-stack'] : []),
-      ...(files.encryption in checksums ? ['--encryption-provider-config', join(root, files.encryption)] : []),
+      'orrery',
+      'up',
+      ...(name === undefined ? ['--data', root] : [name]),
+      ...(config ? [] : wordsOf(flags)),
     ];
-    await rememberFlags(root, flagsIn(start));
+    for (const warning of warnings) terminal.warn(warning);
     terminal.result(
       { data: root, revision, start },
       `restored into ${root}; start it with`,
@@ -113,10 +133,35 @@ export async function restore(
   }
 }
 
-async function keysOf({ root }: Cluster, { apiFiles }: UpOptions): Promise<Map<string, Buffer>> {
+/** `topology`: another one than the cluster had. */
+function restoredSpec(options: StoredOptions, topology: string | undefined, sameConfig: boolean) {
+  const layout: ClusterSpec | undefined =
+    topology === undefined
+      ? undefined
+      : { topology: oneOf('topology', topology, ['single', 'ha'] as const), storageReplicas: undefined };
+  const original = { ...(options.spec ?? specOf(options)), ...layout };
+  const spec = specOf({
+    ...original,
+    ...(original.topology === 'ha' && original.bus === 'memory' && { bus: undefined }),
+  });
+  return {
+    spec: fitToMode('restore', spec, { sameConfig }).spec,
+    warnings: fitToMode('restore', askedSpec(spec), { sameConfig }).warnings,
+  };
+}
+
+/** As a user types them: `--nodes 3`. */
+function wordsOf(flags: FlagValues): string[] {
+  return flagWords(flags).flatMap((word) => word.split(/=(.*)/s, 2));
+}
+
+async function keysOf(
+  { root }: Cluster,
+  { encryptionProviderConfig: encryption }: UpOptions,
+): Promise<Map<string, Buffer>> {
   const keys = new Map([[files.keys, readFileSync(join(root, files.keys))]]);
-  const encryption = apiFiles?.['encryption-provider-config'];
-  if (encryption) keys.set(files.encryption, readFileSync(resolve(await launcherFolder(root), encryption)));
+  if (encryption && typeof encryption === 'string')
+    keys.set(files.encryption, readFileSync(resolve(await launcherFolder(root), encryption)));
   return keys;
 }
 
@@ -141,7 +186,7 @@ function manifestIn(folder: string): Manifest {
   if (!manifest.options?.storageReplicas || !manifest.checksums) {
     throw new ClusterBackupError(`${join(folder, files.manifest)} lacks the cluster's options or the checksums`);
   }
-  return manifest as Manifest;
+  return { ...(manifest as Manifest), options: migratedOptions(manifest.options) };
 }
 
 function checked(path: string, checksum: string | undefined): Buffer {

@@ -19,12 +19,12 @@ import {
   reportPage,
 } from '@orrery/chaos';
 import { UsageError } from '@orrery/cluster/basics';
+import { documentsOf } from '@orrery/cluster/user-files';
 import { saveRecording } from '@orrery/history';
 import { type Clock, formatDuration, type Milliseconds, plain } from '@orrery/runtime';
 import { stringify } from 'yaml';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
-import { documentsOf } from '../user-files/user-files.driver.ts';
 import { asUsage, seedOf } from './as-usage.ts';
 import type { controllerFlags, experimentFlags, reachFlags } from './chaos-flags.ts';
 import { withChaos } from './reach-cluster.driver.ts';

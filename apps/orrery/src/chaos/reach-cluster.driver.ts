@@ -3,6 +3,7 @@ import { brokerInstance, Chaos, type ChaosCluster, clusterOnBus, serviceInstance
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
 import type { UnitStatus } from '@orrery/cluster/basics';
+import { firstDocumentOf } from '@orrery/cluster/user-files';
 import { type History, RemoteHistory, RemoteOperationLog } from '@orrery/history';
 import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
 import { callRoll, type ServiceFile } from '@orrery/service';
@@ -13,7 +14,6 @@ import { historyThroughLauncher, operationsThroughLauncher } from '../history/op
 import { clusterNow } from '../history/with-history.ts';
 import type { RelayedReply } from '../launcher/verbs/relay-chaos.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { firstDocumentOf } from '../user-files/user-files.driver.ts';
 import type { reachFlags } from './chaos-flags.ts';
 
 /** `--bus-file`: `cluster` and `bus` as in a service's file, and the names of the instances by service. */

@@ -1,8 +1,8 @@
 import { chosenVersion, featureGateWarnings, type KubernetesVersion } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
+import { withoutAbsentApis } from '@orrery/cluster/runtime-config';
 import { isChart, ManifestError } from '@orrery/manifests';
 import { releaseOptions } from '../cluster-options/release-options.ts';
-import { withoutAbsentApis } from '../cluster-options/runtime-config.ts';
 import type { Call, Values } from '../command-line/command.ts';
 import { listed, oneOf } from '../command-line/option-values.ts';
 import type { checkFlags } from './check-flags.ts';

@@ -1,5 +1,6 @@
 import { type ApiObject, apiVersionOf } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
+import { type ApiOptions, servedTable } from '@orrery/cluster/runtime-config';
 import {
   type ChartRelease,
   ciValuesOf,
@@ -9,7 +10,6 @@ import {
   renderChart,
   renderKustomization,
 } from '@orrery/manifests';
-import { type ApiOptions, servedTable } from '../cluster-options/runtime-config.ts';
 import { manifestsAt } from '../user-files/manifests-at.driver.ts';
 import { withDuplicates } from './duplicates.ts';
 import type { CheckedDocument } from './finding.ts';

@@ -6,9 +6,9 @@ import {
   type ResourceTable,
 } from '@orrery/api/objects';
 import { PayloadTooLargeError } from '@orrery/bus';
+import { type ApiOptions, servedTable } from '@orrery/cluster/runtime-config';
 import type { ManifestDocument } from '@orrery/manifests';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { type ApiOptions, servedTable } from '../cluster-options/runtime-config.ts';
 import type { Finding } from './finding.ts';
 import { applyFindings, responseFindings } from './response-findings.ts';
 import { undecodableFields } from './undecodable-fields.ts';

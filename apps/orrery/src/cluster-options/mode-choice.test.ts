@@ -85,7 +85,6 @@ describe('orrery up with options', () => {
     [{ containers: 'runc', processes: true }, '--processes needs NATS'],
     [{ nodeIps: ['192.0.2.1'] }, '--node-ip needs NATS'],
     [{ bus: 'nats' }, 'nats-server was not found: apt-get install nats-server, or use --bus memory'],
-    [{ bus: 'memory', cni: 'none' }, '--node-ip and --cni none need real containers'],
   ])('refuses %j without nats-server', (options, message) => {
     expect(() => choose(without('nats-server'), options)).toThrow(UsageError);
     expect(() => choose(without('nats-server'), options)).toThrow(message);

@@ -1,3 +1,4 @@
+import { flagText, rejectionsOf } from '@orrery/cluster/basics';
 import type { LastStart } from '../clusters/last-start.driver.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
 import { type HostCheck, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
@@ -18,33 +19,40 @@ export interface Mode {
 
 export type ModeOptions = Pick<
   UpOptions,
-  'bus' | 'natsUrl' | 'containers' | 'nodes' | 'processes' | 'topology' | 'nodeIps' | 'cni' | 'runtimeSocket'
+  | 'bus'
+  | 'nodeProcesses'
+  | 'natsUrl'
+  | 'containers'
+  | 'nodes'
+  | 'processes'
+  | 'topology'
+  | 'nodeIps'
+  | 'cni'
+  | 'runtimeSocket'
 >;
 
 /** The best that the host can run within the options. `last` is the data folder's last start. Throws `UsageError` where the host lacks what an option needs. */
 export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], last?: LastStart): Mode {
   const isSimulated = (options.bus === 'memory' && options.containers !== 'runc') || options.containers === 'simulated';
-  if (isSimulated && needsRealNetwork(options)) throw new UsageError('--node-ip and --cni none need real containers');
   if (options.bus === 'memory' && isSimulated) return { bus: 'memory', containers: 'simulated' };
   const obstacles = obstaclesTo('containers', checks).map(problemAndFix);
   const [noNats] = options.natsUrl ? [] : obstaclesTo('nats', checks).map(problemAndFix);
-  if (options.containers === 'runc' || options.runtimeSocket || needsRealNetwork(options)) {
+  if (options.containers === 'runc' || needsRoot(options)) {
     const needsNats = options.bus === 'nats' ? '--bus nats' : optionThatNeedsNats(options);
-    if (needsNats && options.bus === 'memory') throw new UsageError(`${needsNats} needs --bus nats`);
     if (noNats && needsNats) obstacles.push(`${needsNats} needs NATS, but ${noNats}`);
     if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
     return { bus: noNats || options.bus === 'memory' ? 'memory' : 'nats', containers: 'runc' };
   }
   if (noNats) return withoutNats(options, noNats);
-  if (isSimulated) return { bus: 'nats', containers: 'simulated' };
+  if (isSimulated || rejectionsOf('real', options).length > 0) return { bus: 'nats', containers: 'simulated' };
   const reasons = obstacles.length > 0 ? obstacles : reasonsToSimulate(options.nodes, last);
   if (reasons.length === 0) return { bus: 'nats', containers: 'runc' };
   return { bus: 'nats', containers: 'simulated', note: ['pods will be simulated:', ...reasons].join('\n  ') };
 }
 
 /** Whether a user other than root gets a rootless cluster with these options. The others need the host's own network. */
-export function asksForRootless({ containers, runtimeSocket, nodeIps, cni }: ModeOptions): boolean {
-  return containers === 'runc' && !runtimeSocket && !nodeIps && !cni;
+export function asksForRootless(options: ModeOptions): boolean {
+  return options.containers === 'runc' && !needsRoot(options);
 }
 
 /** What will not work although real containers run, each with its fix. */
@@ -54,12 +62,8 @@ export function containerWarnings(checks: readonly HostCheck[]): string[] {
 
 /** The option that rules out the in-memory bus, if there is one. */
 export function optionThatNeedsNats(options: ModeOptions): string | undefined {
-  if (options.natsUrl) return '--nats-url';
-  if (options.topology) return '--topology ha';
-  if (options.processes) return '--processes';
-  if (options.runtimeSocket) return '--container-runtime-endpoint';
-  if (needsRealNetwork(options)) return options.cni ? '--cni none' : '--node-ip';
-  return undefined;
+  const [first] = rejectionsOf('memory', options);
+  return first && flagText(first.field, options);
 }
 
 function withoutNats(options: ModeOptions, reason: string): Mode {
@@ -69,8 +73,8 @@ function withoutNats(options: ModeOptions, reason: string): Mode {
   return { bus: 'memory', containers: 'simulated', note: `using the in-memory bus and simulated pods; ${reason}` };
 }
 
-function needsRealNetwork({ nodeIps, cni }: ModeOptions): boolean {
-  return nodeIps !== undefined || cni !== undefined;
+function needsRoot(options: ModeOptions): boolean {
+  return rejectionsOf('rootless', options).some(({ isConditional }) => !isConditional);
 }
 
 function reasonsToSimulate(nodes: number, last: LastStart | undefined): string[] {

@@ -3,6 +3,7 @@ import type { upFlags } from './up-flags.ts';
 
 export const upFlagGroups: FlagGroups<typeof upFlags> = {
   'Common options': [
+    'config',
     'nodes',
     'kubernetes-version',
     'kubeconfig-merge',

@@ -1,12 +1,32 @@
-import type { Flags } from '../command-line/command.ts';
+import { type SpecField, type SpecFlag, specFields } from '@orrery/cluster/basics';
+import type { Flag, Flags } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
-import { apiFileOptions } from './api-files.ts';
-import { hostFlags } from './host-options.ts';
-import { logFlags } from './log-options.ts';
 import { releaseFlags } from './release-flags.ts';
 
-/** Flags that shape a cluster: `up` hands them to `run`. */
+export const logFlags = {
+  'log-elasticsearch': { value: 'URL', about: 'ship logs to Elasticsearch or OpenSearch' },
+  'log-otlp': { value: 'URL', about: 'ship logs to an OTLP/HTTP receiver' },
+  'log-loki': { value: 'URL', about: 'ship logs to Loki' },
+  'log-config': { value: 'FILE', about: 'log destinations with credentials and CAs, and the buffer size' },
+} satisfies Flags;
+
+/** Flags of upstream's API server that name a file which Orrery's reads as well. */
+export const apiFileFlags = [
+  'admission-control-config-file',
+  'authentication-config',
+  'authorization-config',
+  'authorization-policy-file',
+  'encryption-provider-config',
+  'token-auth-file',
+  'tracing-config-file',
+] as const;
+
+const apiFileOptions = Object.fromEntries(
+  apiFileFlags.map((flag) => [flag, { value: 'FILE', about: 'as for kube-apiserver' }]),
+) as Readonly<Record<(typeof apiFileFlags)[number], { readonly value: string; readonly about: string }>>;
+
+/** The flag of each field of a specification: `up` hands them to `run`. */
 export const clusterFlags = {
   ...releaseFlags,
   bus: {
@@ -73,7 +93,18 @@ export const clusterFlags = {
     default: '',
     about: 'DNS server addresses for pods, replacing the built-in cluster DNS',
   },
-  ...hostFlags,
+  publish: {
+    value: 'MAPPING',
+    multiple: true,
+    about:
+      'forward a port of the host to a NodePort, a hostPort or the Ingress; repeatable:\n[NODE=][ADDRESS:]HOST_PORT:NODE_PORT[/udp] (default address 127.0.0.1)',
+  },
+  'node-mount': {
+    value: 'MAPPING',
+    multiple: true,
+    about: 'where hostPath volumes find a path of the host; repeatable:\n[NODE=]/HOST_PATH:/NODE_PATH[:ro]',
+  },
+  'like-kind': { value: 'NAME', about: "have the provider IDs and the local-path provisioner of kind's cluster NAME" },
   'dual-stack': { about: 'give nodes, pods and Services IPv6 addresses too' },
   'node-ip': { value: 'IPV4[,IPV6]', about: "this host's address, so that other hosts can join" },
   cni: { value: 'orrery|none', about: 'none: install your own CNI plugin' },
@@ -100,7 +131,19 @@ export const clusterFlags = {
   'otlp-endpoint': { value: 'URL', about: 'export traces over OTLP: http://HOST:4318 or grpc://HOST:4317' },
   'scheduler-config': { value: 'FILE', about: 'a KubeSchedulerConfiguration' },
   'scheduler-plugin': { value: 'NAME=MODULE', multiple: true, about: 'load a scheduler plugin; repeatable' },
+} satisfies Record<SpecFlag, Flag>;
+
+export const configFlag = {
+  config: { value: 'FILE', about: "the cluster's specification, in YAML; flags override it" },
 } satisfies Flags;
+
+export const sameConfigFlag = {
+  'same-config': { about: "keep the original's configuration, as the copies of a cluster with --config do" },
+} satisfies Flags;
+
+export function flagsOfFields(fields: readonly SpecField[]): Flags {
+  return Object.fromEntries(fields.map((field) => specFields[field].flag).map((flag) => [flag, clusterFlags[flag]]));
+}
 
 const ownedFlags = {
   owner: { value: 'PID', about: 'stop the cluster when this process exits' },
@@ -114,6 +157,7 @@ export const runFlags = {
 } satisfies Flags;
 
 export const upFlags = {
+  ...configFlag,
   'kubeconfig-merge': { about: 'make it the current context of ~/.kube/config, until orrery down' },
   ephemeral: { about: 'a throwaway cluster, by default with --bus memory; runs until Ctrl-C' },
   detach: { short: 'd', about: 'with --ephemeral: return when it is ready; it stops when the caller exits' },

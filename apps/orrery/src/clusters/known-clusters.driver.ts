@@ -4,8 +4,9 @@ import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type ClusterLayout, clusterLayout } from '@orrery/cluster/basics';
 import { fitsSocketAddress } from '@orrery/runtime';
-import { dataFolderDefault, type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { dataFolderDefault, UsageError } from '../command-line/command-line.ts';
 import { sudoCaller, userHome } from '../host/sudo.driver.ts';
+import { migratedOptions, type StoredOptions } from './stored-options.ts';
 
 /** A cluster's places on this machine, whether it exists or not. */
 export interface Cluster extends ClusterLayout {
@@ -52,9 +53,9 @@ export function temporaryClusters(): Cluster[] {
 }
 
 /** The options of the cluster's last start; `undefined` where there is no readable record of one. */
-export function lastOptions({ root }: Cluster): UpOptions | undefined {
+export function lastOptions({ root }: Cluster): StoredOptions | undefined {
   try {
-    return JSON.parse(readFileSync(join(root, 'cluster.json'), 'utf8'));
+    return migratedOptions(JSON.parse(readFileSync(join(root, 'cluster.json'), 'utf8')));
   } catch {
     return undefined;
   }

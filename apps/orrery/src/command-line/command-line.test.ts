@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { argumentsOf } from '../cluster-options/run-arguments.ts';
-import { upOptions } from '../cluster-options/up-options.ts';
+import { argumentsOf, upOptions } from '../cluster-options/up-options.ts';
 import { commands } from '../command-table.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { restoreChoices } from '../storage/storage-flags.ts';
@@ -31,7 +30,6 @@ describe('the command line', () => {
         processes: false,
         containers: 'auto',
         addOns: true,
-        recorder: {},
         nodes: 1,
         storageReplicas: 1,
         port: 6443,
@@ -44,7 +42,7 @@ describe('the command line', () => {
     expect(understood(['up', ...args, '--audit-policy', 'policy.yaml'])).toMatchObject({
       options: {
         runtimeConfig: ['api/beta=true', 'v1=true'],
-        admission: { enable: ['AlwaysPullImages'], disable: [] },
+        enableAdmissionPlugins: ['AlwaysPullImages'],
         auditPolicy: 'policy.yaml',
       },
     });

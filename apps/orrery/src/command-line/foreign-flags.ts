@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { UsageError } from '@orrery/cluster/basics';
+import { cellOf, fieldOfFlag, UsageError } from '@orrery/cluster/basics';
 import { keepsEarlier } from '@orrery/runtime';
 import { type Command, dataFolderDefault, type Flags } from './command.ts';
 
@@ -17,7 +17,7 @@ interface Line {
 const indifferent = /^(up|version|doctor|settle|time \w+)$/;
 /** They act on no existing cluster. */
 const standalone =
-  /^(list|check|envtest|kind|go-clock|new controller|types|chaos library|completion|deployment (write|images)|restore|storage (restore|snapshot-status))$/;
+  /^(list|check|envtest|kind|go-clock|new controller|types|chaos library|completion|config schema|deployment (write|images)|restore|storage (restore|snapshot-status))$/;
 /** They set up a cluster or an API server of their own. */
 const creating = /^(envtest|explore|kind|fork|import|deployment write)$/;
 
@@ -51,14 +51,14 @@ const requests: Record<string, { readonly flags: RegExp; readonly commands: RegE
   },
   someTrials: { flags: /^(only|shard)$/, commands: /^chaos (run|sweep)$/ },
   faultDuration: { flags: /^duration$/, commands: /^chaos (inject|run)$/ },
-  admission: { flags: /^((en|dis)able-admission-plugins|admission-control-config-file)$/, commands: /^check$/ },
+  admission: { flags: /^((en|dis)able-admission-plugins|(admission-control-)?config(-file)?)$/, commands: /^check$/ },
   otherImages: { flags: /^(registry|service)$/, commands: /^deployment images$/ },
   currentContext: { flags: /^kubeconfig-merge$/, commands: /^(fork|import)$/ },
 };
 
 /** Flags of `up` that say how to start, reach or observe a cluster, and not what it does. */
 const incidental =
-  /^(timeout|bus|processes|(.+-)?port|detach|ephemeral|owner|reset|kubeconfig-merge|history-.+|log-.+|otlp-endpoint|tracing-config-file)$/;
+  /^(timeout|bus|(node-)?processes|(.+-)?port|detach|ephemeral|owner|reset|kubeconfig-merge|history-.+|log-.+|otlp-endpoint|tracing-config-file)$/;
 
 /** Values of `up`'s flags that ask for what the creating commands do anyway. */
 const usualValues: Readonly<Record<string, RegExp>> = {
@@ -74,8 +74,10 @@ const usualValues: Readonly<Record<string, RegExp>> = {
 };
 
 /** A fork takes these from its original, so only the command itself can tell whether they differ. */
-export const inheritedByForks =
-  /^(nodes|node-names|kubernetes-version|feature-gates|runtime-config|controllers|(en|dis)able-admission-plugins|dual-stack|simulated-backends|run-strict|service)$/;
+export function isInheritedByForks(flag: string): boolean {
+  const field = fieldOfFlag(flag);
+  return field !== undefined && !incidental.test(flag) && cellOf(field, 'fork').length === 0;
+}
 
 /**
  * Throws `UsageError` for a flag of another command that would have changed this one's result. Scripts pass one set of flags to all their commands,
@@ -113,7 +115,7 @@ function selectsAnotherCluster({ command, operands, given }: Line, flag: string)
 
 function shapesNewCluster({ command: { name }, given }: Line, flag: string): boolean {
   if (!creating.test(name) || incidental.test(flag)) return false;
-  if (name === 'fork' && inheritedByForks.test(flag)) return false;
+  if (name === 'fork' && isInheritedByForks(flag)) return false;
   if (name === 'fork' && flag === 'containers' && given.volumes) return given.containers === 'simulated';
   return !usualValues[flag]?.test(String(given[flag]));
 }

@@ -1,4 +1,5 @@
 import { releaseFlags } from '../cluster-options/release-flags.ts';
+import { sameConfigFlag } from '../cluster-options/up-flags.ts';
 import type { Flags } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 
@@ -21,6 +22,7 @@ export const forkFlags = {
   at: { value: 'WHEN', about: 'copy a past state: a revision, a duration ago or a time (default: now)' },
   snapshot: { value: 'NAME', about: 'copy a saved snapshot' },
   volumes: { about: 'a fork with real containers and the files in their volumes; needs a rootless cluster' },
+  ...sameConfigFlag,
   author: { value: 'USER', about: "whom the fork's history names (default kubernetes-admin)" },
   ...timeoutFlag('15m'),
 } satisfies Flags;

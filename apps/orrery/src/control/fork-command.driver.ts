@@ -8,8 +8,9 @@ import { FileDisk, formatTime, keepsEarlier, systemIds } from '@orrery/runtime';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
-import { inheritedByForks } from '../command-line/foreign-flags.ts';
+import { isInheritedByForks } from '../command-line/foreign-flags.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
+import { hasConfig } from '../config/own-config.driver.ts';
 import { withHistory } from '../history/with-history.ts';
 import { withNodes } from '../launcher/imported-cluster.ts';
 import { localPodsDirectory, readRunChoice } from '../local-binaries/run-choice-file.driver.ts';
@@ -17,7 +18,8 @@ import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
 import { flagsOf, flagsToRemember } from '../remembered-flags/remembered-flags.ts';
 import { runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
-import { awaitForkedPods, copyNodeData, realForkOptions, withoutRootCa } from './real-fork.driver.ts';
+import { forkSpec } from './fork-spec.driver.ts';
+import { awaitForkedPods, checkRealFork, copyNodeData, withoutRootCa } from './real-fork.driver.ts';
 import { newNamedCluster, startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of another. */
@@ -31,7 +33,10 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   if (values.at !== undefined && values.volumes)
     throw new UsageError('the history has no volumes: choose either --at or --volumes');
   await refuseOtherOptions(call.given ?? {}, source, sourceOptions);
-  const real = values.volumes ? realForkOptions(sourceOptions) : undefined;
+  const real = values.volumes;
+  if (real) checkRealFork(sourceOptions);
+  const sameConfig = values['same-config'] || (await hasConfig(source.root));
+  const { spec, warnings } = await forkSpec(source, sourceOptions, { real, sameConfig });
   const timeoutMs = timeoutOf(values);
   const target = newNamedCluster(operands[0]);
   const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;
@@ -52,7 +57,17 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
     copyNodeData(source, root, taken).finally(
       () => values.snapshot ?? runControl(terminal, source, 'DELETE', 'snapshots', { name: temporary }),
     );
-  const kept = { ...forkOptions(sourceOptions), ...(real && { ...real, fill }), runChoice: readRunChoice(source.root) };
+  const { nodes, addOns, imported } = sourceOptions;
+  const kept = {
+    ...(spec as Partial<UpOptions>),
+    nodes,
+    addOns,
+    imported,
+    ...(real && { rootless: true, controlApi: true, fill }),
+    runChoice: readRunChoice(source.root),
+    hasConfig: sameConfig,
+  };
+  for (const warning of warnings) terminal.warn(warning);
   for (const warning of new VolumeDirectory(localPodsDirectory(source.root)).snapshotWarnings()) terminal.warn(warning);
   const { value, lines } = await startCopy(target, snapshot, kept, timeoutMs, terminal);
   if (real) for (const warning of await awaitForkedPods(target, taken)) terminal.warn(warning);
@@ -61,7 +76,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
 
 /** A script may repeat the flags of the original's `up`. Throws `UsageError` for one with another value. */
 async function refuseOtherOptions(given: object, { root }: Cluster, options: UpOptions): Promise<void> {
-  const repeated = Object.entries(given).filter(([flag]) => inheritedByForks.test(flag));
+  const repeated = Object.entries(given).filter(([flag]) => isInheritedByForks(flag));
   if (repeated.length === 0 || keepsEarlier('ignoresForeignFlags')) return;
   const original: Record<string, unknown> = {
     ...flagsOf(options),
@@ -73,28 +88,6 @@ async function refuseOtherOptions(given: object, { root }: Cluster, options: UpO
   const absolute: Record<string, unknown> = flagsToRemember(given, process.cwd());
   const [other] = repeated.find(([flag, value]) => String(absolute[flag] ?? value) !== String(original[flag])) ?? [];
   if (other) throw new UsageError(`orrery fork has no --${other}; a fork keeps the value of its original`);
-}
-
-/** What shapes the API and the controllers, and nothing that reaches outside: no etcd, cloud provider, log or trace destination. */
-function forkOptions(source: UpOptions): Partial<UpOptions> {
-  const { nodes, controllers, runtimeConfig, admission, dualStack, addOns, simulatedBackends, recorder } = source;
-  const { imported, runStrict, kubernetesVersion, featureGates, userServices } = source;
-  return {
-    nodes,
-    nodeNames: source.nodeNames,
-    controllers,
-    runtimeConfig,
-    admission,
-    dualStack,
-    addOns,
-    simulatedBackends,
-    runStrict,
-    recorder,
-    imported,
-    kubernetesVersion,
-    featureGates,
-    userServices,
-  };
 }
 
 /** The present state is saved under `name`. With volumes, the caller deletes that snapshot. */

@@ -2,7 +2,6 @@ import { featureGateWarnings } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
 import { planImport } from '@orrery/control/import';
 import { readDumps } from '@orrery/manifests';
-import { recorderOptions } from '../cluster-options/history-options.ts';
 import { releaseOptions } from '../cluster-options/release-options.ts';
 import type { Call } from '../command-line/command.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
@@ -41,7 +40,6 @@ export async function importCluster({ values, operands, terminal }: Call<typeof 
     kubernetesVersion,
     imported: true,
     addOns: true,
-    recorder: recorderOptions(undefined, undefined),
   };
   const subject = kubeconfig === undefined ? files.join(', ') : `the cluster of ${context ?? kubeconfig}`;
   const origin = { kind: 'import', user: 'kubernetes-admin', subject };

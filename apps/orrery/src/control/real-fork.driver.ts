@@ -15,20 +15,12 @@ const copyScript = `while [ $# -gt 0 ]; do
   shift 3
 done`;
 
-/** The options of a fork with real containers. Published ports stay with the original. Throws `UsageError`. */
-export function realForkOptions({
-  rootless,
-  proxyMode,
-  clusterDns,
-  nodeMounts,
-  likeKind,
-  without,
-}: UpOptions): Partial<UpOptions> {
+/** Throws `UsageError` where the original cannot have a fork with real containers. */
+export function checkRealFork({ rootless }: UpOptions): void {
   if (!rootless || process.getuid?.() === 0)
     throw new UsageError(
       'a fork with volumes needs a rootless cluster: start it with --containers runc --control-api on, as a user other than root',
     );
-  return { containers: 'runc', rootless, controlApi: true, proxyMode, clusterDns, nodeMounts, likeKind, without };
 }
 
 /** The fork has its own CA. Without these ConfigMaps its pods wait for new ones, instead of starting with the original's. */

@@ -3,9 +3,11 @@ import { basename, dirname, join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { encodeSnapshot, type Snapshot } from '@orrery/control';
 import { FileDisk } from '@orrery/runtime';
+import { askedSpec } from '../cluster-options/up-options.ts';
 import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, chosenCluster, entriesOf } from '../clusters/known-clusters.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
+import { writeOwnConfig } from '../config/own-config.driver.ts';
 import { markVersion } from '../data-folder/data-folder.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
@@ -23,6 +25,8 @@ const signals = ['SIGINT', 'SIGTERM'] as const;
 
 interface CopyOptions extends Partial<UpOptions> {
   readonly runChoice?: RunChoice;
+  /** The options become a file of `--config`, which later starts and copies use. */
+  readonly hasConfig?: boolean;
   /** Adds files to the new data directory. */
   readonly fill?: (root: string) => Promise<void>;
 }
@@ -41,7 +45,7 @@ export function newNamedCluster(name: string | undefined): Cluster {
 export async function startCopy(
   target: Cluster,
   snapshot: Snapshot,
-  { runChoice = { mappings: [] }, fill, ...kept }: CopyOptions,
+  { runChoice = { mappings: [] }, fill, hasConfig, ...kept }: CopyOptions,
   timeoutMs: number,
   terminal: Terminal,
 ) {
@@ -54,7 +58,10 @@ export async function startCopy(
     storageReplicas: 1,
   } as const;
   const options = { nodes: snapshot.nodes.length, ...kept, ...mode, ...withoutFixedPorts, port };
-  await createDirectory(root, snapshot, options, runChoice, fill);
+  await createDirectory(root, snapshot, options, runChoice, async (draft) => {
+    if (hasConfig) await writeOwnConfig(draft, askedSpec(options));
+    await fill?.(draft);
+  });
   const interrupted = new AbortController();
   const interrupt = () => interrupted.abort(new StartError(`interrupted; ${name} was not created`));
   for (const signal of signals) process.once(signal, interrupt);
@@ -84,7 +91,7 @@ async function createDirectory(
   snapshot: Snapshot,
   options: RunOptions,
   runChoice: RunChoice,
-  fill: CopyOptions['fill'],
+  fill: (root: string) => Promise<void>,
 ): Promise<void> {
   const [parent, prefix] = [dirname(root), `.${basename(root)}.new-`];
   const remove = (entry: string) => removeDataFolder(join(parent, entry));
@@ -99,7 +106,7 @@ async function createDirectory(
     await disk.writeFile(initialSnapshotFile, encodeSnapshot(snapshot));
     if (options.imported) await disk.writeFile(importedNodesFile, Buffer.from(`${snapshot.nodes.join('\n')}\n`));
     writeRunChoice(draft, runChoice);
-    await fill?.(draft);
+    await fill(draft);
     // Windows does not rename over an empty directory.
     if (existsSync(root)) rmdirSync(root);
     renameSync(draft, root);

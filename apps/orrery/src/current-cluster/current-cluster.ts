@@ -9,7 +9,7 @@ const onRunningCluster =
   /^(status|dashboard|monitoring|logs|events|at|diff|why|recording|time|settle|snapshot|fork|stop|start|kill|step-down|log-level|chaos(?! library)|image (map|unmap|mappings)|token|backup|storage backup)( |$)/;
 
 /** These also change a stopped cluster, so one in `./.orrery` comes first: a repeated `down` must not stop a second cluster. */
-const onAnyCluster = /^(down|upgrade|image)( |$)/;
+const onAnyCluster = /^(down|upgrade|image|config view)( |$)/;
 
 /** Flags that say what a command acts on, or require that it is said. */
 const choosingFlags = ['name', 'data', 'file', 'bus-file', 'remove'];

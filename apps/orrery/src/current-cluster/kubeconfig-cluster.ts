@@ -1,7 +1,7 @@
 import { delimiter, dirname } from 'node:path';
+import { firstDocumentOf } from '@orrery/cluster/user-files';
 import { isRunning } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster, namedClusters, temporaryClusters } from '../clusters/known-clusters.driver.ts';
-import { firstDocumentOf } from '../user-files/user-files.driver.ts';
 
 interface Kubeconfig {
   readonly 'current-context'?: string;

@@ -1,9 +1,20 @@
+import { fieldsKeptBy } from '@orrery/cluster/basics';
+import { upFlagGroups } from '../cluster-options/up-flag-groups.ts';
+import { configFlag, flagsOfFields } from '../cluster-options/up-flags.ts';
 import { type Command, command, type Flags } from '../command-line/command.ts';
 
 const deployment = () => import('./deployment.driver.ts');
 
+/** The configuration of the components, as for `orrery up`. A deployment has flags of its own for the others, or only one value. */
+export const componentFlags = flagsOfFields(
+  fieldsKeptBy('deployment').filter(
+    (field) => !['nodes', 'containers', 'topology', 'natsUrl', 'userServices', 'bus', 'controlApi'].includes(field),
+  ),
+);
+
 /** Without defaults here: a directory keeps the flags of its last run. */
 export const deploymentFlags = {
+  ...configFlag,
   nodes: { value: 'N', about: 'number of nodes, up to 20 (default 1)' },
   'spare-nodes': {
     value: 'N',
@@ -11,8 +22,8 @@ export const deploymentFlags = {
   },
   containers: { value: 'simulated|runc', about: 'runc: real nodes, in privileged pods (default simulated)' },
   topology: {
-    value: 'dev|ha',
-    about: 'ha: three of NATS, storage and API server, and two of each leader (default dev)',
+    value: 'single|ha',
+    about: 'ha: three of NATS, storage and API server, and two of each leader (default single, also called dev)',
   },
   'nats-url': { value: 'URL', about: 'use your own NATS, as orrery up does; the files that it names are copied' },
   namespace: { short: 'n', value: 'NAMESPACE', about: 'where the services run in the outer cluster (default orrery)' },
@@ -24,8 +35,18 @@ export const deploymentFlags = {
     multiple: true,
     about: 'also deploy your own service, with the dependencies of its project',
   },
-  reset: { value: 'service', about: 'drop the services of the last run' },
+  reset: { value: 'LIST', about: 'options of the last run to drop: service, or flags of the components' },
+  ...componentFlags,
 } satisfies Flags;
+
+/** The components' flags have the headings that they have for `up`. */
+const deploymentFlagGroups = Object.fromEntries([
+  ['Common options', Object.keys(deploymentFlags).filter((flag) => !(flag in componentFlags))],
+  ...Object.entries(upFlagGroups).map(([heading, flags]) => [
+    heading.replace('Common options', 'Kubernetes'),
+    flags.filter((flag) => flag in componentFlags),
+  ]),
+]);
 
 export const deploymentCommands: readonly Command[] = [
   command({
@@ -34,6 +55,7 @@ export const deploymentCommands: readonly Command[] = [
     summary: 'write keys and manifests that deploy each service separately, on Kubernetes or Docker',
     examples: ['orrery deployment write inner --topology ha --registry registry.example/team'],
     flags: deploymentFlags,
+    flagGroups: deploymentFlagGroups,
     run: async (call) => (await deployment()).write(call),
   }),
   command({

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { UsageError } from '@orrery/cluster/basics';
+import { fieldOfFlag, listed, readSpec, type SpecField, specOfFlags, UsageError } from '@orrery/cluster';
 import {
   choicesOf,
   chosenComponents,
@@ -18,23 +18,36 @@ import {
 import type { Call } from '../command-line/command.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { importUserServices } from '../user-services/import-user-services.driver.ts';
-import type { deploymentFlags } from './deployment-commands.ts';
+import { componentFlags, type deploymentFlags } from './deployment-commands.ts';
 
 /** The package's `dist`, or the root of a checkout. */
 const programs = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** `orrery deployment write`. */
 export async function write({ operands: [folder = ''], given = {}, values, terminal }: Call<typeof deploymentFlags>) {
-  const flags = Object.fromEntries(Object.entries(given).filter(([name]) => name in defaultFlags));
-  const { service, reset } = values;
-  if (reset !== undefined && reset !== 'service') throw new UsageError(`--reset takes service, not "${reset}"`);
-  const serviceFiles = service?.length ? service.map((file) => resolve(file)) : reset && [];
-  await writeDeployment({ folder, flags, serviceFiles }, async (files) =>
+  const among = (known: object) => Object.fromEntries(Object.entries(given).filter(([name]) => name in known));
+  const reset = listed(values.reset ?? '');
+  const command = {
+    folder,
+    flags: among(defaultFlags),
+    serviceFiles: values.service?.map((file) => resolve(file)) ?? (reset.includes('service') ? [] : undefined),
+    config: values.config === undefined ? undefined : readSpec(values.config),
+    spec: specOfFlags(among(componentFlags)),
+    reset: reset.filter((flag) => flag !== 'service').map(componentField),
+    warn: (warning: string) => terminal.warn(warning),
+  };
+  await writeDeployment(command, async (files) =>
     (await importUserServices(files).catch((cause: unknown) => suggestBundling(cause, files))).map((one) =>
       deployedService(one, projectFilesOf(one.file).digest),
     ),
   );
   terminal.result({ directory: folder }, `written to ${folder}, with the cluster's keys`);
+}
+
+function componentField(flag: string): SpecField {
+  const field = Object.hasOwn(componentFlags, flag) ? fieldOfFlag(flag) : undefined;
+  if (field !== undefined) return field;
+  throw new UsageError(`--reset takes service, or flags of the components such as kubelet-config; not "${flag}"`);
 }
 
 /** This command takes only files that Node can run as they are. */
@@ -49,7 +62,7 @@ function suggestBundling(cause: unknown, files: readonly string[]): never {
 export async function images(directory: string, pushes: boolean, terminal: Terminal): Promise<void> {
   const state = readState(directory);
   if (state === undefined) throw new UsageError(`${directory} holds no deployment; orrery deployment write makes one`);
-  const choices = choicesOf({ ...defaultFlags, ...state.flags });
+  const choices = choicesOf({ ...defaultFlags, ...state.flags }, [], state);
   if (pushes && choices.registry === localRegistry)
     throw new UsageError('--push needs a registry: name it with orrery deployment write --registry');
   if (!existsSync(join(programs, sbomFile)))

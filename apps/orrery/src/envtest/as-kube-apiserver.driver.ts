@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { defaultKubernetesVersion, featureGateWarnings } from '@orrery/api/basics';
 import { CertificateAuthority } from '@orrery/certificates';
 import { endWithParent, UsageError } from '@orrery/cluster/basics';
+import { textOf } from '@orrery/cluster/user-files';
 import type { KeyPair } from '@orrery/service';
 import { freeApiPort } from '../clusters/api-port.driver.ts';
 import { type Cluster, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
@@ -11,7 +12,6 @@ import type { Call } from '../command-line/command.ts';
 import { removeAtExit } from '../ephemeral/owner.driver.ts';
 import { runCluster } from '../launcher/run-cluster.driver.ts';
 import { type RunChoice, readRunChoice, writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
-import { textOf } from '../user-files/user-files.driver.ts';
 import { borrowStorage } from './borrow-storage.driver.ts';
 import type { asKubeApiServerFlags } from './envtest-flags.ts';
 import { checkMappings } from './envtest-mappings.ts';
@@ -51,13 +51,18 @@ export async function asKubeApiServer({
   endWithParent();
   terminal.note(`orrery logs --data ${root} shows the logs of this cluster`);
   linkAuditLog(cluster, flags.text('audit-log-path'));
-  const apiFiles = { ...options.apiFiles, 'authorization-config': authorizationFile(root, flags, components) };
+  const authorizationConfig = authorizationFile(root, flags, components);
   noteStart(options.kubernetesVersion ?? defaultKubernetesVersion);
   const localEtcd = await borrowStorage(flags, cluster.logFile('storage-1'));
-  await runCluster(root, { ...options, ...localPodOptions(flags, podPort), apiFiles }, undefined, (plans) => {
-    if (credentials.serving) trustInKubeconfig(cluster, credentials.serving);
-    return envtestPlans(plans, flags, credentials, podPort, localEtcd);
-  });
+  await runCluster(
+    root,
+    { ...options, ...localPodOptions(flags, podPort), authorizationConfig },
+    undefined,
+    (plans) => {
+      if (credentials.serving) trustInKubeconfig(cluster, credentials.serving);
+      return envtestPlans(plans, flags, credentials, podPort, localEtcd);
+    },
+  );
 }
 
 function storedRunChoice(directory: string | undefined): RunChoice {

@@ -3,9 +3,9 @@ import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { featureGateWarnings } from '@orrery/api/basics';
-import { UsageError } from '@orrery/cluster/basics';
+import { flagsOfSpec, flagWords, UsageError } from '@orrery/cluster/basics';
 import { findProgram, keepsEarlier } from '@orrery/runtime';
-import { releaseArguments, releaseOptions } from '../cluster-options/release-options.ts';
+import { releaseOptions } from '../cluster-options/release-options.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
 import { exitAs } from '../foreground/foreground.driver.ts';
@@ -37,7 +37,7 @@ export async function envtest(call: Call<typeof envtestCommandFlags>): Promise<v
   const choices = [
     ...choiceFlags(values),
     ...(values['run-strict'] ? ['--run-strict'] : []),
-    ...releaseArguments(releaseOptions(values)),
+    ...flagWords(flagsOfSpec(releaseOptions(values))),
   ];
   const facts = { orrery: [process.execPath, ownCommand], choices, kubectl: realKubectl() };
   const folder = resolve(directory ?? cacheFolder({ ...envtestPrograms(facts), ...(values.run && { run }) }));

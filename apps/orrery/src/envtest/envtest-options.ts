@@ -1,6 +1,6 @@
 import { addressInCidr, parseCidrs } from '@orrery/api/objects';
-import { apiFileFlags } from '../cluster-options/api-files.ts';
-import { controlOptions } from '../cluster-options/control-options.ts';
+import { specOfFlags } from '@orrery/cluster/basics';
+import { apiFileFlags } from '../cluster-options/up-flags.ts';
 import { withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { oneOf, wholeNumber } from '../command-line/option-values.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
@@ -9,23 +9,28 @@ import type { ApiServerFlags } from './upstream-flags.ts';
 
 /** The flags of upstream's API server that `orrery up` has too, as its options. Throws `UsageError`. */
 export function envtestOptions(flags: ApiServerFlags, { nodes, controllers, addOns }: Components): RunOptions {
+  const spec = specOfFlags({
+    ...Object.fromEntries(apiFileFlags.map((name) => [name, flags.text(name)])),
+    'audit-policy': flags.text('audit-policy-file'),
+    'start-time': flags.text('orrery-start-time'),
+  });
   return {
+    ...(spec as Partial<RunOptions>),
     bus: 'memory',
     processes: false,
     containers: 'simulated',
     nodes,
     controllers,
     addOns,
-    ...controlOptions({ 'start-time': flags.text('orrery-start-time') }),
+    hasRecorder: false,
     without: [...(nodes === 0 ? ['scheduler'] : []), ...(controllers.length === 0 ? ['controller-manager'] : [])],
     storageReplicas: 1,
     storage: storageUrl(flags),
     ...withoutFixedPorts,
     port: wholeNumber('secure-port', flags.text('secure-port') ?? '6443', 1, 65_535),
     runtimeConfig: flags.list('runtime-config'),
-    admission: { enable: flags.list('enable-admission-plugins'), disable: flags.list('disable-admission-plugins') },
-    apiFiles: Object.fromEntries(apiFileFlags.map((name) => [name, flags.text(name)])),
-    auditPolicy: flags.text('audit-policy-file'),
+    enableAdmissionPlugins: flags.list('enable-admission-plugins'),
+    disableAdmissionPlugins: flags.list('disable-admission-plugins'),
   };
 }
 
@@ -37,7 +42,7 @@ export function localPodOptions(flags: ApiServerFlags, port: number | undefined)
   const disable = flags.list('disable-admission-plugins').filter((name) => name !== 'ServiceAccount');
   return {
     podApi: { port, addresses: cidrs ? parseCidrs(cidrs).map((cidr) => addressInCidr(cidr, 1)) : [] },
-    admission: { enable: flags.list('enable-admission-plugins'), disable },
+    disableAdmissionPlugins: disable,
   };
 }
 

@@ -1,5 +1,5 @@
 import { UsageError } from '@orrery/cluster/basics';
-import { apiFileFlags } from '../cluster-options/api-files.ts';
+import { apiFileFlags } from '../cluster-options/up-flags.ts';
 
 /** Flags of upstream's API server that take effect, and our own `--orrery-*`. */
 export const apiServerFlags = [

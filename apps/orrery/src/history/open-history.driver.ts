@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Subjects } from '@orrery/bus';
 import { clusterName, type UnitStatus, UsageError } from '@orrery/cluster/basics';
+import type { ApiOptions } from '@orrery/cluster/runtime-config';
 import {
   type History,
   HistoryError,
@@ -12,7 +13,6 @@ import {
 } from '@orrery/history';
 import type { Logger } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
-import type { ApiOptions } from '../cluster-options/runtime-config.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
@@ -46,8 +46,8 @@ export async function openHistory({ values, terminal }: Call<typeof sourceFlags>
   const isLive = await isRunning(cluster.adminSocket);
   const history = isLive ? historyThroughLauncher(cluster) : await ofStopped(cluster);
   if (!isLive) terminal.warn(`reading the history of the stopped cluster in ${cluster.root}`);
-  const { runtimeConfig, kubernetesVersion, featureGates, apiFiles } = lastOptions(cluster) ?? {};
-  const typedPath = apiFiles?.['encryption-provider-config'];
+  const { runtimeConfig, kubernetesVersion, featureGates, encryptionProviderConfig: file } = lastOptions(cluster) ?? {};
+  const typedPath = typeof file === 'string' ? file : undefined;
   const encryptionPath = typedPath && isLive ? resolve(await launcherFolder(cluster.root), typedPath) : typedPath;
   return { history, isLive, api: { runtimeConfig, kubernetesVersion, featureGates }, encryptionPath };
 }

@@ -1,7 +1,7 @@
+import type { ApiOptions } from '@orrery/cluster/runtime-config';
 import { type History, resolveMoment } from '@orrery/history';
 import { errorMessage, type Host, MemoryLogger, systemHost } from '@orrery/runtime';
 import { AdminError, askAdmin } from '../admin/admin-socket.driver.ts';
-import type { ApiOptions } from '../cluster-options/runtime-config.ts';
 import { type Cluster, chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import type { readFlags } from './history-flags.ts';

@@ -1,10 +1,17 @@
 import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { Node } from '@orrery/api/objects';
-import { UsageError } from '@orrery/cluster/basics';
+import {
+  type ClusterSpec,
+  type FlagValues,
+  flagsOfSpec,
+  flagWords,
+  logChoice,
+  specOfFlags,
+  UsageError,
+} from '@orrery/cluster';
 import { FileDisk, SystemTimers } from '@orrery/runtime';
 import { within } from '../admin/wait-timeout.ts';
-import { logArguments, logOptions } from '../cluster-options/log-options.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import type { Call, Values } from '../command-line/command.ts';
@@ -13,11 +20,16 @@ import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { ensureExampleImages } from '../example-images/example-images.ts';
 import { hostChecks, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
-import { logChoice } from '../launcher/choices/log-choice.ts';
 import { launchCommand } from '../launcher/launch.driver.ts';
 import { discoverAuthority, withApi } from '../launcher/node-bootstrap/cluster-discovery.ts';
 import { JoinError } from '../launcher/node-bootstrap/join-error.ts';
-import { checkNodeName, invitationOf, type joinFlags, serverUrl } from '../launcher/node-bootstrap/join-flags.ts';
+import {
+  checkNodeName,
+  invitationOf,
+  type joinFlags,
+  nodeFlags,
+  serverUrl,
+} from '../launcher/node-bootstrap/join-flags.ts';
 import {
   accessOf,
   type NodeCredentials,
@@ -31,9 +43,9 @@ import { checkVacant } from '../up/up-command.driver.ts';
 export async function join({ values, operands: [address = ''], terminal }: Call<typeof joinFlags>): Promise<void> {
   const server = serverUrl(address);
   const timeoutMs = timeoutOf(values);
-  const { logs } = logOptions(values);
+  const spec = nodeSpecOf(values);
   // Before the token is used.
-  logChoice(logs);
+  logChoice(spec);
   const place = chosenCluster(values);
   const { root } = place;
   const disk = new FileDisk(root);
@@ -55,13 +67,17 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
   await writeCredentials(disk, credentials);
   mkdirSync(place.logs, { recursive: true, mode: 0o700 });
   await ensureExampleImages(place);
-  const chosen = values['node-ip'] === undefined ? [] : [`--node-ip=${values['node-ip']}`];
   const deadline = { timeoutMs, awaited: 'the node to be Ready; its services keep trying until orrery down' };
-  const pid = await launchCommand(place, ['run-node', ...chosen, ...logArguments(logs)], deadline, terminal);
+  const pid = await launchCommand(place, ['run-node', ...flagWords(flagsOfSpec(spec))], deadline, terminal);
   terminal.result(
     { node, server, data: root, pid },
     `this host is the node ${node} of ${server}; its data is in ${root}`,
   );
+}
+
+/** What a host chooses for itself. It takes the rest of the specification from the cluster. */
+function nodeSpecOf(values: FlagValues): ClusterSpec {
+  return specOfFlags(Object.fromEntries(Object.keys(nodeFlags).map((flag) => [flag, values[flag]])));
 }
 
 async function credentialsFor(

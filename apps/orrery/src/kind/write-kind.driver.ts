@@ -1,15 +1,15 @@
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { releaseArguments } from '../cluster-options/release-options.ts';
+import { flagsOfSpec, flagWords } from '@orrery/cluster/basics';
 import { clusterFlags } from '../cluster-options/up-flags.ts';
 import { upOptions } from '../cluster-options/up-options.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
 import { defaultValues, UsageError } from '../command-line/command-line.ts';
+import { runObstacle } from '../local-binaries/pod-api.ts';
 import { runChoiceOf } from '../local-binaries/run-choice.driver.ts';
 import { writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
-import { runObstacle } from '../local-binaries/run-obstacle.ts';
-import { flagsToRemember, flagWords } from '../remembered-flags/remembered-flags.ts';
+import { flagsToRemember } from '../remembered-flags/remembered-flags.ts';
 import { writeScripts } from '../wrapper-scripts/script-files.driver.ts';
 import { scriptFormat } from '../wrapper-scripts/script-format.ts';
 import { type kindFlags, scriptFlags } from './kind-flags.ts';
@@ -23,7 +23,10 @@ export function writeKind({ values, given = {}, operands: [directory = ''], term
   const choice = runChoiceOf(values);
   const folder = resolve(directory);
   const choiceFolder = join(folder, '.orrery-kind');
-  const words = [...releaseArguments(options), ...flagWords(flagsToRemember(flags, process.cwd()))];
+  const words = flagWords({
+    ...flagsOfSpec({ kubernetesVersion: options.kubernetesVersion }),
+    ...flagsToRemember(flags, process.cwd()),
+  });
   const { extension, head, run } = scriptFormat();
   const script = head('kind') + run([process.execPath, ownCommand, 'as-kind', choiceFolder, ...words, '--']);
   writeScripts('kind', folder, { [`kind${extension}`]: script });

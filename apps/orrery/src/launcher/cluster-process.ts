@@ -1,6 +1,5 @@
-import { UsageError } from '@orrery/cluster/basics';
+import { specOfFlags, UsageError } from '@orrery/cluster/basics';
 import { HelperProcesses, rootlessHost } from '@orrery/runtime';
-import { logOptions } from '../cluster-options/log-options.ts';
 import type { runFlags } from '../cluster-options/up-flags.ts';
 import { upOptions } from '../cluster-options/up-options.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
@@ -38,6 +37,5 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
 export async function runJoined({ values }: Call<typeof nodeFlags>): Promise<void> {
   process.umask(containerUmask);
   const helper = new HelperProcesses();
-  const choices = { nodeIps: values['node-ip']?.split(','), ...logOptions(values) };
-  await (await import('./run-node.ts')).runNode(chosenCluster(values).root, choices, helper);
+  await (await import('./run-node.ts')).runNode(chosenCluster(values).root, specOfFlags(values), helper);
 }

@@ -3,11 +3,12 @@ import { existsSync, openSync, readFileSync } from 'node:fs';
 import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../admin/wait-timeout.ts';
-import { argumentsOf } from '../cluster-options/run-arguments.ts';
+import { argumentsOf } from '../cluster-options/up-options.ts';
 import { ownProgram } from '../clusters/own-program.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
 import { fullDiskIn } from '../data-folder/free-space.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { withFilesStored } from './inline-files.driver.ts';
 import type { LauncherMessage } from './launcher-messages.ts';
 import type { RunOptions } from './run-cluster.driver.ts';
 
@@ -27,7 +28,7 @@ export interface Deadline {
 }
 
 /** Runs `orrery run` as a process of its own, and answers its id when the cluster is ready. Says what it waits for. After a `WaitTimeoutError` the process still runs. */
-export function launch(
+export async function launch(
   layout: ClusterLayout,
   options: RunOptions,
   owner: number | undefined,
@@ -35,7 +36,12 @@ export function launch(
   terminal: Terminal,
 ): Promise<number | undefined> {
   const remember = options.flags ? [`--remember=${JSON.stringify(options.flags)}`] : [];
-  const args = ['run', ...argumentsOf(options), ...remember, ...(owner ? [`--owner=${owner}`] : [])];
+  const args = [
+    'run',
+    ...argumentsOf(await withFilesStored(layout.root, options)),
+    ...remember,
+    ...(owner ? [`--owner=${owner}`] : []),
+  ];
   return launchCommand(layout, args, deadline, terminal);
 }
 

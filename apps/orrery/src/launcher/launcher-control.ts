@@ -1,6 +1,5 @@
-import type { ReleaseChoice } from '@orrery/api/basics';
 import { BusApiClient } from '@orrery/client';
-import { type ClusterLauncher, type ClusterLayout, services, UsageError } from '@orrery/cluster';
+import { type ClusterLauncher, type ClusterLayout, obstacleTo, services, UsageError } from '@orrery/cluster';
 import {
   adjustableClock,
   ClusterControl,
@@ -21,23 +20,18 @@ import {
   parseStartTime,
   sleepOrStop,
 } from '@orrery/runtime';
-import { type ControlOptions, fixedClockReason } from '../cluster-options/control-options.ts';
 import type { UpOptions } from '../cluster-options/up-options.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import { localPodsDirectory } from '../local-binaries/run-choice-file.driver.ts';
 import { initialSnapshotFile } from './initial-snapshot.ts';
 import { readClock, writeClock } from './stored-clock.ts';
 
-type Options = ControlOptions &
-  ReleaseChoice &
-  Pick<UpOptions, 'cni' | 'runtimeSocket' | 'nodeIps'> & { readonly containers: string; readonly processes: boolean };
-
 /** The control API of a launcher's cluster. */
 export class LauncherControl {
   private control: ClusterControl | undefined;
 
   private constructor(
-    private readonly options: Options,
+    private readonly options: UpOptions,
     private readonly disk: Disk,
     /** `undefined` where the services use the host's clock. */
     readonly time: AdjustableTime | undefined,
@@ -48,10 +42,10 @@ export class LauncherControl {
   ) {}
 
   /** `disk` is the data directory. Throws `UsageError` and `SnapshotError`. */
-  static async open(options: Options, disk: Disk, host: Host): Promise<LauncherControl> {
+  static async open(options: UpOptions, disk: Disk, host: Host): Promise<LauncherControl> {
     const bytes = await disk.readFile(initialSnapshotFile);
     const initial = bytes && decodeSnapshot(bytes, initialSnapshotFile);
-    const reason = fixedClockReason(options);
+    const reason = obstacleTo('clock', options);
     if (reason && options.startTime) throw new UsageError(`--start-time cannot set this cluster's clock: ${reason}`);
     const [stored, restoring] = [await readClock(disk), await interruptedRestore(disk)];
     const start = stored ? host.clock.now() + stored.offsetMs : parseStartTime(options.startTime ?? '');
@@ -95,7 +89,7 @@ export class LauncherControl {
       kubernetesVersion: this.options.kubernetesVersion,
       disk: this.disk,
       operations: launcher.operations,
-      clock: this.time ? adjustableClock(this.time) : (fixedClockReason(this.options) ?? ''),
+      clock: this.time ? adjustableClock(this.time) : (obstacleTo('clock', this.options) ?? ''),
       saveClock: (ahead) => writeClock(this.disk, this.time, ahead),
       problems: async () =>
         (await launcher.status())

@@ -1,4 +1,3 @@
-import { releaseChoiceOf } from '@orrery/api/basics';
 import { BusApiClient } from '@orrery/client';
 import type { CertificateNames, ClusterCertificates, Predecessor } from '@orrery/cluster';
 import {
@@ -16,12 +15,14 @@ import {
   planCluster,
   Readiness,
   type ServicePlan,
+  shapeOf,
 } from '@orrery/cluster';
+import { withContents } from '@orrery/cluster/user-files';
 import { defaultDashboardPort } from '@orrery/dashboard';
 import { type Disk, type HelperProcesses, type Logger, releaseMemoryWhenIdle } from '@orrery/runtime';
 import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
-import { nodeMount } from '../cluster-options/host-options.ts';
 import type { Mode } from '../cluster-options/mode-choice.ts';
+import { specOf } from '../cluster-options/up-options.ts';
 import { readKindNote } from '../clusters/kind-note.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
@@ -30,21 +31,14 @@ import { markedVersion, markVersion } from '../data-folder/data-folder.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
-import { type PodApi, podApiOf } from '../local-binaries/pod-api.ts';
-import { runObstacle } from '../local-binaries/run-obstacle.ts';
+import { type PodApi, podApiOf, runObstacle } from '../local-binaries/pod-api.ts';
 import { rememberedFlags, rememberFlags } from '../remembered-flags/flags-file.driver.ts';
 import type { GivenFlags } from '../remembered-flags/remembered-flags.ts';
 import { importUserServices } from '../user-services/import-user-services.driver.ts';
 import { buildText, ownBuild } from '../version/own-build.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
-import { apiChoices } from './choices/api-choices.driver.ts';
-import { etcdChoice } from './choices/etcd-choice.driver.ts';
-import { kubeletChoice } from './choices/kubelet-choice.ts';
-import { logChoice } from './choices/log-choice.ts';
 import { natsChoice } from './choices/nats-choice.ts';
 import { checkProxyMode } from './choices/proxy-choice.ts';
-import { schedulerChoices } from './choices/scheduler-choices.driver.ts';
-import { tracingChoice } from './choices/tracing-choice.ts';
 import { withNodes } from './imported-cluster.ts';
 import { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
@@ -61,6 +55,8 @@ export type RunOptions = UpOptions &
     /** What the next `orrery up` starts from, once the services have started. Default: unchanged. */
     readonly flags?: GivenFlags | undefined;
     readonly podApi?: PodApi;
+    /** Default true. */
+    readonly hasRecorder?: boolean;
   };
 
 const publishing = () => import('./published-ports/publish-ports.ts');
@@ -88,7 +84,8 @@ export async function runCluster(
     explainingDenial(root),
   );
   const { layout, host, childProcesses: processes } = parts;
-  const { options, nodes } = await withNodes(disk, await withStoredRelease(asked, { disk, root }, takesOver));
+  const versioned = await withStoredRelease(asked, { disk, root }, takesOver);
+  const { options, nodes } = await withNodes(disk, versioned);
   const network = networkOf({ ...options, nodes }, layout);
   if (options.nodeIps) checkNodeAddresses(options.nodeIps, network);
   if (options.containers === 'runc') await checkProxyMode(options.proxyMode, processes);
@@ -115,7 +112,8 @@ export async function runCluster(
   // Flags with which a service does not start must not replace those that worked.
   const provenFlags = (await rememberedFlags(root)) ?? flags;
   if (provenFlags) await rememberFlags(root, provenFlags);
-  await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
+  const { spec } = withContents(specOf(versioned), '.', ({ isSecret, isReloaded }) => !isSecret && !isReloaded);
+  await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify({ ...options, spec })}\n`));
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
   if (options.rootless)
     await (await import('./machine-network/stale-cni-config.driver.ts')).removeStaleCniConfig(layout, nodes);
@@ -166,17 +164,9 @@ export async function runCluster(
   const afterStart = async (): Promise<void> => {
     if (flags) await rememberFlags(root, flags);
     if (!network.spansMachines) return;
-    const { admitMachines } = await import('./node-bootstrap/admit-machines.ts');
-    const facts = {
-      network: { ...network, ...nameServersOf(options) },
-      proxyMode: options.proxyMode,
-      without: options.without,
-      ...releaseChoiceOf(options),
-      ...kubeletChoice(options),
-      ...tracingChoice(options),
-    };
+    const { admitMachines, nodeFactsOf } = await import('./node-bootstrap/admit-machines.ts');
     const cluster = {
-      facts,
+      facts: nodeFactsOf(spec, { ...network, ...nameServersOf(options) }, host.logger),
       apiPort: options.port,
       authority: made.authority.certificate,
       apiNames: () => names().apiserver,
@@ -228,21 +218,14 @@ async function planner(
   logger: Logger,
 ): Promise<(certificates: ClusterCertificates) => ServicePlan[]> {
   const userServices = await importUserServices(options.userServices);
-  const etcd = etcdChoice(options);
-  const api = apiChoices(options, logger);
-  const scheduler = schedulerChoices(options);
+  const { addOns, volumeProvisioner, hasRecorder = true } = options;
   const shape = {
-    ...options,
+    ...shapeOf(options, logger),
     nodes,
-    logCollector: logChoice(options.logs),
-    apiPort: options.port,
-    nodeMounts: options.nodeMounts?.map(nodeMount),
+    addOns,
+    volumeProvisioner,
     monitoringPorts: monitoringPorts(options),
-    api,
-    scheduler,
-    ...kubeletChoice(options),
-    ...tracingChoice(options),
-    ...(etcd && { etcd }),
+    ...(!hasRecorder && { recorder: undefined }),
   };
   return (certificates) => planCluster(shape, layout, certificates, userServices);
 }

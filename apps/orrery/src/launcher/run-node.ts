@@ -1,11 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ConfigMap } from '@orrery/api/objects';
-import { ClusterLauncher, completeNodes, Readiness } from '@orrery/cluster';
+import { ClusterLauncher, type ClusterSpec, completeNodes, logChoice, logFields, Readiness } from '@orrery/cluster';
 import { type Disk, type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay } from '@orrery/runtime';
-import type { UpOptions } from '../cluster-options/up-options.ts';
 import type { LastStart } from '../clusters/last-start.driver.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
-import { logChoice } from './choices/log-choice.ts';
 import { checkProxyMode } from './choices/proxy-choice.ts';
 import { prepareMachineNetwork } from './machine-network/machine-network.driver.ts';
 import { withApi } from './node-bootstrap/cluster-discovery.ts';
@@ -27,18 +25,14 @@ const lookInterval: Milliseconds = 3_000;
 const lookIntervalMax: Milliseconds = 60_000;
 
 /** Runs the services of a joined machine in this process until it is asked to stop. Without `nodeIps` the node follows the machine's address. */
-export async function runNode(
-  root: string,
-  { nodeIps, logs }: Pick<UpOptions, 'nodeIps' | 'logs'>,
-  helper: HelperProcesses,
-): Promise<void> {
+export async function runNode(root: string, { nodeIps, ...logs }: ClusterSpec, helper: HelperProcesses): Promise<void> {
   const { parts, disk, lock, startedAt, exit } = await becomeLauncher(root, helper);
   const { layout, host } = parts;
   const stored = await readCredentials(disk);
   if (!stored) throw new JoinError(`${root} contains no node; orrery join creates one`);
   const facts = await readFacts(stored, host);
   await checkProxyMode(facts.proxyMode, helper);
-  const logCollector = logs && logChoice(logs);
+  const logCollector = logFields.some((field) => field in logs) ? logChoice(logs) : undefined;
   const planned = async (known: NodeCredentials) => {
     const addresses = nodeIps ?? (await addressesTowards(facts.network));
     checkNodeAddresses(addresses, facts.network);
@@ -75,17 +69,16 @@ function noteStart(
   disk: Disk,
   { server, node }: NodeCredentials,
   { network: { ipv6, cni } }: NodeFacts,
-  logs: UpOptions['logs'],
+  logs: ClusterSpec,
 ): Promise<void> {
-  const start: LastStart & Pick<UpOptions, 'logs'> = {
+  const start: LastStart = {
     containers: 'runc',
     nodes: 1,
     dualStack: ipv6 !== undefined,
     cni,
     joined: { server, node },
-    logs,
   };
-  return disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(start)}\n`));
+  return disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify({ ...logs, ...start })}\n`));
 }
 
 /** Until the process ends. */

@@ -1,8 +1,8 @@
-import { join } from 'node:path';
-import { clusterLayout, UsageError } from '@orrery/cluster/basics';
+import { isAbsolute, join, relative, resolve } from 'node:path';
+import { clusterLayout, flagWords, UsageError } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import { lastOptions } from '../clusters/known-clusters.driver.ts';
-import { flagsIn, flagsOf, flagsToRemember, flagWords, type GivenFlags } from './remembered-flags.ts';
+import { flagsIn, flagsOf, flagsToRemember, type GivenFlags } from './remembered-flags.ts';
 
 /** A JSON array of arguments of `orrery up`. */
 const file = 'up-flags.json';
@@ -16,7 +16,8 @@ export async function rememberedFlags(root: string): Promise<GivenFlags | undefi
     return options?.bus && flagsToRemember(flagsOf(options), process.cwd());
   }
   try {
-    return flagsIn(JSON.parse(new TextDecoder().decode(content)));
+    const flags = flagsIn(JSON.parse(new TextDecoder().decode(content)));
+    return { ...flags, ...(flags.config && { config: resolve(root, flags.config) }) };
   } catch (cause) {
     throw new UsageError(`${join(root, file)} is damaged; delete it to use the options of the last start`, { cause });
   }
@@ -25,7 +26,11 @@ export async function rememberedFlags(root: string): Promise<GivenFlags | undefi
 /** Stores the flags from which the next `orrery up` starts. */
 export async function rememberFlags(root: string, flags: GivenFlags): Promise<void> {
   const disk = new FileDisk(root);
-  const content = Buffer.from(`${JSON.stringify(flagWords(flagsToRemember(flags, process.cwd())))}\n`);
+  const lasting = flagsToRemember(flags, process.cwd());
+  // A file in the data directory moves with it.
+  const within = lasting.config && relative(root, lasting.config);
+  const moving = within && !within.startsWith('..') && !isAbsolute(within) && { config: within };
+  const content = Buffer.from(`${JSON.stringify(flagWords({ ...lasting, ...moving }))}\n`);
   const stored = await disk.readFile(file);
   if (!stored || !content.equals(stored)) await disk.writeFile(file, content);
 }

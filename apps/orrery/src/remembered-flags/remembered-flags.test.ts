@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
+import { flagWords } from '@orrery/cluster/basics';
 import { upOptions } from '../cluster-options/up-options.ts';
-import { flagsIn, flagsOf, flagsToRemember, flagWords, inheritedFlags } from './remembered-flags.ts';
+import { flagsIn, flagsOf, flagsToRemember, inheritedFlags } from './remembered-flags.ts';
 
 const flags = (line: string) => flagsIn(line.split(' '));
 

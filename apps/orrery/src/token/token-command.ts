@@ -1,7 +1,7 @@
 import { Secret } from '@orrery/api/objects';
 import { leafLifetime } from '@orrery/certificates';
 import { readKubeconfigFile } from '@orrery/client';
-import { UsageError } from '@orrery/cluster/basics';
+import { fitToMode, UsageError } from '@orrery/cluster/basics';
 import { parseDurationWithDays, SystemClock, SystemTimers, systemIds } from '@orrery/runtime';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
@@ -20,6 +20,7 @@ export async function createToken({ values, terminal }: Call<typeof tokenFlags>)
   const options = lastOptions(cluster);
   if (!options?.nodeIps)
     throw new UsageError('only a cluster that was started here with --node-ip accepts joining nodes');
+  for (const warning of fitToMode('join', options).warnings) terminal.warn(`joined hosts: ${warning}`);
   const access = readKubeconfigFile(cluster.kubeconfig);
   const { token, secret } = newBootstrapToken(systemIds, new SystemClock().now() + life);
   await withApi(access, new SystemTimers(), (api) => api.create(Secret, secret));

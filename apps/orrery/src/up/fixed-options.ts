@@ -1,14 +1,20 @@
 import { join } from 'node:path';
-import { nodesFlagOf } from '../cluster-options/run-arguments.ts';
+import {
+  type ClusterSpec,
+  flagsOfSpec,
+  flagText,
+  rejectionsOf,
+  type SpecField,
+  specFields,
+} from '@orrery/cluster/basics';
+import { nodesFlagOf } from '../cluster-options/up-options.ts';
 import { entriesOf } from '../clusters/known-clusters.driver.ts';
 import { lastStart, nodesOf } from '../clusters/last-start.driver.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
 
-const remedy = 'start it so, or move it with orrery backup and orrery restore';
-
 /** Throws `UsageError` where the options change what the data directory has fixed. */
 export function checkFixedOptions(root: string, options: UpOptions): void {
-  const { dualStack, topology, storage, storageReplicas, nodeNames } = options;
+  const { topology, storage, storageReplicas } = options;
   const last = lastStart(root);
   if (last?.joined)
     throw new UsageError(
@@ -21,23 +27,24 @@ export function checkFixedOptions(root: string, options: UpOptions): void {
   // A member may have lost its directory.
   const stored = Math.max(members, last?.storageReplicas ?? 0);
   // Members that are not the ones on disk would wait for each other for ever.
-  if (storage === undefined && members > 0 && storageReplicas !== members && storageReplicas !== stored) {
-    throw new UsageError(
-      last && last.topology !== topology
-        ? `the cluster in ${root} was made ${topology ? 'without' : 'with'} --topology ha: ${remedy}`
-        : `the cluster in ${root} was made with --storage-replicas ${stored}, which cannot change to ${storageReplicas}: ${remedy}`,
-    );
-  }
-  if (last && last.nodeNames?.join() !== nodeNames?.join() && services.length > 0) {
-    const made = last.nodeNames ? `with --node-names ${last.nodeNames.join()}` : 'without --node-names';
-    throw new UsageError(`the cluster in ${root} was made ${made}, and nodes cannot be renamed`);
-  }
-  // The pod CIDRs of a Node cannot be changed. A start that failed before its services has made no Node.
-  if (last && last.dualStack !== dualStack && services.length > 0) {
-    throw new UsageError(
-      `the cluster in ${root} was made ${dualStack ? 'without' : 'with'} --dual-stack: start it so, or choose another directory`,
-    );
-  }
+  const isAsStored = storage !== undefined || members === 0 || storageReplicas === members;
+  // A start that failed before its services has made no Node.
+  const before = {
+    ...(last && services.length > 0 ? last : options),
+    storageReplicas: isAsStored ? storageReplicas : stored,
+  };
+  const [change] = rejectionsOf('restart', options, before);
+  if (change === undefined) return;
+  const isOfTopology = change.field === 'storageReplicas' && last && last.topology !== topology;
+  const made = madeWith(isOfTopology ? 'topology' : change.field, before, options);
+  throw new UsageError(`the cluster in ${root} was made ${made}: ${change.reason}`);
+}
+
+function madeWith(field: SpecField, before: ClusterSpec, now: ClusterSpec): string {
+  if (before[field] === undefined) return `without ${flagText(field, now)}`;
+  const { flag } = specFields[field];
+  const [old, wanted] = [before, now].map((spec) => flagsOfSpec({ [field]: spec[field] })[flag]);
+  return `with --${flag}${old === true ? '' : ` ${old}`}${wanted ? `, which cannot change to ${wanted}` : ''}`;
 }
 
 /** What a change of `--nodes` does that its user may not expect. */

@@ -1,9 +1,7 @@
 import { tmpdir } from 'node:os';
-import { UsageError } from '@orrery/cluster/basics';
-import { checkHostOptions } from '../cluster-options/host-options.ts';
+import { checkModes, UsageError } from '@orrery/cluster/basics';
 import { asksForRootless, chooseMode, containerWarnings, type Mode } from '../cluster-options/mode-choice.ts';
-import { rootlessObstacle } from '../cluster-options/rootless-obstacle.ts';
-import type { UpOptions } from '../cluster-options/up-options.ts';
+import { specOf, type UpOptions } from '../cluster-options/up-options.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { hostChecks, obstaclesTo } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
@@ -25,7 +23,7 @@ export function modeOnHost(asked: UpOptions, root: string | undefined, terminal:
       error.message += '\nwithout that setup, run with sudo, or use --containers simulated';
     throw pointingToDoctor(error);
   }
-  checkHostOptions({ ...asked, ...mode });
+  checkModes(specOf({ ...asked, ...mode }));
   if (mode.note) terminal.note(mode.note);
   if (mode.containers === 'simulated') {
     if (mode.note && facts.rootless && obstaclesTo('containers', asUser).length === 0)
@@ -37,8 +35,7 @@ export function modeOnHost(asked: UpOptions, root: string | undefined, terminal:
     throw new UsageError(
       `the containers in ${root} ran ${facts.isRoot ? 'without' : 'with'} root: start it so, or choose another directory`,
     );
-  const obstacle = facts.rootless && rootlessObstacle(asked);
-  if (obstacle) throw new UsageError(obstacle);
+  if (facts.rootless) checkModes(asked, ['rootless']);
   for (const warning of containerWarnings(checks)) terminal.warn(warning);
   return mode;
 }

@@ -1,8 +1,8 @@
-import { processFacts, UsageError } from '@orrery/cluster/basics';
+import { type ClusterSpec, processFacts, UsageError } from '@orrery/cluster/basics';
 import { keepsEarlier } from '@orrery/runtime';
 import { optionThatNeedsNats } from '../cluster-options/mode-choice.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
-import { type UpOptions, upOptions } from '../cluster-options/up-options.ts';
+import { optionsOfSpec, type UpOptions } from '../cluster-options/up-options.ts';
 import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Values } from '../command-line/command.ts';
@@ -12,9 +12,8 @@ import { ownerId } from '../ephemeral/owner.driver.ts';
 type UpValues = Values<typeof upFlags>;
 
 /** Named and ephemeral clusters run beside others, so their defaults share no port; ephemeral ones need nothing but Node. */
-export function optionsOf(values: UpValues, isNamed: boolean): UpOptions {
-  const { ephemeral } = values;
-  const options = upOptions({ ...values, port: values.port ?? (ephemeral || isNamed ? '0' : undefined) });
+export function optionsOf(spec: ClusterSpec, ephemeral: boolean, isNamed: boolean): UpOptions {
+  const options = optionsOfSpec({ ...spec, port: spec.port ?? (ephemeral || isNamed ? 0 : undefined) });
   const isSmall = ephemeral && options.containers !== 'runc' && !optionThatNeedsNats(options);
   return isSmall && options.bus === 'auto' ? { ...options, bus: 'memory' } : options;
 }

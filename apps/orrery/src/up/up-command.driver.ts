@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { featureGateWarnings } from '@orrery/api/basics';
-import { machineCniFolder, onProcessEnd } from '@orrery/cluster/basics';
+import { checkModes, machineCniFolder, modesOf, onProcessEnd, specOfFlags } from '@orrery/cluster/basics';
 import { FileDisk, keepsEarlier, plainLines } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
@@ -17,7 +17,6 @@ import { ownCommand } from '../clusters/own-program.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
-import { listed } from '../command-line/option-values.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { FolderLock, otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
@@ -27,19 +26,17 @@ import { missingLoopbackAliases } from '../host/loopback-aliases.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
-import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { announceMappings } from '../local-binaries/mapping-texts.ts';
 import { type RunChoice, replaceRunChoice } from '../local-binaries/run-choice-file.driver.ts';
 import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
-import { flagsToRemember, flagWords, type GivenFlags, inheritedFlags } from '../remembered-flags/remembered-flags.ts';
-import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { type AskedOptions, askedOptions } from './asked-options.driver.ts';
 import { checkCreatable, checkDataPath } from './data-path.driver.ts';
 import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
-import { optionsOf, ownerOf, withPort } from './up-choices.ts';
+import { ownerOf, withPort } from './up-choices.ts';
 import { fittedToMappings, givenRunChoice, mapIfRunning, withRememberedChoice } from './up-mappings.driver.ts';
 
 // Loaded where needed: whatever this process loads delays the cluster's own.
@@ -58,10 +55,10 @@ export async function up(call: Call<typeof upFlags>): Promise<void> {
   const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
   const givenChoice = await givenRunChoice(values);
   if (!isTemporary && (await mapIfRunning(chosen, givenChoice, call))) return;
-  const asked = isTemporary ? optionsOf(values, false) : await fittedTo(chosen, call);
+  const asked = isTemporary ? await askedOptions(call, {}, false) : await fittedTo(chosen, call);
   for (const warning of featureGateWarnings(asked)) terminal.warn(warning);
   // What is wrong with these is better said before anything starts.
-  if (asked.storage !== undefined) (await import('../launcher/choices/etcd-choice.driver.ts')).etcdChoice(asked);
+  if (asked.storage !== undefined) (await import('@orrery/cluster')).etcdChoice(asked);
   if (merges) (await userKubeconfig()).checkUserKubeconfig();
   const runChoice = isTemporary ? givenChoice : withRememberedChoice(givenChoice, chosen.root, values);
   const fitted = fittedToMappings(asked, runChoice, values);
@@ -111,33 +108,27 @@ function dashboardAddress({ adminSocket }: Cluster): Promise<string | undefined>
 }
 
 /** The options with what the data directory has decided. Throws where they contradict it. */
-async function fittedTo(
-  cluster: Cluster,
-  { values, given = {}, terminal }: Call<typeof upFlags>,
-): Promise<UpOptions & Pick<RunOptions, 'flags'>> {
+async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>): Promise<AskedOptions> {
   const { root, name } = cluster;
-  const optionsWith = (flags: GivenFlags) => optionsOf({ ...values, ...flags }, name !== undefined);
+  const { values, terminal } = call;
   // A mistake in the command line is reported first, whatever the directory contains.
-  optionsWith({});
+  const typed = specOfFlags(values);
+  checkModes(
+    typed,
+    modesOf(typed).filter((mode) => mode !== 'oneProcess'),
+  );
   checkDataPath(values.data);
   checkCreatable(root);
   await checkVacant(cluster, values.ephemeral);
   const remembered = keepsEarlier('forgetsFlags') ? {} : await rememberedFlags(root).catch(explainingDenial(root));
-  const reset = values.reset?.flatMap(listed).filter((flag) => !Object.hasOwn(localBinaryFlags, flag));
-  const inherited = inheritedFlags(remembered ?? {}, given, reset ?? []);
-  const words = flagWords(inherited).map(quoted).join(' ');
-  if (words) terminal.note(`using the cluster's options ${words}; --reset NAME drops one`);
-  const merged = optionsWith(inherited);
-  checkFixedOptions(root, merged);
-  for (const warning of [nodeCountWarning(root, merged.nodes), brokerChangeWarning(lastOptions(cluster), merged)])
+  const asked = await askedOptions(call, remembered ?? {}, name !== undefined);
+  checkFixedOptions(root, asked);
+  for (const warning of [nodeCountWarning(root, asked.nodes), brokerChangeWarning(lastOptions(cluster), asked)])
     if (warning) terminal.warn(warning);
-  const options = {
-    ...(await withStoredRelease(merged, { disk: new FileDisk(root), root }).catch(explainingDenial(root))),
-    flags: flagsToRemember({ ...inherited, ...given }, process.cwd()),
-  };
-  if (!inherited['runtime-config']) return options;
-  // The cluster may have been upgraded since the flag was given.
-  return (await import('../cluster-options/runtime-config.ts')).withoutAbsentApis(options);
+  const options = await withStoredRelease(asked, { disk: new FileDisk(root), root }).catch(explainingDenial(root));
+  if (!options.runtimeConfig || typed.runtimeConfig?.length || values.config !== undefined) return options;
+  // The cluster may have been upgraded since the option was given.
+  return (await import('@orrery/cluster/runtime-config')).withoutAbsentApis(options);
 }
 
 export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {

@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster/basics';
+import { flagWords, UsageError } from '@orrery/cluster/basics';
 import { isRunning } from '../admin/admin-socket.driver.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
 import type { UpOptions } from '../cluster-options/up-options.ts';
@@ -9,10 +9,10 @@ import type { Call, Values } from '../command-line/command.ts';
 import { listed } from '../command-line/option-values.ts';
 import { requestMappings } from '../local-binaries/mapping-requests.ts';
 import { mappingLines } from '../local-binaries/mapping-texts.ts';
+import { runObstacle } from '../local-binaries/pod-api.ts';
 import { type RunChoice, readRunChoice } from '../local-binaries/run-choice-file.driver.ts';
-import { runObstacle } from '../local-binaries/run-obstacle.ts';
 import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
-import { flagsToRemember, flagWords } from '../remembered-flags/remembered-flags.ts';
+import { flagsToRemember } from '../remembered-flags/remembered-flags.ts';
 
 type UpValues = Values<typeof upFlags>;
 

@@ -1,6 +1,6 @@
 import { featureGateWarnings } from '@orrery/api/basics';
 import { qualifiedResource } from '@orrery/api/objects';
-import { type ApiOptions, servedTable, withoutAbsentApis } from '../cluster-options/runtime-config.ts';
+import { type ApiOptions, servedTable, withoutAbsentApis } from '@orrery/cluster/runtime-config';
 
 /** The options of a cluster at a later Kubernetes version, and what it loses there. */
 export function releaseUpgrade(

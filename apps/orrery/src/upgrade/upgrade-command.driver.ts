@@ -1,11 +1,10 @@
 import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
-import { ProcessRecords, processFacts } from '@orrery/cluster/basics';
+import { flagsOfSpec, flagWords, ProcessRecords, processFacts } from '@orrery/cluster/basics';
+import { withoutAbsentApis } from '@orrery/cluster/runtime-config';
 import { FileDisk, keepsEarlier } from '@orrery/runtime';
 import { AdminError, askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
-import { logArguments } from '../cluster-options/log-options.ts';
-import { argumentsOf } from '../cluster-options/run-arguments.ts';
-import { withoutAbsentApis } from '../cluster-options/runtime-config.ts';
+import { argumentsOf } from '../cluster-options/up-options.ts';
 import { withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
@@ -16,6 +15,7 @@ import { explainingDenial } from '../data-folder/folder-owner.driver.ts';
 import { fullDiskIn } from '../data-folder/free-space.driver.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
 import { launchCommand, StartError } from '../launcher/launch.driver.ts';
+import { nodeFlags } from '../launcher/node-bootstrap/join-flags.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { UpgradeError } from '../launcher/take-over/take-over.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -63,7 +63,7 @@ export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, t
   // An interrupted upgrade may have stored its version and nothing else.
   const kubernetesVersion = (await markedVersion(disk)) ?? options.kubernetesVersion;
   const args = isJoined
-    ? ['run-node', ...(options.nodeIps ? [`--node-ip=${options.nodeIps.join()}`] : []), ...logArguments(options.logs)]
+    ? ['run-node', ...flagWords(flagsOfSpec(options)).filter(isNodeFlag)]
     : takeOverArguments({ ...options, kubernetesVersion, ...changes }, launcher);
   const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal)
     .catch((cause: unknown) => {
@@ -76,6 +76,10 @@ export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, t
     .finally(() => lock.release());
   const seconds = ((performance.now() - begun) / 1000).toFixed(1);
   return { data: root, pid, from, to: PROTOCOL_VERSION, builds, seconds };
+}
+
+function isNodeFlag(word: string): boolean {
+  return Object.keys(nodeFlags).some((flag) => word.startsWith(`--${flag}=`));
 }
 
 /** A cluster survives a full disk, but cannot start on one. Throws `UpgradeError`. */

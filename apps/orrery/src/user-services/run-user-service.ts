@@ -1,5 +1,5 @@
+import { textOf } from '@orrery/cluster/user-files';
 import { runService } from '@orrery/service';
-import { textOf } from '../user-files/user-files.driver.ts';
 import { importUserServices } from './import-user-services.driver.ts';
 
 /** The process of a `--service` with `--processes`. `serviceFile` is the configuration that the launcher wrote. */

@@ -8,7 +8,11 @@ export async function readSettings(settings: SchedulerSettings): Promise<Schedul
   const { config, plugins, ...others } = settings;
   return {
     ...others,
-    ...(config !== undefined && { configuration: readSchedulerConfiguration(readFileSync(config)) }),
+    ...(config !== undefined && {
+      configuration: readSchedulerConfiguration(
+        typeof config === 'string' ? readFileSync(config) : JSON.stringify(config),
+      ),
+    }),
     ...(plugins !== undefined && { plugins: await loadPluginModules(plugins) }),
   };
 }

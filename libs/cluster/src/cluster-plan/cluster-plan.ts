@@ -20,7 +20,7 @@ import { UsageError } from './usage-error.ts';
 
 export type { ServicePlan } from './service-plan.ts';
 
-/** What shapes a cluster. */
+/** What shapes a cluster: a `ClusterSpec` with its files read, and what the way to start it decides. */
 export interface ClusterShape
   extends Pick<
     PlannedCluster,
@@ -63,6 +63,8 @@ export interface ClusterShape
   /** The addresses of a node that is this machine, one for each family, where other machines may be nodes too. */
   readonly nodeIps?: readonly string[];
   readonly cni?: 'none';
+  /** In place of the addresses that the other fields imply for one host. */
+  readonly network?: ClusterNetwork;
   /** Services (`kube-proxy`) and instances (`kubelet-node-2`) that do not run. */
   readonly without?: readonly string[];
   readonly api?: ApiChoices;
@@ -164,7 +166,7 @@ export function planCluster(
   more: readonly AnyService[] = [],
 ): ServicePlan[] {
   const all: readonly AnyService[] = [...Object.values<AnyService>(services), ...more];
-  const network = { ...networkOf(shape, layout), ...nameServersOf(shape) };
+  const network = shape.network ?? { ...networkOf(shape, layout), ...nameServersOf(shape) };
   const cluster = {
     ...shape,
     network,

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ClusterSpec } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import type { Flags } from '../plan/choices.ts';
 
@@ -7,6 +8,10 @@ import type { Flags } from '../plan/choices.ts';
 export interface State {
   readonly flags: Flags;
   readonly passwordKey: string;
+  /** The components' configuration, with the contents of its files. */
+  readonly spec?: ClusterSpec;
+  /** It was written with `--config`, and has the add-ons that `orrery up` gives the same file. */
+  readonly addOns?: boolean;
   /** From `orrery deployment scale-storage`. */
   readonly storageReplicas?: number;
   /** Of `--service`, with the absolute path of each and the tag of its image. */

@@ -11,6 +11,7 @@ import { yamlOf } from '../manifests/yaml-of.ts';
 import { type Command, choicesOf, defaultFlags } from '../plan/choices.ts';
 import { brokerHostsOf, type Choices, componentsOf, nodesOf } from '../plan/components.ts';
 import { apiServiceIp, chaosFiles, partsOf, type Secrets } from '../plan/configuration.ts';
+import { deployedSpec } from './deployed-spec.driver.ts';
 import { bundleFileOf, readState, writeState } from './deployment-state.driver.ts';
 import { readNatsFiles } from './nats-files.driver.ts';
 import { recordStorageReplicas } from './storage-replicas.driver.ts';
@@ -33,16 +34,17 @@ export async function writeDeployment(command: Command, deployedServices: Servic
 }
 
 async function claimFolder(
-  { folder, flags: given, serviceFiles }: Command,
+  command: Command,
   deployedServices: ServiceBundler,
 ): Promise<{ choices: Choices } & Pick<Secrets, 'passwordKey' | 'natsFiles'>> {
+  const { folder } = command;
   const last = readState(folder);
   if (!last && (await new FileDisk(folder).list('.')).length > 0)
     throw new UsageError(`${folder} is not empty and holds no deployment`);
-  const flags = { ...defaultFlags, ...last?.flags, ...given };
+  const { flags: asked, serviceFiles, ...components } = deployedSpec(command, last);
+  const flags = { ...asked };
   flags['nats-url'] &&= absoluteNatsUrl(flags['nats-url'], '.');
-  const files = serviceFiles ?? last?.services?.map(({ file }) => file) ?? [];
-  const choices = choicesOf(flags, await deployedServices(files));
+  const choices = choicesOf(flags, await deployedServices(serviceFiles), components);
   if (last && last.flags.topology !== flags.topology)
     throw new UsageError(
       `${folder} has the topology ${last.flags.topology}, and storage keeps its members: take a new folder`,
@@ -66,7 +68,7 @@ async function claimFolder(
     tag,
     ...(!bundle && { isUnbundled: true }),
   }));
-  await writeState(folder, { ...last, flags, passwordKey, services });
+  await writeState(folder, { ...last, flags, ...components, passwordKey, services });
   return { choices, passwordKey, natsFiles };
 }
 

@@ -1,11 +1,12 @@
 import { isAbsolute } from 'node:path';
-import { parseNatsUrl, UsageError } from '@orrery/cluster/basics';
+import type { WrittenSpec } from '@orrery/cluster';
+import { type ClusterSpec, parseNatsUrl, type SpecField, UsageError } from '@orrery/cluster/basics';
 import { type Choices, localRegistry, nodesFolder } from './components.ts';
 
 /** The flags of a deployment as they are typed; a folder keeps those of its last run. */
 export type Flags = Readonly<
   Record<
-    | Exclude<keyof Choices, 'nodeFolder' | 'services' | 'spareNodes' | 'nats'>
+    | Exclude<keyof Choices, 'nodeFolder' | 'services' | 'spareNodes' | 'nats' | 'spec' | 'addOns'>
     | 'nats-url'
     | 'node-folder'
     | 'spare-nodes',
@@ -33,14 +34,25 @@ export interface Command {
   readonly flags: Partial<Flags>;
   /** Absolute. `undefined`: those of the last run. */
   readonly serviceFiles: readonly string[] | undefined;
+  /** The file of `--config`. It replaces the components' configuration of the last run. */
+  readonly config?: WrittenSpec | undefined;
+  /** The components' configuration that flags set. */
+  readonly spec?: ClusterSpec;
+  /** Fields of the last run to drop. */
+  readonly reset?: readonly SpecField[];
+  warn?(warning: string): void;
 }
 
 /** Throws an error that names the wrong flag. */
-export function choicesOf(flags: Flags, services: Choices['services'] = []): Choices {
+export function choicesOf(
+  flags: Flags,
+  services: Choices['services'] = [],
+  { spec = {}, addOns = false }: Partial<Pick<Choices, 'spec' | 'addOns'>> = {},
+): Choices {
   const { topology, containers, nodes, namespace, server } = flags;
   if (containers !== 'simulated' && containers !== 'runc')
     throw new UsageError(`--containers is simulated or runc, not "${containers}"`);
-  if (topology !== 'dev' && topology !== 'ha') throw new UsageError(`--topology is dev or ha, not "${topology}"`);
+  if (topology !== 'dev' && topology !== 'ha') throw new UsageError(`--topology is single or ha, not "${topology}"`);
   if (!/^\d+$/.test(nodes) || Number(nodes) > nodesMax)
     throw new UsageError(`--nodes is 0 to ${nodesMax}, not "${nodes}"`);
   const spare = flags['spare-nodes'];
@@ -69,6 +81,8 @@ export function choicesOf(flags: Flags, services: Choices['services'] = []): Cho
     nodeFolder,
     ...(flags['nats-url'] && { nats: parseNatsUrl(flags['nats-url']) }),
     services,
+    spec,
+    addOns,
   };
 }
 

@@ -1,5 +1,5 @@
 import { type AnyService, services, type UserService } from '@orrery/cluster';
-import type { NatsUrl } from '@orrery/cluster/basics';
+import type { ClusterSpec, NatsUrl } from '@orrery/cluster/basics';
 import { ORRERY_VERSION } from '@orrery/service';
 
 /** A part of a deployed cluster: one workload on Kubernetes. Images, manifests, chart and Compose file are made from this table. */
@@ -127,6 +127,10 @@ export interface Choices {
   /** The user's own NATS. Left out: the deployment has its own servers. */
   readonly nats?: NatsUrl;
   readonly services: readonly DeployedService[];
+  /** The components' configuration, with the contents of its files. */
+  readonly spec: ClusterSpec;
+  /** Simulated nodes have what those of `orrery up` have. See `PlannedCluster`. */
+  readonly addOns: boolean;
 }
 
 /** A user's service, from `--service`. */
@@ -142,7 +146,14 @@ export function componentsOf(choices: Choices): Component[] {
   // The registry log can be written again, but users' events cannot.
   const hasEvents = choices.services.some(({ definition }) => definition.streams?.length);
   const own = components.map((one) => (hasEvents && one.name === 'nats' ? { ...one, isDurable: true } : one));
-  return [...own, ...choices.services.map(({ component }) => component)];
+  const fitted = choices.addOns && choices.containers === 'simulated' ? own.map(withSimulatedAddOns) : own;
+  return [...fitted, ...choices.services.map(({ component }) => component)];
+}
+
+/** Simulated nodes provision volumes, and the ingress controller only publishes addresses. */
+function withSimulatedAddOns(component: Component): Component {
+  if (component.name === 'node') return { ...component, programs: [...component.programs, 'volume-provisioner'] };
+  return component.name === 'ingress-controller' ? { ...component, onNode: undefined } : component;
 }
 
 /** Those that belong to the chosen topology, broker and kind of containers. */

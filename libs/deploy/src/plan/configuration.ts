@@ -7,13 +7,12 @@ import {
   serviceUsers,
 } from '@orrery/bus';
 import {
-  type AnyService,
   busServices,
   type ClusterCertificates,
   clusterLayout,
   planCluster,
   type ServicePlan,
-  services,
+  shapeOf,
 } from '@orrery/cluster';
 import { natsAccessOf, withNatsFiles } from '@orrery/cluster/basics';
 import type { ClusterNetwork, ServiceFile } from '@orrery/service';
@@ -112,32 +111,17 @@ export function chaosFiles(folder: string, choices: Choices, secrets: Secrets): 
 }
 
 function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
-  const { containers } = choices;
+  const { containers, spec, addOns } = choices;
   const isReal = containers === 'runc';
   const shape = {
-    containers,
+    ...shapeOf({ ...spec, containers, port: ports.api, dashboardPort: ports.dashboard }),
     nodes: nodesOf(choices),
     storageReplicas: replicasOf('storage', choices).length,
-    apiPort: ports.api,
-    recorder: {},
-    logCollector: {},
-    dashboardPort: ports.dashboard,
+    ...(addOns && { addOns }),
+    ...(isReal && { network: realNetwork }),
   };
-  const layout = clusterLayout(isReal ? nodesFolder : dataFolder);
   const userServices = choices.services.map(({ definition }) => definition);
-  const plans = planCluster(shape, layout, certificates, userServices);
-  if (!isReal) return plans;
-  // The plan knows only the networks of one machine, so each service is asked again.
-  const apiRights = plans.find((plan) => plan.service === 'apiserver')?.settings.componentRights ?? {};
-  const planned = { ...shape, network: realNetwork, layout, certificates, apiRights };
-  return plans.map((plan) => {
-    const { instance } = plan;
-    if (plan.service === 'dashboard') return plan;
-    const service: AnyService = plan.definition ?? services[plan.service];
-    const index = plans.filter((other) => other.service === plan.service).indexOf(plan);
-    const settings = service.settings?.(planned, { instance, index, node: service.perNode ? instance : '' });
-    return { ...plan, settings: settings ?? plan.settings } as ServicePlan;
-  });
+  return planCluster(shape, clusterLayout(isReal ? nodesFolder : dataFolder), certificates, userServices);
 }
 
 function busFiles(

@@ -1,11 +1,21 @@
+import { releaseChoiceOf } from '@orrery/api/basics';
 import { CertificateSigningRequest, Node } from '@orrery/api/objects';
 import { readSigningRequest } from '@orrery/certificates';
 import { type ApiClient, CoalescedSync, clusterSource, createInformers, kindFactsOf } from '@orrery/client';
-import type { ServiceContext } from '@orrery/service';
-import { type JoinableCluster, joinObjects } from './join-objects.ts';
+import { type ClusterSpec, fitToMode, shapeOf } from '@orrery/cluster';
+import type { Logger } from '@orrery/runtime';
+import type { ClusterNetwork, ServiceContext } from '@orrery/service';
+import { type JoinableCluster, joinObjects, type NodeFacts } from './join-objects.ts';
 import { joinLabel, servingRefusal, servingSigner } from './serving-approval.ts';
 
 type AdmittingCluster = JoinableCluster & { readonly apiNames: () => readonly string[] };
+
+/** The part of a cluster's specification that its joined hosts get. */
+export function nodeFactsOf(spec: ClusterSpec, network: ClusterNetwork, logger: Logger): NodeFacts {
+  const shape = shapeOf(fitToMode('join', spec).spec, logger);
+  const { proxyMode, without, kubeletConfiguration, tracing } = shape;
+  return { network, proxyMode, without, ...releaseChoiceOf(shape), kubeletConfiguration, tracing };
+}
 
 /** Publishes what `orrery join` needs, and decides on the serving certificates of its kubelets for as long as the launcher's process lives. */
 export async function admitMachines(

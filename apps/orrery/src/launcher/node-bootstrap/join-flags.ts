@@ -1,5 +1,5 @@
 import { UsageError } from '@orrery/cluster/basics';
-import { logFlags } from '../../cluster-options/log-options.ts';
+import { logFlags } from '../../cluster-options/up-flags.ts';
 import type { Flags, Values } from '../../command-line/command.ts';
 import { timeoutFlag } from '../../command-line/timeout-flag.ts';
 

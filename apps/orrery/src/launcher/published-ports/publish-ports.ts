@@ -1,9 +1,8 @@
 import { Service } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import { UsageError } from '@orrery/cluster/basics';
+import { publishedPort, UsageError } from '@orrery/cluster/basics';
 import { dial, errorMessage } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import { publishedPort } from '../../cluster-options/host-options.ts';
 import type { UpOptions } from '../../cluster-options/up-options.ts';
 import { freeApiPort } from '../../clusters/api-port.driver.ts';
 import { relayTcp, relayUdp } from './relays.driver.ts';
@@ -41,7 +40,9 @@ export async function publishNodePorts(
   { hosts, gatewayIp }: ClusterNetwork,
   api: () => ApiClient,
 ): Promise<void> {
-  for (const { node, address, hostPort, nodePort: port, protocol } of publish.map(publishedPort)) {
+  for (const { node, address, hostPort, nodePort: port, protocol } of publish.map((mapping) =>
+    publishedPort(mapping),
+  )) {
     const host = (node === undefined ? Object.values(hosts ?? {})[0] : hosts?.[node])?.address ?? gatewayIp;
     // The node is the host itself, so a connection to its port would come back here. Its rules take NodePorts and hostPorts first.
     const isOwnPort = !rootless && !hosts && port === hostPort && ['0.0.0.0', '::', host].includes(address);

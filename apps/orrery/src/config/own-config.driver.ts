@@ -1,0 +1,18 @@
+import { join } from 'node:path';
+import type { ClusterSpec } from '@orrery/cluster/basics';
+import { FileDisk } from '@orrery/runtime';
+import { rememberedFlags, rememberFlags } from '../remembered-flags/flags-file.driver.ts';
+import { specText } from './spec-text.ts';
+
+const file = 'cluster.yaml';
+
+/** Whether the cluster was started with `--config`, so that its copies keep its configuration. */
+export async function hasConfig(root: string): Promise<boolean> {
+  return (await rememberedFlags(root))?.config !== undefined;
+}
+
+/** Gives a copy its specification as a file in its data directory, from which `orrery up` starts it. */
+export async function writeOwnConfig(root: string, spec: ClusterSpec): Promise<void> {
+  await new FileDisk(root).writeFile(file, Buffer.from(specText(spec)));
+  await rememberFlags(root, { config: join(root, file) });
+}

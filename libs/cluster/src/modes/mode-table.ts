@@ -1,0 +1,296 @@
+import type { SpecField } from '../spec/cluster-spec.ts';
+import { isMap } from '../spec/value-kinds.ts';
+import type { Cell, Condition, Mode, RunModeName, StartMode } from './modes.ts';
+
+/** Every way to start must be decided. `orrery up` keeps a field in the modes that the row does not name. */
+type Row = Readonly<Record<StartMode, Cell> & Partial<Record<RunModeName, Cell>>>;
+
+const kept: Cell = [];
+const own: Cell = [{ outcome: 'own' }];
+const onRequest: Cell = [{ outcome: 'onRequest' }];
+const dropped = (reason: string, when?: Condition): Cell => [{ outcome: 'dropped', reason, when }];
+const rejected = (reason: string, when?: Condition): Cell => [{ outcome: 'rejected', reason, when }];
+
+const given: Condition = { text: '', holds: () => true };
+const changed: Condition = { text: 'changed', holds: (value, _, before) => String(value) !== String(before) };
+const is = (expected: unknown): Condition => ({ text: `\`${expected}\``, holds: (value) => value === expected });
+const isNot = (expected: unknown): Condition => ({ text: `not \`${expected}\``, holds: (value) => value !== expected });
+const onLoopback = (scheme = ''): Condition => ({
+  text: `${scheme && `${scheme} `}on loopback`,
+  holds: (url) =>
+    String(url).startsWith(scheme) &&
+    /[/,@](localhost|127(\.\d+){3}|\[::1\])([:/,]|$)/.test(String(url).split('?')[0] ?? ''),
+});
+const namesFiles: Condition = { text: 'it names files', holds: hasFileField };
+const onlyObservers: Condition = {
+  text: 'only `dashboard`, `recorder` or `log-collector`',
+  holds: (names) => /^((dashboard|recorder|log-collector)(,|$))*$/.test(String(names)),
+};
+
+const noFlag = rejected('this command has no {flag}');
+const ignored = dropped('this command ignores it');
+const inOneProcess = dropped('a fork runs in one process');
+const staysInside = dropped('a fork reaches nothing outside itself');
+const simulatedFork = dropped("a fork's pods are simulated, unless it has --volumes");
+const notDeployed = rejected('a deployment cannot have {flag}');
+const notInTests = rejected('a test cluster cannot have {flag}');
+const inTheTest = dropped("a test cluster runs in the test's process");
+const notOnJoined = dropped('it applies to the first host only');
+const needsRoot = rejected('{flag} needs root');
+const needsNats = rejected('{flag} needs --bus nats');
+const noLoopback = (scheme?: string) =>
+  rejected(
+    "without root, this {flag} cannot reach the host's loopback; use another address of the host",
+    onLoopback(scheme),
+  );
+const noHostFiles = rejected('{flag} names files of this host, which deployed services cannot read', namesFiles);
+const realNetwork = '--node-ip and --cni none need real containers';
+const needsRealNetwork = rejected(realNetwork);
+const networkInMemory = [
+  ...rejected(realNetwork, { text: '', holds: (value, { containers }) => value !== 'orrery' && containers !== 'runc' }),
+  ...needsNats,
+];
+const needsRunc = rejected('--publish and --node-mount need --containers runc');
+const runsRealContainers = rejected('{flag} runs real containers; omit --bus memory and --containers simulated');
+const besideEtcd = rejected('--storage and {flag} exclude each other: no storage service runs beside etcd', given);
+
+/** The configuration of a component of the control plane. */
+const configuration: Row = {
+  fork: onRequest,
+  realFork: onRequest,
+  restore: onRequest,
+  deployment: kept,
+  test: kept,
+  kind: noFlag,
+  envtest: noFlag,
+  join: own,
+};
+/** The same, where kube-apiserver has such a flag. */
+const apiServerFlag: Row = { ...configuration, envtest: kept };
+const inEveryFork = { fork: kept, realFork: kept };
+const inEveryCopy = { ...inEveryFork, restore: kept };
+const inNoFork = (cell: Cell) => ({ fork: cell, realFork: cell });
+
+/** How services are spread over processes. */
+const placement: Row = {
+  ...configuration,
+  ...inNoFork(inOneProcess),
+  deployment: dropped('each service of a deployment has its own container'),
+  test: inTheTest,
+  kind: ignored,
+  envtest: ignored,
+  join: notOnJoined,
+};
+const hostPort: Row = {
+  ...placement,
+  ...inNoFork(own),
+  deployment: dropped("a deployment's ports are fixed"),
+  test: dropped('a test cluster listens only with the option https'),
+  join: own,
+};
+/** Where logs and traces go. */
+const destination: Row = { ...configuration, ...inNoFork(staysInside), kind: ignored, envtest: ignored };
+const historyLimit: Row = {
+  ...destination,
+  ...inEveryFork,
+  test: dropped('the option settings.recorder sets it for a test cluster'),
+};
+/** What connects real nodes to this host. */
+const onThisHost: Row = { ...configuration, fork: simulatedFork, deployment: notDeployed, test: notInTests };
+
+/** What becomes of each field in each mode. */
+export const modeTable: Readonly<Record<SpecField, Row>> = {
+  kubernetesVersion: { ...apiServerFlag, ...inEveryCopy, kind: kept, join: kept },
+  featureGates: { ...apiServerFlag, ...inEveryCopy, kind: own, join: kept },
+  bus: {
+    ...placement,
+    ...inNoFork(own),
+    deployment: dropped('a deployment runs on NATS', is('memory')),
+    test: dropped('the option bus sets it for a test cluster', is('nats')),
+    kind: kept,
+    join: own,
+  },
+  natsUrl: {
+    ...configuration,
+    ...inNoFork(staysInside),
+    test: inTheTest,
+    memory: rejected('--bus memory and {flag} exclude each other'),
+    rootless: noLoopback(),
+  },
+  topology: {
+    ...configuration,
+    ...inNoFork(inOneProcess),
+    restore: kept,
+    test: inTheTest,
+    memory: rejected('{flag} needs --bus nats: its services are processes'),
+  },
+  processes: {
+    ...placement,
+    memory: rejected('--bus memory and {flag} exclude each other: an in-memory bus does not leave its process'),
+  },
+  nodeProcesses: {
+    ...placement,
+    join: own,
+    real: rejected('{flag} needs simulated pods'),
+    memory: needsNats,
+    oneProcess: rejected('{flag} needs --processes or --topology ha'),
+  },
+  containers: {
+    ...configuration,
+    fork: dropped("a fork's pods are simulated, unless it has --volumes", is('runc')),
+    realFork: kept,
+    restore: kept,
+    test: rejected("a test cluster's pods are simulated", is('runc')),
+    kind: kept,
+  },
+  simulatedBackends: { ...configuration, ...inEveryFork, kind: kept },
+  runStrict: { ...configuration, ...inEveryFork, kind: kept, envtest: kept },
+  controlApi: {
+    ...configuration,
+    ...inNoFork(dropped('a fork is loaded through the control API', is(false))),
+    deployment: dropped('the control API needs a launcher', is(true)),
+    test: dropped('a test cluster always has it', is(false)),
+    kind: kept,
+  },
+  startTime: { ...apiServerFlag, ...inNoFork(own), restore: own, deployment: notDeployed },
+  nodes: {
+    ...apiServerFlag,
+    ...inEveryCopy,
+    kind: own,
+    multiHost: rejected('--node-ip makes this host one node; omit {flag}, and add others with orrery join'),
+    externalRuntime: rejected('--container-runtime-endpoint makes this host one node; omit {flag}'),
+  },
+  nodeNames: {
+    ...configuration,
+    ...inEveryCopy,
+    deployment: notDeployed,
+    kind: own,
+    externalRuntime: rejected('{flag} and --container-runtime-endpoint exclude each other'),
+    restart: rejected('nodes cannot be renamed', changed),
+  },
+  port: { ...hostPort, restore: kept, kind: own, envtest: kept },
+  controllers: { ...apiServerFlag, ...inEveryFork, kind: kept },
+  terminatedPodGcThreshold: configuration,
+  storageReplicas: {
+    ...configuration,
+    ...inNoFork(dropped('a fork has one storage member')),
+    restore: kept,
+    deployment: rejected('a deployment takes no {flag}; orrery deployment scale-storage changes its members'),
+    etcd: besideEtcd,
+    ha: rejected('--topology ha has three storage members; leave out --storage-replicas', isNot(3)),
+    restart: rejected('start it so, or move it with orrery backup and orrery restore', changed),
+  },
+  storage: {
+    ...apiServerFlag,
+    ...inNoFork(staysInside),
+    restore: rejected('no storage service runs here; back up where the objects are kept'),
+    deployment: notDeployed,
+    test: notInTests,
+    rootless: noLoopback(),
+  },
+  historySize: historyLimit,
+  historyAge: historyLimit,
+  logElasticsearch: { ...destination, join: notOnJoined },
+  logOtlp: { ...destination, join: notOnJoined },
+  logLoki: { ...destination, join: notOnJoined },
+  logConfig: {
+    ...destination,
+    deployment: dropped('deployed services cannot read its files', namesFiles),
+    join: notOnJoined,
+  },
+  etcdPort: { ...hostPort, ...inNoFork(dropped('the port belongs to the original')), etcd: besideEtcd },
+  dashboardPort: hostPort,
+  controllerManagerPort: hostPort,
+  schedulerPort: hostPort,
+  clusterDns: { ...configuration, realFork: kept, deployment: notDeployed, join: kept },
+  publish: {
+    ...onThisHost,
+    ...inNoFork(dropped('the ports belong to the original')),
+    kind: own,
+    join: notOnJoined,
+    simulated: needsRunc,
+  },
+  nodeMounts: { ...onThisHost, realFork: kept, kind: own, join: notOnJoined, simulated: needsRunc },
+  likeKind: { ...configuration, realFork: kept, deployment: notDeployed, kind: own, join: notOnJoined },
+  dualStack: {
+    ...configuration,
+    ...inEveryCopy,
+    deployment: notDeployed,
+    kind: own,
+    join: kept,
+    // The pod CIDRs of a Node cannot change.
+    restart: rejected('start it so, or choose another directory', changed),
+  },
+  runtimeSocket: {
+    ...onThisHost,
+    realFork: needsRoot,
+    join: notOnJoined,
+    simulated: runsRealContainers,
+    memory: runsRealContainers,
+    rootless: needsRoot,
+  },
+  cni: {
+    ...onThisHost,
+    realFork: needsRoot,
+    join: kept,
+    simulated: needsRealNetwork,
+    memory: networkInMemory,
+    rootless: needsRoot,
+  },
+  nodeIps: {
+    ...onThisHost,
+    realFork: needsRoot,
+    simulated: needsRealNetwork,
+    memory: networkInMemory,
+    rootless: needsRoot,
+  },
+  proxyMode: { ...configuration, realFork: kept, kind: own, join: kept },
+  cloudProvider: {
+    ...configuration,
+    ...inNoFork([...dropped('a fork reaches nothing outside itself', isNot('none')), ...onRequest]),
+    test: rejected('a test cluster cannot have {flag}', isNot('none')),
+    join: dropped('the cloud provider does not know other hosts', isNot('none')),
+    rootless: noLoopback(),
+  },
+  kubeletConfig: { ...configuration, deployment: noHostFiles, kind: kept, join: kept },
+  userServices: { ...configuration, ...inEveryFork, join: notOnJoined },
+  without: {
+    ...configuration,
+    realFork: kept,
+    deployment: [
+      ...dropped('apply only the components that you want', onlyObservers),
+      ...rejected('a deployment takes no {flag}; apply only the components that you want'),
+    ],
+    kind: kept,
+    join: kept,
+  },
+  runtimeConfig: { ...apiServerFlag, ...inEveryFork, kind: own },
+  enableAdmissionPlugins: { ...apiServerFlag, ...inEveryFork, kind: kept },
+  disableAdmissionPlugins: { ...apiServerFlag, ...inEveryFork, kind: kept },
+  admissionControlConfigFile: apiServerFlag,
+  authenticationConfig: apiServerFlag,
+  authorizationConfig: { ...apiServerFlag, deployment: noHostFiles },
+  authorizationPolicyFile: apiServerFlag,
+  encryptionProviderConfig: { ...apiServerFlag, restore: kept },
+  tokenAuthFile: apiServerFlag,
+  tracingConfigFile: { ...destination, envtest: kept, join: kept },
+  auditPolicy: { ...apiServerFlag, kind: kept },
+  otlpEndpoint: { ...destination, join: kept, rootless: noLoopback('grpc') },
+  schedulerConfig: { ...configuration, deployment: noHostFiles, kind: kept },
+  schedulerPlugins: { ...configuration, deployment: notDeployed },
+};
+
+export function cellOf(field: SpecField, mode: Mode): Cell {
+  return modeTable[field][mode] ?? kept;
+}
+
+/** The fields by which upstream's and our configuration files name other files. */
+function hasFileField(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(hasFileField);
+  return (
+    isMap(value) &&
+    Object.entries(value).some(
+      ([name, part]) => (/(File|^staticPodPath|^imageCredentialProvider\w+)$/.test(name) && part) || hasFileField(part),
+    )
+  );
+}
