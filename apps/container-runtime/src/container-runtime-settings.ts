@@ -15,6 +15,8 @@ export interface SimulatedDriverSettings {
   readonly kind: 'simulated';
   readonly podLogsFolder: string;
   readonly podVolumesFolder: string;
+  /** With it, connections follow Services and NetworkPolicies, and reach other nodes. That needs the permissions of `simulatedRuntimeUser`. */
+  readonly clusterDomain?: string;
 }
 
 /** The settings of the runtime of a planned node. */
@@ -44,7 +46,12 @@ export function containerRuntimeSettings(
             archivesFolder: layout.archives,
             optionsFile: `${layout.root}/container-runtime.json`,
           }
-        : { kind: 'simulated', podLogsFolder: paths.podLogs, podVolumesFolder: paths.pods },
+        : {
+            kind: 'simulated',
+            podLogsFolder: paths.podLogs,
+            podVolumesFolder: paths.pods,
+            clusterDomain: 'cluster.local',
+          },
   };
 }
 

@@ -2,8 +2,8 @@ import type { CriEndpoint } from '@orrery/cri';
 import type { Disk, Milliseconds, NodeRootSettings } from '@orrery/runtime';
 import type { LocalPods } from './local-pods/local-pods.ts';
 import type { LocalVolumes } from './local-volumes/local-volumes.ts';
-import type { ClusterRouting } from './simulated/cluster-routing.ts';
 import type { SimulatedNetwork } from './simulated/simulated-network.ts';
+import type { RoutingWatch } from './simulated-routing/routing-watch.ts';
 
 export interface ContainerRuntimeConfig {
   /** Where a kubelet reaches the runtime. */
@@ -20,8 +20,10 @@ export interface SimulatedDriverConfig {
   readonly podCidr?: string;
   /** Shared by the simulated nodes of a process and by who probes their pods; left out, the node has one of its own. */
   readonly network?: SimulatedNetwork;
-  /** Without it, pods know no Service and no NetworkPolicy. */
-  readonly routing?: ClusterRouting | undefined;
+  /** Without it, pods know no Service and no NetworkPolicy, and reach only those in `network`. */
+  readonly clusterDomain?: string;
+  /** Shared by the simulated nodes of a process; left out, the node has one of its own. */
+  readonly routingWatch?: RoutingWatch;
   /** Where the kubelet reads container logs; none are kept without it. Paths below `podLogsFolder` are on this disk, without that start. */
   readonly podLogs?: Disk;
   readonly podLogsFolder?: string;

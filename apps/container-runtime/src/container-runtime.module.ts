@@ -6,16 +6,23 @@ import { CriService } from './cri-service/cri-service.ts';
 import { measuredCri } from './cri-service/measured-cri.ts';
 import type { RuntimeDriver } from './cri-service/runtime-driver.ts';
 import { createDriver } from './drivers.ts';
+import { NodeNetwork } from './simulated-routing/node-network.ts';
 import type { StreamingServer } from './streaming/streaming-server.ts';
 
 const RUNTIME_CONFIG: Token<ContainerRuntimeConfig> = CONFIG;
+const NETWORK = token<NodeNetwork | undefined>('NETWORK');
 const DRIVER = token<RuntimeDriver>('DRIVER');
 const STREAMING = token<StreamingServer | undefined>('STREAMING');
 
 /** A container runtime: CRI v1 over a driver. */
 @Module({
   providers: [
-    provide(DRIVER, [RUNTIME_CONFIG, HOST], ({ driver }, host) => createDriver(driver, host)),
+    provide(NETWORK, [RUNTIME_CONFIG, CONTEXT], ({ driver, nodeName }, context) =>
+      driver.kind === 'simulated' ? new NodeNetwork(driver, nodeName, context) : undefined,
+    ),
+    provide(DRIVER, [RUNTIME_CONFIG, HOST, NETWORK], ({ driver }, host, network) =>
+      createDriver(driver, host, network),
+    ),
     provide(STREAMING, [RUNTIME_CONFIG, DRIVER, HOST], async ({ streaming }, driver, host) => {
       if (!streaming) return undefined;
       const { HttpStreamingServer } = await import('./streaming/http-streaming-server.driver.ts');
@@ -24,10 +31,10 @@ const STREAMING = token<StreamingServer | undefined>('STREAMING');
     provideClass(CriService, [HOST, DRIVER, STREAMING]),
     provide(
       ContainerRuntime,
-      [RUNTIME_CONFIG, CriService, STREAMING, METRICS, CONTEXT],
-      ({ endpoint }, cri, streaming, metrics, context) => {
+      [RUNTIME_CONFIG, CriService, STREAMING, NETWORK, METRICS, CONTEXT],
+      ({ endpoint }, cri, streaming, network, metrics, context) => {
         context.injectsPodFaults?.(cri.injectFault);
-        return new ContainerRuntime(endpoint, cri, streaming, measuredCri(cri, metrics, context.host.clock));
+        return new ContainerRuntime(endpoint, cri, streaming, network, measuredCri(cri, metrics, context.host.clock));
       },
     ),
   ],

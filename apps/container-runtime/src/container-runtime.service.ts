@@ -1,6 +1,6 @@
 import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
 import type { Cri, CriEndpoint } from '@orrery/cri';
-import { Startup } from '@orrery/service';
+import { type Part, Startup } from '@orrery/service';
 import type { CriService } from './cri-service/cri-service.ts';
 import type { StreamingServer } from './streaming/streaming-server.ts';
 
@@ -12,11 +12,13 @@ export class ContainerRuntime implements OnApplicationBootstrap, BeforeApplicati
     private readonly endpoint: CriEndpoint,
     private readonly cri: CriService,
     private readonly streaming: StreamingServer | undefined,
+    private readonly network: Part | undefined,
     /** What clients get of `cri`. */
     private readonly served: Cri,
   ) {}
 
   async onApplicationBootstrap(): Promise<void> {
+    if (this.network) await this.startup.run(this.network);
     await this.startup.run(this.cri);
     if (this.streaming) await this.startup.run(this.streaming);
     await this.startup.open(

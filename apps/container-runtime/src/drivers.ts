@@ -3,6 +3,7 @@ import type { RuncDriverConfig, SimulatedDriverConfig } from './container-runtim
 import type { RuntimeDriver } from './cri-service/runtime-driver.ts';
 import { LocalDriver } from './local-pods/local-driver.ts';
 import type { HostFolder } from './simulated/host-folder.ts';
+import type { NetworkParts } from './simulated/pod-network-view.ts';
 import { SimulatedDriver } from './simulated/simulated-driver.ts';
 import { SimulatedNetwork } from './simulated/simulated-network.ts';
 
@@ -10,6 +11,7 @@ import { SimulatedNetwork } from './simulated/simulated-network.ts';
 export async function createDriver(
   config: SimulatedDriverConfig | RuncDriverConfig,
   host: Host,
+  { network, routing, remotePods }: NetworkParts = { network: new SimulatedNetwork() },
 ): Promise<RuntimeDriver> {
   if (config.kind === 'runc') {
     const { createRuncDriver } = await import('./runc/runc.driver.ts');
@@ -17,8 +19,9 @@ export async function createDriver(
   }
   const options = {
     podCidr: config.podCidr,
-    network: config.network ?? new SimulatedNetwork(),
-    routing: config.routing,
+    network,
+    routing,
+    remotePods,
     logs: hostFolder(config.podLogs, config.podLogsFolder),
     volumes: hostFolder(config.podVolumes, config.podVolumesFolder),
   };

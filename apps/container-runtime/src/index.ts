@@ -31,8 +31,14 @@ export { ImageMappingError, ImageMappings } from './local-pods/image-mappings.ts
 export { LocalPods, type LocalPodsListing } from './local-pods/local-pods.ts';
 export { resolveCommand } from './local-process/binary-files.driver.ts';
 export { readNodeOptions } from './runc/node-options.driver.ts';
-export type { Client, ClusterRouting, ServiceRoute, Target } from './simulated/cluster-routing.ts';
 export { SimulatedNetwork, type SimulatedProbeNetwork, simulatedProbeNetwork } from './simulated/simulated-network.ts';
+export {
+  simulatedRuntimeApiRights,
+  simulatedRuntimeOnBus,
+  simulatedRuntimeUser,
+} from './simulated-routing/routing-rights.ts';
+export { RoutingWatch } from './simulated-routing/routing-watch.ts';
+export { watchRouting } from './simulated-routing/watch-routing.ts';
 
 /** Runs containers, real or simulated, for the kubelet of its node. */
 export const containerRuntimeService: Service<ContainerRuntimeConfig, ContainerRuntimeSettings> = {

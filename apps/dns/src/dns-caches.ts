@@ -1,8 +1,8 @@
 import { ConfigMap, EndpointSlice, Service } from '@orrery/api/objects';
+import { type KnownObjects, serviceIndexes, sliceIndexes } from '@orrery/api/routing';
 import type { Informer } from '@orrery/client';
 import type { Manager } from '@orrery/service';
 import { kubeDnsKey } from './kube-dns/publish-kube-dns.ts';
-import { type KnownObjects, serviceIndexes, sliceIndexes } from './zone/cluster-zone.ts';
 
 /** The objects that cluster DNS watches. */
 export class DnsCaches {

@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { ClusterZone } from '@orrery/api/routing';
 import { CONFIG, HOST, Manager, provide, provideClass, provideManager, type Token } from '@orrery/service';
 import { ClusterDns } from './cluster-dns.ts';
 import { DnsCaches } from './dns-caches.ts';
@@ -8,7 +9,6 @@ import { ForwardMetrics } from './metrics/forward-metrics.ts';
 import { QueryMetrics } from './metrics/query-metrics.ts';
 import { DnsServer, freePortsAt } from './server/dns-server.driver.ts';
 import { Responder } from './server/responder.ts';
-import { ClusterZone } from './zone/cluster-zone.ts';
 
 const DNS_CONFIG: Token<DnsConfig> = CONFIG;
 

@@ -1,3 +1,4 @@
+import { ClusterZone } from '@orrery/api/routing';
 import type { Manager } from '@orrery/service';
 import { DnsCaches } from './dns-caches.ts';
 import type { DnsConfig } from './dns-config.ts';
@@ -6,7 +7,6 @@ import { ForwardMetrics } from './metrics/forward-metrics.ts';
 import { QueryMetrics } from './metrics/query-metrics.ts';
 import { DnsServer, type DnsSockets } from './server/dns-server.driver.ts';
 import { Responder } from './server/responder.ts';
-import { ClusterZone } from './zone/cluster-zone.ts';
 
 /** Cluster DNS on sockets that the caller opens, for pods that run a local binary. It writes no objects, and stops with `manager.startup`. */
 export class EmbeddedDns {

@@ -2,7 +2,6 @@ import { type Service, serviceModule } from '@orrery/service';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
 
 export type { DnsConfig } from './dns-config.ts';
-export { ClusterZone, serviceIndexes, sliceIndexes } from './zone/cluster-zone.ts';
 
 const namespace = 'kube-system';
 

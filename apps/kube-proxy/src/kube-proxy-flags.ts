@@ -1,6 +1,6 @@
+import { isCidrIn } from '@orrery/api/routing';
 import { familyOf } from '@orrery/packet-filter';
 import { type ActiveConfig, proxyModes, statusPorts } from './kube-proxy-config.ts';
-import { isCidrIn } from './service-ports/addresses.ts';
 
 /** Upstream's flags that the proxy takes on another Kubernetes, each with a word for its value. */
 export const proxyFlags = {

@@ -12,7 +12,6 @@ export { VolumeDirectory } from './local-volumes/volume-directory.driver.ts';
 export { readLog } from './logs/log-reader.ts';
 export { type Machine, simulatedMachine } from './node/machine.ts';
 export type { NodeAssignment } from './node/node-registration.ts';
-export { dnsConfig } from './pod-workers/dns-config.ts';
 export type { GrpcProbe, HttpProbe, ProbeNetwork, ProbeTarget, TcpProbe } from './probes/probe-network.ts';
 export { readUpkeepPolicy } from './upkeep/upkeep-policy.ts';
 export { HostVolumes } from './volumes/host-volumes.driver.ts';

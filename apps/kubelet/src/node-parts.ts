@@ -1,4 +1,5 @@
 import { KubernetesRelease, type Node, type Pod, type Service } from '@orrery/api/objects';
+import { parseResolvConf } from '@orrery/api/routing';
 import { ApiEventRecorder, type ClusterSource, type Informer } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
@@ -19,7 +20,6 @@ import { nodeAllocatable } from './node/node-allocatable.ts';
 import { initialNodeState } from './node/node-state.ts';
 import { nodeCapacity } from './node/node-status.ts';
 import { ContainerLogLinks } from './pod-workers/container-log-links.ts';
-import { parseResolvConf } from './pod-workers/dns-config.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
 import { SyncCauses } from './pod-workers/pod-cause.ts';
 import type { SandboxSettings } from './pod-workers/sandbox-config.ts';

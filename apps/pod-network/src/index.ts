@@ -3,7 +3,6 @@ import type { PodNetworkConfig } from './pod-network-config.ts';
 import { configurePodNetwork, type PodNetworkSettings, podNetworkSettings } from './pod-network-settings.ts';
 
 export { cniFile } from './cni-configuration/cni-configuration.ts';
-export { allowsConnection, allowsDns } from './network-policy/allows-connection.ts';
 export { IpNodeNetwork } from './node-network/ip-node-network.ts';
 export { forwarding, KernelParameters } from './node-network/kernel-parameters.ts';
 export { routeProtocol } from './node-network/tunnel-commands.ts';

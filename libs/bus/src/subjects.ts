@@ -74,6 +74,16 @@ export class Subjects {
     return `${this.cluster}.logs.${subjectToken(node)}`;
   }
 
+  /** Connections to the pods of one simulated node, from other nodes' container runtimes. */
+  simulatedPods(node: string): string {
+    return `${this.cluster}.simulated-pods.${subjectToken(node)}`;
+  }
+
+  /** Matches `simulatedPods` of every node. */
+  simulatedPodsOfAll(): string {
+    return `${this.cluster}.simulated-pods.*`;
+  }
+
   /** Requests for a sign-in address, to the dashboard. */
   dashboard(): string {
     return `${this.cluster}.dashboard`;

@@ -4,6 +4,7 @@ export * as controlv1 from './generated/orrery/control/v1/control.ts';
 export * as dashboardv1 from './generated/orrery/dashboard/v1/dashboard.ts';
 export * as historyv1 from './generated/orrery/history/v1/history.ts';
 export * as logsv1 from './generated/orrery/logs/v1/logs.ts';
+export * as networkv1 from './generated/orrery/network/v1/network.ts';
 export * as raftv1 from './generated/orrery/raft/v1/raft.ts';
 export * as catchupv1 from './generated/orrery/registry/v1/catch_up.ts';
 export * as registryv1 from './generated/orrery/registry/v1/event.ts';

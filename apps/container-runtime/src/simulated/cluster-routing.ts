@@ -1,3 +1,5 @@
+import type { SimulatedPod } from './simulated-network.ts';
+
 /** The pod that opens a connection. */
 export interface Client {
   readonly namespace: string;
@@ -6,8 +8,23 @@ export interface Client {
   readonly ip: string;
 }
 
-export interface Target {
+/** A pod as its object or an EndpointSlice names it. */
+export interface PodReference {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly node: string;
+}
+
+export interface Address {
   readonly ip: string;
+  /** The pod that the API reports at this IP, if any. */
+  readonly owner?: PodReference | undefined;
+  /** The owner's sandbox has another IP: the pod is on the host's network, or this is its second IP. */
+  readonly isAlias?: boolean;
+}
+
+export interface Target extends Address {
   readonly port: number;
   readonly protocol: 'TCP' | 'UDP';
 }
@@ -23,12 +40,35 @@ export interface ServiceRoute {
 export interface ClusterRouting {
   /** Comes before the other calls. The first starts to watch the cluster. */
   synced(): Promise<void>;
-  /** No addresses: the name does not exist, or the client cannot ask for it. `foreign`: other DNS servers would answer. */
-  lookUp(client: Client, host: string): readonly string[] | 'foreign';
+  /** `host` is a name or an IP. No addresses: the name does not exist, or the client cannot ask for it. `foreign`: other DNS servers would answer. */
+  lookUp(client: Client, host: string): readonly Address[] | 'foreign';
   /** Undefined unless the target is a cluster IP. */
   route(client: Client, target: Target): ServiceRoute | undefined;
   /** The IPs of all pods, ready or not, behind the Service of this name or cluster IP. */
   members(client: Client, host: string): readonly string[];
   /** Whether NetworkPolicies let the client connect to a pod. */
   allows(client: Client, target: Target): boolean;
+  /** Whether a simulated container runtime runs the node's pods, or did until it exited. */
+  isSimulatedNode(node: string): Promise<boolean>;
+}
+
+/** What a connection to a pod finds. */
+export type Sighting =
+  /** `ip` is that of its sandbox. */
+  | { readonly is: 'sandbox'; readonly ip: string; readonly pod: SimulatedPod }
+  /** Its runtime has no such sandbox. */
+  | { readonly is: 'absent' }
+  /** Its runtime has exited, and all containers with it. */
+  | { readonly is: 'exited' }
+  /** Its runtime is frozen, or cut off from the bus. */
+  | { readonly is: 'unreachable' }
+  /** No simulated runtime has it, as on a node of kwok. */
+  | { readonly is: 'foreign' }
+  /** Its runtime, or the broker's configuration, is of a release without these requests. */
+  | { readonly is: 'unknown' };
+
+/** The pods whose sandboxes are not in this process. */
+export interface RemotePods {
+  /** Never rejects. */
+  find(ip: string, owner: PodReference): Promise<Sighting>;
 }

@@ -21,27 +21,23 @@ import type {
   RuntimeDriver,
 } from '../cri-service/runtime-driver.ts';
 import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handlers.ts';
-import type { ClusterRouting } from './cluster-routing.ts';
 import { ExecWrites } from './exec-writes.ts';
 import { type HostFolder, pathOnDisk } from './host-folder.ts';
 import { PodAddressPool } from './pod-address-pool.ts';
-import { PodNetworkView } from './pod-network-view.ts';
-import { allAnswer, SandboxOnNetwork, scriptedResponse } from './sandbox-on-network.ts';
+import { type NetworkParts, PodNetworkView } from './pod-network-view.ts';
+import { SandboxOnNetwork } from './sandbox-on-network.ts';
 import { SimulatedContainer } from './simulated-container.ts';
 import { SimulatedFaults, usualMemoryBytes } from './simulated-faults.ts';
 import { hostnameOf, type PodEffects, SimulatedFiles } from './simulated-files.ts';
 import { serveHttp } from './simulated-http.ts';
 import { SimulatedImages, simulatedUser } from './simulated-images.ts';
 import { SimulatedLog } from './simulated-log.ts';
-import { ConnectionRefusedError, type SimulatedNetwork } from './simulated-network.ts';
+import { ConnectionRefusedError, responseOf } from './simulated-network.ts';
 import { memoryProblem } from './start-problem.ts';
 
-export interface SimulatedDriverOptions {
+export interface SimulatedDriverOptions extends NetworkParts {
   /** Of this node; `undefined` until the control plane says it through CRI. */
   readonly podCidr: string | undefined;
-  readonly network: SimulatedNetwork;
-  /** Without it, pods know no Service and no NetworkPolicy. */
-  readonly routing?: ClusterRouting | undefined;
   /** Whether the node has an image without pulling it; none when absent. */
   readonly isPreloaded?: (image: string) => boolean;
   /** Where container logs go; nowhere when absent. */
@@ -273,14 +269,16 @@ export class SimulatedDriver implements RuntimeDriver {
   }
 
   async exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
-    const [program, port, path] = command.argv;
-    if (program !== 'simulated-probe') return this.container(container).exec(command, io, signal);
+    const simulated = this.container(container);
+    const [program, port, path, host] = command.argv;
+    if (program !== 'simulated-probe') return simulated.exec(command, io, signal);
     // How a kubelet in another process probes: see "simulated-probe" in the README.
-    const running = this.runningIn(container.sandboxId);
-    if (!allAnswer(running)) return 1;
-    if (path === undefined) return 0;
-    const { status = 200 } = scriptedResponse(running, { method: 'GET', port: Number(port), path }) ?? {};
-    await io.stdout?.(new TextEncoder().encode(`${status}`));
+    const { network } = simulated.world();
+    const pod = await network.podAt(host ?? network.ip);
+    if (!pod?.answers()) return 1;
+    if (!path) return 0;
+    const { status, body } = responseOf(pod, { method: 'GET', port: Number(port), path });
+    await io.stdout?.(new TextEncoder().encode(host === undefined ? `${status}` : `${status}\n${body}`));
     return 0;
   }
 
@@ -300,12 +298,10 @@ export class SimulatedDriver implements RuntimeDriver {
   }
 
   private networkOf(sandbox: SandboxRecord): PodNetworkView {
-    const { network, routing } = this.options;
     const { namespace = '', name = '' } = sandbox.config.metadata ?? {};
     return new PodNetworkView(
-      network,
+      this.options,
       { hostname: hostnameOf(sandbox), namespace, name, ip: sandbox.ips[0] ?? '', sandboxId: sandbox.id },
-      routing,
       this.faults,
     );
   }

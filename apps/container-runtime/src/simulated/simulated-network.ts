@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { HttpRequest, HttpResponse } from '@orrery/api/simulation';
+import { findHttpResponse, type HttpRequest, type HttpResponse } from '@orrery/api/simulation';
 
 /** A pod as others reach it. */
 export interface SimulatedPod {
@@ -9,8 +9,8 @@ export interface SimulatedPod {
   answers(): boolean;
   /** Whether only one of its containers runs. */
   hasOneProcess?(): boolean;
-  /** The response that a rule prescribes, if any. */
-  respond?(request: HttpRequest): HttpResponse | undefined;
+  /** The responses that rules prescribe. */
+  readonly httpRules?: readonly HttpResponse[];
   /** Opens a real TCP connection. Only a pod that runs a local binary has it. */
   readonly dial?: ((port: number, signal?: AbortSignal, to?: 'podIp' | 'loopback') => Promise<Duplex>) | undefined;
 }
@@ -18,9 +18,12 @@ export interface SimulatedPod {
 /** Which simulated pod has which address. One for all simulated nodes of a process, shared with who probes them. */
 export class SimulatedNetwork {
   private readonly pods = new Map<string, SimulatedPod>();
+  /** Whether a pod that runs a local binary has ever joined. */
+  hasLocalPods = false;
 
   join(ip: string, pod: SimulatedPod): void {
     this.pods.set(ip, pod);
+    this.hasLocalPods ||= 'dial' in pod;
   }
 
   leave(ip: string): void {
@@ -31,8 +34,12 @@ export class SimulatedNetwork {
     return this.pods.get(ip);
   }
 
-  ipOf(podUid: string): string | undefined {
-    return [...this.pods].findLast(([, pod]) => pod.uid === podUid)?.[0];
+  /** The sandbox at `ip`, or else the newest one of the pod. */
+  sandboxOf(ip: string, podUid: string | undefined): { ip: string; pod: SimulatedPod } | undefined {
+    const pod = this.pods.get(ip);
+    if (pod) return { ip, pod };
+    const found = podUid ? [...this.pods].findLast(([, { uid }]) => uid === podUid) : undefined;
+    return found && { ip: found[0], pod: found[1] };
   }
 }
 
@@ -41,7 +48,7 @@ export function responseOf(
   pod: SimulatedPod,
   request: HttpRequest,
 ): { status: number; contentType: string; body: string; isScripted: boolean } {
-  const scripted = pod.respond?.(request);
+  const scripted = findHttpResponse(pod.httpRules ?? [], request);
   const { status = 200, contentType = 'text/plain', body = '' } = scripted ?? { body: `${pod.hostname}\n` };
   return { status, contentType, body, isScripted: scripted !== undefined };
 }

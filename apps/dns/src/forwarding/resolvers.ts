@@ -1,4 +1,4 @@
-import { ipv4, ipv6 } from '../zone/address-names.ts';
+import { ipv4, ipv6 } from '@orrery/api/routing';
 
 /** A name server that is asked for names outside the cluster. */
 export interface Resolver {

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Draft, EndpointSlice, isAlreadyExists, isInvalid, isNotFound, Service } from '@orrery/api/objects';
+import type { KnownObjects } from '@orrery/api/routing';
 import type { ApiClient } from '@orrery/client';
 import type { Transport } from '../messages/query.ts';
-import type { KnownObjects } from '../zone/cluster-zone.ts';
 
 /** Of the Service, its EndpointSlice, and the ConfigMap with the resolvers. */
 export const kubeDnsKey = { namespace: 'kube-system', name: 'kube-dns' };

@@ -1,10 +1,10 @@
+import type { ClusterZone } from '@orrery/api/routing';
 import type { Random } from '@orrery/runtime';
 import type { Answer, StringAnswer } from 'dns-packet';
 import type { Forwarder } from '../forwarding/forwarder.ts';
 import { codeOf, codes, flags, headerBytes } from '../messages/message-layout.ts';
 import { decoded, type Query, readQuery, type Transport, withName } from '../messages/query.ts';
 import { type Reply, replyHeader, writeReply } from '../messages/reply.ts';
-import type { ClusterZone } from '../zone/cluster-zone.ts';
 import { ZoneReplies } from './zone-replies.ts';
 
 /** ExternalName services may name each other, also in a circle. */

@@ -1,4 +1,4 @@
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
+import type { RoutedPort } from '@orrery/api/routing';
 
 /** What carries a node's service traffic of one IP family. Each proxy mode has one. Only `doubt` may be called during a `commit`. */
 export interface DataPlane {

@@ -1,4 +1,4 @@
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
+import type { RoutedPort } from '@orrery/api/routing';
 import type { HttpAnswer } from './http-port.ts';
 
 /** What a load balancer is told about a service with `externalTrafficPolicy: Local`. */

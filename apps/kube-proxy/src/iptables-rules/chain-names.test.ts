@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ServicePort } from '../service-ports/service-ports.ts';
+import type { ServicePort } from '@orrery/api/routing';
 import { clusterChain } from './chain-names.ts';
 
 const port = (name: string, protocol: ServicePort['protocol']): ServicePort => ({

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { Endpoint } from '../endpoints/endpoints.ts';
-import { hostPort } from '../service-ports/addresses.ts';
-import type { ServicePort } from '../service-ports/service-ports.ts';
+import type { Endpoint, ServicePort } from '@orrery/api/routing';
+import { hostPort } from '@orrery/api/routing';
 
 const base32Alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 

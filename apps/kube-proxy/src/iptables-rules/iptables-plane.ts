@@ -1,6 +1,6 @@
+import type { RoutedPort } from '@orrery/api/routing';
 import { type PacketFilter, RuleKeeper, removeChains } from '@orrery/packet-filter';
 import type { DataPlane } from '../data-plane/data-plane.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import { isDynamicChain } from './chain-names.ts';
 import { fixedChains, jumps } from './fixed-chains.ts';
 import { commonRules, serviceRules } from './iptables-rules.ts';

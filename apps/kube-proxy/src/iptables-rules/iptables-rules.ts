@@ -1,8 +1,6 @@
+import type { Endpoint, RoutedPort, ServicePort } from '@orrery/api/routing';
+import { hostPort } from '@orrery/api/routing';
 import { familyOf } from '@orrery/packet-filter';
-import type { Endpoint } from '../endpoints/endpoints.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
-import { hostPort } from '../service-ports/addresses.ts';
-import type { ServicePort } from '../service-ports/service-ports.ts';
 import { clusterChain, endpointChain, externalChain, localChain } from './chain-names.ts';
 import { masqueradeMark } from './fixed-chains.ts';
 

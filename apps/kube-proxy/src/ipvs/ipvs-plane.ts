@@ -1,11 +1,11 @@
+import type { RoutedPort } from '@orrery/api/routing';
+import { addressesIn } from '@orrery/api/routing';
 import { familyOf, type IpFamily } from '@orrery/packet-filter';
 import { Claims } from '../data-plane/claims.ts';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import { ipvsDevice } from '../data-plane/kernel-names.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import { NftablesPlane } from '../nftables/nftables-plane.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
-import { addressesIn } from '../service-ports/addresses.ts';
 import { ipvsCommands, savedServers, type VirtualServer, virtualServers } from './virtual-servers.ts';
 
 /** Masquerading needs tracked connections; flows and clients leave endpoints that are gone or have the weight 0. */

@@ -1,7 +1,7 @@
+import type { RoutedPort } from '@orrery/api/routing';
+import { hostPort } from '@orrery/api/routing';
 import { familyOf, type IpFamily } from '@orrery/packet-filter';
 import type { Change } from '../data-plane/claims.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
-import { hostPort } from '../service-ports/addresses.ts';
 
 /** An address and port at which IPVS takes connections, in the words of `ipvsadm`. */
 export interface VirtualServer {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { EndpointSlice, Service } from '@orrery/api/objects';
+import { routedPorts } from '@orrery/api/routing';
 import { ipFamilies } from '@orrery/packet-filter';
 import {
   createLogger,
@@ -12,7 +13,6 @@ import {
   systemProcesses,
 } from '@orrery/runtime';
 import type { DataPlane } from '../data-plane/data-plane.ts';
-import { routedPorts } from '../endpoints/routed-ports.ts';
 import { proxyModes } from '../kube-proxy-config.ts';
 import { NodePrograms } from '../node-programs/node-programs.ts';
 import { dataPlane } from './data-planes.ts';

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { type RoutedPort, routedPorts } from '@orrery/api/routing';
 import { familyOf } from '@orrery/packet-filter';
 import { parseAllDocuments } from 'yaml';
-import { type RoutedPort, routedPorts } from '../endpoints/routed-ports.ts';
 import { IptablesPlane } from '../iptables-rules/iptables-plane.ts';
 import { ipvsCommands, savedServers, virtualServers } from '../ipvs/virtual-servers.ts';
 import { NftTable } from '../nftables/nft-table.ts';

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it } from '@jest/globals';
 import type { Service } from '@orrery/api/objects';
+import { routedPorts } from '@orrery/api/routing';
 import { inNetwork, systemProcesses } from '@orrery/runtime';
-import { routedPorts } from '../endpoints/routed-ports.ts';
 import { NodePrograms } from '../node-programs/node-programs.ts';
 import { NftablesPlane } from './nftables-plane.ts';
 

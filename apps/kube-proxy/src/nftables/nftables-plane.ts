@@ -1,7 +1,7 @@
+import type { RoutedPort } from '@orrery/api/routing';
 import { familyOf } from '@orrery/packet-filter';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import { nftTable } from '../data-plane/kernel-names.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
 import { censusOf, NftTable } from './nft-table.ts';
 import { commonObjects, type NftSettings, portObjects } from './nftables-rules.ts';

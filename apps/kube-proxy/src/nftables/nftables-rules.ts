@@ -1,9 +1,8 @@
+import type { Endpoint, RoutedPort } from '@orrery/api/routing';
+import { hostPort } from '@orrery/api/routing';
 import { familyOf } from '@orrery/packet-filter';
 import { nftFamily } from '../data-plane/kernel-names.ts';
-import type { Endpoint } from '../endpoints/endpoints.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import { masqueradeMark } from '../iptables-rules/fixed-chains.ts';
-import { hostPort } from '../service-ports/addresses.ts';
 import type { NftObject } from './nft-table.ts';
 
 export interface NftSettings {

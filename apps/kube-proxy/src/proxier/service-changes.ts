@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EndpointSlice, Node, type ObjectKey, Service } from '@orrery/api/objects';
+import { addressesIn, type RoutedPort, routedPorts } from '@orrery/api/routing';
 import type { Informer, Informers } from '@orrery/client';
 import type { IpFamily } from '@orrery/packet-filter';
 import type { Startup } from '@orrery/service';
-import { type RoutedPort, routedPorts } from '../endpoints/routed-ports.ts';
-import { addressesIn } from '../service-ports/addresses.ts';
 import type { ChangeMetrics } from './change-metrics.ts';
 
 const sliceIndexes = { service: (slice: EndpointSlice) => [textOf(serviceOf(slice))] };

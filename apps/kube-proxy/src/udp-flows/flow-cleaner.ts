@@ -1,8 +1,8 @@
+import type { RoutedPort } from '@orrery/api/routing';
 import type { IpFamily } from '@orrery/packet-filter';
 import type { Logger, RunResult } from '@orrery/runtime';
 import { Claims } from '../data-plane/claims.ts';
 import type { DataPlane } from '../data-plane/data-plane.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
 import { staleFlows, type UdpFront, udpFronts } from './stale-flows.ts';
 

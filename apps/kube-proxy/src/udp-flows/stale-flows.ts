@@ -1,4 +1,4 @@
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
+import type { RoutedPort } from '@orrery/api/routing';
 
 /** For each `address:port` of a UDP service, and `:port` of a node port, the `address:port` of the endpoints that serve it. */
 export type UdpFronts = ReadonlyMap<string, readonly string[]>;

@@ -1,5 +1,5 @@
+import { hostPort } from '@orrery/api/routing';
 import { BoundedMap } from '@orrery/runtime';
-import { hostPort } from '../service-ports/addresses.ts';
 import type { RelayOrder, Target } from './relay-order.ts';
 
 /** The client that was seen longest ago makes room for a new one. */

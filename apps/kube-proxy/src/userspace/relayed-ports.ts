@@ -1,5 +1,4 @@
-import type { Endpoint } from '../endpoints/endpoints.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
+import type { Endpoint, RoutedPort } from '@orrery/api/routing';
 import type { RelayOrder } from './relay-order.ts';
 
 type Policy = 'cluster' | 'local';

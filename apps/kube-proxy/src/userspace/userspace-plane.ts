@@ -1,6 +1,6 @@
+import type { RoutedPort } from '@orrery/api/routing';
 import { Claims } from '../data-plane/claims.ts';
 import type { DataPlane } from '../data-plane/data-plane.ts';
-import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
 import { Relay } from './relay.driver.ts';
 import type { RelayOrder } from './relay-order.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Pod, PodSpec } from '@orrery/api/objects';
+import { dnsConfig, parseResolvConf } from '@orrery/api/routing';
 import { testPod } from '../pod-lifecycle/test-pod.fixture.ts';
-import { dnsConfig, parseResolvConf } from './dns-config.ts';
 
 const machineDns = parseResolvConf('# comment\nnameserver 9.9.9.9\nsearch corp.example\noptions timeout:2\n');
 const settings = { clusterDns: ['10.96.0.10'], clusterDomain: 'cluster.local', machineDns };

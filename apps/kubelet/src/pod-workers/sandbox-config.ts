@@ -1,4 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
+import { type DnsSettings, dnsConfig } from '@orrery/api/routing';
 import { portProtocols } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { hostPortsOf } from '../admission/node-requests.ts';
@@ -8,7 +9,6 @@ import { sandboxLabels } from '../cri/pod-labels.ts';
 import { cgroupParent, sandboxResources } from '../resources/linux-resources.ts';
 import { sandboxSecurity } from '../resources/security-context.ts';
 import { podLogFolder } from '../volumes/pod-folders.ts';
-import { type DnsSettings, dnsConfig } from './dns-config.ts';
 
 export interface SandboxSettings extends DnsSettings {
   /** Absolute folder of all pods' logs. */

@@ -1,8 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { EndpointSlice, Namespace, NetworkPolicy, Node, Pod } from '@orrery/api/objects';
-import { rangeText } from './address-ranges.ts';
+import { planIsolation, rangeText } from '@orrery/api/routing';
 import { builtInPorts } from './built-in-ports.ts';
-import { planIsolation } from './plan-isolation.ts';
 
 const machine = '192.0.2.1';
 const slice = (namespace: string, manager: string, address: string, ...ports: object[]) =>

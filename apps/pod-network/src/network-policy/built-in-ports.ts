@@ -1,24 +1,6 @@
-import {
-  type BuiltInPeer,
-  type EndpointSlice,
-  type Node,
-  podCidrsOf,
-  servicePodNamespace,
-  type TargetPort,
-} from '@orrery/api/objects';
+import { type BuiltInPeer, type EndpointSlice, type Node, podCidrsOf, servicePodNamespace } from '@orrery/api/objects';
+import type { BuiltInPort } from '@orrery/api/routing';
 import { gatewayOf } from '../addresses/addresses.ts';
-
-/** A port of cluster DNS or the ingress controller. They listen on free ports of a machine, so rules for packets differ from what policies say. */
-export interface BuiltInPort {
-  readonly service: BuiltInPeer['service'];
-  readonly address: string;
-  /** The port in packets. */
-  readonly boundPort: number;
-  /** The port in policies: 53, or that of the Ingress' or Gateway's listener. */
-  readonly target: TargetPort;
-  /** The addresses that the service's own connections to pods come from. */
-  readonly sources: readonly string[];
-}
 
 const services = new Map<string | undefined, BuiltInPeer['service']>([
   ['orrery-dns', 'dns'],

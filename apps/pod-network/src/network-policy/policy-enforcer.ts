@@ -1,11 +1,11 @@
 import { EndpointSlice, Namespace, NetworkPolicy, Node, Pod, podCidrsOf } from '@orrery/api/objects';
+import { type Isolation, planIsolation } from '@orrery/api/routing';
 import { CoalescedSync, type Informer, type Informers, type Lister } from '@orrery/client';
 import { type IpFamily, type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Host } from '@orrery/runtime';
 import { type Durations, Startup } from '@orrery/service';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
 import { builtInPorts, internalIpOf } from './built-in-ports.ts';
-import { type Isolation, planIsolation } from './plan-isolation.ts';
 import { type PolicyPlace, policyKeeper, policyRules } from './policy-rules.ts';
 
 interface Peers {

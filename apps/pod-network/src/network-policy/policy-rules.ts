@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
+import type { Allowance, Isolation } from '@orrery/api/routing';
+import { type AddressRange, merged, rangesIn, rangesOf, rangeText } from '@orrery/api/routing';
 import { type IpFamily, type PacketFilter, RuleKeeper } from '@orrery/packet-filter';
 import { neighbourDiscovery } from '../addresses/neighbour-discovery.ts';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
-import { type AddressRange, merged, rangesIn, rangesOf, rangeText } from './address-ranges.ts';
-import type { Allowance, Isolation } from './plan-isolation.ts';
 
 const entryChain = 'ORRERY-POLICY';
 /** Drops what pods may not send to built-in services. Where the node is their machine, such packets are not forwarded, so INPUT jumps here too. */

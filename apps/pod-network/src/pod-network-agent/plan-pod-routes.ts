@@ -1,5 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import { covers, rangesOf } from '../network-policy/address-ranges.ts';
+import { covers, rangesOf } from '@orrery/api/routing';
 
 /** The IPs of a node's pods that are outside its pod CIDRs, sorted. */
 export interface PodRoutePlan {

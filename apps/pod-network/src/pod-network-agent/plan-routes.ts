@@ -1,7 +1,7 @@
 import { type Node, parseIpAddress, podCidrsOf } from '@orrery/api/objects';
+import { covers, rangesOf } from '@orrery/api/routing';
 import { familyOf } from '@orrery/packet-filter';
 import { inFamily } from '../addresses/addresses.ts';
-import { covers, rangesOf } from '../network-policy/address-ranges.ts';
 import type { TunnelEnd } from '../node-network/node-network.ts';
 
 /** The ways to the pods of other nodes. */

@@ -1,4 +1,5 @@
 import type { ApiServerConfig, EtcdConfig } from '@orrery/apiserver';
+import { simulatedRuntimeApiRights, simulatedRuntimeUser } from '@orrery/container-runtime';
 import { certManagerAccount } from '@orrery/controller-manager';
 import { keepsEarlier } from '@orrery/runtime';
 import type { SchedulerSettings } from '@orrery/scheduler';
@@ -172,7 +173,11 @@ export function planCluster(
     network,
     layout: withExternalRuntime(layoutIn(network, layout), shape.runtimeSocket),
     certificates,
-    apiRights: { ...apiRightsOf(all), ...certManagerRights(shape) },
+    apiRights: {
+      ...apiRightsOf(all),
+      ...certManagerRights(shape),
+      ...(shape.containers === 'simulated' && { [simulatedRuntimeUser]: simulatedRuntimeApiRights }),
+    },
   };
   const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
   const plans = [

@@ -12,6 +12,7 @@ import {
   streamSubjects,
   surveySubjects,
 } from '@orrery/bus';
+import { simulatedRuntimeOnBus } from '@orrery/container-runtime';
 import type { ServicePlan } from '../cluster-plan/service-plan.ts';
 import { withSimulatedMetricsRights } from '../cluster-plan/simulated-metrics-rights.ts';
 import { services } from '../services.ts';
@@ -39,7 +40,9 @@ const launcher = {
 /** All who use the bus of a cluster: Orrery's services, those that the plans bring along, and the launcher. */
 export function busServices(plans: readonly ServicePlan[]): BusService[] {
   const brought = new Set(plans.flatMap(({ definition }) => definition ?? []));
-  const own = Object.values(services).map((service) => withSimulatedMetricsRights(service, plans));
+  const own = Object.values(services).map((service) =>
+    withSimulatedRoutingRights(withSimulatedMetricsRights(service, plans), plans),
+  );
   const rights = (subjects: Subjects) => {
     const publish = declaredStreams(plans)
       .filter(({ name }) => name.endsWith(deadLetterSuffix))
@@ -47,6 +50,14 @@ export function busServices(plans: readonly ServicePlan[]): BusService[] {
     return mergedRights(launcher.rights(subjects), { publish, subscribe: [] });
   };
   return [...own, ...brought, { ...launcher, rights }];
+}
+
+function withSimulatedRoutingRights(service: BusService, plans: readonly ServicePlan[]): BusService {
+  if (service.name !== 'container-runtime') return service;
+  const nodes = plans.flatMap((plan) =>
+    plan.service === 'container-runtime' && plan.settings.driver.kind === 'simulated' ? plan.settings.nodeName : [],
+  );
+  return nodes.length === 0 ? service : { ...service, ...simulatedRuntimeOnBus(nodes) };
 }
 
 /** The streams of the users' services, each once. */

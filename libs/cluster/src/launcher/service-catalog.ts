@@ -1,9 +1,11 @@
 import {
   containerRuntimeProcess,
   LocalPods,
+  RoutingWatch,
   type ServiceDiscovery,
   SimulatedNetwork,
   simulatedProbeNetwork,
+  watchRouting,
 } from '@orrery/container-runtime';
 import { InProcessCriEndpoint } from '@orrery/cri';
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
@@ -29,8 +31,6 @@ import { configured, type RunningService, type ServiceContext, type Startup, sta
 import type { AnyService, ServicePlan } from '../cluster-plan/service-plan.ts';
 import { clusterDomainOf } from '../cluster-plan/service-plan.ts';
 import { services } from '../services.ts';
-import { SimulatedRouting } from '../simulated-routing/simulated-routing.ts';
-import { watchRouting } from '../simulated-routing/watch-routing.ts';
 import type { LauncherAccess } from './service-discovery.ts';
 
 /** Up to this size, simulated nodes register step by step as upstream's do, which costs each four more writes. */
@@ -41,20 +41,23 @@ export class InProcessLinks {
   readonly simulatedNetwork = new SimulatedNetwork();
   readonly localPods: LocalPods = new LocalPods(this);
   /** Its owner stops it. */
-  readonly routing = new SimulatedRouting(this.simulatedNetwork, async (startup) => {
-    invariant(this.launcher !== undefined, 'simulated Services need a launcher');
-    const { plans, subjects, host, connect } = this.launcher();
-    const bus = await startup.open(connect, (opened) => opened.close());
-    return watchRouting({ bus, subjects, host: host() }, clusterDomainOf(plans), startup);
-  });
+  readonly routing = new RoutingWatch();
   private readonly endpoints = new Map<string, InProcessCriEndpoint>();
   private readonly sockets = new Map<string, PluginSockets>();
   private readonly volumes = new Map<string, SimulatedNodeVolumes>();
   private readonly logDisks = new Map<string, Disk>();
   private assignments = new Map<string, NodeAssignment>();
 
-  /** Without `launcher`, local pods cannot have namespaces, and simulated pods know no Service. */
-  constructor(private readonly launcher?: () => LauncherAccess) {}
+  /** Without `launcher`, local pods cannot have namespaces, and one of the runtimes watches the routing for all. */
+  constructor(private readonly launcher?: () => LauncherAccess) {
+    if (!launcher) return;
+    // No fault of a single runtime then affects the other nodes' pods.
+    this.routing.add(async (startup) => {
+      const { plans, subjects, host, connect } = launcher();
+      const bus = await startup.open(connect, (opened) => opened.close());
+      return watchRouting({ bus, subjects, host: host() }, 'system:admin', clusterDomainOf(plans), startup);
+    });
+  }
 
   /** For the network of local pods. */
   async discover(startup: Startup, clusterDnsIp: string): Promise<ServiceDiscovery> {
@@ -212,7 +215,7 @@ async function runtimeConfig(
     driver: {
       ...driver,
       network,
-      routing: links.routing,
+      routingWatch: links.routing,
       podLogs,
       podVolumes,
       localPods,

@@ -1,8 +1,8 @@
 import { addressInCidr, Node, Pod, parseCidr } from '@orrery/api/objects';
+import { dnsConfig } from '@orrery/api/routing';
 import { importTimeOf } from '@orrery/api/simulation';
 import type { ServiceDiscovery } from '@orrery/container-runtime';
 import { loadEmbeddedDns } from '@orrery/dns';
-import { dnsConfig } from '@orrery/kubelet';
 import { type Host, type Logger, systemHost } from '@orrery/runtime';
 import { Manager, type ServiceContext, type Startup } from '@orrery/service';
 import { clusterNetwork, loadBalancerCidr } from '../cluster-plan/cluster-plan.ts';

@@ -16,7 +16,7 @@ describe('programs that speak to the simulated network', () => {
   const pod = { name: 'client', hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
 
   const run = async (command: string) => {
-    const shell = testShell({ network: new PodNetworkView(network, pod, routing) });
+    const shell = testShell({ network: new PodNetworkView({ network, routing }, pod) });
     const { outcome, stdout, stderr } = await shell.run(command.split(' '), 'client');
     return { exitCode: outcome === 'forever' ? undefined : outcome, stdout, stderr };
   };
@@ -64,7 +64,7 @@ describe('programs that speak to the simulated network', () => {
     ['until [ "$(curl -so /dev/null -w %{http_code} web)" = 200 ]; do sleep 1; done', 0],
     ['curl -s --unix-socket /run/app.sock http://app/', 'healthy'],
   ])('in a wait loop: %s', async (script, outcome) => {
-    const shell = testShell({ network: new PodNetworkView(network, pod, routing) });
+    const shell = testShell({ network: new PodNetworkView({ network, routing }, pod) });
     expect((await shell.run(['sh', '-c', script], 'task')).outcome).toBe(outcome);
   });
 });

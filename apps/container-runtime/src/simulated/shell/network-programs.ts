@@ -1,4 +1,4 @@
-import type { Peer } from '../pod-network-view.ts';
+import type { Connection, Peer } from '../pod-network-view.ts';
 import { responseOf } from '../simulated-network.ts';
 import { parseUrl, portOf, readArguments, urlOf } from './network-arguments.ts';
 import { fail, type Process, type Program } from './process.ts';
@@ -9,11 +9,6 @@ import { realWget, saveDownload } from './real-wget.ts';
 import { output } from './redirection.ts';
 import { type PrintStep, print, type Steps } from './shell-world.ts';
 
-/** Where a program wants to connect to, and who accepts. */
-type Connection =
-  | { readonly address: string; readonly peer: Peer | undefined; readonly isDropped: boolean }
-  | undefined;
-
 /** Programs that speak to the simulated network, with the output and the exit codes of busybox, and of curl. */
 export const networkPrograms: Readonly<Record<string, Program>> = {
   async *wget(argv, process) {
@@ -23,8 +18,8 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
     const url = urlOf(rest[0] ?? '');
     const asked = (rest[0] ?? '').replace(/^\w+:\/\//, '').replace(/\/.*$/, '');
     const quiet = flags.has('q');
-    const connection = connect(url, process);
-    if (!connection) return yield* fail(`wget: bad address '${asked}'\n`, 1);
+    const connection = await connect(url, process);
+    if (connection.address === undefined) return yield* fail(`wget: bad address '${asked}'\n`, 1);
     if (!quiet) yield print(`Connecting to ${asked} (${connection.address}:${portOf(url)})\n`, 'stderr');
     if (connection.peer === undefined) {
       return yield* fail(`wget: can't connect to remote host (${connection.address}): ${problemOf(connection)}\n`, 1);
@@ -39,11 +34,12 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
     const { flags, values, rest } = args;
     const url = urlOf(rest[0] ?? '');
     const complains = !flags.has('s') || flags.has('S');
-    const connection = connect(url, process);
-    if (!connection) return yield* fail(complains ? `curl: (6) Could not resolve host: ${url.hostname}\n` : '', 6);
+    const connection = await connect(url, process);
+    if (connection.address === undefined)
+      return yield* fail(complains ? `curl: (6) Could not resolve host: ${url.hostname}\n` : '', 6);
     if (connection.peer === undefined) {
       const where = `${url.hostname} port ${portOf(url)}`;
-      if (connection.isDropped)
+      if (connection.silence)
         return yield* fail(complains ? `curl: (28) Failed to connect to ${where}: ${problemOf(connection)}\n` : '', 28);
       return yield* fail(
         complains ? `curl: (7) Failed to connect to ${where} after 0 ms: Could not connect to server\n` : '',
@@ -75,8 +71,8 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
       return 0;
     }
     const [host = '', port = ''] = rest;
-    const connection = connect(urlOf(`${host}:${port}`), process, flags.has('u') ? 'UDP' : 'TCP');
-    if (!connection) return yield* fail(`nc: bad address '${host}'\n`, 1);
+    const connection = await connect(urlOf(`${host}:${port}`), process, flags.has('u') ? 'UDP' : 'TCP');
+    if (connection.address === undefined) return yield* fail(`nc: bad address '${host}'\n`, 1);
     const { address, peer } = connection;
     if (peer === undefined)
       return yield* fail(`nc: can't connect to remote host (${address}): ${problemOf(connection)}\n`, 1);
@@ -88,9 +84,8 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
     const resolvConf = new TextDecoder().decode(await process.world.files.read('/etc/resolv.conf'));
     const server = /^nameserver (\S+)/m.exec(resolvConf)?.[1] ?? '127.0.0.1';
     yield print(`Server:\t\t${server}\nAddress:\t${server}:53\n\n`);
-    await process.world.network.prepare(host);
-    const addresses = process.world.network.resolve(host);
-    if (addresses.length === 0) confirmUnreachable(host, process);
+    const { addresses, isSimulated } = await process.world.network.resolve(host);
+    if (addresses.length === 0 && !isSimulated) needsHost(host, process);
     if (addresses.length === 0) return yield* fail(`** server can't find ${host}: NXDOMAIN\n\n`, 1, 'stdout');
     for (const address of addresses) yield print(`Name:\t${host}\nAddress: ${address}\n`);
     yield print('\n');
@@ -100,8 +95,7 @@ export const networkPrograms: Readonly<Record<string, Program>> = {
 
 async function isLocal(addresses: readonly string[], { world: { network } }: Process): Promise<boolean> {
   for (const url of addresses.flatMap((address) => parseUrl(address) ?? [])) {
-    await network.prepare(url.hostname);
-    if (network.isLocal(url.hostname, portOf(url))) return true;
+    if (await network.isLocal(url.hostname, portOf(url))) return true;
   }
   return false;
 }
@@ -121,18 +115,18 @@ async function* really(program: string, steps: Steps, { run }: Process): Steps {
   return run.realStatus;
 }
 
-function connect(url: URL, process: Process, protocol?: 'TCP' | 'UDP'): Connection {
+async function connect(url: URL, process: Process, protocol?: 'TCP' | 'UDP'): Promise<Connection> {
   const { network } = process.world;
-  const [address] = network.resolve(url.hostname);
-  const found = address === undefined ? undefined : network.connect(address, portOf(url), protocol);
-  const peer = found && address === network.ip && isOnlyProcess(found, process) ? undefined : found;
-  if (peer === undefined) confirmUnreachable(url.hostname, process);
-  else if (!peer.pod.respond?.({ method: 'GET', port: peer.port, path: url.pathname }))
+  const { peer, ...failure } = await network.connect(url.hostname, portOf(url), protocol);
+  if (peer === undefined || (failure.address === network.ip && isOnlyProcess(peer, process))) {
+    if (!failure.isSimulated) needsHost(url.hostname, process);
+    return failure;
+  }
+  if (!responseOf(peer.pod, { method: 'GET', port: peer.port, path: url.pathname }).isScripted)
     process.world.noteAssumption?.(
       `port ${peer.port} of the simulated pod ${peer.pod.hostname} answered, as all its ports do`,
     );
-  if (address === undefined) return undefined;
-  return { address, peer, isDropped: !peer && network.isDropped(address, portOf(url)) };
+  return { ...failure, peer };
 }
 
 /** Nothing can listen in a pod where only this script runs. */
@@ -142,13 +136,13 @@ function isOnlyProcess({ pod }: Peer, { world, run }: Process): boolean {
   return world.termination !== undefined && !run.ranUnknown && !run.hasJobs && pod.hasOneProcess?.() === true;
 }
 
-function problemOf({ isDropped }: NonNullable<Connection>): string {
-  return isDropped ? 'Connection timed out (a NetworkPolicy drops it)' : 'Connection refused';
+function problemOf({ silence }: Connection): string {
+  return silence ? `Connection timed out (${silence})` : 'Connection refused';
 }
 
 /** A host that is not simulated would probably be reachable in a real cluster. */
-function confirmUnreachable(host: string, { world, run }: Process): void {
-  if (!world.network.isSimulated(host)) run.needs(`the host ${host}`);
+function needsHost(host: string, { run }: Process): void {
+  run.needs(`the host ${host}`);
 }
 
 function request({ pod, port }: Peer, method: string, url: URL): { status: number; body: PrintStep } {

@@ -57,7 +57,7 @@ const routing = tableRouting({
   },
   unready: { clusterIp: '10.96.0.8', pod: '10.244.0.3' },
 });
-const shell = testShell({ network: new PodNetworkView(network, pod, routing) });
+const shell = testShell({ network: new PodNetworkView({ network, routing }, pod) });
 const run = (script: string, until?: AbortSignal) =>
   shell.run(['sh', '-c', `cd /config; ${withPorts(script)}`], 'task', until);
 let directory = '';

@@ -12,9 +12,9 @@ export async function* realNc(args: NetworkArguments, process: Process): Steps {
     rest: [host = '', port = ''],
   } = args;
   const timeout = durationOf(values.get('w'));
-  const [address] = process.world.network.resolve(host);
+  const { address, peer } = await process.world.network.connect(host, numberOf(port));
   if (address === undefined) return yield* fail(`nc: bad address '${host}'\n`, 1);
-  const dial = process.world.network.connect(address, numberOf(port))?.dial;
+  const dial = peer?.dial;
   const { converse } = await import('./real-connection.driver.ts');
   const received = yield* awaited(async ({ input, until }) => {
     const sent = process.input ? [process.input] : (input ?? []);

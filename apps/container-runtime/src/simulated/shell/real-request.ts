@@ -13,10 +13,8 @@ export class NotSupported extends Error {
 export async function* sendRequest(request: RealRequest, { world }: Process): AsyncGenerator<ShellStep, Exchange> {
   const { url } = request;
   if (!/^https?:$/.test(url.protocol)) throw new NotSupported(`the protocol ${url.protocol.slice(0, -1)}`);
-  await world.network.prepare(url.hostname);
-  const [address] = world.network.resolve(url.hostname);
+  const { address, peer } = await world.network.connect(url.hostname, portOf(url));
   if (address === undefined) return unreachable('resolve');
-  const peer = world.network.connect(address, portOf(url));
   if (peer === undefined) return unreachable('connect');
   const { dial } = peer;
   if (dial === undefined) throw new NotSupported(`requests to both a local pod and the simulated ${url.host}`);

@@ -21,7 +21,7 @@ export async function* realWget(args: NetworkArguments, process: Process): Steps
   allowOnly(args, options);
   let url = urlOf(args.rest[0] ?? '');
   for (let requests = 0; requests < requestsMax; requests++) {
-    const [address = ''] = process.world.network.resolve(url.hostname);
+    const [address = ''] = (await process.world.network.resolve(url.hostname)).addresses;
     if (address && !args.flags.has('q'))
       yield print(`Connecting to ${url.host} (${address}:${portOf(url)})\n`, 'stderr');
     const result = yield* sendRequest(await requestFor(url, args, process), process);

@@ -31,7 +31,7 @@ export function testShell(options: { network?: PodNetworkView; responses?: reado
       { disk, folder: '/node' },
       { hasUnknownWrites: false },
     ),
-    network: options.network ?? new PodNetworkView(new SimulatedNetwork(), pod, undefined),
+    network: options.network ?? new PodNetworkView({ network: new SimulatedNetwork() }, pod),
     now: () => 1_798_277_000_000,
     respond: (argv) => findExecResponse(options.responses ?? [], argv),
   };
@@ -71,7 +71,9 @@ export function tableRouting(services: Readonly<Record<string, TestService>>): C
   return {
     synced: async () => {},
     lookUp: (_, host) =>
-      host.endsWith('.org') ? 'foreign' : [named(host)?.clusterIp ?? named(host)?.pod ?? []].flat(),
+      /\.(org|\d+)$/.test(host)
+        ? 'foreign'
+        : [named(host)?.clusterIp ?? named(host)?.pod ?? []].flat().map((ip) => ({ ip })),
     route(_, target) {
       const service = Object.values(services).find(({ clusterIp }) => clusterIp === target.ip);
       const [ip, port] = [service?.pod, service?.targetPort?.(target.port)];
@@ -79,5 +81,6 @@ export function tableRouting(services: Readonly<Record<string, TestService>>): C
     },
     members: (_, host) => [named(host)?.pod ?? []].flat(),
     allows: (_, { port }) => port !== 666,
+    isSimulatedNode: async () => true,
   };
 }

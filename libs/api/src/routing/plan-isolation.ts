@@ -1,4 +1,5 @@
 import {
+  type BuiltInPeer,
   containerPortsOf,
   isOnPodNetwork,
   labelSelectorMatcher,
@@ -10,11 +11,23 @@ import {
   peersInclude,
   portsInclude,
   servicePodNamespace,
-} from '@orrery/api/objects';
+  type TargetPort,
+} from '../objects.ts';
 import { type AddressRange, covers, everywhere, merged, rangesOf, without } from './address-ranges.ts';
-import type { BuiltInPort } from './built-in-ports.ts';
 
 export type Direction = 'Ingress' | 'Egress';
+
+/** A port of cluster DNS or the ingress controller. They listen on free ports of a machine, so rules for packets differ from what policies say. */
+export interface BuiltInPort {
+  readonly service: BuiltInPeer['service'];
+  readonly address: string;
+  /** The port in packets. */
+  readonly boundPort: number;
+  /** The port in policies: 53, or that of the Ingress' or Gateway's listener. */
+  readonly target: TargetPort;
+  /** The addresses that the service's own connections to pods come from. */
+  readonly sources: readonly string[];
+}
 
 export interface PolicyObjects {
   readonly policies: readonly NetworkPolicy[];

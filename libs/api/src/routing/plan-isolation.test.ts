@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Namespace, NetworkPolicy, Pod } from '@orrery/api/objects';
 import fc from 'fast-check';
+import type { Namespace, NetworkPolicy, Pod } from '../objects.ts';
 import { type AddressRange, covers, merged, rangesOf, rangeText, without } from './address-ranges.ts';
 import { planIsolation } from './plan-isolation.ts';
 

@@ -1,5 +1,5 @@
-import { bitLength, ipAddressText, parseIpAddress } from '@orrery/api/objects';
-import type { IpFamily } from '@orrery/packet-filter';
+import { bitLength, ipAddressText, parseIpAddress } from '../objects.ts';
+import type { IpFamily } from '../strategy/service/ip-validation.ts';
 
 /** Addresses as numbers, both ends included. IPv6 begins at `ipv6Start`, so ranges of the two families never touch. */
 export type AddressRange = readonly [first: bigint, last: bigint];

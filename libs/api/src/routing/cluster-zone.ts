@@ -1,6 +1,4 @@
-import { type EndpointSlice, isIp, type Service, standardIp } from '@orrery/api/objects';
-import type { Lister } from '@orrery/client';
-import type { Answer } from 'dns-packet';
+import { type EndpointSlice, isIp, type Service, standardIp } from '../objects.ts';
 import { addressOfLabel, addressOfReverseName, labelOf } from './address-names.ts';
 
 /** Caches with `serviceIndexes` and `sliceIndexes`. */
@@ -8,6 +6,21 @@ export interface KnownObjects {
   readonly services: Lister<Service>;
   readonly slices: Lister<EndpointSlice>;
 }
+
+/** The part of an informer's lister that the zone reads. */
+interface Lister<T> {
+  get(key: { readonly namespace: string; readonly name: string }): T | undefined;
+  list(namespace?: string): readonly T[];
+  byIndex(index: string, value: string): readonly T[];
+}
+
+/** A resource record, in the form that `dns-packet` encodes. */
+type Answer = { name: string; ttl: number } & (
+  | { type: 'A' | 'AAAA' | 'CNAME' | 'NS' | 'PTR'; data: string }
+  | { type: 'TXT'; data: string }
+  | { type: 'SRV'; data: { priority: number; weight: number; target: string; port: number } }
+  | { type: 'SOA'; data: { mname: string; rname: string } }
+);
 
 export const serviceIndexes = { address: clusterIpsOf };
 export const sliceIndexes = {

@@ -1,6 +1,6 @@
-import { EndpointSlice, isOnPodNetwork, Namespace, NetworkPolicy, Pod, Service } from '@orrery/api/objects';
+import { EndpointSlice, isOnPodNetwork, Namespace, NetworkPolicy, Node, Pod, Service } from '@orrery/api/objects';
+import { serviceIndexes, sliceIndexes } from '@orrery/api/routing';
 import type { Lister } from '@orrery/client';
-import { serviceIndexes, sliceIndexes } from '@orrery/dns';
 import { Manager, type ServiceContext, type Startup } from '@orrery/service';
 
 /** The objects that decide where a connection goes. */
@@ -11,15 +11,18 @@ export interface RoutingObjects {
   readonly pods: Lister<Pod>;
   readonly namespaces: Lister<Namespace>;
   readonly policies: Lister<NetworkPolicy>;
+  /** Nodes are not watched: they change often, and are needed only when one has no runtime. */
+  readNode(name: string): Promise<Node | undefined>;
 }
 
 /** Resolves when the caches are filled. They are kept until `startup` stops. */
 export async function watchRouting(
-  context: Pick<ServiceContext, 'bus' | 'subjects' | 'host'>,
+  { bus, subjects, host }: Pick<ServiceContext, 'bus' | 'subjects' | 'host'>,
+  user: string,
   clusterDomain: string,
   startup: Startup,
 ): Promise<RoutingObjects> {
-  const { informers } = new Manager({ ...context, instance: 'simulated-network' }, { user: 'system:admin' });
+  const { informers, cluster } = new Manager({ bus, subjects, host, instance: 'simulated-network' }, { user });
   const address = (pod: Pod) => (isOnPodNetwork(pod) && pod.status.podIP ? [pod.status.podIP] : []);
   const objects = {
     clusterDomain,
@@ -28,6 +31,7 @@ export async function watchRouting(
     pods: informers.for(Pod, { indexes: { address } }).lister,
     namespaces: informers.for(Namespace).lister,
     policies: informers.for(NetworkPolicy).lister,
+    readNode: (name: string) => cluster.api.get(Node, { namespace: '', name }),
   };
   await startup.run(informers);
   return objects;

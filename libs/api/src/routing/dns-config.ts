@@ -1,11 +1,17 @@
-import type { Pod } from '@orrery/api/objects';
-import type * as cri from '@orrery/proto/cri';
+import type { Pod } from '../objects.ts';
+
+/** The contents of a `resolv.conf`, as CRI has them. */
+interface ResolvConf {
+  servers: string[];
+  searches: string[];
+  options: string[];
+}
 
 export interface DnsSettings {
   readonly clusterDns: readonly string[];
   readonly clusterDomain: string;
   /** The machine's own `/etc/resolv.conf`. */
-  readonly machineDns: cri.DNSConfig;
+  readonly machineDns: ResolvConf;
   /** Only pods on the host network inherit a server such as `fe80::1%eth0`, which names an interface of the host. */
   readonly skipsScopedNameservers?: boolean;
 }
@@ -13,7 +19,7 @@ export interface DnsSettings {
 const searchesMax = 32;
 
 /** The pod's `/etc/resolv.conf` by its DNS policy, with its `dnsConfig` merged in. */
-export function dnsConfig(pod: Pod, settings: DnsSettings): cri.DNSConfig {
+export function dnsConfig(pod: Pod, settings: DnsSettings): ResolvConf {
   const base = policyConfig(pod, settings);
   const own = pod.spec.dnsConfig;
   if (!own) return base;
@@ -29,8 +35,8 @@ export function dnsConfig(pod: Pod, settings: DnsSettings): cri.DNSConfig {
 }
 
 /** Reads the text of a `resolv.conf`. */
-export function parseResolvConf(text: string): cri.DNSConfig {
-  const config: cri.DNSConfig = { servers: [], searches: [], options: [] };
+export function parseResolvConf(text: string): ResolvConf {
+  const config: ResolvConf = { servers: [], searches: [], options: [] };
   for (const line of text.split('\n')) {
     const [keyword, ...words] = line.trim().split(/\s+/);
     if (keyword === 'nameserver' && words[0]) config.servers.push(words[0]);
@@ -40,7 +46,7 @@ export function parseResolvConf(text: string): cri.DNSConfig {
   return config;
 }
 
-function policyConfig({ spec, metadata }: Pod, settings: DnsSettings): cri.DNSConfig {
+function policyConfig({ spec, metadata }: Pod, settings: DnsSettings): ResolvConf {
   const { clusterDns, clusterDomain, machineDns, skipsScopedNameservers } = settings;
   const policy = spec.dnsPolicy ?? 'ClusterFirst';
   if (policy === 'None') return { servers: [], searches: [], options: [] };

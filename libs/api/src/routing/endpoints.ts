@@ -1,7 +1,7 @@
-import type { EndpointSlice } from '@orrery/api/objects';
-import type { IpFamily } from '@orrery/packet-filter';
-import { addressIn } from '../service-ports/addresses.ts';
-import { type ServicePortName, servicePortName } from '../service-ports/service-ports.ts';
+import type { EndpointSlice } from '../objects.ts';
+import type { IpFamily } from '../strategy/service/ip-validation.ts';
+import { addressIn } from './addresses.ts';
+import { type ServicePortName, servicePortName } from './service-ports.ts';
 
 /** An address that serves a port of a service. */
 export interface Endpoint {

@@ -1,5 +1,5 @@
-import { standardIp } from '@orrery/api/objects';
-import type { IpFamily } from '@orrery/packet-filter';
+import { standardIp } from '../objects.ts';
+import type { IpFamily } from '../strategy/service/ip-validation.ts';
 
 /** The address as the kernel's tools spell it. `undefined` for another family. Versions before 1.36 accept forms such as `010.0.0.1`. */
 export function addressIn(family: IpFamily, given: string): string | undefined {

@@ -1,7 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import { ClusterZone } from '@orrery/dns';
-import { dnsConfig } from '@orrery/kubelet';
-import { allowsDns } from '@orrery/pod-network';
+import { allowsDns, ClusterZone, dnsConfig } from '@orrery/api/routing';
 import type { RoutingObjects } from './watch-routing.ts';
 
 /** Where the `ipBlock` of a policy would find cluster DNS: among the pods. */

@@ -1,7 +1,7 @@
-import type { EndpointSlice, Service } from '@orrery/api/objects';
-import type { IpFamily } from '@orrery/packet-filter';
-import { type ServicePort, servicePorts } from '../service-ports/service-ports.ts';
+import type { EndpointSlice, Service } from '../objects.ts';
+import type { IpFamily } from '../strategy/service/ip-validation.ts';
 import { type Endpoint, endpointsByPort, nearEndpoints, type Topology, usableEndpoints } from './endpoints.ts';
+import { type ServicePort, servicePorts } from './service-ports.ts';
 
 /** A port of a service with the endpoints that one node sends its traffic to. Each mode makes its rules from these. */
 export interface RoutedPort extends ServicePort {

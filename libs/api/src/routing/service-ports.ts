@@ -1,5 +1,5 @@
-import type { Service, ServicePort as ServicePortSpec } from '@orrery/api/objects';
-import type { IpFamily } from '@orrery/packet-filter';
+import type { Service, ServicePort as ServicePortSpec } from '../objects.ts';
+import type { IpFamily } from '../strategy/service/ip-validation.ts';
 import { addressesIn, isCidrIn } from './addresses.ts';
 
 /** `namespace/name:port`, without the colon for an unnamed port: upstream's name for one port of one service. */

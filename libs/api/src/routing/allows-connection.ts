@@ -1,7 +1,6 @@
-import type { Pod } from '@orrery/api/objects';
+import type { Pod } from '../objects.ts';
 import { covers, rangesOf } from './address-ranges.ts';
-import type { BuiltInPort } from './built-in-ports.ts';
-import { type PolicyObjects, planIsolation } from './plan-isolation.ts';
+import { type BuiltInPort, type PolicyObjects, planIsolation } from './plan-isolation.ts';
 
 type Policies = Pick<PolicyObjects, 'policies' | 'namespaces'>;
 
