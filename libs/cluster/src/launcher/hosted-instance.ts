@@ -28,6 +28,7 @@ export class HostedInstance {
   private readonly scope = new CrashScope((error) => this.crash(error));
   private readonly stopping = new AbortController();
   private readonly stopRequested = Promise.withResolvers<void>();
+  private isConnected = false;
 
   constructor(private readonly parts: HostedInstanceParts) {
     this.life = new Life(parts.host.timers);
@@ -47,6 +48,8 @@ export class HostedInstance {
   stop(): void {
     this.stopping.abort();
     this.stopRequested.resolve();
+    // It may wait for NATS, and has nothing to clean up yet.
+    if (!this.isConnected) this.exit({ kind: 'exited', exitCode: 0 });
   }
 
   kill(): void {
@@ -58,6 +61,7 @@ export class HostedInstance {
     const file = await readServiceFile();
     const connection = await connect(file);
     if (this.life.isOver) return connection.close();
+    this.isConnected = true;
     const bus = this.scope.around(mortalBus(connection, this.life));
     const service = await this.start(file, bus).catch((error: unknown) => {
       if (!this.stopping.signal.aborted) throw error;

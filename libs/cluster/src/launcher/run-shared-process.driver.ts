@@ -9,6 +9,7 @@ import {
   releaseMemoryWhenIdle,
   systemHost,
   systemProcesses,
+  Turns,
   useCompilerTiers,
 } from '@orrery/runtime';
 import { onUncaughtError, type ServiceFile } from '@orrery/service';
@@ -17,6 +18,9 @@ import { CrashScope } from './crash-scope.ts';
 import { HostedInstance, type HostedInstanceParts } from './hosted-instance.ts';
 import { InProcessLinks } from './service-catalog.ts';
 import type { InstanceOrder, InstanceReport } from './shared-process-messages.ts';
+
+/** Hundreds of TLS handshakes at once would all be late, and NATS drops those that take too long. */
+const concurrentConnectsMax = 8;
 
 /**
  * Makes this process the one that simulated nodes share. It runs the instances that its parent orders over Node's IPC channel, until SIGTERM or SIGINT.
@@ -43,8 +47,10 @@ class HostedInstances {
   private readonly running = new Map<string, { readonly instance: HostedInstance; readonly exited: Promise<void> }>();
   /** Kept across restarts: each holds its log file open. */
   private readonly hosts = new Map<string, Host>();
-  /** Of the first start, after which the process has loaded its code. */
+  /** Once no instance is starting, the process has loaded its code. */
   private readonly starting = new Set<string>();
+  private readonly connectTurns = new Turns();
+  private connects = 0;
   private isWarm = false;
   private isStopping = false;
 
@@ -73,7 +79,8 @@ class HostedInstances {
       links: this.links,
       processId: process.pid,
       readServiceFile: async () => JSON.parse(await readFile(this.layout.serviceFile(plan.unit), 'utf8')),
-      connect: (file) => connect(file, host),
+      connect: (file) =>
+        this.connectTurns.take(String(this.connects++ % concurrentConnectsMax), () => connect(file, host)),
       report: (report) => this.report(report),
     });
     this.starting.add(plan.unit);
