@@ -28,6 +28,7 @@ import { logCollector } from './log-collector.bench.ts';
 import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
 import { observabilityCost } from './observability.bench.ts';
 import { podLatency } from './pod-latency.bench.ts';
+import { processModes } from './process-modes.bench.ts';
 import { realPods } from './real-pods.bench.ts';
 import { rebuild } from './rebuild.bench.ts';
 import type { Benchmark } from './report/figure.ts';
@@ -51,6 +52,7 @@ const benchmarks: readonly Benchmark[] = [
   sequentialRequests,
   podLatency,
   throughput,
+  processModes,
   workloads,
   crowdedMemory,
   podMemory,
@@ -91,7 +93,8 @@ const against = values.against && resolve(values.against);
 const pairs = Number(values.pairs);
 if (!Number.isInteger(pairs) || pairs < 1) refuse(`--pairs must be a positive integer, not ${values.pairs}`);
 if (against && !existsSync(join(against, 'apps/orrery/dist'))) refuse(`${against} is not a built checkout`);
-if (against && names.some((name) => !name.startsWith('cpu'))) refuse('only the cpu benchmarks take --against');
+if (against && names.some((name) => !name.startsWith('cpu') && name !== processModes.name))
+  refuse('only the cpu benchmarks and process-modes take --against');
 if (against && names.length === 0) names.push('cpu');
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
