@@ -39,7 +39,7 @@ it('startCluster takes a specification, options override it, and a fork keeps it
     const spec = { user: 'stranger', resourceAttributes: { verb: 'delete', resource: 'nodes' } };
     const review = await fork.raw.post('/apis/authorization.k8s.io/v1/subjectaccessreviews', { spec });
     expect(review.body).toMatchObject({ status: { allowed: true } });
-    expect(String((await fork.raw.get('/metrics')).body)).toMatch(/transformer_prefix="k8s:enc:aescbc/);
+    expect((await fork.raw.get('/metrics')).text).toMatch(/transformer_prefix="k8s:enc:aescbc/);
   } finally {
     await fork.close();
   }

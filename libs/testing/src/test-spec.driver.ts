@@ -46,7 +46,7 @@ export function testSpecOf(options: TestClusterOptions): ClusterSpec {
   const chosen = {
     kubernetesVersion: version,
     featureGates,
-    controllers,
+    controllers: controllers && [...controllers],
     storageReplicas,
     simulatedBackends,
     runStrict,

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { type ClusterSpec, type ConfigFile, fieldEntries } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 
@@ -11,7 +11,7 @@ export async function withFilesStored<T extends ClusterSpec>(root: string, spec:
   for (const [field, { flag, kind }] of fieldEntries) {
     const name = `${directory}/${flag}`;
     const file = spec[field] as ConfigFile | undefined;
-    if (!kind.file || file === join(root, name)) continue;
+    if (!kind.file || (typeof file === 'string' && resolve(file) === join(root, name))) continue;
     if (typeof file !== 'object') {
       rmSync(join(root, name), { force: true });
       continue;

@@ -51,6 +51,7 @@ describe('a specification in a file', () => {
     ['nodes: 2.5', ':3: nodes must be a whole number from 1 to 250, not "2.5"'],
     ['without: dashboard', ':3: without must be a list of strings'],
     ['topology: dual', ':3: topology must be single or ha, not "dual"'],
+    ['otlpEndpoint: localhost:4318', /:3: .*must be a URL/],
     ['auditPolicy: absent.yaml', /:3: .*absent.yaml cannot be read/],
     ['bus: memory\nkubeletConfig:\n  maxPods: many', /:4: .*maxPods/],
     ['schedulerConfig: {kind: Policy}', /:3: .*Policy/],

@@ -49,7 +49,9 @@ export function writtenSpec(document: object, directory: string, placeOf: (key: 
   const spec: ClusterSpec = Object.fromEntries(
     entries.flatMap(([key, value]) => at(key, () => fieldOf(key, value, directory))),
   );
-  for (const [field, { kind }] of fieldEntries) if (kind.file && spec[field]) at(field, () => checkFile(field, spec));
+  for (const [field, { kind }] of fieldEntries)
+    if (spec[field] && (kind.file || field === 'otlpEndpoint' || field === 'storage'))
+      at(field, () => checkContent(field, spec));
   const locating = <T>(overrides: ClusterSpec, check: () => T): T => {
     try {
       return check();
@@ -84,8 +86,8 @@ function nearestField(key: string): string {
   return didYouMean(plain(key), fields) || '; orrery config schema lists the fields';
 }
 
-/** With the component's own reader, so that a mistake in a file is reported before anything starts. */
-function checkFile(field: SpecField, spec: ClusterSpec): void {
+/** With the component's own reader, so that a mistake in a file or a URL is reported before anything starts. */
+function checkContent(field: SpecField, spec: ClusterSpec): void {
   const { enableAdmissionPlugins, disableAdmissionPlugins, logElasticsearch, logOtlp, logLoki } = spec;
   const context = { enableAdmissionPlugins, disableAdmissionPlugins, logElasticsearch, logOtlp, logLoki };
   shapeOf({ ...context, [field]: spec[field] });
