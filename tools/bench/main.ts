@@ -24,6 +24,7 @@ import { explore } from './explore.bench.ts';
 import { historyCost, historyLookups, historyProblems } from './history.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
+import { kwokBenchmarks } from './kwok.bench.ts';
 import { logCollector } from './log-collector.bench.ts';
 import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
 import { observabilityCost } from './observability.bench.ts';
@@ -53,6 +54,7 @@ const benchmarks: readonly Benchmark[] = [
   podLatency,
   throughput,
   processModes,
+  ...kwokBenchmarks,
   workloads,
   crowdedMemory,
   podMemory,

@@ -16,7 +16,7 @@ import { missingPrograms, startUpstreamCluster } from './upstream/upstream-clust
 const nodes = 100;
 const few = 1_000;
 const many = 10_000;
-const limitMs = 300_000;
+const limitMs = 600_000;
 
 interface Rollout extends Mode {
   readonly nodes: number;

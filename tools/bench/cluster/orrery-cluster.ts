@@ -69,14 +69,17 @@ export class OrreryCluster implements AsyncDisposable {
     return Inspector.attach(this.processId(unit), this.inspectorPort);
   }
 
+  /** Process IDs by unit: the launcher, the broker, and each instance that has a process of its own. */
+  get processes(): Record<string, number> {
+    const text = readFileSync(join(this.folder, 'run/processes.json'), 'utf8');
+    const records = JSON.parse(text) as Record<string, { processId: number }>;
+    return Object.fromEntries(Object.entries(records).map(([unit, { processId }]) => [unit, processId]));
+  }
+
   processId(unit: string): number {
-    const records = JSON.parse(readFileSync(join(this.folder, 'run/processes.json'), 'utf8')) as Record<
-      string,
-      { processId: number }
-    >;
-    const record = records[unit];
-    if (record === undefined) throw new Error(`${unit} is not a process of its own`);
-    return record.processId;
+    const processId = this.processes[unit];
+    if (processId === undefined) throw new Error(`${unit} is not a process of its own`);
+    return processId;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

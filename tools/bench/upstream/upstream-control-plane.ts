@@ -106,8 +106,12 @@ export class UpstreamControlPlane implements AsyncDisposable {
 
   /** Starts a binary that stops with the control plane. */
   run(binary: string, flags: Flags): void {
-    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    this.servers.push(new Server(binary, args).silence());
+    this.servers.push(startBinary(binary, flags));
+  }
+
+  /** Process IDs by binary. */
+  get processes(): Record<string, number> {
+    return Object.fromEntries(this.servers.flatMap(({ child }) => (child.pid ? [[child.spawnfile, child.pid]] : [])));
   }
 
   get processIds(): number[] {
@@ -118,6 +122,12 @@ export class UpstreamControlPlane implements AsyncDisposable {
     // The API server goes before its storage, so that nothing waits for an answer.
     for (const server of this.servers.toReversed()) await server[Symbol.asyncDispose]();
   }
+}
+
+/** Starts a binary from PATH, and discards its output. */
+export function startBinary(binary: string, flags: Flags): Server {
+  const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  return new Server(binary, args).silence();
 }
 
 async function credentials(folder: string, server: string) {
