@@ -118,6 +118,7 @@ export class LeaderDuties {
       random,
       logger,
       leads,
+      onEntry: (entry) => this.#catchUp.noteEntry(entry),
     });
   }
 

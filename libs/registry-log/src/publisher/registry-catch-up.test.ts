@@ -44,6 +44,15 @@ describe('a batch from the writer', () => {
     expect(read(catchUp, 3, subjects.registryOf('', 'nodes', undefined, 'other')).positions).toEqual([]);
   });
 
+  it('needs no history to step over noted entries that do not match', () => {
+    writeUpTo(9);
+    const catchUp = newCatchUp();
+    for (const entry of newCatchUp().read(3, subjects.registryOfAll()).entries) catchUp.noteEntry(entry);
+    source.compact(8);
+    expect(read(catchUp, 3, subjects.registryOf('', 'services'))).toEqual({ positions: [], upTo: 9, last: 9 });
+    expect(read(catchUp, 3, subjects.registryOf('', 'pods')).upTo).toBe(3);
+  });
+
   it('is bounded in revisions and in bytes', () => {
     writeUpTo(3_000);
     expect(read(newCatchUp(), 0)).toMatchObject({ upTo: 2_048, last: 3_000 });

@@ -48,6 +48,12 @@ export class RegistryCatchUp {
     this.withdraw();
   }
 
+  /** An entry has been made anyway: a consumer whose filter does not match it then costs no second one. */
+  noteEntry({ position: revision, subject }: LogEntry): void {
+    if (this.cachedSubjects.length === 0) this.cachedSubjects = Array.from({ length: CACHED_SUBJECTS_MAX });
+    this.cachedSubjects[revision % CACHED_SUBJECTS_MAX] = { revision, subject };
+  }
+
   read(after: LogPosition, filter: string): CatchUpBatch {
     const last = this.parts.source.revision;
     const end = Math.min(last, after + REVISIONS_MAX);
@@ -71,8 +77,7 @@ export class RegistryCatchUp {
     const { source, subjects } = this.parts;
     const changes = source.changesAt(revision);
     const entry = changes && registryEntry(revision, changes, subjects);
-    if (this.cachedSubjects.length === 0) this.cachedSubjects = Array.from({ length: CACHED_SUBJECTS_MAX });
-    if (entry) this.cachedSubjects[revision % CACHED_SUBJECTS_MAX] = { revision, subject: entry.subject };
+    if (entry) this.noteEntry(entry);
     return entry;
   }
 

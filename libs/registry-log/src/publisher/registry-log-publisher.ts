@@ -40,6 +40,8 @@ export interface RegistryLogPublisherParts {
    * write, and the other is about to find out.
    */
   readonly standbyMs?: Milliseconds;
+  /** Gets each entry before it is appended. */
+  readonly onEntry?: (entry: LogEntry) => void;
 }
 
 /** Appends under way at once. */
@@ -255,6 +257,7 @@ export class RegistryLogPublisher {
       if (entry === undefined) break;
       bytes += entry.data.length;
       batch.push(entry);
+      this.parts.onEntry?.(entry);
     }
     return batch;
   }
