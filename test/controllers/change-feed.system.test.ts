@@ -147,6 +147,18 @@ describe.each(sides)('a change feed by %s', (side) => {
     expect((await changes(feed, metadata.resourceVersion, 2)).told).toEqual(['a.b 1', 'a.b gone']);
   });
 
+  if (side === sides[0])
+    it('gets no bookmark for a write in a namespace that it skips', async () => {
+      const signal = new AbortController().signal;
+      const feed = new RegistryFeed(ConfigMap, { namespace, skipsOtherNamespaces: true }, connection);
+      const { metadata } = await feed.list();
+      await cluster.raw.post('/api/v1/namespaces/default/configmaps', { metadata: { name: 'elsewhere' } });
+      await write('here', '1');
+      const entries = feed.follow(metadata.resourceVersion, signal)[Symbol.asyncIterator]();
+      expect((await entries.next()).value).toMatchObject({ object: { metadata: { name: 'here' } } });
+      await entries.return?.();
+    });
+
   it('says that it has to be listed again where the changes behind a version cannot be told', async () => {
     // An API server that has started anew has no history; the log waits a while for a writer that may have to repeat itself.
     await cluster.stop('apiserver-1');

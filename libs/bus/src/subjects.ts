@@ -116,10 +116,11 @@ export class Subjects {
     return `${this.cluster}.registry.${tokens.join('.')}`;
   }
 
-  /** Pattern of all events of a resource; with `route`, only those routed there (a node's pods); with `name`, only those of objects of that name. */
-  registryOf(group: string, resource: string, route?: string, name?: string): string {
+  /** Pattern of all events of a resource; with `route`, only those routed there (a node's pods); with `name`, only those of objects of that name; likewise `namespace`. */
+  registryOf(group: string, resource: string, route?: string, name?: string, namespace?: string): string {
     const head = `${this.cluster}.registry.${subjectToken(group === '' ? 'core' : group)}.${subjectToken(resource)}`;
-    if (name !== undefined) return `${head}.${route === undefined ? '*' : subjectToken(route)}.*.${subjectToken(name)}`;
+    if (name !== undefined || namespace !== undefined)
+      return [head, ...[route, namespace, name].map((one) => (one === undefined ? '*' : subjectToken(one)))].join('.');
     return route === undefined ? `${head}.>` : `${head}.${subjectToken(route)}.>`;
   }
 

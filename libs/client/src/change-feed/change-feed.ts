@@ -14,6 +14,8 @@ export interface ChangeSelection {
   readonly fieldSelector?: string;
   /** Only objects in this namespace. Default: all. */
   readonly namespace?: string;
+  /** Events outside `namespace` are not even sent, so `caughtUp` can wait only for writes within it. Default false. */
+  readonly skipsOtherNamespaces?: boolean;
   /** Only events with this route (pods: the node's name); goes with a `fieldSelector` that selects the same objects. */
   readonly route?: string;
   /** Only events of objects with this name, so that the others are not even sent; goes with such a `fieldSelector` too. */

@@ -77,8 +77,9 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
   private *readable(resourceVersion: string, signal: AbortSignal): Producer<ObjectChange<T>, string> {
     const { bus, subjects } = this.context;
     const log = yield* awaited(openRegistryLog(bus, subjects));
-    const { route, objectName } = this.selection;
-    const filter = subjects.registryOf(this.type.group, this.type.resource, route, objectName);
+    const { route, objectName, namespace, skipsOtherNamespaces } = this.selection;
+    const only = (skipsOtherNamespaces && namespace) || undefined;
+    const filter = subjects.registryOf(this.type.group, this.type.resource, route, objectName, only);
     const cursor = { last: resourceVersion };
     try {
       const entries = log.follow({ after: Number(resourceVersion), filter, signal });

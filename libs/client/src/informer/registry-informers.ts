@@ -46,9 +46,10 @@ class FeedInformers implements Informers {
     const { fieldSelector = '', namespace = '', route = '*', objectName = '*' } = options;
     const isWhole = fieldSelector === '' && namespace === '' && route === '*' && objectName === '*';
     const whole = isWhole ? (this.ofWholeType.get(type) as FeedInformer<T> | undefined) : undefined;
+    const scope = options.skipsOtherNamespaces ? `only ${namespace}` : namespace;
     const id = whole
       ? ''
-      : [type.group, type.version, type.resource, namespace, fieldSelector, route, objectName].join('|');
+      : [type.group, type.version, type.resource, scope, fieldSelector, route, objectName].join('|');
     const existing = whole ?? (this.informers.get(id) as FeedInformer<T> | undefined);
     if (existing !== undefined) {
       if (isWhole && !whole) this.ofWholeType.set(type, existing);

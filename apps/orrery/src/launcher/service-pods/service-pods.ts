@@ -61,7 +61,7 @@ export class ServicePods {
     const shown = kind ? withKindPods(own, kind.isSimulated) : own;
     const source = clusterSource({ bus, subjects, host, fieldManager: 'orrery' }, 'system:admin');
     const informers = createInformers({ ...source, sharesObjects: true });
-    const { lister } = informers.for(Pod, { namespace: servicePodNamespace });
+    const { lister } = informers.for(Pod, { namespace: servicePodNamespace, skipsOtherNamespaces: true });
     signal.addEventListener('abort', () => void informers.stop(), { once: true });
     await informers.start();
     for (let delay = syncInterval; !signal.aborted; await sleepOrStop(host.timers, delay, signal)) {
