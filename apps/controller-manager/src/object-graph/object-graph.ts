@@ -235,9 +235,9 @@ export class ObjectGraph {
 
   private async follow({ bus, subjects }: LogPlace, signal: AbortSignal): Promise<void> {
     const log = await openRegistryLog(bus, subjects);
-    await runTask(
-      forEachOf(log.follow({ after: this.revision, signal }), (entry) => (signal.aborted ? 'stop' : this.take(entry))),
-    );
+    // With a filter it shares the informers' consumer, so that the broker sends each entry once.
+    const entries = log.follow({ after: this.revision, filter: subjects.registryOfAll(), signal });
+    await runTask(forEachOf(entries, (entry) => (signal.aborted ? 'stop' : this.take(entry))));
   }
 
   private *take({ data, position }: LogEntry): Task<void> {
