@@ -131,10 +131,14 @@ function withoutKind({ kind: _kind, apiVersion: _apiVersion, ...rest }: ApiObjec
   return rest;
 }
 
+/** Then the lines of watches are forgotten: they would double the memory of every object and of the history. */
+const linesBytesMax = 4 * 1024 * 1024;
+
 /** Writes the cache's bytes without reading them. */
 class StoredBytes implements Representation {
   /** One line serves all watchers of the same change. */
-  private static readonly lines = new WeakMap<CachedObject, { type: WatchEventType; line: Uint8Array }>();
+  private static lines = new WeakMap<CachedObject, { type: WatchEventType; line: Uint8Array }>();
+  private static linesBytes = 0;
   readonly watchMediaType = 'application/json';
   readonly watchError = errorLine;
 
@@ -176,6 +180,11 @@ class StoredBytes implements Representation {
     const known = StoredBytes.lines.get(object);
     if (known?.type === type) return known.line;
     const line = watchLine(type, object.bytes);
+    StoredBytes.linesBytes += line.length;
+    if (StoredBytes.linesBytes > linesBytesMax) {
+      StoredBytes.lines = new WeakMap();
+      StoredBytes.linesBytes = line.length;
+    }
     StoredBytes.lines.set(object, { type, line });
     return line;
   }
