@@ -10,10 +10,11 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Pod } from '@orrery/api/objects';
 import { SeededRandom, virtualHost } from '@orrery/runtime';
 import { HostLogFiles } from '../../apps/log-collector/src/files/host-log-files.driver.ts';
+import type { LogFile } from '../../apps/log-collector/src/files/log-files.ts';
 import type { LogRecord } from '../../apps/log-collector/src/records/log-record.ts';
 import { KnownPods } from '../../apps/log-collector/src/tailing/known-pods.ts';
 import { Tails } from '../../apps/log-collector/src/tailing/tails.ts';
@@ -28,9 +29,35 @@ let pods: KnownPods;
 let tails: Tails;
 let records: LogRecord[];
 let gaps: number;
+let calls: { list: number; stat: number; read: number };
+
+/** Counts what reaches the file system. */
+class CountedFiles extends HostLogFiles {
+  override list(folder: string): Promise<string[]> {
+    calls.list += 1;
+    return super.list(folder);
+  }
+
+  override async open(name: string): Promise<LogFile | undefined> {
+    const file = await super.open(name);
+    return (
+      file && {
+        read(offset, length) {
+          calls.read += 1;
+          return file.read(offset, length);
+        },
+        sizeAt(at) {
+          calls.stat += 1;
+          return file.sizeAt(at);
+        },
+        close: () => file.close(),
+      }
+    );
+  }
+}
 
 function newTails(): Tails {
-  const files = { pods: new HostLogFiles(join(root, 'pods')), services: new HostLogFiles(join(root, 'services')) };
+  const files = { pods: new CountedFiles(join(root, 'pods')), services: new HostLogFiles(join(root, 'services')) };
   return new Tails({ nodeName: 'node-1', files, pods, multiline: false, host, onGap: () => gaps++ });
 }
 
@@ -59,6 +86,7 @@ beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'orrery-tails-'));
   path = join(root, 'pods/shop_till_u1/app/2.log');
   [records, gaps, pods] = [[], 0, new KnownPods()];
+  calls = { list: 0, stat: 0, read: 0 };
   pods.observe(undefined, pod);
   pods.hasSynced = true;
   tails = newTails();
@@ -196,4 +224,68 @@ it('reads the logs of services, after truncation too, and splits an endless line
   writeFileSync(file, '{"unit":"dns-1"}\nplain\n');
   await collect();
   expect(records.slice(-2).map(({ source }) => source.service)).toEqual(['dns-1', 'nats']);
+});
+
+describe('a silent container [needs linux]', () => {
+  const running = (restartCount: number) =>
+    ({ ...pod, status: { containerStatuses: [{ name: 'app', restartCount, state: { running: {} } }] } }) as Pod;
+
+  /** Lets the collector go over from polling to watching, and checks that it then leaves the files alone. */
+  async function fallSilent(): Promise<void> {
+    for (let round = 0; round < 6; round += 1) await collect();
+    const before = { ...calls };
+    for (let round = 0; round < 20; round += 1) {
+      pods.observe(pod, running(2));
+      await collect();
+    }
+    expect(calls).toEqual(before);
+  }
+
+  it('costs one scan while it has no log, and its first line is found at once', async () => {
+    mkdirSync(dirname(path), { recursive: true });
+    await fallSilent();
+    expect(calls).toEqual({ list: 3, stat: 0, read: 0 });
+    new RotatedLog(path).write(1);
+    expect([await collect(), calls.read]).toEqual([numbers(1), 1]);
+  });
+
+  it('is noticed when it writes, is rotated, restarts and is deleted', async () => {
+    const log = new RotatedLog(path);
+    await fallSilent();
+    expect(calls.read).toBe(0);
+    log.write(1);
+    expect(await collect()).toEqual(numbers(1));
+    await fallSilent();
+    log.rotate();
+    log.write(1);
+    expect(await collect()).toEqual(numbers(2));
+    await fallSilent();
+    const next = new RotatedLog(join(dirname(path), '3.log'));
+    next.written = 2;
+    next.write(1);
+    pods.observe(pod, running(3));
+    expect(await collect()).toEqual(numbers(3));
+    await fallSilent();
+    next.write(1);
+    removePodLogs();
+    expect([await collect(), tails.size]).toEqual([numbers(4), 0]);
+  });
+
+  it('is noticed when it writes to the target of a symlink', async () => {
+    const log = new RotatedLog(join(root, 'docker/id.log'));
+    mkdirSync(dirname(path), { recursive: true });
+    symlinkSync(log.path, path);
+    await fallSilent();
+    log.write(1);
+    expect(await collect()).toEqual(numbers(1));
+  });
+
+  it("is noticed when another one has filled inotify's queue", async () => {
+    const [log, busy] = [new RotatedLog(path), new RotatedLog(join(root, 'pods/shop_till_u1/busy/0.log'))];
+    await fallSilent();
+    // Each write is one event for the file and one for its directory.
+    for (let count = 0; count < 8_200; count += 1) appendFileSync(busy.path, ' ');
+    log.write(1);
+    expect(await collect()).toEqual(numbers(1));
+  });
 });

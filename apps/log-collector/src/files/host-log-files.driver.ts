@@ -3,7 +3,8 @@ import { type FileHandle, open, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createGunzip, type Gunzip, constants as zlib } from 'node:zlib';
-import { type LogFile, type LogFiles, rotatedNames } from './log-files.ts';
+import { type LogFile, type LogFiles, type PathWatch, rotatedNames } from './log-files.ts';
+import { pathWatches } from './path-watches.driver.ts';
 
 /** Logs on the host's file system. Metadata is read synchronously: it is cached, and a thread hop costs more than the call. */
 export class HostLogFiles implements LogFiles {
@@ -18,6 +19,14 @@ export class HostLogFiles implements LogFiles {
 
   async list(folder: string): Promise<string[]> {
     return namesIn(resolve(this.root, folder));
+  }
+
+  watch(path: string): PathWatch | undefined {
+    return pathWatches.add(resolve(this.root, path));
+  }
+
+  catchUp(): Promise<void> {
+    return pathWatches.catchUp();
   }
 
   async generations(path: string): Promise<{ paths: string[]; version: string }> {

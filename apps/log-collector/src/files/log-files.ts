@@ -7,11 +7,22 @@ export interface LogFile {
   close(): Promise<void>;
 }
 
+/** Notices the first change of a file, or of a directory and the files in it. It then closes itself. */
+export interface PathWatch {
+  /** Nothing has changed from its start until the last `catchUp`. False once it is closed. */
+  isQuiet(): boolean;
+  close(): void;
+}
+
 /** A directory of logs. Paths are relative to it, and use `/`. */
 export interface LogFiles {
   readonly isInMemory: boolean;
   /** Names in a directory; none where it is missing. */
   list(folder: string): Promise<string[]>;
+  /** Follows symlinks. `undefined` where the path has to be polled. */
+  watch?(path: string): PathWatch | undefined;
+  /** Resolves when the watches know of all changes before this call. */
+  catchUp?(): Promise<void>;
   /** The files of the log at `path`, oldest first. Equal `version`s mean that no rotation happened between two calls. */
   generations(path: string): Promise<{ readonly paths: string[]; readonly version: string }>;
   /** `undefined` where there is no such file. Also takes the paths that `generations` and `pinned` return. */

@@ -31,7 +31,13 @@ export class KnownPods {
   expectedLogs(folder: string): string[] {
     return containerStatusesOf(this.present.get(folder))
       .filter(({ state }) => state?.running)
-      .map(({ name, restartCount }) => `${name}/${restartCount ?? 0}.log`);
+      .map(logOf);
+  }
+
+  /** The newest log of each container of the pod, if the kubelet may soon remove logs of it. */
+  endangeredLogs(folder: string): string[] {
+    const pod = this.present.get(folder);
+    return mayLoseLogs(pod) ? containerStatusesOf(pod).map(logOf) : [];
   }
 
   /** The directories of the pods that have changed since the last call. */
@@ -51,6 +57,10 @@ export function mayLoseLogs(pod: Pod | undefined): boolean {
 function containerStatusesOf(pod: Pod | undefined): ContainerStatus[] {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod?.status ?? {};
   return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
+}
+
+function logOf({ name, restartCount }: ContainerStatus): string {
+  return `${name}/${restartCount ?? 0}.log`;
 }
 
 const noLabels: Labels = {};

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { LogFile, LogFiles } from '../files/log-files.ts';
+import type { LogFile, LogFiles, PathWatch } from '../files/log-files.ts';
 
 /** How far a log has been read. */
 export interface Position {
@@ -34,6 +34,8 @@ interface Opened {
 /** More than the longest line that a runtime writes, and less than a string in V8's large object space. A longer line is split. */
 const chunkBytes = 120 * 1024;
 const fingerprintBytesMax = 1024;
+/** After so many polls without news, a log is watched instead. For one that is written more often, polling is cheaper. */
+const idlePollsMax = 8;
 const lineFeed = 0x0a;
 
 /**
@@ -46,6 +48,8 @@ export class RotatingLog {
   private successor: Opened | undefined;
   /** The live file's size when it was last read to its end. */
   private sizeRead: number | undefined;
+  private idlePolls = 0;
+  private watch: PathWatch | undefined;
 
   constructor(
     private readonly options: RotatingLogOptions,
@@ -53,8 +57,15 @@ export class RotatingLog {
   ) {}
 
   /** Whether `read` would certainly find nothing. */
-  get isIdle(): boolean {
-    return this.sizeRead !== undefined && this.current?.file.sizeAt(this.options.path) === this.sizeRead;
+  isIdle(): boolean {
+    if (this.watch?.isQuiet()) return true;
+    if (this.sizeRead === undefined) return false;
+    const { files, path } = this.options;
+    // Before the size is read, so that no write falls between the two.
+    this.watch = ++this.idlePolls > idlePollsMax ? files.watch?.(path) : undefined;
+    if (this.current?.file.sizeAt(path) === this.sizeRead) return true;
+    this.unwatch();
+    return false;
   }
 
   /** Opens the file at `position`, or the oldest one. */
@@ -78,12 +89,13 @@ export class RotatingLog {
 
   /** The next lines; `undefined` where there are none for now. `isFinal`: nothing will be written any more. */
   async read(isFinal: boolean): Promise<Chunk | undefined> {
+    this.unwatch();
     await this.open();
     while (this.current) {
       const size = this.current.file.sizeAt(this.options.path);
       // Truncated in place.
       if (size !== undefined && size < this.position.offset) this.position = { file: '', offset: 0, line: 0 };
-      const chunk = await this.readLines(this.current, isFinal);
+      const chunk = size === this.position.offset ? undefined : await this.readLines(this.current, isFinal);
       this.sizeRead = chunk ? undefined : size;
       if (chunk || size !== undefined) return chunk;
       if (!(await this.isSucceeded(isFinal))) return undefined;
@@ -97,9 +109,15 @@ export class RotatingLog {
   }
 
   async close(): Promise<void> {
+    this.unwatch();
     const opened = [this.current, this.successor];
     [this.current, this.successor] = [undefined, undefined];
     for (const one of opened) await one?.file.close();
+  }
+
+  private unwatch(): void {
+    this.watch?.close();
+    this.idlePolls = 0;
   }
 
   /** The runtime writes to a renamed file until it has reopened the log, so a file is complete only when the next one has a line. */
@@ -118,14 +136,14 @@ export class RotatingLog {
   }
 
   private async readLines({ file, path }: Opened, isComplete: boolean): Promise<Chunk | undefined> {
+    const bytes = await file.read(this.position.offset, chunkBytes);
     if (this.position.file === '') {
-      const fingerprint = await this.fingerprintOf(file, isComplete);
+      const fingerprint = this.fingerprintIn(bytes.subarray(0, fingerprintBytesMax), isComplete);
       if (fingerprint === undefined) return undefined;
       this.position = { file: fingerprint, offset: 0, line: 0 };
       await this.options.files.pin(path, fingerprint);
     }
     const { file: fingerprint, offset, line } = this.position;
-    const bytes = await file.read(offset, chunkBytes);
     const linesEnd = bytes.lastIndexOf(lineFeed) + 1;
     const end = linesEnd || (bytes.length === chunkBytes ? characterStart(bytes) : isComplete ? bytes.length : 0);
     if (end === 0) return undefined;
@@ -162,9 +180,12 @@ export class RotatingLog {
     return undefined;
   }
 
-  /** `undefined` while the first line is incomplete. */
   private async fingerprintOf(file: LogFile, isComplete: boolean): Promise<string | undefined> {
-    const head = await file.read(0, fingerprintBytesMax);
+    return this.fingerprintIn(await file.read(0, fingerprintBytesMax), isComplete);
+  }
+
+  /** `undefined` while the first line is incomplete. */
+  private fingerprintIn(head: Buffer, isComplete: boolean): string | undefined {
     const length = head.indexOf(lineFeed) + 1 || (isComplete || head.length === fingerprintBytesMax ? head.length : 0);
     if (length === 0) return undefined;
     return createHash('sha256').update(this.options.salt).update(head.subarray(0, length)).digest('hex').slice(0, 20);

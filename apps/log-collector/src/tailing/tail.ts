@@ -60,8 +60,8 @@ export class Tail {
     return { path: this.path, position: this.log.position, assembler: this.assembler.state, labels: this.labels };
   }
 
-  get isIdle(): boolean {
-    return !this.isGone && !this.assembler.isWaiting && this.log.isIdle;
+  isIdle(): boolean {
+    return !this.isGone && !this.assembler.isWaiting && this.log.isIdle();
   }
 
   /** Whether the pod's labels are known, or will not be. */

@@ -1,6 +1,7 @@
 import { errorMessage, type Host } from '@orrery/runtime';
 import type { LogFiles } from '../files/log-files.ts';
 import type { LogRecord } from '../records/log-record.ts';
+import { PodFolders } from './pod-folders.ts';
 import { Tail, type TailOptions, type TailState } from './tail.ts';
 
 export interface TailsOptions extends Omit<TailOptions, 'files' | 'clock'> {
@@ -12,19 +13,17 @@ type Accept = (records: readonly LogRecord[]) => Promise<void>;
 
 /** Chunks that one log gets before it is the next one's turn. */
 const chunksPerTurn = 8;
-/** Every so many discoveries look into all directories, not only into those of pods that have changed. */
-const fullScanPeriod = 30;
 
 /** All logs of a node. `discover` and `read` may overlap each other, but not themselves. */
 export class Tails {
   private readonly tails = new Map<string, Tail>();
   /** The last error of each log that cannot be read, so that it is logged once. */
   private readonly problems = new WeakMap<Tail, string>();
-  /** The pods' directories that had all expected logs at their last scan. */
-  private completeFolders: ReadonlySet<string> = new Set();
-  private discoveries = 0;
+  private readonly folders: PodFolders;
 
-  constructor(private readonly options: TailsOptions) {}
+  constructor(private readonly options: TailsOptions) {
+    this.folders = new PodFolders(options.files.pods, options.pods);
+  }
 
   get size(): number {
     return this.tails.size;
@@ -50,22 +49,9 @@ export class Tails {
 
   /** Opens new logs, and notes removed ones. Resolves with whether there were any. */
   async discover(): Promise<boolean> {
-    const { files, pods } = this.options;
-    const isFull = this.discoveries++ % fullScanPeriod === 0;
-    const changed = pods.takeChanged();
-    const folders = new Set((await files.pods.list('')).filter((name) => name.split('_').length === 3));
-    const found = new Set((await files.services?.list(''))?.filter((name) => name.endsWith('.log')));
-    const skipped = new Set<string>();
-    const complete = new Set(folders);
-    for (const folder of folders) {
-      if (!isFull && !changed.has(folder) && this.completeFolders.has(folder)) {
-        skipped.add(folder);
-        continue;
-      }
-      for (const path of await this.logsIn(folder)) found.add(path);
-      if (pods.expectedLogs(folder).some((log) => !found.has(`${folder}/${log}`))) complete.delete(folder);
-    }
-    this.completeFolders = complete;
+    const services = (await this.options.files.services?.list('')) ?? [];
+    const { found: ofPods, skipped } = await this.folders.search();
+    const found = new Set([...services.filter((name) => name.endsWith('.log')), ...ofPods]);
     let hasNews = false;
     for (const [path, tail] of this.tails) {
       if (skipped.has(tail.folder)) continue;
@@ -78,9 +64,11 @@ export class Tails {
 
   /** Gives each log a turn. `accept` may take a checkpoint. Resolves with whether a log has more. */
   async read(accept: Accept): Promise<boolean> {
+    const { pods, services } = this.options.files;
+    if (this.tails.size > 0) await Promise.all([pods.catchUp?.(), services?.catchUp?.()]);
     let hasMore = false;
     for (const [path, tail] of this.tails) {
-      if (!tail.isIdle && tail.isReady() && (await this.readTurn(path, tail, accept))) hasMore = true;
+      if (!tail.isIdle() && tail.isReady() && (await this.readTurn(path, tail, accept))) hasMore = true;
     }
     return hasMore;
   }
@@ -91,6 +79,7 @@ export class Tails {
   }
 
   async close(): Promise<void> {
+    this.folders.close();
     for (const tail of this.tails.values()) await tail.close();
   }
 
@@ -111,19 +100,6 @@ export class Tails {
       return false;
     }
     return true;
-  }
-
-  private async logsIn(folder: string): Promise<string[]> {
-    const { pods } = this.options.files;
-    const paths: string[] = [];
-    for (const container of await pods.list(folder)) {
-      // During a rotation, a log exists only under other names.
-      for (const name of await pods.list(`${folder}/${container}`)) {
-        const log = /^\d+\.log(?=$|\.)/.exec(name);
-        if (log) paths.push(`${folder}/${container}/${log[0]}`);
-      }
-    }
-    return paths;
   }
 
   private async add(path: string): Promise<void> {
