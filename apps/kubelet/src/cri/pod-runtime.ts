@@ -19,6 +19,16 @@ import {
   roundAnnotation,
 } from './pod-labels.ts';
 
+/** What the reader of a pod knows already, and the runtime need not repeat. */
+interface Known {
+  /** As last read. A sandbox keeps its addresses while it is ready. */
+  readonly sandboxes: readonly RuntimeSandbox[];
+  /** No container of the pod has ever been created. */
+  readonly hasNoContainers: boolean;
+}
+
+const nothingKnown: Known = { sandboxes: [], hasNoContainers: false };
+
 /** Reads pods back from the runtime: the only truth about what runs, also after a restart of the kubelet. */
 export class PodRuntime {
   /** Containers that have ended: their status does not change any more. By pod uid, then container id. */
@@ -31,15 +41,17 @@ export class PodRuntime {
   }
 
   /** As `read`, within a task. */
-  *reading(podUid: string): Task<RuntimePod> {
+  *reading(podUid: string, known = nothingKnown): Task<RuntimePod> {
     const filter = { id: '', state: undefined, labelSelector: { [podUidLabel]: podUid } };
     const { items } = yield* awaited(this.cri.listPodSandbox({ filter }));
-    const listed = yield* awaited(this.cri.listContainers({ filter: { ...filter, podSandboxId: '' } }));
+    const listed = known.hasNoContainers
+      ? { containers: [] }
+      : yield* awaited(this.cri.listContainers({ filter: { ...filter, podSandboxId: '' } }));
     const ended = this.ended.get(podUid);
     for (const id of ended?.keys() ?? []) if (!listed.containers.some((one) => one.id === id)) ended?.delete(id);
     const sandboxes: RuntimeSandbox[] = [];
     for (const item of items) {
-      const sandbox = yield* this.readSandbox(item);
+      const sandbox = yield* this.readSandbox(item, known);
       if (sandbox) sandboxes.push(sandbox);
     }
     const containers: RuntimeContainer[] = [];
@@ -73,15 +85,18 @@ export class PodRuntime {
     this.ended.delete(podUid);
   }
 
-  private *readSandbox(sandbox: cri.PodSandbox): Task<RuntimeSandbox | undefined> {
+  private *readSandbox(sandbox: cri.PodSandbox, known: Known): Task<RuntimeSandbox | undefined> {
     const ready = sandbox.state === sandboxStates.ready;
+    const createdAt = millisecondsOf(sandbox.createdAt);
+    const before = known.sandboxes.find((one) => one.id === sandbox.id && one.createdAt === createdAt);
+    if (ready && before && before.ips.length > 0) return before;
     const ips = ready ? yield* this.ipsOf(sandbox.id) : [];
     if (ips === undefined) return undefined;
     return {
       id: sandbox.id,
       ready,
       attempt: sandbox.metadata?.attempt ?? 0,
-      createdAt: millisecondsOf(sandbox.createdAt),
+      createdAt,
       ips,
     };
   }

@@ -29,16 +29,17 @@ export class ImageAccess {
     return proven.length === 0 || (await this.loginsOf(pod, image)).some((login) => proven.includes(hashOf(login)));
   }
 
-  /** Tries the pod's logins, then the node's; without any, none. Throws the first failure. `presentId`: what the name stood for before. */
+  /** Tries the pod's logins, then the node's; without any, none. Throws the first failure. `find`: what the name stands for on the node. */
   async pull<T extends { readonly id: string }>(
     pod: Pod,
     image: string,
-    presentId: string | undefined,
+    find: () => Promise<T | undefined>,
     pullWith: (auth: cri.AuthConfig | undefined) => Promise<T>,
   ): Promise<T> {
     const reference = parseImageReference(image);
     const own = await this.loginsOf(pod, image);
     const all = [...own, ...loginsFor((await this.providers?.logins(reference)) ?? [], reference)];
+    const presentId = own.length > 0 ? (await find())?.id : undefined;
     let failure: unknown;
     for (const login of all.length > 0 ? all : [undefined]) {
       try {

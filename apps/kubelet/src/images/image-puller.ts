@@ -65,12 +65,13 @@ export class ImagePuller {
     this.pulls.set(pod.metadata.uid, ofPod);
     const pull = ofPod.get(image);
     if (pull && pull.outcome === undefined) return { kind: 'pulling' };
-    const present = (await this.cri.imageStatus({ image: imageSpec(image), verbose: false })).image;
-    if (pull?.outcome && 'imageRef' in pull.outcome && present) {
+    const pulledRef = pull?.outcome && 'imageRef' in pull.outcome ? pull.outcome.imageRef : undefined;
+    const present = policy === 'Always' && pulledRef === undefined ? undefined : await this.find(image);
+    if (pulledRef !== undefined && present) {
       ofPod.delete(image);
-      return ready(present, pull.outcome.imageRef);
+      return ready(present, pulledRef);
     }
-    if (present && policy !== 'Always' && (await this.access?.mayUse(pod, image, present.id)) !== false) {
+    if (present && (await this.access?.mayUse(pod, image, present.id)) !== false) {
       const message = `Container image "${container.image}" already present on machine and can be accessed by the pod`;
       this.events.containerEvent(pod, container.name, 'Normal', 'Pulled', message);
       return ready(present, present.id);
@@ -165,14 +166,17 @@ export class ImagePuller {
   }
 
   private async pullFor(pod: Pod, image: string, sandboxConfig: cri.PodSandboxConfig): Promise<cri.Image> {
-    const find = async (name: string) => (await this.cri.imageStatus({ image: imageSpec(name), verbose: false })).image;
     const pullWith = async (auth?: cri.AuthConfig) => {
       const { imageRef } = await this.cri.pullImage({ image: imageSpec(image), auth, sandboxConfig });
-      const found = await find(imageRef);
+      const found = await this.find(imageRef);
       if (!found) throw new CriError('notFound', `image "${image}" was removed as soon as it was pulled`);
       return found;
     };
-    return this.access ? this.access.pull(pod, image, (await find(image))?.id, pullWith) : pullWith();
+    return this.access ? this.access.pull(pod, image, () => this.find(image), pullWith) : pullWith();
+  }
+
+  private async find(image: string): Promise<cri.Image | undefined> {
+    return (await this.cri.imageStatus({ image: imageSpec(image), verbose: false })).image;
   }
 
   private drain(): void {

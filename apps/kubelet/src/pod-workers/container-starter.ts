@@ -47,6 +47,8 @@ const envFileBytesMax = 1024 * 1024;
 
 /** Image, configuration, create, start: the steps of one container, with upstream's events and reasons where one fails. */
 export class ContainerStarter {
+  /** The runtime has been asked to create a container, with whatever outcome. */
+  hasCreated = false;
   /** Made for the first hook. */
   private endOfHooks: AbortController | undefined;
 
@@ -82,6 +84,7 @@ export class ContainerStarter {
       );
       yield* awaited(this.context.volumeDriver.makeFolder(`${config.logDirectory}/${container.name}`));
       step = 'CreateContainerError';
+      this.hasCreated = true;
       const { containerId } = yield* awaited(
         cri.createContainer({
           podSandboxId: sandbox.id,
@@ -123,6 +126,7 @@ export class ContainerStarter {
     }
     config = this.execution.resumed?.(config, run) ?? config;
     const request = { podSandboxId: sandbox.id, config, sandboxConfig: sandboxConfig(pod, 0, this.context.sandbox) };
+    this.hasCreated = true;
     const { containerId } = yield* awaited(cri.createContainer(request));
     yield* awaited(cri.startContainer({ containerId }));
     yield* awaited(this.context.logLinks.add({ ...config, id: containerId }));

@@ -61,7 +61,7 @@ export class PodWorker {
 
   /** A newer state of the pod's object. */
   update(pod: Pod): void {
-    const needsSync = !this.hasSynced || this.state.isEnding || hasNews(this.state.latest, pod);
+    const needsSync = !this.hasSynced || hasNews(this.state.latest, pod);
     if (!needsSync && !this.running && this.state.pod === this.state.latest) this.replaceVersion(pod);
     this.state.latest = pod;
     this.context.statuses.observe(pod);
@@ -180,7 +180,7 @@ export class PodWorker {
   /** With one that differs only in its status, so that the older can be freed. */
   private replaceVersion(pod: Pod): void {
     this.state.pod = pod;
-    this.state.resizer.aimAt(pod);
+    if (!this.state.isEnding) this.state.resizer.aimAt(pod);
     this.links.allocations.replace(pod);
     this.context.volumes.replace(pod);
   }

@@ -42,11 +42,10 @@ export class PodWorkers {
   ) {
     this.allocations = new PodAllocations(context, (uid) => this.wake(uid));
     this.admission = new NodeAdmission(context, nodes, this.allocations, (pod, failure) => this.fail(pod, failure));
-    this.runtimeEvents = new RuntimeEvents(
-      context,
-      (uid) => this.runtimeChanged(uid),
-      (uid, id) => this.workers.get(uid)?.seesStart(id) === true,
-    );
+    this.runtimeEvents = new RuntimeEvents(context, (uid) => this.runtimeChanged(uid), {
+      seesStart: (uid, id) => this.workers.get(uid)?.seesStart(id) === true,
+      podOf: (id) => this.podOf(id),
+    });
   }
 
   /** Resolves when all pods that the API and the runtime know have a worker. The informer must have been started. */
@@ -101,9 +100,7 @@ export class PodWorkers {
 
   /** Does for the pods without a worker what `start` does for all. */
   async resume(): Promise<void> {
-    this.runtimeEvents.ignoresRemovals = true;
     const present = await this.adoptRuntime();
-    this.runtimeEvents.ignoresRemovals = false;
     this.isPaused = false;
     const unknown = new Map(this.boundPods().map((pod) => [pod.metadata.uid, pod]));
     for (const [uid, worker] of this.workers) {
@@ -205,6 +202,13 @@ export class PodWorkers {
       if (host.death?.aborted) return this.unwatchBinaries?.();
       for (const worker of this.workers.values()) worker.programsChanged();
     });
+  }
+
+  private podOf(id: string): string | undefined {
+    const isIt = (one: { id: string }) => one.id === id;
+    for (const [uid, { inRuntime }] of this.workers)
+      if (inRuntime.sandboxes.some(isIt) || inRuntime.containers.some(isIt)) return uid;
+    return undefined;
   }
 
   private runtimeChanged(uid: string | undefined): void {

@@ -11,13 +11,19 @@ const reconnectDelay: Milliseconds = 500;
 /** CRI-O with its events switched off ends each stream at once, without an error. */
 const emptyStreamsMax = 5;
 
+/** What the workers have seen of sandboxes and containers, by their ids. */
+export interface KnownRuns {
+  /** Whether the pod's worker knows that this one has started, or will without being woken. */
+  seesStart(podUid: string, id: string): boolean;
+  /** The uid of the pod that has it. */
+  podOf(id: string): string | undefined;
+}
+
 /**
  * Tells which pods changed in the runtime: from its stream of events, or, where the runtime has none, from a list every second.
  * `changed(undefined)`: everything may have changed.
  */
 export class RuntimeEvents {
-  /** The event of a removed sandbox names no pod, and so counts as a change of all. Not so where the kubelet removes those of pods without a worker. */
-  ignoresRemovals = false;
   private readonly abort = new AbortController();
   private relistTimer: Timer | undefined;
   /** State of each sandbox and container at the last list, by id. */
@@ -32,8 +38,7 @@ export class RuntimeEvents {
   constructor(
     private readonly context: Pick<NodeContext, 'cri' | 'host' | 'durations'>,
     private readonly changed: (podUid: string | undefined) => void,
-    /** Whether the pod's worker knows that this sandbox or container has started, or will without being woken. */
-    private readonly seesStart: (podUid: string, id: string) => boolean,
+    private readonly known: KnownRuns,
   ) {
     this.cri = context.cri;
     ({ timers: this.timers, logger: this.logger } = context.host);
@@ -61,10 +66,11 @@ export class RuntimeEvents {
     while (!signal.aborted) {
       try {
         for await (const event of this.cri.getContainerEvents({}, signal)) {
-          if (isStart(event) && this.seesStart(uidOf(event) ?? '', event.containerId)) continue;
+          if (isStart(event) && this.known.seesStart(uidOf(event) ?? '', event.containerId)) continue;
           emptyStreams = 0;
-          const uid = uidOf(event);
-          if (uid !== undefined || !this.ignoresRemovals) this.changed(uid);
+          // The event of a removed sandbox names no pod.
+          const uid = uidOf(event) ?? this.known.podOf(event.containerId);
+          if (uid !== undefined || !isRemoval(event)) this.changed(uid);
         }
         if (++emptyStreams >= emptyStreamsMax) throw new CriError('unimplemented', 'the runtime sends no events');
       } catch (error) {
@@ -131,6 +137,10 @@ function changedPods(
 
 function isStart({ containerEventType: type }: cri.ContainerEventResponse): boolean {
   return type === containerEventTypes.created || type === containerEventTypes.started;
+}
+
+function isRemoval({ containerEventType }: cri.ContainerEventResponse): boolean {
+  return containerEventType === containerEventTypes.deleted;
 }
 
 function uidOf({ podSandboxStatus, containersStatuses }: cri.ContainerEventResponse): string | undefined {

@@ -1,6 +1,6 @@
 import { runTask } from '@orrery/runtime';
 import { gracePeriodSeconds, isTerminating } from '../pod-lifecycle/pod-shape.ts';
-import { runningContainers } from '../pod-lifecycle/runtime-pod.ts';
+import { type RuntimePod, runningContainers } from '../pod-lifecycle/runtime-pod.ts';
 import { deleteFromApi } from './pod-terminator.ts';
 import { reportStatus } from './report-status.ts';
 import type { WorkerState } from './worker-state.ts';
@@ -21,7 +21,7 @@ export async function syncEnding(worker: WorkerState, markEnded: () => void): Pr
   }
   worker.probes.stop();
   await worker.context.claimedDevices.unprepare(pod.metadata.uid);
-  runtime = await reader.read(pod.metadata.uid);
+  runtime = afterStop(runtime) ?? (await reader.read(pod.metadata.uid));
   await runTask(worker.messages.collect(pod, runtime));
   reportStatus(
     worker,
@@ -49,4 +49,10 @@ export async function syncEnding(worker: WorkerState, markEnded: () => void): Pr
   reader.forget(pod.metadata.uid);
   worker.context.images.forget(pod.metadata.uid);
   worker.links.finished();
+}
+
+/** The pod once its sandboxes have been stopped; `undefined` where that may have changed a container. */
+function afterStop({ sandboxes, containers }: RuntimePod): RuntimePod | undefined {
+  if (containers.some(({ state }) => state !== 'exited')) return undefined;
+  return { sandboxes: sandboxes.map((sandbox) => ({ ...sandbox, ready: false, ips: [] })), containers };
 }

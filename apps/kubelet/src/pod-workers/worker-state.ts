@@ -114,7 +114,10 @@ export class WorkerState {
   }
 
   *read(): Task<RuntimePod> {
-    const runtime = yield* this.context.runtime.reading(this.pod.metadata.uid);
+    const runtime = yield* this.context.runtime.reading(this.pod.metadata.uid, {
+      sandboxes: this.inRuntime.sandboxes,
+      hasNoContainers: this.links.admission !== undefined && !this.starter.hasCreated,
+    });
     this.inRuntime = runtime;
     this.killer.keepOnly(runningContainers(runtime));
     return runtime;

@@ -186,7 +186,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     name: 'kubelet-misses-container-exit',
     check: 'nodes run their pods',
     file: 'apps/kubelet/src/pod-workers/runtime-events.ts',
-    find: 'uid !== undefined || !this.ignoresRemovals',
+    find: 'uid !== undefined || !isRemoval(event)',
     replace: 'false',
     seed: 14,
   },
