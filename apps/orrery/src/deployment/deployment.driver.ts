@@ -18,7 +18,7 @@ import {
 import type { Call } from '../command-line/command.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { importUserServices } from '../user-services/import-user-services.driver.ts';
-import { componentFlags, type deploymentFlags } from './deployment-commands.ts';
+import { componentFlags, type deploymentFlags } from './deployment-flags.ts';
 
 /** The package's `dist`, or the root of a checkout. */
 const programs = fileURLToPath(new URL('../../../..', import.meta.url));
