@@ -81,6 +81,11 @@ it("serves the same files at the kubelet's /logs, and follows no link out of the
   for (const path of ['out', 'etc/passwd', 'journal/file']) await expect(get(path)).rejects.toThrow('NotFound');
 });
 
+it('collects the first line of a container that has been silent', async () => {
+  await machine.inPod('parts', 'echo at-last > /proc/1/fd/1');
+  await machine.shell(retried('"$@" logs --pods | grep -q at-last'), ...machine.orreryCommand);
+});
+
 it('removes a link with its container', async () => {
   await machine.kubectl('delete', 'pod', 'one');
   const list = '"$1" exec shipper -- ls /var/log/containers | cut -d_ -f1';

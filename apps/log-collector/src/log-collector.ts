@@ -7,7 +7,7 @@ import { HostLogFiles } from './files/host-log-files.driver.ts';
 import type { LogCollectorConfig } from './log-collector-config.ts';
 import { Pipeline } from './pipeline.ts';
 import { RecordTimes } from './records/record-times.ts';
-import { KnownPods, mayLoseLogs } from './tailing/known-pods.ts';
+import { hasRunningContainer, KnownPods, mayLoseLogs } from './tailing/known-pods.ts';
 
 /** Runs the pipeline on the node's files, and feeds it the node's pods. */
 export class LogCollector implements HealthCheck {
@@ -43,7 +43,7 @@ export class LogCollector implements HealthCheck {
       informer.onChange(({ previous, current }) => {
         pods.observe(previous, current);
         // The others are found within a second. With many simulated nodes, a scan for each change of a pod costs more than the logs.
-        if (!podLogs || mayLoseLogs(current)) pipeline.discover();
+        if (mayLoseLogs(current) || (!podLogs && hasRunningContainer(current))) pipeline.discover();
       }),
     );
     await startup.run(informers);

@@ -54,6 +54,10 @@ export function mayLoseLogs(pod: Pod | undefined): boolean {
   return containerStatusesOf(pod).some(({ state, lastState }) => state?.terminated ?? lastState?.terminated);
 }
 
+export function hasRunningContainer(pod: Pod | undefined): boolean {
+  return containerStatusesOf(pod).some(({ state }) => state?.running);
+}
+
 function containerStatusesOf(pod: Pod | undefined): ContainerStatus[] {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod?.status ?? {};
   return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
