@@ -7,6 +7,7 @@ import { SimulatedProbeNetwork } from './execution/simulated-probe-network.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { simulatedMachine } from './node/machine.ts';
 import { HostVolumes } from './volumes/host-volumes.driver.ts';
+import { SimulatedHostVolumes } from './volumes/simulated-host-volumes.driver.ts';
 
 /** The configuration as plain data. */
 export interface KubeletSettings
@@ -108,13 +109,14 @@ export function configureKubelet(
     ...rest,
     cri: new UnixSocketCriEndpoint(criSocket),
     podLogs: new FileDisk(rest.podLogsFolder),
-    volumes: new HostVolumes({
-      folder: rest.folder,
-      simulated,
-      mounts: nodeMounts,
-      ...(processes && { processes }),
-      ...(nodeRoot && { root: new NodeRoot(nodeRoot) }),
-    }),
+    volumes: simulated
+      ? new SimulatedHostVolumes(rest.folder, processes)
+      : new HostVolumes({
+          folder: rest.folder,
+          mounts: nodeMounts,
+          ...(processes && { processes }),
+          ...(nodeRoot && { root: new NodeRoot(nodeRoot) }),
+        }),
     ...(simulated && {
       machine: simulatedMachine,
       probeNetwork: new SimulatedProbeNetwork(new UnixSocketCriEndpoint(criSocket)),

@@ -57,7 +57,7 @@ export class ContainerFiles implements ShellFiles {
     return this.placeOf(path).isReadOnly;
   }
 
-  makeDirectory(path: string): void {
+  async makeDirectory(path: string): Promise<void> {
     const place = this.placeOf(path);
     if (!place.isReadOnly) createPlace(place, 'directory');
   }

@@ -10,7 +10,9 @@ export class RoutingWatch {
   /** Outlast their source, so that a connection that is under way does not lose them. */
   objects: RoutingObjects | undefined;
   private readonly sources = new Set<RoutingSource>();
-  private current: { readonly source: RoutingSource; readonly startup: Startup; readonly synced: Promise<void> } | undefined;
+  private current:
+    | { readonly source: RoutingSource; readonly startup: Startup; readonly synced: Promise<void> }
+    | undefined;
 
   /** The returned function removes the source, and stops its informers. */
   add(source: RoutingSource): () => Promise<void> {

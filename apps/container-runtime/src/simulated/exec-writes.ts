@@ -58,10 +58,7 @@ export class ExecWrites {
         if (isWritten) note('file', path, content);
         return isWritten;
       },
-      makeDirectory: (path) => {
-        files.makeDirectory(path);
-        note('directory', path);
-      },
+      makeDirectory: (path) => files.makeDirectory(path).then(() => note('directory', path)),
       remove: (path) => files.remove(path).then(() => note('removed', path)),
       markUnknownWrites: (path) => {
         files.markUnknownWrites(path);
@@ -81,7 +78,7 @@ export class ExecWrites {
     for (const { kind, path, content } of due) {
       try {
         if (kind === 'file') await files.write(path, content);
-        else if (kind === 'directory') files.makeDirectory(path);
+        else if (kind === 'directory') await files.makeDirectory(path);
         else if (kind === 'removed') await files.remove(path);
         else files.markUnknownWrites(path);
       } catch (error) {

@@ -14,6 +14,8 @@ const programDirectories = /^\/(tmp|run|var|opt|usr|s?bin|lib|home|srv|app)(\/|$
 /** Every real container has files there. */
 const kernelDirectories = /^\/(proc|sys|dev)(\/|$)/;
 const baseDirectories = ['/', '/bin', '/dev', '/etc', '/run', '/tmp', '/usr', '/var'];
+/** A disk in memory has no empty directories, so `mkdir` leaves this file, which no script sees. */
+const directoryMarker = '..directory';
 
 /** What the containers of one pod know of each other. */
 export interface PodEffects {
@@ -90,8 +92,14 @@ export class SimulatedFiles implements ShellFiles {
     const known = [...baseDirectories, ...this.mounts.map(({ containerPath }) => containerPath), ...own];
     const start = path === '/' ? path : `${path}/`;
     const below = known.flatMap((name) => (name.startsWith(start) && name.slice(start.length).split('/')[0]) || []);
-    const names = [...new Set([...below, ...(await this.namesOnDisk(this.placeOf(path)?.path))])].sort();
-    if (names.length > 0 || this.withRealFile(path, (file) => file.kind()) === 'folder') return names;
+    const place = this.placeOf(path);
+    const onDisk = await this.namesOnDisk(place?.path);
+    // A kubelet in another process writes a payload as upstream's does, with `..data` and a dated directory.
+    const shown = onDisk.filter((name) =>
+      place?.kind === 'payload' ? !name.startsWith('..') : name !== directoryMarker,
+    );
+    const names = [...new Set([...below, ...shown])].sort();
+    if (below.length + onDisk.length > 0 || this.withRealFile(path, (file) => file.kind()) === 'folder') return names;
     return known.includes(path) && this.written.get(path) !== 'unknown' && !(await this.read(path)) ? [] : undefined;
   }
 
@@ -114,15 +122,20 @@ export class SimulatedFiles implements ShellFiles {
     this.note(path, onDisk === undefined ? content : 'onDisk');
     if (onDisk === undefined) return true;
     if (await this.list(path)) throw new NotUnderstood(`writing to the directory ${path}`);
+    if (await this.read(posix.dirname(path))) throw new NotUnderstood(`writing ${path}`);
     await this.volumes?.disk.writeFile(onDisk, content).catch((cause: unknown) => {
       throw new NotUnderstood(`writing ${path}`, { cause });
     });
     return true;
   }
 
-  makeDirectory(path: string): void {
+  async makeDirectory(path: string): Promise<void> {
+    const place = this.placeOf(path);
     this.note(path, 'directory');
-    if (!this.placeOf(path)?.isReadOnly) this.withRealFile(path, (file) => file.makeDirectory());
+    if (place?.isReadOnly || !place?.keepsWrites) return;
+    if (this.withRealFile(path, () => true)) this.withRealFile(path, (file) => file.makeDirectory());
+    else if (!(await this.read(path)))
+      await this.volumes?.disk.writeFile(`${place.path}/${directoryMarker}`, new Uint8Array()).catch(() => {});
   }
 
   async remove(path: string): Promise<void> {
@@ -166,9 +179,11 @@ export class SimulatedFiles implements ShellFiles {
       .filter(({ at }) => path === at || path.startsWith(`${at}/`))
       .sort((a, b) => b.at.length - a.at.length);
     if (mount === undefined) return undefined;
-    const onDisk = this.volumes && pathOnDisk(this.volumes, mount.hostPath + path.slice(mount.at.length));
     const plugin = /\/kubernetes\.io~([^/]+)/.exec(mount.hostPath)?.[1] ?? 'empty-dir';
     const isPayload = /^(configmap|secret|projected|downward-api)$/.test(plugin);
+    const inVolume = path.slice(mount.at.length);
+    const below = isPayload ? inVolume.replace(/^\/\.\.data(?=\/|$)/, '') : inVolume;
+    const onDisk = this.volumes && pathOnDisk(this.volumes, mount.hostPath + below);
     const kind = isPayload ? 'payload' : onDisk !== undefined && plugin === 'empty-dir' ? 'pod' : 'shared';
     const keepsWrites = kind === 'pod' || (onDisk !== undefined && this.volumes?.disk.realFile?.(onDisk) !== undefined);
     return { kind, isReadOnly: isPayload || mount.readonly, path: onDisk, keepsWrites };

@@ -15,8 +15,6 @@ export interface HostVolumesOptions {
   readonly folder?: string;
   /** What mounts and unmounts. Default: the machine's. */
   readonly processes?: Processes;
-  /** The pods are simulated: no server and no device is mounted for them. */
-  readonly simulated?: boolean;
   /** Where the node has hostPaths of its own. */
   readonly root?: NodeRoot;
   readonly mounts?: readonly NodeMount[] | undefined;
@@ -46,8 +44,8 @@ export class HostVolumes implements VolumeDriver {
 
   constructor(private readonly options: HostVolumesOptions = {}) {
     this.mounts = new HostMounter(options.processes ?? systemProcesses);
-    this.mounter = this.mayMount && !options.simulated ? this.mounts : undefined;
-    this.links = options.simulated ? undefined : hostLinks;
+    this.mounter = this.mayMount ? this.mounts : undefined;
+    this.links = hostLinks;
   }
 
   async makeFolder(path: string, options: FolderOptions = {}): Promise<void> {

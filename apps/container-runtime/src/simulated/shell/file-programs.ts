@@ -48,7 +48,7 @@ export const filePrograms: Readonly<Record<string, Program>> = {
     const { files } = process.world;
     for (const name of operands(args.filter((_, at) => !/^-\w*m$/.test(args[at - 1] ?? '')))) {
       const path = pathOf(name, process);
-      if (!files.isReadOnly(path)) files.makeDirectory(path);
+      if (!files.isReadOnly(path)) await files.makeDirectory(path);
       else if (!(await files.list(path))) {
         // Images have nothing in /tmp.
         if (files.absence(path) !== 'missing' && !path.startsWith('/tmp/')) process.run.needs(`the directory ${path}`);

@@ -57,7 +57,7 @@ export interface ShellFiles {
   isReadOnly(path: string): boolean;
   /** Whether the mode of an existing file keeps the container's user from this. */
   denies?(access: 'read' | 'execute', path: string): boolean;
-  makeDirectory(path: string): void;
+  makeDirectory(path: string): Promise<void>;
   remove(path: string): Promise<void>;
   /** A program whose effects are not simulated has written `path`; without it, any file that it could. */
   markUnknownWrites(path?: string): void;

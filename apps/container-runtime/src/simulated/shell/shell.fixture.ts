@@ -1,6 +1,6 @@
 import { type ExecResponse, findExecResponse } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
-import { MemoryDisk } from '@orrery/runtime';
+import { type Disk, MemoryDisk } from '@orrery/runtime';
 import type { SandboxRecord } from '../../cri-service/records.ts';
 import type { ClusterRouting } from '../cluster-routing.ts';
 import { PodNetworkView } from '../pod-network-view.ts';
@@ -16,8 +16,10 @@ const mount = (containerPath: string, plugin: string) =>
   ({ containerPath, hostPath: `/node/pod/kubernetes.io~${plugin}/v`, readonly: false }) as cri.Mount;
 
 /** One container with a ConfigMap at /config, an emptyDir at /temp and a PVC at /data. */
-export function testShell(options: { network?: PodNetworkView; responses?: readonly ExecResponse[] } = {}) {
-  const disk = new MemoryDisk();
+export function testShell(
+  options: { disk?: Disk; network?: PodNetworkView; responses?: readonly ExecResponse[] } = {},
+) {
+  const { disk = new MemoryDisk() } = options;
   const sandbox = { ips: ['10.244.0.9'], config: { hostname: 'client', dnsConfig: { servers: ['10.96.0.10'] } } };
   const mounts = [mount('/config', 'configmap'), mount('/temp', 'empty-dir'), mount('/data', 'csi')];
   const pod = { name: 'client', hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
