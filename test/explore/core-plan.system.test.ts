@@ -30,7 +30,7 @@ const loose = {
   ],
 };
 
-it('generates an update from a sample without a schema, strikes it, and replays that', async () => {
+it('generates an update from a sample without a schema, strikes it, and replays that [1 in 3]', async () => {
   const report = await user.report(loose, '--only', 'field,api-error', ...publisher, 'reports-early', 'first-footer');
   expect(titlesOf(report)).toEqual([
     'ConfigMap default/hello data.footer does not follow an update, after a change of footer',

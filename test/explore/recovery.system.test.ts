@@ -1,4 +1,5 @@
 /** @needs linux */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, jest } from '@jest/globals';
 import { Explorer, note, operatorsDirectory } from './explorer.ts';
@@ -16,7 +17,14 @@ const landlord = ['--', process.execPath, join(operatorsDirectory, 'landlord.mjs
 const explore = (...args: string[]) =>
   user.report({ steps, nodes: 1 }, '--only', 'field,situation,missed-states', ...landlord, ...args);
 
-it('finds an operator that does not recover, or breaks what worked, and fails only a strict run for that', async () => {
+it('finds an operator that does not recover from one reverted change', async () => {
+  const field = { object: note, field: 'spec.draft', edits: [{ text: 'draft', patch: { spec: { draft: true } } }] };
+  writeFileSync(join(user.home, 'plan.json'), JSON.stringify({ name: 'one', steps: ['create'], chances: [], field }));
+  const { findings } = await user.report({ steps, nodes: 1 }, '--replay', 'plan.json', ...landlord);
+  expect(findings).toMatchObject([{ headline: 'Note default/hello keeps phase=Degraded after a revert' }]);
+});
+
+it('finds an operator that does not recover, or breaks what worked, and fails only a strict run for that [1 in 4]', async () => {
   const { findings, exitCode } = await explore();
   expect(findings.map(({ title }) => title).sort()).toEqual([
     'Namespace hello is still missing when the spec is corrected, after a change of spec.text',

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, jest } from '@jest/globals';
-import { isSince, releases } from '../releases.ts';
+import { share } from '../../../tools/test/rotation.ts';
+import { isSince, lastRelease, releases } from '../releases.ts';
 import { type Session, until } from '../session.ts';
 import { expectWholeCluster, openSample, up } from './open-sample.ts';
 import { core, deployments } from './stored-objects.ts';
@@ -15,22 +16,25 @@ let session: Session;
 afterEach(() => session.close());
 
 // One test for each release, because the steps share a cluster and the later ones change it.
-it.each(releases)('starts the data directory of release %s, with all that it stored', async (release) => {
-  session = openSample(release);
-  await session.orrery(up);
-  await expectWholeCluster(session);
-  if (!isSince(release, 'fef783f5')) return;
-  await expectPastStates();
-  expect(await session.orrery('logs -n harbor --pod pilot')).toContain('pilot aboard');
-  if (isSince(release, 'f18ee052')) {
-    await expectRememberedFlag();
-    await expectImageMapping();
-    await expectOperations();
-    await expectRewoundLogs();
-    await expectClocks();
-  }
-  await expectRestorableSnapshot();
-});
+it.each([...share(releases.slice(0, -1), 1, 'directories'), lastRelease])(
+  'starts the data directory of release %s, with all that it stored',
+  async (release) => {
+    session = openSample(release);
+    await session.orrery(up);
+    await expectWholeCluster(session);
+    if (!isSince(release, 'fef783f5')) return;
+    await expectPastStates();
+    expect(await session.orrery('logs -n harbor --pod pilot')).toContain('pilot aboard');
+    if (isSince(release, 'f18ee052')) {
+      await expectRememberedFlag();
+      await expectImageMapping();
+      await expectOperations();
+      await expectRewoundLogs();
+      await expectClocks();
+    }
+    await expectRestorableSnapshot();
+  },
+);
 
 async function expectPastStates(): Promise<void> {
   for (const source of histories) {

@@ -13,7 +13,7 @@ let session: Session;
 afterEach(() => session.close());
 
 it.each(releases.filter((release) => isSince(release, 'f18ee052')))(
-  'lists, resumes and deletes the kind cluster of release %s',
+  'lists, resumes and deletes the kind cluster of release %s [1 of releases]',
   async (release) => {
     session = openSample(release);
     const data = join(session.directory, 'state/orrery/kind-dock');
