@@ -2,13 +2,18 @@
 import { afterAll, expect, it } from '@jest/globals';
 import { processFacts } from '@orrery/cluster/basics';
 import { eventually } from '../support/eventually.ts';
+import { withoutAddOns } from '../support/orrery-command.ts';
 import { ProcessCluster } from '../support/process-cluster.ts';
 
 const cluster = new ProcessCluster();
 afterAll(() => cluster.remove());
 
 it('services survive the launcher that an upgrade replaces, but not a killed one', async () => {
-  await cluster.up('--scheduler-port=0', '--controller-manager-port=0', '--without=scheduler,controller-manager');
+  await cluster.up(
+    '--scheduler-port=0',
+    '--controller-manager-port=0',
+    ...withoutAddOns('scheduler', 'controller-manager'),
+  );
   const before = await cluster.unit('kubelet-node-1');
   const launcherOf = ({ processId }: { processId: number }) => Number(processFacts(processId)?.parent);
   const storage = await cluster.unit('storage-1');

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { afterAll, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
+import { withoutAddOns } from '../support/orrery-command.ts';
 
 const user = new User();
 afterAll(() => user.leave());
@@ -17,6 +18,7 @@ it.each(['--bus=nats', '--processes'])(
       '--storage-replicas=3',
       '--json',
       mode,
+      ...withoutAddOns(),
     );
     const { data, kubeconfig } = JSON.parse(await up.prints(/\{.*\n/));
     const events = user.start(orreryScript, 'events', '-f', '--data', data);

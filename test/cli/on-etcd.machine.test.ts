@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { EtcdCluster, freePort } from '@orrery/testing';
 import { kubectlPath } from '../support/kubectl-versions.ts';
-import { CommandLineCluster, succeeded } from '../support/orrery-command.ts';
+import { CommandLineCluster, succeeded, withoutAddOns } from '../support/orrery-command.ts';
 
 /** `orrery up --storage etcd://…`, as a user types it: each service its own process, and the objects in Debian's etcd. */
 describe('a cluster whose objects are in etcd', () => {
@@ -11,12 +11,12 @@ describe('a cluster whose objects are in etcd', () => {
     succeeded(await cluster.kubectl(kubectlPath(), ...args));
   let etcd: EtcdCluster;
 
-  const up = (): Promise<string> =>
-    cluster.up('--processes', '--containers', 'simulated', '--storage', `${etcd.url}/orrery`);
+  const up = (...flags: string[]): Promise<string> =>
+    cluster.up('--containers', 'simulated', '--storage', `${etcd.url}/orrery`, ...flags);
 
   beforeAll(async () => {
     etcd = await EtcdCluster.start();
-    await up();
+    await up('--processes', ...withoutAddOns('scheduler'));
   }, 120_000);
   afterAll(async () => {
     await cluster.remove();
@@ -36,7 +36,7 @@ describe('a cluster whose objects are in etcd', () => {
     const keys = await etcd.etcdctl('get', '--prefix', '/orrery/registry/core/configmaps/default/', '--keys-only');
     expect(keys).toContain('/orrery/registry/core/configmaps/default/kept');
     await cluster.down();
-    await up();
+    await up('--reset=processes');
     expect(await kubectl('get', 'configmap', 'kept', '-o', 'jsonpath={.data.colour}')).toBe('blue');
   }, 120_000);
 });

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Secret } from '@orrery/api/objects';
 import { filesWith } from '../support/files-with.ts';
+import { podServices, withoutAddOns } from '../support/orrery-command.ts';
 import { ProcessCluster } from '../support/process-cluster.ts';
 
 const secretValue = 'nobody-else-may-read-this';
@@ -56,7 +57,7 @@ describe('the data folder of a cluster', () => {
     const files = secretFiles();
     for (const file of files) chmodSync(join(cluster.data, file), 0o644);
     for (const folder of files.flatMap(foldersAbove)) chmodSync(join(cluster.data, folder), 0o755);
-    await cluster.up();
+    await cluster.up(...withoutAddOns(...podServices));
     expect(readableByOthers(files)).toEqual([]);
   });
 });

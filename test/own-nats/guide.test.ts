@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { orreryScript, type Running, User } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
 import { filesWith } from '../support/files-with.ts';
+import { withoutAddOns } from '../support/orrery-command.ts';
 import { GuideServer, guidePassword, writeGuideFiles } from './guide-server.ts';
 
 jest.setTimeout(300_000);
@@ -19,7 +20,7 @@ it("a Deployment rolls out on the guide's server, whose other streams outlive th
   const server = await GuideServer.start(user);
   const others = ['orders', 'orrery-registry-copy20300101', 'orrery_events_theirs'];
   for (const name of others) await server.createStream(name, `theirs.${name}`);
-  const flags = ['--nats-url', server.url, '--containers=simulated', '--without=dashboard,recorder,log-collector'];
+  const flags = ['--nats-url', server.url, '--containers=simulated', ...withoutAddOns()];
   const { kubeconfig, data } = JSON.parse(await user.orrery('up', 'dev', ...flags, '--processes', '--json'));
   const kubectl = (line: string) => user.run('kubectl', `--kubeconfig=${kubeconfig}`, ...line.split(' '));
   await kubectl('create deployment web --image=nginx --replicas=2');

@@ -8,6 +8,15 @@ import { freePort } from '@orrery/testing';
 /** Root of the repository: where a user types. */
 export const repository = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
+/** Flags of `up` that omit the add-ons and these services. With `--processes`, each costs about a CPU-second to start. */
+export function withoutAddOns(...services: string[]): string[] {
+  const addOns = ['dashboard', 'recorder', 'log-collector', 'volume-provisioner', 'ingress-controller'];
+  return ['--cloud-provider=none', `--without=${[...addOns, ...services]}`];
+}
+
+/** For `withoutAddOns`, in a test that runs no pod. */
+export const podServices = ['controller-manager', 'scheduler', 'kubelet', 'container-runtime'];
+
 /** How a command ended. */
 export interface Outcome {
   readonly exitCode: number;

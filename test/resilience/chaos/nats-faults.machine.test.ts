@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
 import { orreryScript, User } from '../../support/command-user.ts';
 import { eventually } from '../../support/eventually.ts';
+import { withoutAddOns } from '../../support/orrery-command.ts';
 import { ProcessCluster } from '../../support/process-cluster.ts';
 
 jest.setTimeout(300_000);
@@ -28,7 +29,13 @@ async function during(kind: string, hasEffect: () => Promise<boolean>): Promise<
   expect(await hasEffect()).toBe(false);
 }
 
-beforeAll(() => cluster.up('--topology=ha', '--controller-manager-port=0', '--scheduler-port=0'));
+beforeAll(() =>
+  cluster.up(
+    '--topology=ha',
+    ...withoutAddOns('scheduler', 'kubelet', 'container-runtime'),
+    '--controller-manager-port=0',
+  ),
+);
 afterAll(async () => {
   await user.leave();
   await cluster.remove();

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { eventually } from '../../support/eventually.ts';
-import { CommandLineCluster, repository, succeeded } from '../../support/orrery-command.ts';
+import { CommandLineCluster, repository, succeeded, withoutAddOns } from '../../support/orrery-command.ts';
 
 describe('orrery chaos against processes', () => {
   const cluster = new CommandLineCluster();
@@ -31,7 +31,7 @@ describe('orrery chaos against processes', () => {
   }
 
   beforeAll(async () => {
-    await cluster.up('--containers', 'simulated', '--processes');
+    await cluster.up('--containers', 'simulated', '--processes', ...withoutAddOns());
     for (const user of ['orrery', 'kubelet-node-1']) writeBusFile(user);
   });
   afterAll(() => cluster.remove());

@@ -1,7 +1,7 @@
 /** @needs kubectl, tc */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { eventually } from '../../support/eventually.ts';
-import { succeeded } from '../../support/orrery-command.ts';
+import { succeeded, withoutAddOns } from '../../support/orrery-command.ts';
 import { retried, TestMachine, unanswered } from '../../support/test-machine.ts';
 import { webPod } from '../../support/web.fixture.ts';
 
@@ -23,7 +23,7 @@ async function during<T>(spec: object, check: () => Promise<T>): Promise<T> {
 
 beforeAll(async () => {
   await machine.start();
-  await machine.up('--control-api=on', '--processes');
+  await machine.up('--control-api=on', '--processes', ...withoutAddOns('metrics-server'));
   await machine.apply(...['server', 'other', 'client'].map((name) => webPod(name, 'node-1')));
   await machine.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=60s');
   await machine.kubectl('expose', 'pod', 'server', '--port=80', '--target-port=8080');

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CommandLineCluster } from '../../support/orrery-command.ts';
+import { CommandLineCluster, podServices, withoutAddOns } from '../../support/orrery-command.ts';
 import { LimitedDisk } from '../storage/limited-disk.ts';
 import type { EventFault } from './event-faults.ts';
 
@@ -32,7 +32,7 @@ export class EventCampaign {
         `--topology=${this.topology}`,
         `--owner=${process.pid}`,
       ],
-      '--without=dashboard,recorder,scheduler,controller-manager,kubelet,container-runtime',
+      ...withoutAddOns(...podServices),
       ...consumers.map((name) => `--service=${join(import.meta.dirname, `testdata/${name}.mjs`)}`),
     );
   }

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { eventually } from '../../support/eventually.ts';
+import { withoutAddOns } from '../../support/orrery-command.ts';
 import { ProcessCluster, processUnits } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';
 
@@ -7,7 +8,7 @@ import { lossesOf, noLosses } from '../../support/writers.ts';
 describe('a service that is killed while clients write', () => {
   const cluster = new ProcessCluster();
   const everything: string[] = [];
-  beforeAll(() => cluster.up());
+  beforeAll(() => cluster.up(...withoutAddOns()));
   afterAll(() => cluster.remove());
 
   it.each(processUnits)(

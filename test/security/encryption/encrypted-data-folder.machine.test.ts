@@ -24,7 +24,12 @@ apiVersion: apiserver.config.k8s.io/v1
 resources: [{resources: ['*.*'], providers: [{aesgcm: {keys: [{name: a, secret: "${secret}"}]}}]}]
 `,
   );
-  await cluster.up('--encryption-provider-config', path);
+  await cluster.up(
+    '--encryption-provider-config',
+    path,
+    '--cloud-provider=none',
+    '--without=dashboard,ingress-controller,volume-provisioner',
+  );
 });
 afterAll(async () => {
   await cluster.remove();

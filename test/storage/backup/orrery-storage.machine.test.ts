@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { kubectlVersions } from '../../support/kubectl-versions.ts';
-import { CommandLineCluster, run, succeeded } from '../../support/orrery-command.ts';
+import { CommandLineCluster, podServices, run, succeeded, withoutAddOns } from '../../support/orrery-command.ts';
 
 /** A cluster's state leaves it as a file, and begins another one, all by commands that a person types. */
 describe('orrery storage', () => {
@@ -55,7 +55,14 @@ describe('orrery storage', () => {
     expect(succeeded(await second.orrery('storage', 'restore', file, '--members', members))).toContain(
       `restored storage-3 into ${join(second.data, 'services', 'storage-3')}`,
     );
-    await second.up('--containers', 'simulated', '--processes', '--storage-replicas', '3');
+    await second.up(
+      '--containers',
+      'simulated',
+      '--processes',
+      '--storage-replicas',
+      '3',
+      ...withoutAddOns(...podServices),
+    );
     expect(await colour(second)).toBe('blue');
     expect((await second.kubectl(kubectl, 'get', 'configmap', 'kept-not')).stderr).toContain('NotFound');
     await ask(second, 'patch', 'configmap', 'kept', '--patch', '{"data":{"colour":"green"}}');
