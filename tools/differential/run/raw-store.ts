@@ -1,5 +1,5 @@
+import type { Bus, Subjects } from '@orrery/bus';
 import { storagev1 } from '@orrery/proto';
-import type { TestCluster } from '@orrery/testing';
 
 /** The store behind an API server. */
 export interface RawStore {
@@ -29,7 +29,7 @@ export function etcdStore(url: string): RawStore {
   };
 }
 
-export function orreryStore({ bus, subjects }: Awaited<ReturnType<TestCluster['connect']>>): RawStore {
+export function orreryStore({ bus, subjects }: { bus: Bus; subjects: Subjects }): RawStore {
   const call = async (operation: storagev1.Request['operation']) => {
     const request = storagev1.Request.encode({ requestId: '', operation }).finish();
     const { result } = storagev1.Response.decode(await bus.request(subjects.kv(), request, { timeoutMs: 60_000 }));
