@@ -28,7 +28,7 @@ export class CaseCluster {
     const namespace = new CaseNamespace(this, name);
     await this.api.patch(
       Namespace,
-      { name },
+      { namespace: '', name },
       { type: 'apply', body: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } } },
       { fieldManager: 'cases' },
     );

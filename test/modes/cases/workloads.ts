@@ -51,7 +51,7 @@ export const workloads: Cases = {
   async 'a deleted namespace goes with its pods'(namespace) {
     await namespace.create(pod('tenant'));
     await namespace.ready('tenant');
-    await namespace.cluster.api.delete(Namespace, { name: namespace.name });
+    await namespace.cluster.api.delete(Namespace, { namespace: '', name: namespace.name });
     await namespace.cluster.watch(Namespace, undefined, (all) =>
       all.every(({ metadata }) => metadata.name !== namespace.name),
     );
