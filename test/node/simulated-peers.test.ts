@@ -96,7 +96,7 @@ describe('simulated pods whose runtimes share only the bus [ordered]', () => {
     expect(output.split('\n')).toEqual([dropped, dropped, refused, refused, "nc: bad address 'absent'"]);
   });
 
-  it('see changes after the runtime that watched for their process has stopped', async () => {
+  it('see changes after another runtime of their process has stopped', async () => {
     await stop('kubelet-near', 'container-runtime-near');
     await serve('later');
     await cluster.time.advance('3s');

@@ -22,8 +22,8 @@ export interface SimulatedDriverConfig {
   readonly network?: SimulatedNetwork;
   /** Without it, pods know no Service and no NetworkPolicy, and reach only those in `network`. */
   readonly clusterDomain?: string;
-  /** Shared by the simulated nodes of a process; left out, the node has one of its own. */
-  readonly routingWatch?: RoutingWatch;
+  /** The launcher's, for the simulated nodes in its process; left out, the node has one of its own. */
+  readonly routingWatch?: RoutingWatch | undefined;
   /** Where the kubelet reads container logs; none are kept without it. Paths below `podLogsFolder` are on this disk, without that start. */
   readonly podLogs?: Disk;
   readonly podLogsFolder?: string;

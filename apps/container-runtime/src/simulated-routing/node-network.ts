@@ -13,33 +13,25 @@ export class NodeNetwork implements NetworkParts {
   readonly network: SimulatedNetwork;
   readonly routing: SimulatedRouting | undefined;
   readonly remotePods: PodsOnBus | undefined;
-  private readonly watch: RoutingWatch;
-  private removeSource: (() => Promise<void>) | undefined;
+  private readonly ownWatch: RoutingWatch | undefined;
 
-  constructor(
-    private readonly config: SimulatedDriverConfig,
-    node: string,
-    private readonly context: ServiceContext,
-  ) {
-    this.network = config.network ?? new SimulatedNetwork();
-    this.watch = config.routingWatch ?? new RoutingWatch();
-    this.routing = config.clusterDomain === undefined ? undefined : new SimulatedRouting(this.watch);
-    this.remotePods = this.routing && new PodsOnBus(context, node, this.network, this.routing);
+  constructor({ network, clusterDomain, routingWatch }: SimulatedDriverConfig, node: string, context: ServiceContext) {
+    this.network = network ?? new SimulatedNetwork();
+    if (clusterDomain === undefined) return;
+    const watch =
+      routingWatch ??
+      new RoutingWatch((startup) => watchRouting(context, simulatedRuntimeUser, clusterDomain, startup));
+    this.ownWatch = routingWatch ? undefined : watch;
+    this.routing = new SimulatedRouting(watch);
+    this.remotePods = new PodsOnBus(context, node, this.network, this.routing);
   }
 
   async start(): Promise<void> {
-    const { clusterDomain } = this.config;
-    if (clusterDomain === undefined) return;
-    this.removeSource = this.watch.add((startup) =>
-      watchRouting(this.context, simulatedRuntimeUser, clusterDomain, startup),
-    );
-    // A runtime that is killed in a shared process does not stop, and the others must not keep its informers.
-    this.context.host.death?.addEventListener('abort', () => void this.removeSource?.(), { once: true });
     await this.remotePods?.start();
   }
 
   async stop(): Promise<void> {
     await this.remotePods?.stop();
-    await this.removeSource?.();
+    await this.ownWatch?.stop();
   }
 }

@@ -1,47 +1,31 @@
 import { Startup } from '@orrery/service';
-import { aborted } from '../simulated/shell/perform-command.ts';
 import type { RoutingObjects } from './watch-routing.ts';
 
-/** Starts informers, which run until `startup` stops. */
-export type RoutingSource = (startup: Startup) => Promise<RoutingObjects>;
-
-/** One set of informers for all runtimes of a process. They start with the first connection, from the oldest source that is still there. */
+/** The informers that simulated connections need. They start with the first connection. */
 export class RoutingWatch {
-  /** Outlast their source, so that a connection that is under way does not lose them. */
   objects: RoutingObjects | undefined;
-  private readonly sources = new Set<RoutingSource>();
-  private current:
-    | { readonly source: RoutingSource; readonly startup: Startup; readonly synced: Promise<void> }
-    | undefined;
+  private current: { readonly startup: Startup; readonly synced: Promise<void> } | undefined;
+  private isStopped = false;
 
-  /** The returned function removes the source, and stops its informers. */
-  add(source: RoutingSource): () => Promise<void> {
-    this.sources.add(source);
-    return async () => {
-      this.sources.delete(source);
-      if (this.current?.source === source) await this.stopCurrent();
-    };
-  }
+  /** `source` starts informers, which run until `startup` stops. */
+  constructor(private readonly source: (startup: Startup) => Promise<RoutingObjects>) {}
 
   /** After a failure all hosts are unknown, which scripts report, and the next call tries again. */
   synced(): Promise<void> {
-    const [source] = this.sources;
-    if (source && !this.current) {
+    if (!this.current && !this.isStopped) {
       const startup = new Startup();
-      this.current = { source, startup, synced: this.watch(source, startup) };
+      this.current = { startup, synced: this.watch(startup) };
     }
     return this.current?.synced ?? Promise.resolve();
   }
 
   stop(): Promise<void> {
-    this.sources.clear();
+    this.isStopped = true;
     return this.stopCurrent();
   }
 
-  private async watch(source: RoutingSource, startup: Startup): Promise<void> {
-    // The informers of a runtime that was killed never settle.
-    const objects = await Promise.race([source(startup), aborted(startup.signal)]).catch(() => undefined);
-    if (startup.signal.aborted) return this.synced();
+  private async watch(startup: Startup): Promise<void> {
+    const objects = await this.source(startup).catch(() => undefined);
     if (objects) this.objects = objects;
     else await this.stopCurrent();
   }

@@ -41,22 +41,25 @@ export class InProcessLinks {
   readonly simulatedNetwork = new SimulatedNetwork();
   readonly localPods: LocalPods = new LocalPods(this);
   /** Its owner stops it. */
-  readonly routing = new RoutingWatch();
+  readonly routing: RoutingWatch;
   private readonly endpoints = new Map<string, InProcessCriEndpoint>();
   private readonly sockets = new Map<string, PluginSockets>();
   private readonly volumes = new Map<string, SimulatedNodeVolumes>();
   private readonly logDisks = new Map<string, Disk>();
   private assignments = new Map<string, NodeAssignment>();
 
-  /** Without `launcher`, local pods cannot have namespaces, and one of the runtimes watches the routing for all. */
+  /** Without `launcher`, local pods cannot have namespaces, and each runtime watches the routing itself: a fault of one must not affect the others. */
   constructor(private readonly launcher?: () => LauncherAccess) {
-    if (!launcher) return;
-    // No fault of a single runtime then affects the other nodes' pods.
-    this.routing.add(async (startup) => {
+    this.routing = new RoutingWatch(async (startup) => {
+      invariant(launcher !== undefined, 'shared routing needs a launcher');
       const { plans, subjects, host, connect } = launcher();
       const bus = await startup.open(connect, (opened) => opened.close());
       return watchRouting({ bus, subjects, host: host() }, 'system:admin', clusterDomainOf(plans), startup);
     });
+  }
+
+  get sharedRouting(): RoutingWatch | undefined {
+    return this.launcher && this.routing;
   }
 
   /** For the network of local pods. */
@@ -215,7 +218,7 @@ async function runtimeConfig(
     driver: {
       ...driver,
       network,
-      routingWatch: links.routing,
+      routingWatch: links.sharedRouting,
       podLogs,
       podVolumes,
       localPods,
