@@ -7,6 +7,7 @@ import { SimulatedProbeNetwork } from './execution/simulated-probe-network.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { simulatedMachine } from './node/machine.ts';
 import { HostVolumes } from './volumes/host-volumes.driver.ts';
+import type { OwnHostPathsSettings } from './volumes/own-host-paths.driver.ts';
 import { SimulatedHostVolumes } from './volumes/simulated-host-volumes.driver.ts';
 
 /** The configuration as plain data. */
@@ -49,6 +50,8 @@ export interface KubeletSettings
   readonly nodeRoot?: NodeRootSettings;
   /** Paths of the host that hostPath volumes find under other names. */
   readonly nodeMounts?: readonly NodeMount[];
+  /** hostPaths are stored in `folder`, except for those that are shared. Default: they are the host's. */
+  readonly ownHostPaths?: OwnHostPathsSettings;
 }
 
 const port = 10_250;
@@ -58,6 +61,12 @@ const keepingImages = {
   imageGCHighThresholdPercent: 100,
   evictionHard: { 'memory.available': defaultEvictionHard['memory.available'] },
 };
+
+const externalRuntimePaths = [
+  ...['/run/containerd', '/run/crio', '/run/docker', '/run/docker.sock'],
+  ...['/var/lib/containerd', '/var/lib/containers', '/var/lib/docker'],
+];
+const networkPluginPaths = ['/run/calico', '/run/cilium', '/run/flannel', '/var/lib/calico'];
 
 /** The settings of the kubelet of a planned node. */
 export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletSettings {
@@ -82,6 +91,7 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
     // Another plugin's NetworkPolicies exempt the node, but not the host.
     ...(own?.root && { nodeRoot: own.root, probesFromNode: true }),
     ...(cluster.nodeMounts && { nodeMounts: cluster.nodeMounts.filter((mount) => (mount.node ?? node) === node) }),
+    ...(cluster.hostPaths === 'node' && { ownHostPaths: { shared: sharedPaths(cluster, node) } }),
     criSocket: paths.criSocket,
     ...(cluster.runtimeSocket !== undefined && { isRuntimeExternal: true }),
     simulated: !real,
@@ -101,8 +111,14 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
   };
 }
 
+/** What the node's runtime and network plugin use on the host, so that pods must find the same files. */
+function sharedPaths({ layout, runtimeSocket, network }: PlannedCluster, node: string): string[] {
+  const { root, criSocket } = layout.node(node);
+  return [root, criSocket, ...(runtimeSocket ? externalRuntimePaths : []), ...(network.cni ? networkPluginPaths : [])];
+}
+
 export function configureKubelet(
-  { criSocket, isRuntimeExternal: _, simulated, nodeRoot, nodeMounts, ...rest }: KubeletSettings,
+  { criSocket, isRuntimeExternal: _, simulated, nodeRoot, nodeMounts, ownHostPaths, ...rest }: KubeletSettings,
   { processes }: Host,
 ): KubeletConfig {
   return {
@@ -114,6 +130,7 @@ export function configureKubelet(
       : new HostVolumes({
           folder: rest.folder,
           mounts: nodeMounts,
+          ownHostPaths,
           ...(processes && { processes }),
           ...(nodeRoot && { root: new NodeRoot(nodeRoot) }),
         }),

@@ -153,6 +153,7 @@ export const settingNames = {
     'simulated',
     'nodeRoot',
     'nodeMounts',
+    'ownHostPaths',
   ],
   'kube-proxy': [
     'nodeName',

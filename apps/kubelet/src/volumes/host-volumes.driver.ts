@@ -8,6 +8,7 @@ import { HostMounter } from './host-mounter.driver.ts';
 import { changeOwner, handleOnly, isMissing, isRoot, mayMount, pathOf, unlessMissing } from './machine-files.driver.ts';
 import type { Mounter } from './mounter.ts';
 import { cannotBeCreated, inNodeMount } from './node-paths.driver.ts';
+import { OwnHostPaths, type OwnHostPathsSettings } from './own-host-paths.driver.ts';
 import type { FolderOptions, Links, PathKind, PayloadFile, VolumeDriver } from './volume-driver.ts';
 
 export interface HostVolumesOptions {
@@ -18,6 +19,8 @@ export interface HostVolumesOptions {
   /** Where the node has hostPaths of its own. */
   readonly root?: NodeRoot;
   readonly mounts?: readonly NodeMount[] | undefined;
+  /** hostPaths are stored in `folder`, and not the host's. */
+  readonly ownHostPaths?: OwnHostPathsSettings | undefined;
 }
 
 const hostLinks: Links = {
@@ -38,6 +41,7 @@ export class HostVolumes implements VolumeDriver {
   readonly sockets = unixPluginSockets;
   readonly mounter: Mounter | undefined;
   readonly links: Links | undefined;
+  readonly locateOwn: VolumeDriver['locateOwn'];
   private readonly mounts: HostMounter;
   private readonly mayMount = mayMount();
   private sharedMemory: Promise<void> | undefined;
@@ -46,6 +50,10 @@ export class HostVolumes implements VolumeDriver {
     this.mounts = new HostMounter(options.processes ?? systemProcesses);
     this.mounter = this.mayMount ? this.mounts : undefined;
     this.links = hostLinks;
+    const { folder, ownHostPaths } = options;
+    if (folder === undefined || ownHostPaths === undefined) return;
+    const own = new OwnHostPaths(join(folder, 'host-paths'), { shared: [folder, ...ownHostPaths.shared] });
+    this.locateOwn = (hostPath) => this.locateIn(own, hostPath);
   }
 
   async makeFolder(path: string, options: FolderOptions = {}): Promise<void> {
@@ -182,6 +190,15 @@ export class HostVolumes implements VolumeDriver {
   async unmount(path: string): Promise<void> {
     await this.mounts.unmountBelow(path);
     await this.mounts.detachLoopsBelow(path);
+  }
+
+  private async locateIn(own: OwnHostPaths, hostPath: string): Promise<{ path: string; readOnly: boolean }> {
+    const { path, readOnly, isShared } = await own.locate(hostPath);
+    if (isShared) return { path: await this.locate(path), readOnly };
+    // Another network plugin's binaries run in the node's root, and exchange files with its pods there.
+    const { root } = this.options;
+    const inRoot = await root?.resolve(hostPath);
+    return root && inRoot?.startsWith(root.folder + sep) ? { path: inRoot, readOnly: false } : { path, readOnly };
   }
 
   /** Where a folder of the kubelet has its counterpart in memory; undefined for what is not below the kubelet's folder. */

@@ -42,7 +42,7 @@ export class NodeLogFolder {
     for (const folder of [this.pods, this.containers, `${this.root}/pods`]) await driver.makeFolder(folder);
     if (path === this.root) return { path, below: { name: 'pods', path: this.pods } };
     const isOwn = isIn(path, this.pods) || isIn(path, this.containers) || (await driver.kindOf(path)) !== 'missing';
-    return isOwn || (await driver.kindOf(named)) === 'missing' ? { path } : undefined;
+    return isOwn || driver.locateOwn || (await driver.kindOf(named)) === 'missing' ? { path } : undefined;
   }
 }
 

@@ -57,6 +57,8 @@ export interface VolumeDriver {
   kindOf(path: string): Promise<PathKind>;
   /** Where a hostPath is stored, which differs for a node with a root directory of its own. */
   locate?(hostPath: string): Promise<string>;
+  /** In place of `locate`, and for local volumes too, on a node whose paths are apart from the host's. */
+  readonly locateOwn?: ((path: string) => Promise<{ path: string; readOnly: boolean }>) | undefined;
   /** The node's own entry in a directory of the host. */
   ownEntryOf?(hostPath: string): Promise<{ name: string; path: string } | undefined>;
   /** Where the owner has mounted a path of the host into the node. */

@@ -104,6 +104,11 @@ export const clusterFlags = {
     multiple: true,
     about: 'where hostPath volumes find a path of the host; repeatable:\n[NODE=]/HOST_PATH:/NODE_PATH[:ro]',
   },
+  'host-paths': {
+    value: 'host|node',
+    about:
+      "node: each node has its own hostPaths, deleted with the cluster\n(default host: they are this host's files)",
+  },
   'like-kind': { value: 'NAME', about: "have the provider IDs and the local-path provisioner of kind's cluster NAME" },
   'dual-stack': { about: 'give nodes, pods and Services IPv6 addresses too' },
   'node-ip': { value: 'IPV4[,IPV6]', about: "this host's address, so that other hosts can join" },

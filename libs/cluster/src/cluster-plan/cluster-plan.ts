@@ -29,6 +29,7 @@ export interface ClusterShape
     | 'kubeletConfiguration'
     | 'runtimeSocket'
     | 'nodeMounts'
+    | 'hostPaths'
     | 'likeKind'
     | 'cloudProvider'
     | 'addOns'

@@ -211,6 +211,14 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     simulated: needsRunc,
   },
   nodeMounts: { ...onThisHost, realFork: kept, kind: own, join: notOnJoined, simulated: needsRunc },
+  hostPaths: {
+    ...onThisHost,
+    realFork: kept,
+    restore: kept,
+    kind: kept,
+    join: notOnJoined,
+    simulated: rejected('{flag} needs --containers runc'),
+  },
   likeKind: { ...configuration, realFork: kept, deployment: notDeployed, kind: own, join: notOnJoined },
   dualStack: {
     ...configuration,

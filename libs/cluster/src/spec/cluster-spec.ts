@@ -73,6 +73,8 @@ export interface ClusterSpec {
   readonly publish?: readonly string[];
   /** Where hostPath volumes find paths of the host: `[NODE=]/HOST_PATH:/NODE_PATH[:ro]`. */
   readonly nodeMounts?: readonly string[];
+  /** `node`: each node has its own hostPaths, which are deleted with the cluster. */
+  readonly hostPaths?: 'host' | 'node';
   /** The name of the kind cluster whose provider IDs and local-path provisioner this one has. */
   readonly likeKind?: string;
   /** Nodes, pods and Services have IPv6 addresses too. */

@@ -40,6 +40,8 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly runtimeSocket?: string;
   /** Paths of the host that hostPath volumes of real containers find under other names. */
   readonly nodeMounts?: readonly NodeMount[] | undefined;
+  /** `node`: each node with real containers has its own hostPaths. Default: they are the host's. */
+  readonly hostPaths?: 'host' | 'node';
   /** The name of the kind cluster whose provider IDs and local-path provisioner this one has. */
   readonly likeKind?: string;
   /** URL of an HTTP cloud provider, or `none`. Left out: the machine is the cloud of real nodes. */

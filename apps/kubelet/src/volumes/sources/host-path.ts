@@ -22,7 +22,8 @@ export function hostPathPlugin({ driver, folders, logFolder }: VolumeTools): Vol
       const mounted = driver.mounted?.(named);
       const logs = driver.links && !mounted ? await logFolder.volumeOf(named, driver) : undefined;
       const mapped = pathOnNode(named, folders.root);
-      const path = (mounted ?? logs)?.path ?? (await driver.locate?.(mapped)) ?? mapped;
+      const own = mounted || logs ? undefined : await driver.locateOwn?.(mapped);
+      const path = (mounted ?? logs ?? own)?.path ?? (await driver.locate?.(mapped)) ?? mapped;
       // Plugins count on these, which a node without pods and plugins has not made yet.
       if (path === folders.pods() || path === `${folders.root}/plugins`) await driver.makeFolder(path);
       if (type !== '') await checkType(driver, path, type);
@@ -32,7 +33,7 @@ export function hostPathPlugin({ driver, folders, logFolder }: VolumeTools): Vol
         ...logs,
         kind: 'folder',
         path,
-        readOnly: Boolean(mounted?.readOnly || order.claimed?.readOnly),
+        readOnly: Boolean((mounted ?? own)?.readOnly || order.claimed?.readOnly),
       };
     },
   };

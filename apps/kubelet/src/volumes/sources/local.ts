@@ -35,7 +35,7 @@ export function localPlugin({ driver, folders, node }: VolumeTools): VolumePlugi
         throw new VolumeStepError('MountVolume.NodeAffinity check', 'no matching NodeSelectorTerms');
       }
       const named = volume?.spec.local?.path ?? '';
-      const inMount = driver.mounted?.(named);
+      const inMount = driver.mounted?.(named) ?? (await driver.locateOwn?.(named));
       const [source, readOnly] = [inMount?.path ?? named, Boolean(inMount?.readOnly || order.claimed?.readOnly)];
       if (isBlock(order)) {
         if (driver.mounter) requireBlockDevice(source, await driver.kindOf(source));
