@@ -1,4 +1,6 @@
+export * from './batch-limit.ts';
 export * from './ip-family.ts';
 export * from './iptables-packet-filter.ts';
 export * from './packet-filter.ts';
+export * from './remove-chains.ts';
 export * from './rule-keeper.ts';

@@ -41,18 +41,3 @@ export async function ensureJumps(filter: PacketFilter, jumps: readonly Jump[]):
   if (filter.ensureJumps) return filter.ensureJumps(jumps);
   for (const jump of jumps) await filter.ensureJump(jump);
 }
-
-/** Takes away chains of ours: `owned` tells them by name. Jumps into them must have been removed before. */
-export async function removeChains(
-  filter: PacketFilter,
-  tables: readonly Table[],
-  owned: (chain: string) => boolean,
-): Promise<void> {
-  for (const table of tables) {
-    const ours = (await filter.chains(table)).filter(owned);
-    if (ours.length === 0) continue;
-    const flush = ours.map((chain) => `:${chain} - [0:0]`);
-    const remove = ours.map((chain) => `-X ${chain}`);
-    await filter.restore([`*${table}`, ...flush, ...remove, 'COMMIT', ''].join('\n'));
-  }
-}

@@ -1,21 +1,20 @@
 import type { Milliseconds } from '@orrery/runtime';
+import { BatchLimit } from './batch-limit.ts';
 import { ensureJumps, type Jump, type PacketFilter } from './packet-filter.ts';
 import { inner, parseTables, RuleParts, type Tables } from './rule-parts.ts';
+import { foldBodies, restoreInputs, withBodies } from './table-change.ts';
 
 /** How often services look whether another program, a firewall that reloads for example, has removed their rules. */
 export const ruleCheckInterval: Milliseconds = 30_000;
-
-/**
- * iptables over nftables sorts the names of the chains that it has to fetch, in quadratic time. Input with more chains than this begins with a listing,
- * for which it fetches all at once.
- */
-const namedChainsMax = 500;
 
 /** Keeps one owner's chains in a packet filter, and writes only those that have changed. One call of `write` or `commit` at a time. */
 export class RuleKeeper {
   private readonly parts = new RuleParts();
   /** All chains as of the last commit; `isWritten` where that has succeeded. */
   private readonly committed: Tables = new Map();
+  /** By table. */
+  private readonly bodies = new Map<string, Map<string, string>>();
+  private readonly limit = new BatchLimit();
   private isWritten = false;
   private isDoubted = true;
 
@@ -43,7 +42,11 @@ export class RuleKeeper {
   }
 
   /** Writes the chains of the parts that have changed, without looking at the others. Throws `PacketFilterError`. */
-  async commit(): Promise<void> {
+  commit(): Promise<void> {
+    return this.limit.fit(() => this.attempt());
+  }
+
+  private async attempt(): Promise<void> {
     const { filter, jumps, isDoubted } = this;
     this.isDoubted = false;
     try {
@@ -51,8 +54,7 @@ export class RuleKeeper {
       const changes = this.takeChanges();
       const [present, wanted] = found ? [found, this.committed] : changes;
       for (const jump of jumps) if (hasTarget(present, jump) && !hasTarget(wanted, jump)) await filter.removeJump(jump);
-      const input = difference(present, wanted);
-      if (input !== '') await filter.restore(input);
+      for (const input of this.inputs(present, wanted)) await filter.restore(input);
       const unsure = jumps.filter((jump) => hasTarget(wanted, jump) && (isDoubted || !hasTarget(present, jump)));
       if (unsure.length > 0) await ensureJumps(filter, unsure);
       this.isWritten = true;
@@ -62,6 +64,17 @@ export class RuleKeeper {
       this.isDoubted = true;
       throw error;
     }
+  }
+
+  /** Without a limit, one run of `iptables-restore` writes all tables. */
+  private inputs(present: Tables, wanted: Tables): string[] {
+    const { linesMax } = this.limit;
+    const inputs = [...new Set([...wanted.keys(), ...present.keys()])].flatMap((table) => {
+      const entries = this.jumps.filter((jump) => jump.table === table).map(targetOf);
+      const [before, after] = [inner(present, table), inner(wanted, table)];
+      return restoreInputs({ table, before, after, entries, bodies: inner(this.bodies, table) }, linesMax);
+    });
+    return inputs.length > 1 && !Number.isFinite(linesMax) ? [inputs.join('')] : inputs;
   }
 
   /** The changed chains, before and after. */
@@ -80,39 +93,29 @@ export class RuleKeeper {
   /** The owner's chains in the filter. iptables tells rules in words of its own, so a chain of the written length counts as unchanged. */
   private async look(): Promise<Tables> {
     const tables = this.filter.save ? parseTables(await this.filter.save()) : new Map<string, Map<string, string[]>>();
+    const owned = withBodies(this.owned);
+    this.bodies.clear();
     for (const [table, chains] of tables) {
+      this.bodies.set(table, foldBodies(chains));
       for (const [chain, { length }] of chains) {
         const written = this.isWritten ? this.committed.get(table)?.get(chain) : undefined;
-        if (!this.owned(chain)) chains.delete(chain);
+        if (!owned(chain)) chains.delete(chain);
         else if (written?.length === length) chains.set(chain, written);
       }
     }
     if (this.filter.save) return tables;
     for (const table of new Set(this.jumps.map((jump) => jump.table))) {
-      const names = (await this.filter.chains(table)).filter(this.owned);
+      const names = (await this.filter.chains(table)).filter(owned);
       tables.set(table, new Map(names.map((chain) => [chain, ['unknown']])));
     }
     return tables;
   }
 }
 
-function hasTarget(tables: Tables, { table, rule }: Jump): boolean {
-  return tables.get(table)?.has(rule[rule.indexOf('-j') + 1] ?? '') ?? false;
+function targetOf({ rule }: Jump): string {
+  return rule[rule.indexOf('-j') + 1] ?? '';
 }
 
-/** The `iptables-restore --noflush` input that leads from one state to the other; empty where they are the same. */
-function difference(present: Tables, wanted: Tables): string {
-  const texts = [...new Set([...wanted.keys(), ...present.keys()])].map((table) => {
-    const [before, after] = [present.get(table), wanted.get(table)];
-    const changed = [...(after ?? [])].filter(([chain, rules]) => rules.join('\n') !== before?.get(chain)?.join('\n'));
-    const stale = [...(before?.keys() ?? [])].filter((chain) => !after?.has(chain));
-    const declared = [...changed.map(([chain]) => chain), ...stale].map((chain) => `:${chain} - [0:0]`);
-    if (declared.length === 0) return '';
-    const rules = changed.flatMap(([, lines]) => lines);
-    const listing = declared.length > namedChainsMax ? ['-S'] : [];
-    return [`*${table}`, ...listing, ...declared, ...rules, ...stale.map((chain) => `-X ${chain}`), 'COMMIT', ''].join(
-      '\n',
-    );
-  });
-  return texts.join('');
+function hasTarget(tables: Tables, jump: Jump): boolean {
+  return tables.get(jump.table)?.has(targetOf(jump)) ?? false;
 }

@@ -56,7 +56,7 @@ function nftables(clusterCidr = pods, picker: 'nftables' | 'ipvs' = 'nftables'):
       service,
       ports.flatMap((port) => portObjects(port, { clusterCidr, picker })),
     );
-    return table.update().join('\n');
+    return table.update().flat().join('\n');
   };
 }
 

@@ -1,15 +1,10 @@
-import { type Change, Claims } from '../data-plane/claims.ts';
+import { batchesOf } from '@orrery/packet-filter';
+import { Claims } from '../data-plane/claims.ts';
+import type { Listing } from './nft-listing.ts';
+import { type NftObject, nftSteps } from './nft-steps.ts';
+import { clientsPrefix } from './nftables-rules.ts';
 
-/** A part of an nftables table. `head` is its declaration; an element's `name` is that of its set or map; packets fill a set that `isDynamic`. */
-export type NftObject =
-  | { readonly kind: 'chain'; readonly name: string; readonly head?: string; readonly rules: readonly string[] }
-  | { readonly kind: 'set' | 'map'; readonly name: string; readonly head: string; readonly isDynamic?: true }
-  | { readonly kind: 'element'; readonly name: string; readonly key: string; readonly verdict: string | undefined };
-
-/** The number of rules or elements, by `chain NAME`, `set NAME` and `map NAME`. */
-export type Census = ReadonlyMap<string, number>;
-
-/** What a table should hold, and the commands of `nft` that make it so. Each list of commands is one transaction. */
+/** What a table should hold, and the commands of `nft` that make it so. Each list of commands is one transaction, of at most `linesMax`. */
 export class NftTable {
   readonly objects = new Claims<NftObject>(idOf);
 
@@ -17,26 +12,20 @@ export class NftTable {
   constructor(readonly name: string) {}
 
   /** Writes what has changed since the last commands. */
-  update(): string[] {
-    return this.commands(this.objects.takeChanges());
+  update(linesMax = Number.POSITIVE_INFINITY): string[][] {
+    return batchesOf(nftSteps(this.name, this.objects.takeChanges(), linesMax), linesMax);
   }
 
   /** Replaces whatever is `present`. Dynamic sets stay, so that clients keep their endpoints. */
-  rewrite(present: Census): string[] {
-    const stale = [...present.keys()].filter((id) => !this.isDynamic(id));
-    // Maps refer to chains.
-    const ordered = [...stale.filter((id) => !id.startsWith('chain')), ...stale.filter((id) => id.startsWith('chain'))];
-    return [
-      `add table ${this.name}`,
-      ...(stale.length === present.size
-        ? [`delete table ${this.name}`, `add table ${this.name}`]
-        : [`flush table ${this.name}`, ...ordered.map((id) => `delete ${id.replace(' ', ` ${this.name} `)}`)]),
-      ...this.commands(this.objects.takeChanges([])),
-    ];
+  rewrite(present: Listing, linesMax: number): string[][] {
+    // In several transactions, the table stays in use, and its objects are replaced one by one.
+    const [start, kept] = Number.isFinite(linesMax) ? [[], objectsOf(present)] : [this.clearing(present), []];
+    const changes = this.objects.takeChanges(kept);
+    return batchesOf([[`add table ${this.name}`, ...start], ...nftSteps(this.name, changes, linesMax)], linesMax);
   }
 
   /** `nft` tells rules in words of its own, so only names and numbers are compared. */
-  matches(present: Census): boolean {
+  matches(present: Listing): boolean {
     const wanted = new Map<string, number>();
     for (const object of this.objects.all()) {
       const id = object.kind === 'element' ? `${object.verdict ? 'map' : 'set'} ${object.name}` : idOf(object);
@@ -47,7 +36,7 @@ export class NftTable {
     }
     return (
       wanted.size === present.size &&
-      [...present].every(([id, count]) => wanted.get(id) === count || this.isDynamic(id))
+      [...present].every(([id, { length }]) => wanted.get(id) === length || this.isDynamic(id))
     );
   }
 
@@ -55,38 +44,26 @@ export class NftTable {
     return 'isDynamic' in (this.objects.get(id) ?? {});
   }
 
-  /** An object is declared before anything refers to it, and deleted after the last reference. */
-  private commands(changes: readonly Change<NftObject>[]): string[] {
-    const steps: Record<'empty' | 'declare' | 'fill' | 'remove', string[]> = {
-      empty: [],
-      declare: [],
-      fill: [],
-      remove: [],
-    };
-    const named = ({ kind, name }: NftObject) => `${kind} ${this.name} ${name}`;
-    for (const { before, after } of changes) {
-      if (before?.kind === 'chain') steps.empty.push(`flush ${named(before)}`);
-      if (before?.kind === 'element') steps.empty.push(`delete ${named(before)} { ${before.key} }`);
-      else if (before && !after) steps.remove.push(`delete ${named(before)}`);
-
-      if (after?.kind === 'element')
-        steps.fill.push(`add ${named(after)} { ${after.key}${after.verdict ? ` : ${after.verdict}` : ''} }`);
-      else if (after && !before) steps.declare.push(`add ${named(after)}${after.head ? ` { ${after.head} }` : ''}`);
-      if (after?.kind === 'chain')
-        for (const rule of after.rules) steps.fill.push(`add rule ${this.name} ${after.name} ${rule}`);
-    }
-    return Object.values(steps).flat();
+  private clearing(present: Listing): string[] {
+    const stale = [...present.keys()].filter((id) => !this.isDynamic(id));
+    if (stale.length === present.size) return [`delete table ${this.name}`, `add table ${this.name}`];
+    // Maps refer to chains.
+    const ordered = [...stale.filter((id) => !id.startsWith('chain')), ...stale.filter((id) => id.startsWith('chain'))];
+    return [`flush table ${this.name}`, ...ordered.map((id) => `delete ${id.replace(' ', ` ${this.name} `)}`)];
   }
 }
 
-/** Counts in the output of `nft list table`. */
-export function censusOf(listing: string): Census {
-  const census = new Map<string, number>();
-  for (const [, id = '', body = ''] of listing.matchAll(/^\t((?:chain|set|map) \S+) \{\n(.*?)^\t\}/gms)) {
-    const parts = id.startsWith('chain') ? body.match(/^\t\t(?!type )/gm) : body.split('elements = ')[1]?.split(',');
-    census.set(id, parts?.length ?? 0);
-  }
-  return census;
+/** Rules and verdicts count as unknown. Only the elements that we write are objects: packets fill the sets of clients. */
+function objectsOf(listing: Listing): NftObject[] {
+  return [...listing].flatMap(([id, entries]): NftObject[] => {
+    const [kind, name = ''] = id.split(' ');
+    if (kind === 'chain') return [{ kind, name, rules: ['unknown'] }];
+    const keys = name.startsWith(clientsPrefix) ? [] : entries;
+    return [
+      { kind: kind === 'map' ? 'map' : 'set', name, head: 'unknown' },
+      ...keys.map((key) => ({ kind: 'element' as const, name, key, verdict: kind === 'map' ? 'unknown' : undefined })),
+    ];
+  });
 }
 
 function idOf(object: NftObject): string {

@@ -1,14 +1,16 @@
 import type { RoutedPort } from '@orrery/api/routing';
-import { familyOf } from '@orrery/packet-filter';
+import { BatchLimit, familyOf } from '@orrery/packet-filter';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import { nftTable } from '../data-plane/kernel-names.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
-import { censusOf, NftTable } from './nft-table.ts';
+import { parseListing } from './nft-listing.ts';
+import { NftTable } from './nft-table.ts';
 import { commonObjects, type NftSettings, portObjects } from './nftables-rules.ts';
 
 /** The mode `nftables`. */
 export class NftablesPlane implements DataPlane {
   private readonly table: NftTable;
+  private readonly limit = new BatchLimit();
   /** Whether the last commit has succeeded, so that the next one can build on it. */
   private isWritten = false;
   private isDoubted = false;
@@ -28,21 +30,28 @@ export class NftablesPlane implements DataPlane {
     );
   }
 
-  async commit(): Promise<void> {
-    const { table, programs, isWritten, isDoubted } = this;
-    const write = (commands: string[]) => programs.feed(['nft', '-f', '-'], commands);
-    this.isWritten = false;
-    this.isDoubted = false;
-    if (isWritten) await write(table.update());
-    if (isDoubted || !isWritten) {
-      // The listing fails where there is no table, which then counts as empty.
-      const present = censusOf((await programs.attempt(['nft', `list table ${table.name}`])).stdout);
-      if (!isWritten || !table.matches(present)) await write(table.rewrite(present));
-    }
-    this.isWritten = true;
+  commit(): Promise<void> {
+    return this.limit.fit(() => this.attempt());
   }
 
   doubt(): void {
     this.isDoubted = true;
+  }
+
+  private async attempt(): Promise<void> {
+    const { table, programs, isWritten, isDoubted } = this;
+    const { linesMax } = this.limit;
+    const write = async (batches: string[][]) => {
+      for (const commands of batches) await programs.feed(['nft', '-f', '-'], commands);
+    };
+    this.isWritten = false;
+    this.isDoubted = false;
+    if (isWritten) await write(table.update(linesMax));
+    if (isDoubted || !isWritten) {
+      // The listing fails where there is no table, which then counts as empty.
+      const present = parseListing((await programs.attempt(['nft', `list table ${table.name}`])).stdout);
+      if (!isWritten || !table.matches(present)) await write(table.rewrite(present, linesMax));
+    }
+    this.isWritten = true;
   }
 }

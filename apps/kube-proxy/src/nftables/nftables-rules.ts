@@ -3,13 +3,16 @@ import { hostPort } from '@orrery/api/routing';
 import { familyOf } from '@orrery/packet-filter';
 import { nftFamily } from '../data-plane/kernel-names.ts';
 import { masqueradeMark } from '../iptables-rules/fixed-chains.ts';
-import type { NftObject } from './nft-table.ts';
+import type { NftObject } from './nft-steps.ts';
 
 export interface NftSettings {
   readonly clusterCidr: string;
   /** What picks the endpoint. For `ipvs` the rules only refuse, drop and masquerade, and let the other packets pass. */
   readonly picker: 'nftables' | 'ipvs';
 }
+
+/** Begins the name of each set that remembers an endpoint's clients. */
+export const clientsPrefix = 'clients-';
 
 const markMasquerade = `meta mark set meta mark | ${masqueradeMark}`;
 const ipOf = (address: string): string => nftFamily(familyOf(address));
@@ -123,7 +126,7 @@ class PortPlan {
       endpoints.map((endpoint, index) => `${oneIn(endpoints.length - index)}${action(endpoint)}`);
     if (affinitySeconds === 0) return this.toChain(policy, spread(translate));
 
-    const clients = ({ ip, port }: Endpoint) => `clients-${this.id}/${ip.replaceAll(':', '.')}/${port}`;
+    const clients = ({ ip, port }: Endpoint) => `${clientsPrefix}${this.id}/${ip.replaceAll(':', '.')}/${port}`;
     const remember = (endpoint: Endpoint) =>
       `update @${clients(endpoint)} { ${this.ip} saddr timeout ${affinitySeconds}s } ${translate(endpoint)}`;
     const head = `type ${typeOf(this.port.clusterIp)}; flags dynamic,timeout;`;
