@@ -4,7 +4,7 @@ import { PacketFilterError } from './packet-filter.ts';
 export type Step = readonly string[];
 
 /** The kernel's default buffer of 208 KiB holds this many of our longest rules. */
-const firstLinesMax = 256;
+export const firstLinesMax = 256;
 const linesMin = 16;
 
 /**

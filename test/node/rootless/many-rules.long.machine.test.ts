@@ -66,15 +66,15 @@ it.each(['iptables', 'nftables'])('holds 500 Services and 200 NetworkPolicies in
     machine.pod('intruder', intrusion, lean, { env }),
   );
   await machine.ready('web', 'client', 'intruder');
-  await machine.apply(...services);
+  for (let first = 0; first < services.length; first += 100) await machine.apply(...services.slice(first, first + 100));
   await allAnswer();
 
-  succeeded(await machine.orrery('stop', 'kube-proxy'));
-  succeeded(await machine.orrery('stop', 'pod-network'));
+  succeeded(await machine.orrery('stop', 'kube-proxy-node-1'));
+  succeeded(await machine.orrery('stop', 'pod-network-node-1'));
   await machine.kubectl('delete', 'pod', 'client');
   await machine.apply(machine.pod('client', 'sleep 3600', lean));
-  succeeded(await machine.orrery('start', 'kube-proxy'));
-  succeeded(await machine.orrery('start', 'pod-network'));
+  succeeded(await machine.orrery('start', 'kube-proxy-node-1'));
+  succeeded(await machine.orrery('start', 'pod-network-node-1'));
   await machine.kubectl('delete', 'pod', 'web');
   await machine.apply({ ...server, spec: { ...server.spec, ...lean } });
   await machine.ready('web', 'client');

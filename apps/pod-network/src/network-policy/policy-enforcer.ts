@@ -1,12 +1,13 @@
 import { EndpointSlice, Namespace, NetworkPolicy, Node, Pod, podCidrsOf } from '@orrery/api/objects';
 import { type Isolation, planIsolation } from '@orrery/api/routing';
 import { CoalescedSync, type Informer, type Informers, type Lister } from '@orrery/client';
-import { type IpFamily, type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
+import { type IpFamily, type PacketFilter, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Host } from '@orrery/runtime';
 import { type Durations, Startup } from '@orrery/service';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
 import { builtInPorts, internalIpOf } from './built-in-ports.ts';
-import { type PolicyPlace, policyKeeper, policyRules } from './policy-rules.ts';
+import type { PolicyPlace } from './policy-rules.ts';
+import { PolicyWriter } from './policy-writer.ts';
 
 interface Peers {
   readonly pods: Lister<Pod>;
@@ -20,7 +21,7 @@ export class PolicyEnforcer {
   readonly checkName = 'network policies';
   private readonly policies: Informer<NetworkPolicy>;
   private readonly node: Informer<Node>;
-  private readonly rules: ReadonlyMap<IpFamily, RuleKeeper>;
+  private readonly writers: readonly PolicyWriter[];
   private readonly sync: CoalescedSync;
   private readonly startup = new Startup();
   private peers: Peers | undefined;
@@ -36,7 +37,7 @@ export class PolicyEnforcer {
   ) {
     this.policies = informers.for(NetworkPolicy);
     this.node = informers.for(Node, { fieldSelector: `metadata.name=${config.nodeName}` });
-    this.rules = new Map([...packetFilters].map(([family, filter]) => [family, policyKeeper(filter)]));
+    this.writers = [...packetFilters].map(([family, filter]) => new PolicyWriter(filter, config, family));
     this.sync = new CoalescedSync(() => durations.timeResult(() => this.apply(), 'policies'), host.timers, host.logger);
   }
 
@@ -46,7 +47,7 @@ export class PolicyEnforcer {
     await startup.run(sync);
     for (const informer of [this.policies, this.node]) await startup.run(informer.onChange(() => sync.request()));
     const check = (): void => {
-      if (this.peers) for (const keeper of this.rules.values()) keeper.doubt();
+      if (this.peers) for (const writer of this.writers) writer.doubt();
       sync.request();
     };
     await startup.open(
@@ -65,8 +66,7 @@ export class PolicyEnforcer {
 
   private async apply(): Promise<void> {
     const isolations = await this.isolations();
-    for (const [family, keeper] of this.rules)
-      await keeper.write(isolations ? policyRules(isolations, this.config, family) : '');
+    for (const writer of this.writers) await writer.write(isolations);
   }
 
   /** `undefined` in a cluster without policies. */

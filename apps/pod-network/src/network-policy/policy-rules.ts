@@ -5,7 +5,7 @@ import { type IpFamily, type PacketFilter, RuleKeeper } from '@orrery/packet-fil
 import { neighbourDiscovery } from '../addresses/neighbour-discovery.ts';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
 
-const entryChain = 'ORRERY-POLICY';
+export const entryChain = 'ORRERY-POLICY';
 /** Drops what pods may not send to built-in services. Where the node is their machine, such packets are not forwarded, so INPUT jumps here too. */
 const builtInChain = 'ORRERY-BUILT-IN';
 const openConnections = '-m conntrack --ctstate RELATED,ESTABLISHED -j RETURN';
