@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ApiClient } from '@orrery/client';
 import type { InProcessLinks } from '@orrery/cluster';
 import { missingBinary, resolveMapping } from '@orrery/cluster/image-mappings';
+import { removeTreeSync } from '@orrery/runtime';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 import type { TestClusterParts } from './test-cluster-parts.ts';
 
@@ -63,7 +64,7 @@ export class TestLocalPods {
     if (this.directory === undefined) return stopServices();
     await this.pods.stop();
     await stopServices();
-    rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 });
+    removeTreeSync(this.directory);
   }
 
   private configure(

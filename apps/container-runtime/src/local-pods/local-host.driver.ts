@@ -1,10 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, realpathSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { hostname as hostnameOfHost } from 'node:os';
 import { join } from 'node:path';
 import { resumedContainer } from '@orrery/api/simulation';
-import { BoundedMap, errorMessage, type Host, type Milliseconds, Reaper, Turns, unlessAborted } from '@orrery/runtime';
+import {
+  BoundedMap,
+  errorMessage,
+  type Host,
+  type Milliseconds,
+  Reaper,
+  removeTree,
+  Turns,
+  unlessAborted,
+} from '@orrery/runtime';
 import type { RunMode } from '@orrery/service';
 import type { CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import type { ContainerPlan } from '../cri-service/runtime-driver.ts';
@@ -199,5 +207,5 @@ async function removePodFiles(directory: string): Promise<void> {
 
 /** What a process has made undeletable stays, and stops nothing. */
 function remove(path: string): Promise<void> {
-  return rm(path, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined);
+  return removeTree(path).catch(() => undefined);
 }

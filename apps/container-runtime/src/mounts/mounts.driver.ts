@@ -1,8 +1,8 @@
-import { readFile, realpath, stat, statfs } from 'node:fs/promises';
+import { stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { CriError } from '@orrery/cri';
 import type { Processes, RunResult } from '@orrery/runtime';
-import { rootlessHost } from '@orrery/runtime';
+import { mountOf, readMountTable, rootlessHost } from '@orrery/runtime';
 
 /** What statfs says of overlayfs, on which no other can write. */
 const overlayFileSystem = 0x794c7630;
@@ -112,15 +112,7 @@ export async function mustRun(
 
 /** Throws unless mounts below `path` are passed on to other namespaces and back. */
 export async function mustBeShared(path: string): Promise<void> {
-  const real = `${await realpath(path)}/`;
-  let found = { point: '', isShared: false };
-  for (const line of (await readFile('/proc/self/mountinfo', 'utf8')).split('\n')) {
-    const point = (line.split(' ')[4] ?? '').replace(/\\(\d{3})/g, (_, octal: string) =>
-      String.fromCharCode(Number.parseInt(octal, 8)),
-    );
-    if (point.length >= found.point.length && (point === '/' || real.startsWith(`${point}/`)))
-      found = { point, isShared: line.includes(' shared:') };
-  }
-  if (!found.isShared)
-    throw new CriError('unknown', `path "${path}" is mounted on "${found.point}" but it is not a shared mount`);
+  const found = await mountOf(path, await readMountTable());
+  if (!found?.isShared)
+    throw new CriError('unknown', `path "${path}" is mounted on "${found?.point}" but it is not a shared mount`);
 }

@@ -1,10 +1,10 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type PastApiServer, startPastApiServer } from '@orrery/apiserver';
 import { kubeconfig } from '@orrery/cluster/basics';
 import type { Moment } from '@orrery/history';
-import { formatTime } from '@orrery/runtime';
+import { formatTime, removeTree } from '@orrery/runtime';
 import type { Call } from '../command-line/command.ts';
 import { CaughtSignals, type Exit, exitAs, runInForeground } from '../foreground/foreground.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
@@ -47,7 +47,7 @@ async function withKubeconfig(past: PastApiServer, work: (served: Served) => Pro
     await writeFile(served.kubeconfig, kubeconfig({ ...endpoint, cluster: `at-${served.revision}` }), { mode: 0o600 });
     return await work(served);
   } finally {
-    await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+    await removeTree(folder);
   }
 }
 

@@ -1,9 +1,9 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { systemProcesses } from '@orrery/runtime';
+import { removeTreeSync, systemProcesses } from '@orrery/runtime';
 import { mustRun } from '../host/network-commands.ts';
 import { rootlessFacts } from '../host/rootless-facts.driver.ts';
 import { idMapArguments } from '../host/subordinate-ids.ts';
@@ -84,7 +84,7 @@ export async function runInUserNamespace(command: readonly string[]): Promise<vo
 /** Removes a data directory, also one in which rootless containers have left files. */
 export async function removeDataFolder(root: string): Promise<void> {
   try {
-    rmSync(root, { recursive: true, force: true, maxRetries: 5 });
+    removeTreeSync(root);
   } catch (error) {
     if (process.getuid?.() === 0 || rootlessFacts().uids.length === 0) throw error;
     await runInUserNamespace(['rm', '-rf', '--one-file-system', '--', root]);

@@ -1,6 +1,6 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { killFamily } from '@orrery/runtime';
+import { killFamily, removeTreeSync } from '@orrery/runtime';
 import { ExploreError } from '../scenario/scenario.ts';
 import type { TrialOrder, TrialOutcome } from '../trial/trial-order.ts';
 import type { WorkerRequest, WorkerResponse } from './worker-messages.ts';
@@ -46,5 +46,5 @@ export async function serveTrials(directory: string): Promise<void> {
 /** By the worker and by its parent, because either may be killed. */
 export function cleanUpWorker(directory: string): void {
   killFamily(homeIn(directory));
-  rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  removeTreeSync(directory);
 }
