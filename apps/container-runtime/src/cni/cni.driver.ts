@@ -15,14 +15,16 @@ import {
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { exists } from '../files/exists.driver.ts';
 import { bandwidthOf } from './bandwidth.ts';
+import { chooseVersion, type VersionChoice } from './choose-version.ts';
 
 interface PluginConfig {
   readonly type: string;
+  readonly ipam?: { readonly type?: string };
   readonly capabilities?: Readonly<Record<string, boolean>>;
 }
 
-interface NetworkConfigList {
-  readonly cniVersion: string;
+interface NetworkConfigList extends VersionChoice {
+  readonly cniVersions?: readonly string[];
   readonly name: string;
   readonly plugins: readonly PluginConfig[];
 }
@@ -48,6 +50,7 @@ interface CniOptions {
   readonly nodeNetwork: string | undefined;
 }
 
+const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const protocolNames = ['tcp', 'udp', 'sctp'];
 
 /** Attaches sandboxes to the pod network with the standard's plugins: the first configuration of the folder counts. */
@@ -55,6 +58,8 @@ export class Cni {
   private readonly root: NodeRoot | undefined;
   private readonly binFolders: readonly string[];
   private readonly configFolders: readonly string[];
+  /** What plugins have reported, by their path. */
+  private readonly versions = new Map<string, readonly string[]>();
 
   constructor(
     private readonly options: CniOptions,
@@ -73,13 +78,16 @@ export class Cni {
 
   /** Resolves with the sandbox' addresses, IPv4 first, without their prefix lengths. Undoes what it did before it throws. */
   async attach(sandbox: SandboxRecord, netnsPath: string): Promise<string[]> {
-    const list = await this.loadConfig();
-    if (!list) throw this.failure(sandbox, 'cni plugin not initialized');
+    const config = await this.loadConfig();
+    if (!config) throw this.failure(sandbox, 'cni plugin not initialized');
+    const plugins = config.plugins.filter((one) => hasWork(one, sandbox));
+    const choice = await chooseVersion(config, this.binFolders, (one) => this.allSupport(plugins, one));
+    const list = { ...config, ...choice };
     try {
       let result: CniResult = {};
       // Before the plugins run: an address that they take just before a crash is given back later.
       await this.remember(sandbox, { list, result });
-      for (const plugin of list.plugins.filter((one) => hasWork(one, sandbox)))
+      for (const plugin of plugins)
         result = JSON.parse(
           await this.call('ADD', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result }),
         ) as CniResult;
@@ -149,22 +157,18 @@ export class Cni {
       }),
     });
     const { name = '', namespace = '', uid = '' } = sandbox.config.metadata ?? {};
-    const seen = (path: string) => this.root?.seenInside(path) ?? path;
-    const [program = '', ...args] = [
-      ...inNetwork(this.options.nodeNetwork),
-      ...((await this.root?.enter()) ?? []),
-      seen(await this.findPlugin(plugin.type)),
-    ];
+    const folders = this.foldersOf(list);
+    const [program = '', ...args] = await this.commandOf(await findPlugin(plugin.type, folders));
     const { exitCode, stdout, stderr } = await this.processes.run(program, args, {
       input,
       ...(signal && { signal }),
       env: {
-        PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+        PATH: systemPath,
         CNI_COMMAND: command,
         CNI_CONTAINERID: sandbox.id,
         CNI_NETNS: netnsPath,
         CNI_IFNAME: interfaceName,
-        CNI_PATH: this.binFolders.map(seen).join(':'),
+        CNI_PATH: folders.map((folder) => this.seen(folder)).join(':'),
         CNI_ARGS: `IgnoreUnknown=1;K8S_POD_NAMESPACE=${namespace};K8S_POD_NAME=${name};K8S_POD_INFRA_CONTAINER_ID=${sandbox.id};K8S_POD_UID=${uid}`,
       },
     });
@@ -187,12 +191,37 @@ export class Cni {
     return undefined;
   }
 
-  private async findPlugin(type: string): Promise<string> {
-    for (const folder of this.binFolders) {
-      const path = join(folder, type);
-      if (await exists(path)) return path;
+  /** A plugin that is missing or gives no report rules nothing out: its call will say what is wrong. */
+  private async allSupport(plugins: readonly PluginConfig[], choice: VersionChoice): Promise<boolean> {
+    for (const name of plugins.flatMap(({ type, ipam }) => (ipam?.type ? [type, ipam.type] : type))) {
+      const reported = await findPlugin(name, this.foldersOf(choice))
+        .then((path) => this.versionsOf(path))
+        .catch(() => undefined);
+      if (reported && !reported.includes(choice.cniVersion)) return false;
     }
-    throw new CriError('unknown', `failed to find plugin "${type}" in path [${this.binFolders.join(' ')}]`);
+    return true;
+  }
+
+  private async versionsOf(path: string): Promise<readonly string[] | undefined> {
+    if (this.versions.has(path)) return this.versions.get(path);
+    const [program = '', ...args] = await this.commandOf(path);
+    const env = { PATH: systemPath, CNI_COMMAND: 'VERSION' };
+    const { stdout } = await this.processes.run(program, args, { input: '{"cniVersion":"1.0.0"}', env });
+    const { supportedVersions } = JSON.parse(stdout) as { supportedVersions?: unknown };
+    if (Array.isArray(supportedVersions)) this.versions.set(path, supportedVersions);
+    return this.versions.get(path);
+  }
+
+  private foldersOf({ firstFolder }: VersionChoice): readonly string[] {
+    return firstFolder === undefined ? this.binFolders : [...new Set([firstFolder, ...this.binFolders])];
+  }
+
+  private async commandOf(plugin: string): Promise<string[]> {
+    return [...inNetwork(this.options.nodeNetwork), ...((await this.root?.enter()) ?? []), this.seen(plugin)];
+  }
+
+  private seen(path: string): string {
+    return this.root?.seenInside(path) ?? path;
   }
 
   private pathOf(sandbox: SandboxRecord): string {
@@ -202,6 +231,14 @@ export class Cni {
   private failure(sandbox: SandboxRecord, why: string, cause?: unknown): CriError {
     return new CriError('unknown', `failed to setup network for sandbox "${sandbox.id}": ${why}`, { cause });
   }
+}
+
+async function findPlugin(type: string, folders: readonly string[]): Promise<string> {
+  for (const folder of folders) {
+    const path = join(folder, type);
+    if (await exists(path)) return path;
+  }
+  throw new CriError('unknown', `failed to find plugin "${type}" in path [${folders.join(' ')}]`);
 }
 
 /** Without a host port, `portmap` hands on what it is given; when the pod goes, it would search the packet filter for nothing. */
@@ -227,7 +264,8 @@ function parseConfig(text: string): NetworkConfigList | undefined {
   try {
     const config = JSON.parse(text) as Partial<NetworkConfigList> & Partial<PluginConfig>;
     const { cniVersion = '0.4.0', name = '' } = config;
-    if (config.plugins && config.plugins.length > 0) return { cniVersion, name, plugins: config.plugins };
+    const cniVersions = Array.isArray(config.cniVersions) ? config.cniVersions.map(String) : [];
+    if (config.plugins && config.plugins.length > 0) return { cniVersion, cniVersions, name, plugins: config.plugins };
     return config.type === undefined ? undefined : { cniVersion, name, plugins: [config as PluginConfig] };
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;

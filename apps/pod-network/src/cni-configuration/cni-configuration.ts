@@ -15,6 +15,8 @@ export const cniFile = '10-orrery.conflist';
 export function cniConfiguration({ bridge, podCidrs, mtu, addressesFolder }: CniFacts): string {
   const configuration = {
     cniVersion: '1.0.0',
+    // The runtime may choose an older one for older plugins, such as those of Ubuntu 22.04.
+    cniVersions: ['0.3.1', '0.4.0', '1.0.0'],
     name: 'orrery',
     // CRI-O calls CHECK, in which the bandwidth plugin 1.1 panics for a pod without limits.
     disableCheck: true,
