@@ -41,6 +41,15 @@ export interface SpecInput {
   readonly edits?: readonly ContainerEdits[];
   /** What pods without a host name of their own see. */
   readonly nodeHostname?: string;
+  readonly lockedFlags?: LockedFlags | undefined;
+}
+
+/** The flags of the host's mounts that a container in a user namespace must repeat. */
+export interface LockedFlags {
+  /** For read-only bind mounts, by their source. */
+  readonly ofSources: ReadonlyMap<string, readonly string[]>;
+  readonly proc: readonly string[];
+  readonly sysfs: readonly string[];
 }
 
 export interface SpecDevice {
@@ -175,7 +184,9 @@ function ociProcess(input: SpecInput): OciProcess {
 /** `command` stands for the image's entrypoint and takes its arguments away too. */
 function argumentsOf(config: cri.ContainerConfig, image: ImageConfig): string[] {
   if (config.command.length > 0) return [...config.command, ...config.args];
-  const entrypoint = image.config?.Entrypoint ?? [];
+  const given = image.config?.Entrypoint ?? [];
+  // As in containerd, `[""]` resets the entrypoint of the base image.
+  const entrypoint = given.length === 1 && given[0] === '' ? [] : given;
   return [...entrypoint, ...(config.args.length > 0 ? config.args : (image.config?.Cmd ?? []))];
 }
 
@@ -218,7 +229,16 @@ function allMounts(input: SpecInput, privileged: boolean): OciMount[] {
   const isFree = ({ destination }: OciMount) =>
     !taken.has(destination) && !(taken.has('/dev') && destination.startsWith('/dev/'));
   const binds = [...podMounts(input).filter(isFree), ...own].sort((a, b) => parts(a).length - parts(b).length);
-  return [...systemMounts(privileged).filter(isFree), ...binds];
+  return [...systemMounts(privileged).filter(isFree), ...binds].map((mount) =>
+    withLockedFlags(mount, input.lockedFlags),
+  );
+}
+
+function withLockedFlags(mount: OciMount, locked: LockedFlags | undefined): OciMount {
+  const { type, source, options } = mount;
+  const isSystem = type === 'proc' || type === 'sysfs';
+  const flags = isSystem ? locked?.[type] : options.includes('ro') && locked?.ofSources.get(source);
+  return flags ? { ...mount, options: [...options, ...flags] } : mount;
 }
 
 function systemMounts(privileged: boolean): OciMount[] {

@@ -42,6 +42,7 @@ import { writeCheckpoint } from './checkpoint.driver.ts';
 import { type BundleOrder, ContainerBundle, type Launch } from './container-bundle.driver.ts';
 import { ContainerProcess, type Runc } from './container-process.driver.ts';
 import { connectToPort, execInContainer } from './exec-process.driver.ts';
+import { findLockedFlags } from './locked-flags.driver.ts';
 import { findMachineLimits, type MachineLimits } from './machine-limits.driver.ts';
 import { withNodeOptions } from './node-options.driver.ts';
 import { ociResources } from './oci-spec.ts';
@@ -322,6 +323,7 @@ class RuncDriver implements RuntimeDriver {
   ) {
     const runc = this.runtimes.get(sandbox.runtimeHandler);
     if (!runc) throw new CriError('unknown', `no runtime for "${sandbox.runtimeHandler}" is configured`);
+    const podFiles = this.namespaces.podFiles(sandbox);
     return this.bundleOf(container.id).create({
       ...content,
       container,
@@ -330,7 +332,8 @@ class RuncDriver implements RuntimeDriver {
       namespaces: { ...this.namespaces.pathsOf(sandbox), ...(await this.joinedPids(container, sandbox)) },
       nodeNamespaces: this.config.nodeNamespaces,
       nodeHostname: await this.hostnameOf(sandbox),
-      podFiles: this.namespaces.podFiles(sandbox),
+      podFiles,
+      lockedFlags: await findLockedFlags({ container, sandbox, podFiles }, this.config.cdiFolders),
       cgroupsPath: this.limits.hasCgroups ? join(this.cgroupParent(sandbox), container.id) : '',
       cdiFolders: this.config.cdiFolders,
       limits: this.limits,

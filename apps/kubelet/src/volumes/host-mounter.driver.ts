@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { chmod, type FileHandle, mkdir, open, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
-import type { Milliseconds, Processes } from '@orrery/runtime';
+import { bindOptions, type Milliseconds, type Processes, readMountTable } from '@orrery/runtime';
 import { handleOnly, pathOf, unlessMissing } from './machine-files.driver.ts';
 import type { Mounter, MountOrder, VolumeUsage } from './mounter.ts';
 import { VolumeError } from './volume-error.ts';
@@ -19,7 +19,8 @@ export class HostMounter implements Mounter {
   async mount({ source, target, type, options }: MountOrder, signal?: AbortSignal): Promise<void> {
     if ((await mountsBelow(target)).length > 0) return;
     await mkdir(target, { recursive: true });
-    const args = ['-t', type, ...(options.length > 0 ? ['-o', options.join(',')] : []), '--', source, target];
+    const all = options[0] === 'bind' ? await bindOptions(source, options.slice(1)) : options;
+    const args = ['-t', type, ...(all.length > 0 ? ['-o', all.join(',')] : []), '--', source, target];
     await this.run('mount', args, AbortSignal.any([AbortSignal.timeout(patience), ...(signal ? [signal] : [])]));
   }
 
@@ -133,8 +134,6 @@ async function mountsBelow(path: string): Promise<string[]> {
   const parent = await unlessMissing(realpath(dirname(path)));
   if (parent === undefined) return [];
   const prefix = join(parent, basename(path), '/');
-  const table = (await unlessMissing(readFile('/proc/self/mountinfo', 'utf8'))) ?? '';
-  const character = (_: string, octal: string) => String.fromCharCode(Number.parseInt(octal, 8));
-  const points = table.split('\n').map((line) => (line.split(' ')[4] ?? '').replace(/\\([0-7]{3})/g, character));
+  const points = (await readMountTable()).map(({ point }) => point);
   return points.filter((point) => `${point}/`.startsWith(prefix));
 }

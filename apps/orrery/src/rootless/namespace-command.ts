@@ -13,11 +13,12 @@ exec "$@"`;
 /**
  * Process 1 of the cluster. When it exits, the kernel kills all others, and the mounts go with them. It prints its ID on the host, and starts the
  * launcher after a line of input. Each further line terminates the launcher, and the end of the input kills it. `$1` is an empty directory.
+ * Its /proc must have the host's `noatime`, which the kernel locks.
  */
 const init = `read -r pid _ </proc/self/stat
 echo "$pid"
 run=$1; shift
-mount -n -t proc proc /proc
+mount -n -t proc proc /proc 2>/dev/null || mount -n -t proc -o noatime proc /proc
 mount -n -t tmpfs -o mode=755 tmpfs "$run"
 { echo nameserver ${uplinkResolver}; grep -sE '^(search|domain|options)' /etc/resolv.conf || :; } >"$run/resolv.conf"
 resolver=$(readlink -m /etc/resolv.conf)

@@ -1,7 +1,7 @@
 import { chmod, mkdir, rmdir, stat, statfs, truncate, unlink, writeFile } from 'node:fs/promises';
 import { GrpcCode, GrpcError } from '@orrery/grpc/plugins';
 import type { VolumeUsage } from '@orrery/proto/csi';
-import type { Processes } from '@orrery/runtime';
+import { bindOptions, type Processes } from '@orrery/runtime';
 import { bytesUsed, type Stored, type VolumeDisk } from './volume-disk.ts';
 
 /**
@@ -47,8 +47,9 @@ export class HostVolumeDisk implements VolumeDisk {
       if (form === 'block') await this.run('losetup', '-f', path);
       else await this.growUnmounted(path);
     }
-    if (form !== 'block')
-      await this.run('mount', '-o', [form === 'folder' ? 'bind' : 'loop', ...flags].join(), '--', path, target);
+    if (form === 'block') return;
+    const options = form === 'folder' ? await bindOptions(path, flags) : ['loop', ...flags];
+    await this.run('mount', '-o', options.join(), '--', path, target);
   }
 
   async unstage(name: string, path: string): Promise<void> {
@@ -61,7 +62,7 @@ export class HostVolumeDisk implements VolumeDisk {
     const source = form === 'block' ? await this.deviceOf(name) : (await this.isMounted(staged)) && staged;
     if (!source) throw new GrpcError(GrpcCode.failedPrecondition, `volume ${name} is not staged`);
     await (form === 'block' ? writeFile(target, '') : mkdir(target, { recursive: true }));
-    await this.run('mount', '-o', readOnly ? 'bind,ro' : 'bind', '--', source, target);
+    await this.run('mount', '-o', (await bindOptions(source, readOnly ? ['ro'] : [])).join(), '--', source, target);
   }
 
   async unpublish(target: string): Promise<void> {
