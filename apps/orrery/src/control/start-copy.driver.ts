@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, renameSync, rmdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { encodeSnapshot, type Snapshot } from '@orrery/control';
-import { FileDisk } from '@orrery/runtime';
+import { FileDisk, systemProcesses } from '@orrery/runtime';
 import { askedSpec } from '../cluster-options/up-options.ts';
 import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, chosenCluster, entriesOf } from '../clusters/known-clusters.driver.ts';
@@ -10,6 +10,7 @@ import type { UpOptions } from '../command-line/command-line.ts';
 import { writeOwnConfig } from '../config/own-config.driver.ts';
 import { markVersion } from '../data-folder/data-folder.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
+import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../launcher/initial-snapshot.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
@@ -100,6 +101,8 @@ async function createDirectory(
   const disk = new FileDisk(draft);
   try {
     makeDataFolder(draft);
+    // While it is empty: the copied volumes keep their own ACLs. The launcher warns if this fails.
+    if (options.containers === 'runc') await dropInheritedPermissions(draft, systemProcesses);
     for (const folder of ['logs', 'run']) mkdirSync(join(draft, folder), { mode: 0o700 });
     await markVersion(disk, options.kubernetesVersion);
     await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));

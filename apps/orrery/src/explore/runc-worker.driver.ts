@@ -4,6 +4,7 @@ import { clusterLayout, networkOf, nodeNames } from '@orrery/cluster';
 import { provideRealNodes, serveTrials } from '@orrery/explore';
 import { HelperProcesses } from '@orrery/runtime';
 import type { Values } from '../command-line/command.ts';
+import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { containerUmask } from '../launcher/cluster-process.ts';
 import { prepareMachineNetwork } from '../launcher/machine-network/machine-network.driver.ts';
 import type { imageFlags } from './container-flags.ts';
@@ -21,6 +22,8 @@ export async function serveRealTrials(
   // Apart from the nodes: a worker deletes this directory, and must not do so through their mounts.
   const trials = join(directory, 'trials');
   for (const path of [archives, trials]) mkdirSync(path, { recursive: true });
+  const warning = await dropInheritedPermissions(root, processes);
+  if (warning) process.emitWarning(warning);
   for (const [index, file] of (images['image-archive'] ?? []).entries())
     symlinkSync(resolve(file), join(archives, `${index}-${basename(file)}`));
   if (images['runtime-config']) symlinkSync(resolve(images['runtime-config']), join(root, 'container-runtime.json'));

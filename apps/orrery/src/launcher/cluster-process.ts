@@ -18,9 +18,9 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
   if (options.port === 0) throw new UsageError('orrery run needs a --port other than 0');
   const rootless = rootlessHost() !== undefined;
   if (values.owner !== undefined && !rootless) endWithOwner(ownerId(values.owner), root);
+  if (containers === 'runc') process.umask(containerUmask);
   if (containers === 'runc' && process.getuid?.() !== 0)
     return (await import('./supervise-rootless.driver.ts')).superviseRootless(root, values['take-over']);
-  if (containers === 'runc') process.umask(containerUmask);
   // Before all else is loaded: this process is forked once, while it is small.
   const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
   const { runCluster } = await import('./run-cluster.driver.ts');

@@ -29,6 +29,7 @@ import { readStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { markedVersion, markVersion } from '../data-folder/data-folder.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
+import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
 import { type PodApi, podApiOf, runObstacle } from '../local-binaries/pod-api.ts';
@@ -114,6 +115,8 @@ export async function runCluster(
   if (provenFlags) await rememberFlags(root, provenFlags);
   const { spec } = withContents(specOf(versioned), '.', ({ isSecret, isReloaded }) => !isSecret && !isReloaded);
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify({ ...options, spec })}\n`));
+  const aclWarning = options.containers === 'runc' && (await dropInheritedPermissions(root, processes));
+  if (aclWarning) tellParent({ warning: aclWarning });
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
   if (options.rootless)
     await (await import('./machine-network/stale-cni-config.driver.ts')).removeStaleCniConfig(layout, nodes);

@@ -3,8 +3,10 @@ import { ConfigMap } from '@orrery/api/objects';
 import { ClusterLauncher, type ClusterSpec, completeNodes, logChoice, logFields, Readiness } from '@orrery/cluster';
 import { type Disk, type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay } from '@orrery/runtime';
 import type { LastStart } from '../clusters/last-start.driver.ts';
+import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
 import { checkProxyMode } from './choices/proxy-choice.ts';
+import { tellParent } from './launcher-messages.ts';
 import { prepareMachineNetwork } from './machine-network/machine-network.driver.ts';
 import { withApi } from './node-bootstrap/cluster-discovery.ts';
 import { JoinError } from './node-bootstrap/join-error.ts';
@@ -42,6 +44,8 @@ export async function runNode(root: string, { nodeIps, ...logs }: ClusterSpec, h
   };
   let current = await planned(stored);
   await noteStart(disk, stored, facts, logs);
+  const warning = await dropInheritedPermissions(root, helper);
+  if (warning) tellParent({ warning });
   await prepareMachineNetwork(helper, root, facts.network);
 
   const launcher = new ClusterLauncher({ ...parts, plans: current.plans, bus: 'memory', processes: false });
