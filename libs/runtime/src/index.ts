@@ -43,6 +43,7 @@ export * from './machine/interface-counters.ts';
 export * from './machine/mount-table.ts';
 export * from './machine/network-namespace.ts';
 export * from './machine/node-root.ts';
+export * from './machine/overlay-file-systems.ts';
 export * from './machine/programs.ts';
 export * from './machine/python-user-base.ts';
 export * from './machine/rootless.ts';

@@ -2,10 +2,7 @@ import { stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { CriError } from '@orrery/cri';
 import type { Processes, RunResult } from '@orrery/runtime';
-import { mountOf, readMountTable, rootlessHost } from '@orrery/runtime';
-
-/** What statfs says of overlayfs, on which no other can write. */
-const overlayFileSystem = 0x794c7630;
+import { mountOf, readMountTable, rootlessHost, unfitForOverlay } from '@orrery/runtime';
 
 /** mount(2) takes one page of options, and silently cuts off the rest. */
 const optionBytesMax = 4095;
@@ -28,14 +25,20 @@ export async function mountOverlay(processes: Processes, overlay: OverlayMount):
   const mount = ['mount', '-t', 'overlay', 'overlay', '-o', options, overlay.target];
   const { exitCode, stderr } = await processes.run('env', [forceMount2, ...mount], { cwd });
   if (exitCode === 0) return;
-  const error = new CriError('unknown', `mount failed: ${stderr.trim() || `exit code ${exitCode}`}`);
-  if ((await statfs(overlay.upper)).type !== overlayFileSystem) throw error;
-  const advice = 'it lies on overlayfs, as all of a container does; keep the data folder on a volume or another disk';
-  throw new CriError('unknown', `${overlay.upper} cannot hold containers: ${advice}`, { cause: error });
+  const failure = `mount failed: ${stderr.trim() || `exit code ${exitCode}`}`;
+  throw new CriError('unknown', await withCause(failure, overlay));
+}
+
+/** `mount` says only "wrong fs type, bad option, bad superblock". */
+async function withCause(failure: string, { upper }: OverlayMount): Promise<string> {
+  const name = unfitForOverlay((await statfs(upper)).type);
+  if (name === undefined) return failure;
+  const advice = 'choose a directory on ext4, XFS, Btrfs or tmpfs with --data, such as a volume inside a container';
+  return `the data directory is on ${name}, which cannot hold container layers: ${advice} (${failure})`;
 }
 
 /** Runs a command to which the target shows the overlay. Nobody else sees the mount, and it goes with the command, however that ends. */
-export function runOnOverlay(
+export async function runOnOverlay(
   processes: Processes,
   overlay: OverlayMount,
   command: readonly string[],
@@ -43,7 +46,9 @@ export function runOnOverlay(
   const { cwd, options } = overlayOptions(overlay);
   const script = `${forceMount2} mount -t overlay overlay -o "$1" "$2" && shift 2 && exec "$@"`;
   const args = ['--mount', 'sh', '-c', script, 'sh', options, overlay.target, ...command];
-  return processes.run('unshare', args, { cwd });
+  const result = await processes.run('unshare', args, { cwd });
+  if (result.exitCode === 0 || !result.stderr.startsWith('mount:')) return result;
+  return { ...result, stderr: await withCause(result.stderr.trim(), overlay) };
 }
 
 /** Lower folders by their names in `cwd`: all options together have to fit into one page. Throws `CriError` where they do not. */

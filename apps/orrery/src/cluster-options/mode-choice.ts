@@ -7,7 +7,7 @@ import { type HostCheck, obstaclesTo, problemAndFix } from '../host/host-checks.
 const realNodesByDefaultMax = 5;
 
 /** Failed optional checks that break ordinary pods, so `up` reports them too. */
-const seriousChecks = ['static-busybox', 'firewalld', 'cgroup-delegation'];
+const seriousChecks = ['static-busybox', 'firewalld', 'cgroup-delegation', 'data-file-system'];
 
 /** `--bus auto` and `--containers auto`, resolved. */
 export interface Mode {

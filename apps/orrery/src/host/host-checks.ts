@@ -21,6 +21,24 @@ const extras = [
   ['setfattr', 'binaries in images lose their file capabilities'],
   ['mkfs.ext4', 'volume sizes are not enforced'],
   ['curl', 'the example image has no curl'],
+  ['script', 'containers and kubectl exec get no terminal'],
+] as const;
+
+/** The same for programs that nearly every host has. They are listed only where they are missing. */
+const usualPrograms = [
+  ['find', 'fsGroup does not apply to directories'],
+  ['mountpoint', 'PersistentVolumeClaims cannot be mounted'],
+  ['losetup', 'volumes cannot be block devices or have enforced sizes'],
+  ['findmnt', 'volumes with enforced sizes cannot be copied'],
+  ['fsfreeze', 'volumes with enforced sizes cannot be copied'],
+  ['setsid', 'volumes with enforced sizes cannot be copied'],
+  ['resize2fs', 'volumes with enforced sizes cannot grow'],
+  ['blkid', 'local volumes cannot be disks'],
+  ['fallocate', "containers' raw output stays on disk"],
+  ['kill', 'exec commands outlive their timeout'],
+  ['ss', 'port-forward misses servers that listen only on IPv6'],
+  ['tc', 'pods cannot get network delay faults'],
+  ['perl', 'pods cannot have hostUsers: false'],
 ] as const;
 
 /** The checks that apply to the platform. */
@@ -61,10 +79,12 @@ function linuxChecks(facts: HostFacts): HostCheck[] {
           'choose a directory on a volume with --data',
         )
       : passed('data-folder', 'containers', 'not on overlayfs'),
+    ...fileSystemCheck(facts),
     ...containerPrograms.map((program) => programCheck(facts, program, 'containers')),
     ...staticBusyboxCheck(facts),
     ...firewallCheck(facts),
     ...extras.map(([program, loss]) => programCheck(facts, program, 'optional', loss)),
+    ...usualPrograms.map(([program, loss]) => programCheck(facts, program, 'optional', loss)).filter(({ ok }) => !ok),
   ];
 }
 
@@ -99,6 +119,15 @@ function cgroupCheck({ cgroups, isRoot }: HostFacts): HostCheck {
     return failed('cgroups', 'containers', `cgroup controllers are missing: ${missing.join(', ')}`, fix);
   }
   return passed('cgroups', 'containers', `v${cgroups.version}`);
+}
+
+/** Optional, because only a mount can tell for certain. */
+function fileSystemCheck({ unfitDataFileSystem: name }: HostFacts): HostCheck[] {
+  if (name === undefined) return [];
+  const problem = `the data directory is on ${name}, which usually cannot hold container layers`;
+  return [
+    failed('data-file-system', 'optional', problem, 'choose a directory on ext4, XFS, Btrfs or tmpfs with --data'),
+  ];
 }
 
 function staticBusyboxCheck({ programs, isBusyboxDynamic, packageManager, isRoot }: HostFacts): HostCheck[] {

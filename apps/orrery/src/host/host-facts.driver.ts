@@ -1,13 +1,11 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, readSync, statfsSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
-import { cniPluginFolders, findProgram, hasCapability, needsDynamicLoader } from '@orrery/runtime';
+import { cniPluginFolders, findProgram, hasCapability, needsDynamicLoader, unfitForOverlay } from '@orrery/runtime';
 import { firewalldBlocksPods, firewalldFix } from './firewalld.driver.ts';
 import type { HostFacts } from './host-facts.ts';
 import { packageManagers, programs } from './packages.ts';
 import { rootlessFacts } from './rootless-facts.driver.ts';
 
-/** `OVERLAYFS_SUPER_MAGIC` of statfs(2). */
-const overlayType = 0x794c7630;
 const elfHeadBytes = 4096;
 
 /** Debian installs nats-server, runc and iptables in folders that only root's `PATH` has. Child processes inherit the change. */
@@ -24,12 +22,14 @@ export function hostFacts(dataFolder: string): HostFacts {
     name === 'cni-plugins' ? findProgram('bridge', cniPluginFolders) : findProgram(name),
   ]);
   const found: HostFacts['programs'] = Object.fromEntries(paths);
+  const unfit = process.platform === 'linux' ? unfitForOverlay(fileSystemType(dataFolder) ?? 0) : undefined;
   return {
     platform: process.platform,
     isRoot: process.getuid?.() === 0,
     missingCapabilities: (['NET_ADMIN', 'SYS_ADMIN'] as const).filter((name) => !hasCapability(name)),
     cgroups: cgroups(),
-    isDataOnOverlay: fileSystemType(dataFolder) === overlayType,
+    isDataOnOverlay: unfit === 'overlayfs',
+    unfitDataFileSystem: unfit === 'overlayfs' ? undefined : unfit,
     programs: found,
     isBusyboxDynamic: found.busybox !== undefined && needsDynamicLoader(headOf(found.busybox)),
     firewalldFix: firewalldBlocksPods() ? firewalldFix : undefined,

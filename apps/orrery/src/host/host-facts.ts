@@ -17,6 +17,8 @@ export interface HostFacts {
   };
   /** overlayfs cannot keep a container's upper layer on another overlayfs. */
   readonly isDataOnOverlay: boolean;
+  /** The name of the data directory's file system, if that is another one that usually cannot either. */
+  readonly unfitDataFileSystem?: string | undefined;
   /** The paths of those that are installed. */
   readonly programs: Readonly<Partial<Record<Program, string>>>;
   readonly isBusyboxDynamic: boolean;
