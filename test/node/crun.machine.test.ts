@@ -16,6 +16,7 @@ const runtimeClass = (handler: string) => ({
   metadata: { name: handler },
   handler,
 });
+const reopening = 'echo one; sleep 1; echo two > /dev/stdout; echo three';
 const limited = { resources: { limits: { cpu: '500m', memory: '64Mi' } } };
 const status = (pod: string, path: string) => machine.kubectl('get', 'pod', pod, '-o', `jsonpath={.status.${path}}`);
 
@@ -43,6 +44,12 @@ beforeAll(async () => {
     webPod('crun', 'node-1', { runtimeClassName: 'crun', shareProcessNamespace: true }),
     webPod('runc', 'node-1', { runtimeClassName: 'runc' }),
     webPod('failing', 'node-1', { restartPolicy: 'Never' }, { command: ['sh', '-c', 'echo bye; exit 3'] }),
+    webPod(
+      'reopening',
+      'node-1',
+      { restartPolicy: 'Never', securityContext: { runAsUser: 1000 } },
+      { command: ['sh', '-c', reopening] },
+    ),
     webPod('missing', 'node-1', { restartPolicy: 'Never' }, { command: ['nonsense'] }),
   );
   await machine.kubectl('wait', '--for=condition=Ready', 'pod/default', 'pod/crun', 'pod/runc', '--timeout=60s');
@@ -70,6 +77,11 @@ describe('crun [ordered]', () => {
       await machine.shell(retried('"$1" get pod "$2" -o jsonpath={.status.phase} | grep Failed'), kubectlPath(), pod);
     expect(await status('failing', 'containerStatuses[0].state.terminated.exitCode')).toBe('3');
     expect(await status('missing', 'containerStatuses[0].state.terminated.message')).toMatch(/nonsense.* not found/);
+  });
+
+  it('keeps the log of a container that opens its output anew', async () => {
+    await machine.kubectl('wait', '--for=jsonpath={.status.phase}=Succeeded', 'pod/reopening');
+    expect(await machine.kubectl('logs', 'reopening')).toBe('one\ntwo\nthree');
   });
 
   it('deletes pods', async () => {

@@ -35,6 +35,8 @@ export interface Runc {
   readonly stateFolder: string;
   /** It cannot keep the cgroup of a container that has ended, which alone tells of OOM kills. */
   readonly forgetsEnded?: boolean;
+  /** It is not runc, which alone is known to put pipes between a container and its output files. */
+  readonly needsPipes?: boolean;
 }
 
 /** A shim that was started by an earlier service, or whose starter has died, ends without a word when it is killed. */
@@ -68,7 +70,8 @@ export class ContainerProcess {
     if (stdin || tty) await this.mustRun('mkfifo', [join(folder, 'stdin')]);
     for (const name of ['stdout', 'stderr']) await writeFile(join(folder, name), '', { flag: 'a' });
     this.watchFolder();
-    const script = shimScript({ tty, stdin, keep: !this.runc.forgetsEnded });
+    const { forgetsEnded, needsPipes = false } = this.runc;
+    const script = shimScript({ tty, stdin, keep: !forgetsEnded, needsPipes });
     const [program = '', ...args] = [
       ...wrapper,
       '/bin/sh',

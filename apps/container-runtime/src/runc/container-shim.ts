@@ -8,22 +8,35 @@ export const shimName = 'orrery-shim';
 
 const runContainer =
   '"$RUNC" --root "$STATE" --log "$PWD/runc.log" --log-format json run $KEEP --bundle bundle --pid-file "$PWD/pid" "$ID"';
-const recordExit = 'echo $code >exit.new; mv exit.new exit';
+/** Without a code, the part of the shim that waited was killed. */
+const recordExit = '[ -n "$code" ] || code=255; echo $code >exit.new; mv exit.new exit';
 /** Keeps the fifo open for writing, so that input ends when we say so and not when a client leaves. */
 const holdStdin = 'sleep 2147483647 >stdin & echo $! >stdin-holder';
 
-/** The shim notes its id itself as well: the service may be killed before it has. */
-export function shimScript({ tty, stdin, keep }: { tty: boolean; stdin: boolean; keep: boolean }): string {
-  return `printf $$ 1<>shim; export RUNC="$1" STATE="$2" ID="$3" KEEP=${keep ? '--keep' : ''}; ${runToEnd(tty, stdin)}`;
+const intoFiles = `${runContainer} <"$INPUT" >>stdout 2>>stderr; code=$?`;
+/** A container that opens /dev/stdout anew would truncate a file. A pipeline does not report the exit code of its first command. */
+const throughPipes = `code=$({ { { ${runContainer} <"$INPUT" 2>&1 >&3 3>&- 4>&-; echo $? >&4; } | cat >>stderr; } 3>&1 | cat >>stdout; } 4>&1)`;
+
+interface ShimOptions {
+  readonly tty: boolean;
+  readonly stdin: boolean;
+  readonly keep: boolean;
+  /** The OCI runtime gives its own output to the container. runc puts pipes in between. */
+  readonly needsPipes: boolean;
 }
 
-function runToEnd(tty: boolean, stdin: boolean): string {
+/** The shim notes its id itself as well: the service may be killed before it has. */
+export function shimScript(options: ShimOptions): string {
+  return `printf $$ 1<>shim; export RUNC="$1" STATE="$2" ID="$3" KEEP=${options.keep ? '--keep' : ''}; ${runToEnd(options)}`;
+}
+
+function runToEnd({ tty, stdin, needsPipes }: ShimOptions): string {
   if (tty)
     // The terminal that runc needs on its own side comes from `script`; the container's is made by runc.
     return `${holdStdin}; script -qefc 'exec ${runContainer}' /dev/null <stdin >>stdout 2>>stderr; code=$?; kill $(cat stdin-holder); ${recordExit}`;
-  if (stdin)
-    return `${holdStdin}; ${runContainer} <stdin >>stdout 2>>stderr; code=$?; kill $(cat stdin-holder) 2>/dev/null; ${recordExit}`;
-  return `${runContainer} </dev/null >>stdout 2>>stderr; code=$?; ${recordExit}`;
+  const run = needsPipes ? throughPipes : intoFiles;
+  if (stdin) return `${holdStdin}; INPUT=stdin; ${run}; kill $(cat stdin-holder) 2>/dev/null; ${recordExit}`;
+  return `INPUT=/dev/null; ${run}; ${recordExit}`;
 }
 
 /** The reason in runc's JSON log, without the words that every line starts with. */

@@ -11,14 +11,14 @@ export async function findHandlers(
   { handlers: configured = {}, defaultHandler = '' }: Pick<RuncDriverConfig, 'handlers' | 'defaultHandler'>,
   processes: Processes,
 ): Promise<Map<string, Runc>> {
-  const handlers = new Map(defaultHandlers.map((name) => [name, runc]));
+  const usual = await describe(runc, processes);
+  const handlers = new Map(defaultHandlers.map((name) => [name, usual]));
   for (const name of new Set([...wellKnownRuntimes, ...Object.keys(configured)])) {
     const path = await findProgram(configured[name] ?? name);
     if (path === undefined && name in configured)
       throw new Error(`runtime handler "${name}": there is no program ${configured[name]}`);
     if (path === undefined) continue;
-    const { stdout } = await processes.run(path, ['run', '--help']);
-    handlers.set(name, { path, stateFolder: `${runc.stateFolder}-${name}`, forgetsEnded: !stdout.includes('--keep') });
+    handlers.set(name, await describe({ path, stateFolder: `${runc.stateFolder}-${name}` }, processes));
   }
   const chosen = handlers.get(defaultHandler);
   if (!chosen)
@@ -26,6 +26,13 @@ export async function findHandlers(
       `defaultHandler "${defaultHandler}" is not installed or configured; there are ${[...handlers.keys()].filter(Boolean).join(', ')}`,
     );
   return handlers.set('', chosen);
+}
+
+/** By its help text, because a program of any name may be runc or another runtime. */
+async function describe(runtime: Runc, processes: Processes): Promise<Runc> {
+  const { stdout } = await processes.run(runtime.path, ['run', '--help']);
+  const isRunc = stdout.includes('runc spec');
+  return { ...runtime, forgetsEnded: !stdout.includes('--keep'), needsPipes: !isRunc };
 }
 
 /** The file that a shell would run. */
