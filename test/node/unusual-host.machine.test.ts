@@ -1,7 +1,9 @@
+/** @needs setfattr */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
+import { defaultAcl } from '../../apps/orrery/src/data-folder/default-acl.fixture.ts';
 import { hasTurn } from '../../tools/test/rotation.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
@@ -10,11 +12,14 @@ import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(420_000);
 
-/** One node on a machine with a strict umask, a closed firewall, unfiltered bridges and a current `mount`. */
+/** One node on a machine with a strict umask, a default ACL, signs of SELinux, a closed firewall, unfiltered bridges and a current `mount`. */
 const machine = new TestMachine();
 /** Each layer is unpacked by a process of its own. */
 const layerCount = hasTurn('layers', 4) ? 100 : 3;
 const bridgeFilter = '/proc/sys/net/bridge/bridge-nf-call-iptables';
+/** A container with an SELinux label would not start, because the kernel rejects the label. */
+const pretendSelinux = `mkdir ~/fs; mount -t tmpfs tmpfs ~/fs; mkdir ~/fs/{selinux,cgroup}; echo 1 > ~/fs/selinux/enforce
+mount --rbind /sys/fs/cgroup ~/fs/cgroup; mount --move ~/fs /sys/fs`;
 
 async function loadImage(): Promise<void> {
   const layer = (index: number) => ({ [`/layers/${index}`]: { content: '' }, '/top': { content: String(index) } });
@@ -38,6 +43,7 @@ async function loadImage(): Promise<void> {
 beforeAll(async () => {
   await machine.start();
   await machine.shell(`${closeInput}; [ -e ${bridgeFilter} ] || modprobe br_netfilter; echo 0 > ${bridgeFilter}`);
+  await machine.shell(`${pretendSelinux}; setfattr -n system.posix_acl_default -v ${defaultAcl} ~`);
   const up = 'umask 077; PATH=$1:$PATH; shift; "$@" up --containers runc';
   await machine.shell(up, join(import.meta.dirname, 'testdata/fd-based-mount'), ...machine.orreryCommand);
   await loadImage();
@@ -53,7 +59,7 @@ beforeAll(async () => {
         image: 'layered:1',
         command: ['sh', '-c', 'echo six > /data/index.html; exec httpd -f -p [::1]:8080 -h /data'],
         readinessProbe: undefined,
-        securityContext: { runAsUser: 1000, runAsGroup: 1000, readOnlyRootFilesystem: true },
+        securityContext: { runAsUser: 1000, runAsGroup: 1000, readOnlyRootFilesystem: true, seLinuxOptions: {} },
         volumeMounts: [{ name: 'config', mountPath: '/mounted' }],
       },
     ),
@@ -69,7 +75,7 @@ it(`runs an image of ${layerCount} layers`, async () => {
   expect(await inPod('echo $(cat /top) $(ls /layers | wc -l)')).toBe(`${layerCount} ${layerCount - 1}`);
 });
 
-it("keeps the machine's umask out of containers", async () => {
+it("keeps the machine's umask and ACL out of containers", async () => {
   const modes = 'stat -Lc %a / /mounted/nested /etc/hostname /etc/resolv.conf /etc/hosts';
   expect(await inPod(`echo $(umask; ${modes})`)).toBe('0022 755 755 644 644 644');
 });

@@ -61,6 +61,8 @@ export interface RuncDriverConfig {
   readonly handlers?: Readonly<Record<string, string>>;
   /** The handler of pods without a RuntimeClass. Default `runc`. */
   readonly defaultHandler?: string;
+  /** Applies the `seLinuxOptions` of containers on a host with SELinux. Default false, as containerd's `enable_selinux`. */
+  readonly enableSelinux?: boolean;
   /** Where specifications of the Container Device Interface lie. Default `/etc/cdi` and `/var/run/cdi`. */
   readonly cdiFolders?: readonly string[];
   /** JSON in which a user may set `registries`, `handlers`, `defaultHandler` and `cdiFolders`. It need not exist. */

@@ -37,6 +37,8 @@ import { RegistrySource } from '../images/registry-source.driver.ts';
 import type { BinaryOrder } from '../mapped-images/lay-binary.driver.ts';
 import { MappedContainers } from '../mapped-images/mapped-containers.driver.ts';
 import { mustRun } from '../mounts/mounts.driver.ts';
+import { relabelFor } from '../security/confinement.driver.ts';
+import { withoutSelinuxOptions } from '../security/selinux-options.ts';
 import { interfacesOf, removeEmptyCgroups } from './cgroups.driver.ts';
 import { writeCheckpoint } from './checkpoint.driver.ts';
 import { type BundleOrder, ContainerBundle, type Launch } from './container-bundle.driver.ts';
@@ -317,13 +319,16 @@ class RuncDriver implements RuntimeDriver {
   }
 
   private async createBundle(
-    container: ContainerPlan,
+    plan: ContainerPlan,
     sandbox: SandboxRecord,
     content: Pick<BundleOrder, 'image' | 'layers' | 'mountedLayers' | 'binary'>,
   ) {
     const runc = this.runtimes.get(sandbox.runtimeHandler);
     if (!runc) throw new CriError('unknown', `no runtime for "${sandbox.runtimeHandler}" is configured`);
+    const container = this.config.enableSelinux ? plan : { ...plan, config: withoutSelinuxOptions(plan.config) };
     const podFiles = this.namespaces.podFiles(sandbox);
+    const ownFiles = Object.values(podFiles).filter((path) => dirname(path) === this.namespaces.folderOf(sandbox.id));
+    await relabelFor(container.config.linux?.securityContext, ownFiles, this.processes);
     return this.bundleOf(container.id).create({
       ...content,
       container,

@@ -4,6 +4,7 @@ import type * as cri from '@orrery/proto/cri';
 import type { Processes } from '@orrery/runtime';
 import { decodeText } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
+import { mustRun } from '../mounts/mounts.driver.ts';
 import { defaultSeccomp } from './default-seccomp.ts';
 
 /** What the kernel's security modules are told of a container. */
@@ -67,6 +68,16 @@ async function appArmorProfile(profile: cri.SecurityProfile | undefined, process
   const { exitCode, stderr } = await processes.run('apparmor_parser', ['-Kr'], { input: defaultAppArmorRules });
   if (exitCode !== 0) throw new CriError('unknown', `cannot load apparmor profile ${name}: ${stderr.trim()}`);
   return name;
+}
+
+/** Lets a container with an SELinux label use files that its pod shares. */
+export async function relabelFor(
+  security: cri.LinuxContainerSecurityContext | undefined,
+  paths: readonly string[],
+  processes: Processes,
+): Promise<void> {
+  const labels = !security?.privileged && (await selinuxLabels(security?.selinuxOptions));
+  if (labels) await mustRun(processes, 'chcon', ['--', labels.files, ...paths]);
 }
 
 /** Without SELinux labels mean nothing, and pods that have some run all the same, as upstream's do. */
