@@ -47,7 +47,7 @@ afterAll(async () => {
   await machine.remove();
 });
 
-describe('kind load with real containers', () => {
+describe('kind load with real containers [ordered]', () => {
   const kind = (...args: string[]) => machine.run([join(home, 'bin/kind'), ...args, '--name=my-operator-test-e2e']);
   afterAll(async () => void succeeded(await kind('delete', 'cluster')));
 
@@ -62,6 +62,24 @@ describe('kind load with real containers', () => {
     await expectPodsToRun();
     const pods = await machine.kubectl('get', 'pods', '-A', '-oname', '-lk8s-app in (kindnet,kube-dns,kube-proxy)');
     expect(pods.split('\n')).toHaveLength(5);
+  });
+
+  it('takes a compressed archive from a pipe, says that a pod runs it, and removes it under that pod', async () => {
+    const image = 'localhost:1/piped:1';
+    const orrery = async (...args: string[]) =>
+      succeeded(await machine.run([...machine.orreryCommand.slice(0, 2), 'image', ...args, '--name=kind-my-operator-test-e2e']));
+    const files = { ...(await busyboxFiles()), '/note': { content: 'piped' } };
+    writeFileSync(join(home, 'piped.tar'), buildImage({ reference: image, files, command: ['sleep', '600'] }));
+    await machine.shell('cd; bin/kind load image-archive <(gzip -1 < piped.tar) --name=my-operator-test-e2e');
+    expect(await orrery('list')).toMatch(/^localhost:1\/piped:1 .* yes +\S+-control-plane,\S+-worker$/m);
+    await machine.kubectl('run', 'piped', `--image=${image}`, '--image-pull-policy=Always');
+    await machine.kubectl('wait', '--for=condition=Ready', '--timeout=90s', 'pod/piped');
+    expect(await machine.shell(retried('"$1" events --for pod/piped | grep Pulled'), kubectlPath())).toMatch(
+      /Normal .*Using the loaded image "localhost:1\/piped:1", not one from its registry: .*ECONNREFUSED/,
+    );
+    expect(await orrery('remove', image)).toBe(`removed ${image}\n`);
+    expect(await orrery('list')).not.toContain(image);
+    expect(await machine.kubectl('exec', 'piped', '--', 'cat', '/note')).toBe('piped');
   });
 });
 

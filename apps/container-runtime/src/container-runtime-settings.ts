@@ -44,6 +44,7 @@ export function containerRuntimeSettings(
             cgroupParent: own ? `/orrery/${node}` : '/orrery',
             ...(own && { nodeNamespaces: own.namespaces }),
             archivesFolder: layout.archives,
+            layersFolder: sharedLayersFolder(layout.root),
             optionsFile: `${layout.root}/container-runtime.json`,
           }
         : {
@@ -53,6 +54,11 @@ export function containerRuntimeSettings(
             clusterDomain: 'cluster.local',
           },
   };
+}
+
+/** Among the nodes, whose files keep the owners and modes that images gave them. No node's name begins with a dot. */
+export function sharedLayersFolder(root: string): string {
+  return `${root}/nodes/.layers`;
 }
 
 export function configureContainerRuntime({

@@ -56,6 +56,8 @@ export interface RuncDriverConfig {
   readonly nodeNamespaces?: { readonly network: string; readonly uts: string };
   /** Image archives that need no registry. */
   readonly archivesFolder: string;
+  /** Absolute; unpacked layers that the nodes of a host share. Default: the node keeps its own. */
+  readonly layersFolder?: string;
   readonly registries?: RegistriesConfig;
   /** Handler of a RuntimeClass → OCI runtime, by name or absolute. */
   readonly handlers?: Readonly<Record<string, string>>;

@@ -16,16 +16,19 @@ export {
   type ContainerRuntimeSettings,
   containerRuntimeSettings,
   type SimulatedDriverSettings,
+  sharedLayersFolder,
 } from './container-runtime-settings.ts';
 export * from './image-build/build-image.ts';
+export { type ArchivedImages, archivedImages, storeWholeArchive } from './image-build/export-archive.driver.ts';
 export {
-  archivedImages,
+  type ArchiveInput,
   archiveReferences,
   busyboxFiles,
   importArchive,
   NoImageArchiveError,
   storeArchive,
 } from './image-build/image-archives.driver.ts';
+export { LoadedImages } from './image-build/loaded-images.driver.ts';
 export type { ServiceDiscovery } from './local-network/local-network.ts';
 export { ImageMappingError, ImageMappings } from './local-pods/image-mappings.ts';
 export { LocalPods, type LocalPodsListing } from './local-pods/local-pods.ts';

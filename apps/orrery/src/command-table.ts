@@ -28,6 +28,7 @@ import { statusCommand } from './status/status-command.ts';
 import { restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
 
 const images = () => import('./image/image-command.driver.ts');
+const imageList = () => import('./image/image-list.driver.ts');
 const wholeCluster = () => import('./backup/cluster-backup.driver.ts');
 const storage = () => import('./storage/storage-command.driver.ts');
 
@@ -213,15 +214,29 @@ export const commands: readonly Command[] = [
     name: 'image load',
     operands: ['IMAGE', '[IMAGE...]'],
     summary: 'load images into the nodes, from Docker, Podman or archive files',
-    examples: ['orrery image load my-app:dev', 'orrery image load images.tar'],
+    examples: ['orrery image load my-app:dev', 'orrery image load images.tar', 'orrery image load - < images.tar.gz'],
     flags: {
       from: {
         value: 'docker|podman',
         about: 'where the images are (default: a file of that name, Docker, then Podman)',
       },
     },
+    run: async ({ values, operands, terminal }) => {
+      await (await images()).imageLoad(chosenCluster(values).root, operands, values.from, terminal);
+    },
+  }),
+  command({
+    name: 'image list',
+    summary: 'list the loaded images, and those on the running nodes',
+    run: async ({ values, terminal }) => (await imageList()).imageList(chosenCluster(values).root, terminal),
+  }),
+  command({
+    name: 'image remove',
+    operands: ['IMAGE', '[IMAGE...]'],
+    summary: 'remove images, by name or ID, and free their layers; running containers keep theirs',
+    examples: ['orrery image remove my-app:dev'],
     run: async ({ values, operands, terminal }) =>
-      (await images()).imageLoad(chosenCluster(values).root, operands, values.from, terminal),
+      (await imageList()).imageRemove(chosenCluster(values).root, operands, terminal),
   }),
   ...mappingCommands,
   command({

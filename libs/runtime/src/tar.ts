@@ -2,4 +2,4 @@
 export { ByteReader, CutOffError } from './tar/byte-reader.ts';
 export type { SparsePart } from './tar/sparse.ts';
 export { readTar, type TarEntry } from './tar/tar-reader.ts';
-export { type TarMember, writeTar } from './tar/tar-writer.ts';
+export { streamedMember, type TarMember, writeTar } from './tar/tar-writer.ts';

@@ -1,4 +1,4 @@
-import { CriError } from '@orrery/cri';
+import { CriError, imageAnnotations } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { RegistryCredentials } from './images.ts';
 import { nowNanoseconds, type RuntimeContext } from './runtime-context.ts';
@@ -25,12 +25,14 @@ export class ImageOperations {
       reference: image?.image ?? '',
       credentials: auth && toCredentials(auth),
       podAnnotations: sandboxConfig?.annotations ?? {},
+      isLoadedOnly: image?.annotations[imageAnnotations.loadedOnly] !== undefined,
     });
     return { imageRef: pulled.id };
   }
 
   async remove({ image }: cri.RemoveImageRequest): Promise<cri.RemoveImageResponse> {
-    await this.context.driver.images.remove(image?.image ?? '');
+    const how = image?.annotations[imageAnnotations.untag] === undefined ? undefined : 'untag';
+    await this.context.driver.images.remove(image?.image ?? '', how);
     return {};
   }
 

@@ -7,8 +7,8 @@ export interface Images {
   find(reference: string): Promise<ImageRecord | undefined>;
   /** Gets what `reference` names now and resolves with the image. Pulls of one image share the work. */
   pull(request: PullRequest): Promise<ImageRecord>;
-  /** Nothing happens where there is no such image. */
-  remove(reference: string): Promise<void>;
+  /** Nothing happens where there is no such image. With `untag`, an image that has other names keeps those. */
+  remove(reference: string, how?: 'untag'): Promise<void>;
   usage(): Promise<ImageUsage>;
 }
 
@@ -17,6 +17,8 @@ export interface PullRequest {
   readonly credentials: RegistryCredentials | undefined;
   /** Of the pod that the image is for. */
   readonly podAnnotations: Readonly<Record<string, string>>;
+  /** Takes the loaded image, and sends no request to a registry. */
+  readonly isLoadedOnly?: boolean;
 }
 
 export type RegistryCredentials =
@@ -34,6 +36,8 @@ export interface ImageRecord {
   readonly sizeBytes: number;
   /** As the image says: `uid`, `name`, with or without a group. Empty for root. */
   readonly user: string;
+  /** Reference → why its last pull took this loaded image instead of the registry's. */
+  readonly fallbacks?: Readonly<Record<string, string>>;
 }
 
 export interface ImageUsage {

@@ -1,4 +1,4 @@
-import { containerStates, criSignal, sandboxStates } from '@orrery/cri';
+import { containerStates, criSignal, fallbackAnnotation, sandboxStates } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { InterfaceCounters } from '@orrery/runtime';
 import type { ImageRecord } from './images.ts';
@@ -85,7 +85,9 @@ export function toImage(image: ImageRecord): cri.Image {
     username: uid === undefined ? (image.user.split(':')[0] ?? '') : '',
     spec: {
       image: image.repoTags[0] ?? image.id,
-      annotations: {},
+      annotations: Object.fromEntries(
+        Object.entries(image.fallbacks ?? {}).map(([reference, reason]) => [fallbackAnnotation(reference), reason]),
+      ),
       userSpecifiedImage: '',
       runtimeHandler: '',
       imageRef: '',

@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { copyFile, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { createReadStream } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
-import { type ArchiveContents, readArchive } from '../images/archive-contents.driver.ts';
-import { stampOf, writeIndex } from '../images/archive-index.driver.ts';
-import { ArchiveSource } from '../images/archive-source.driver.ts';
+import { readArchive } from '../images/archive-contents.driver.ts';
+import { uncompressedStream } from '../images/uncompressed.driver.ts';
 import type { ImageFile } from './build-image.ts';
+import { LoadedImages } from './loaded-images.driver.ts';
 
 const run = promisify(execFile);
 
@@ -34,52 +34,40 @@ export async function busyboxFiles(busyboxPath = '/bin/busybox'): Promise<Record
   return files;
 }
 
-/** Makes an image known to the nodes that look into `archivesFolder`. Resolves with the references that it holds. */
-export async function importArchive(path: string, archivesFolder: string): Promise<{ references: string[] }> {
-  const contents = await namedContents(path);
-  const references = [...contents.references.keys()];
-  await mkdir(archivesFolder, { recursive: true });
-  const target = archivePath(archivesFolder, references.join(' '));
-  await copyFile(path, `${target}.new`);
-  await publish(target, contents);
-  return { references };
+/** The path of a file or a pipe, or content with a name for messages. It is read once, and may be compressed. */
+export type ArchiveInput = string | { readonly name: string; readonly content: AsyncIterable<Uint8Array> };
+
+/** Makes an image known to the nodes that look into `archivesFolder`. Resolves with the references that it holds. Throws `NoImageArchiveError`. */
+export async function importArchive(input: ArchiveInput, archivesFolder: string): Promise<{ references: string[] }> {
+  return { references: await referencesBy((tar) => new LoadedImages(archivesFolder).add(tar), input) };
 }
 
 /** The images in an archive. Throws `NoImageArchiveError`. */
-export async function archiveReferences(path: string): Promise<string[]> {
-  return [...(await namedContents(path)).references.keys()];
-}
-
-async function namedContents(path: string): Promise<ArchiveContents> {
-  const contents = await readArchive(path).catch((error: unknown) => {
-    throw new NoImageArchiveError(path, { cause: error });
-  });
-  if (contents.references.size === 0) throw new NoImageArchiveError(path);
-  return contents;
+export function archiveReferences(input: ArchiveInput): Promise<string[]> {
+  return referencesBy(async (tar) => [...(await readArchive(tar)).references.keys()], input);
 }
 
 /** Like `importArchive`, for an archive that was just built. */
 export async function storeArchive(archive: Uint8Array, reference: string, archivesFolder: string): Promise<void> {
-  await mkdir(archivesFolder, { recursive: true });
-  const target = archivePath(archivesFolder, reference);
-  await writeFile(`${target}.new`, archive);
-  await publish(target, await readArchive(`${target}.new`));
+  await importArchive({ name: reference, content: Readable.from([archive]) }, archivesFolder);
 }
 
-/** The archives in `archivesFolder` with the references that each holds, the oldest first. */
-export function archivedImages(archivesFolder: string): Promise<{ path: string; references: string[] }[]> {
-  return new ArchiveSource(archivesFolder).list();
-}
-
-/** The index first, so that no node finds the archive without it. */
-async function publish(target: string, contents: ArchiveContents): Promise<void> {
-  await writeIndex(target, await stampOf(`${target}.new`), contents);
-  await rename(`${target}.new`, target);
-}
-
-/** One file a set of references, so that a new build replaces the old one. */
-function archivePath(archivesFolder: string, references: string): string {
-  const readable = references.replace(/[^A-Za-z0-9.-]+/g, '_').slice(0, 80);
-  const hash = createHash('sha256').update(references).digest('hex').slice(0, 8);
-  return join(archivesFolder, `${readable}-${hash}.tar`);
+async function referencesBy(
+  read: (tar: AsyncIterable<Uint8Array>) => Promise<string[]>,
+  input: ArchiveInput,
+): Promise<string[]> {
+  const name = typeof input === 'string' ? input : input.name;
+  async function* content(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* typeof input === 'string' ? createReadStream(input) : input.content;
+    } catch (cause) {
+      throw new NoImageArchiveError(name, { cause });
+    }
+  }
+  const references = await read(uncompressedStream(content())).catch((cause: NodeJS.ErrnoException) => {
+    // A full disk is not the archive's fault.
+    throw cause.syscall || cause instanceof NoImageArchiveError ? cause : new NoImageArchiveError(name, { cause });
+  });
+  if (references.length === 0) throw new NoImageArchiveError(name);
+  return references;
 }

@@ -3,7 +3,6 @@ import { dirname, join } from 'node:path/posix';
 import { normalizeImageReference } from '@orrery/cri';
 import { readTar } from '@orrery/runtime/tar';
 import { type Descriptor, type ImageIndex, type ImageManifest, mediaTypes } from './image-manifest.ts';
-import { uncompressed } from './uncompressed.driver.ts';
 
 /** JSON documents beyond this are none of an image. */
 const documentBytesMax = 4 * 1024 * 1024;
@@ -23,23 +22,35 @@ export interface ArchiveContents {
   readonly members: ReadonlyMap<string, Extent>;
 }
 
-/** Reads and hashes the whole archive. */
-export async function readArchive(path: string): Promise<ArchiveContents> {
+/** Has to read all of a member's content, after which its digest is known. */
+type MemberSink = (content: AsyncIterable<Uint8Array>, digest: () => string) => Promise<void>;
+
+const discard: MemberSink = async (content) => {
+  for await (const _ of content);
+};
+
+/** Reads and hashes a whole uncompressed archive, in one pass. */
+export async function readArchive(tar: AsyncIterable<Uint8Array>, sink = discard): Promise<ArchiveContents> {
   const members = new Map<string, Extent>();
   const digests = new Map<string, { digest: string; size: number }>();
   const documents = new Map<string, Buffer>();
   const links = new Map<string, string>();
-  for await (const entry of readTar(uncompressed(path))) {
+  for await (const entry of readTar(tar)) {
     const name = entry.path.replace(/^\.\//, '');
     if (entry.type === 'symlink') links.set(name, join(dirname(name), entry.linkTarget));
     if (entry.type !== 'file') continue;
     const hash = createHash('sha256');
     const kept: Uint8Array[] = [];
-    for await (const chunk of entry.content) {
-      hash.update(chunk);
-      if (/\.json$/.test(name) && entry.size <= documentBytesMax) kept.push(chunk);
+    async function* hashed(): AsyncGenerator<Uint8Array> {
+      for await (const chunk of entry.content) {
+        hash.update(chunk);
+        if (/\.json$/.test(name) && entry.size <= documentBytesMax) kept.push(chunk);
+        yield chunk;
+      }
     }
-    const digest = `sha256:${hash.digest('hex')}`;
+    const digestSoFar = () => `sha256:${hash.copy().digest('hex')}`;
+    await sink(hashed(), digestSoFar);
+    const digest = digestSoFar();
     members.set(digest, { offset: entry.offset, size: entry.size });
     digests.set(name, { digest, size: entry.size });
     if (kept.length > 0) documents.set(name, Buffer.concat(kept));

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { type ArchiveContents, type Extent, readArchive } from './archive-contents.driver.ts';
+import { uncompressed } from './uncompressed.driver.ts';
 
 /** The file `ARCHIVE.index`: what reading the archive has shown. Only a cache, shared by the nodes. */
 interface ArchiveIndex {
@@ -20,12 +21,12 @@ export async function stampOf(archive: string): Promise<string> {
 export async function indexedContents(archive: string, stamp: string): Promise<ArchiveContents> {
   const indexed = await readIndex(archive, stamp).catch(() => undefined);
   if (indexed) return indexed;
-  const contents = await readArchive(archive);
+  const contents = await readArchive(uncompressed(archive));
   await writeIndex(archive, stamp, contents).catch(() => undefined);
   return contents;
 }
 
-export async function writeIndex(archive: string, stamp: string, contents: ArchiveContents): Promise<void> {
+async function writeIndex(archive: string, stamp: string, contents: ArchiveContents): Promise<void> {
   const index: ArchiveIndex = {
     stamp,
     references: [...contents.references],

@@ -1,5 +1,5 @@
 import { createHash, hash } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, readlink, rm, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, readlink, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -7,7 +7,9 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { parseImageReference } from '@orrery/cri';
 import { writeTar } from '@orrery/runtime/tar';
+import { archivedImages } from '../image-build/export-archive.driver.ts';
 import { importArchive } from '../image-build/image-archives.driver.ts';
+import { LoadedImages } from '../image-build/loaded-images.driver.ts';
 import { ArchiveSource } from './archive-source.driver.ts';
 import type { ImageManifest } from './image-manifest.ts';
 
@@ -42,7 +44,7 @@ async function load(archive: Uint8Array): Promise<void> {
 
 /** Whether a node that has just started finds the image, with its own layer. */
 async function pulls(name: string): Promise<boolean> {
-  const found = await new ArchiveSource(archives).find(parseImageReference(`${name}:1`), undefined);
+  const found = await new ArchiveSource(archives).find(parseImageReference(`${name}:1`));
   if (!found) return false;
   const { layers } = JSON.parse(Buffer.from(await found.manifest(found.digest)).toString()) as ImageManifest;
   return hash('sha256', await buffer(found.blob(layers[0]?.digest ?? ''))) === hash('sha256', layerOf(name));
@@ -60,6 +62,15 @@ async function openFiles(): Promise<string[]> {
   return (await Promise.all(targets)).filter((target) => target.startsWith(folder));
 }
 
+/** How many layers' worth of disk the folder takes. */
+async function layersStored(): Promise<number> {
+  const files = await Promise.all(
+    (await readdir(archives, { recursive: true })).map((name) => stat(join(archives, name))),
+  );
+  const sizes = new Map(files.map(({ ino, size }) => [ino, size]));
+  return Math.round([...sizes.values()].reduce((sum, size) => sum + size, 0) / layerBytes);
+}
+
 describe('image archives [needs linux]', () => {
   it('may have a layer as a link to its twin, as docker save writes it', async () => {
     const manifest = [{ Config: 'config.json', RepoTags: ['twin:1'], Layers: ['b/layer.tar'] }];
@@ -74,8 +85,44 @@ describe('image archives [needs linux]', () => {
     expect(await pulls('twin')).toBe(true);
   });
 
+  it('store a layer once for all tags, until the last of them is removed', async () => {
+    const build = (tag: string, layer: string) => {
+      const manifest = [{ Config: 'config.json', RepoTags: [`${tag}:1`], Layers: ['layer'] }];
+      return writeTar([
+        { path: 'layer', type: 'file', content: layerOf(layer) },
+        { path: 'config.json', type: 'file', content: Buffer.from(JSON.stringify({ tag })) },
+        { path: 'manifest.json', type: 'file', content: Buffer.from(JSON.stringify(manifest)) },
+      ]);
+    };
+    await load(build('a', 'replaced'));
+    for (const tag of ['a', 'b', 'c']) await load(build(tag, 'c'));
+    expect(await layersStored()).toBe(1);
+    const loaded = new LoadedImages(archives);
+    for (const tag of ['a', 'b']) await loaded.remove(`docker.io/library/${tag}:1`);
+    expect([await pulls('a'), await pulls('c')]).toEqual([false, true]);
+    await loaded.remove('docker.io/library/c:1');
+    expect(await readdir(archives)).toEqual([]);
+  });
+
+  it('of an earlier release are listed, and keep their other images when one is removed', async () => {
+    await writeFile(join(archives, 'a_b-0123abcd.tar'), saved('a', 'b'));
+    const loaded = new LoadedImages(archives);
+    expect((await loaded.list()).map(({ sizeBytes }) => sizeBytes)).toEqual([layerBytes + 2, layerBytes + 2]);
+    await loaded.remove('docker.io/library/a:1');
+    expect([await pulls('a'), await pulls('b'), await layersStored()]).toEqual([false, true, 1]);
+  });
+
+  it('are put together again for an external runtime', async () => {
+    await load(saved('a'));
+    const [image] = await archivedImages(archives);
+    const exported = await image?.withArchive((path) => readFile(path));
+    await rm(archives, { recursive: true });
+    await load(exported ?? new Uint8Array());
+    expect(await pulls('a')).toBe(true);
+  });
+
   it('are read only where the wanted image is, and not at all for an image that none has', async () => {
-    await load(saved('a', 'b', 'c', 'wanted'));
+    await writeFile(join(archives, 'whole.tar'), saved('a', 'b', 'c', 'wanted'));
     for (const name of ['d', 'e', 'f']) await load(saved(name));
     expect(await bytesReadBy(async () => expect(await pulls('wanted')).toBe(true))).toBeLessThan(2 * layerBytes);
     expect(await bytesReadBy(async () => expect(await pulls('other')).toBe(false))).toBeLessThan(layerBytes);

@@ -23,8 +23,12 @@ export class CachedSource implements ImageSource {
     private readonly bytesMax = defaultBytesMax,
   ) {}
 
-  async find(reference: ImageReference, credentials: RegistryCredentials | undefined): Promise<FoundImage | undefined> {
-    const found = await this.source.find(reference, credentials);
+  async find(
+    reference: ImageReference,
+    credentials: RegistryCredentials | undefined,
+    signal?: AbortSignal,
+  ): Promise<FoundImage | undefined> {
+    const found = await this.source.find(reference, credentials, signal);
     return (
       found && {
         ...found,

@@ -1,3 +1,7 @@
+import { CriError } from '@orrery/cri';
+
+const nestedIndexesMax = 8;
+
 /** What points at a blob. */
 export interface Descriptor {
   readonly mediaType: string;
@@ -50,12 +54,31 @@ export const mediaTypes = {
   dockerManifestList: 'application/vnd.docker.distribution.manifest.list.v2+json',
 } as const;
 
-export function isIndex(document: ImageManifest | ImageIndex): document is ImageIndex {
+/** The manifest for this machine. `digest`: of that manifest or of its index. */
+export async function findManifest(
+  digest: string,
+  read: (digest: string) => Promise<ImageManifest | ImageIndex>,
+  depth = 0,
+): Promise<{ digest: string; document: ImageManifest }> {
+  const document = await read(digest);
+  if (!isIndex(document)) return { digest, document };
+  const chosen = chooseManifest(document, process.arch === 'x64' ? 'amd64' : process.arch);
+  if (!chosen) throw new CriError('notFound', 'no match for platform in manifest: not found');
+  if (depth === nestedIndexesMax) throw new CriError('unknown', `more than ${nestedIndexesMax} nested indexes`);
+  return findManifest(chosen.digest, read, depth + 1);
+}
+
+/** In bytes, as its source stores it. */
+export function sizeOf({ config, layers }: ImageManifest): number {
+  return layers.reduce((sum, { size }) => sum + size, config.size);
+}
+
+function isIndex(document: ImageManifest | ImageIndex): document is ImageIndex {
   return 'manifests' in document;
 }
 
 /** The manifest of an index for this machine: Linux on `architecture`; one without a platform will do. */
-export function chooseManifest(index: ImageIndex, architecture: string): Descriptor | undefined {
+function chooseManifest(index: ImageIndex, architecture: string): Descriptor | undefined {
   const fitting = index.manifests.filter(
     ({ platform }) => platform?.os === 'linux' && platform.architecture === architecture,
   );

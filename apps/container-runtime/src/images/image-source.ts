@@ -1,10 +1,17 @@
-import type { ImageReference } from '@orrery/cri';
+import { CriError, type ImageReference } from '@orrery/cri';
 import type { RegistryCredentials } from '../cri-service/images.ts';
+
+/** No request of a pull got a response. */
+export class RegistryUnreachableError extends CriError {}
 
 /** Where images come from. */
 export interface ImageSource {
-  /** Begins to get what `reference` names; `undefined` where this source does not have it. */
-  find(reference: ImageReference, credentials: RegistryCredentials | undefined): Promise<FoundImage | undefined>;
+  /** Begins to get what `reference` names; `undefined` where this source does not have it. `signal` ends the search, not a download. */
+  find(
+    reference: ImageReference,
+    credentials: RegistryCredentials | undefined,
+    signal?: AbortSignal,
+  ): Promise<FoundImage | undefined>;
 }
 
 export interface FoundImage {
@@ -16,6 +23,8 @@ export interface FoundImage {
   manifest(digest: string): Promise<Uint8Array>;
   /** `size`: in bytes, as its descriptor says. */
   blob(digest: string, size?: number): AsyncIterable<Uint8Array>;
+  /** Where blobs are files of this host, which need no copy. */
+  readonly fileOf?: (digest: string) => string;
   /** Whether the digest is a registry's, good for `repoDigests`. */
   readonly fromRegistry: boolean;
 }

@@ -1,24 +1,22 @@
 import { mkdir, readFile, rename, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CriError, formatImageReference, type ImageReference, parseImageReference } from '@orrery/cri';
-import { errorMessage, type Host, type Milliseconds, type Processes } from '@orrery/runtime';
+import {
+  CriError,
+  formatImageReference,
+  type ImageReference,
+  normalizeImageReference,
+  parseImageReference,
+} from '@orrery/cri';
+import { errorMessage, type Host, type StreamingProcesses } from '@orrery/runtime';
 import type { ImageRecord, Images, ImageUsage, PullRequest } from '../cri-service/images.ts';
 import type { ArchiveSource } from './archive-source.driver.ts';
 import { BlobStore } from './blob-store.driver.ts';
 import { ImageDownload } from './image-download.ts';
-import type { Descriptor, ImageConfig, ImageManifest } from './image-manifest.ts';
+import { type Descriptor, type ImageConfig, type ImageManifest, sizeOf } from './image-manifest.ts';
 import type { FoundImage, ImageSource } from './image-source.ts';
 import { LayerStore } from './layer-store.driver.ts';
-
-interface StoredImage extends ImageRecord {
-  readonly manifestDigest: string;
-  /** What its source called it: the digest of an index where it has images for several machines. Missing in lists of earlier releases. */
-  readonly sourceDigest?: string;
-  readonly layers: readonly string[];
-  readonly isRetired?: boolean;
-}
-
-const unpackWaitMax: Milliseconds = 1_000;
+import { RegistryCheck } from './registry-check.ts';
+import { type Origin, type StoredImage, sourceOf, withOrigin, withoutName } from './stored-image.ts';
 
 /** An image, ready to be the root of a container. */
 export interface UnpackedImage {
@@ -36,25 +34,26 @@ export class ImageStore implements Images {
   private readonly pulls = new Map<string, Promise<ImageRecord>>();
   /** Removed images whose layers containers still stand on. */
   private readonly retired = new Map<string, StoredImage>();
-  /** Digests of loaded images that were removed: only a pull unpacks their archives again. */
+  /** Digests of loaded images that were removed by name: only a pull unpacks their archives again. */
   private readonly removed = new Set<string>();
   /** Container → ids of the images that it uses. */
   private readonly holders = new Map<string, readonly string[]>();
   /** The last write of the list, with the removal of what it no longer names. */
   private settling: Promise<unknown> = Promise.resolve();
-  /** Archives first: what somebody has loaded here is what they want to run. */
-  private readonly sources: readonly ImageSource[];
+  private readonly registryCheck: RegistryCheck;
 
+  /** `sharedLayers`: the folder of the layers that the nodes of this host share. */
   constructor(
     readonly folder: string,
     private readonly archives: ArchiveSource,
-    registry: ImageSource,
+    private readonly registry: ImageSource,
     private readonly host: Host,
-    processes: Processes,
+    processes: StreamingProcesses,
+    sharedLayers?: string,
   ) {
-    this.sources = [archives, registry];
+    this.registryCheck = new RegistryCheck(registry, host);
     this.blobs = new BlobStore(folder, host.ids);
-    this.layers = new LayerStore(join(folder, 'layers'), host.ids, processes, host.logger);
+    this.layers = new LayerStore(join(folder, 'layers'), host.ids, processes, host.logger, sharedLayers);
   }
 
   async start(): Promise<void> {
@@ -64,7 +63,10 @@ export class ImageStore implements Images {
     const list = await readFile(this.listPath, 'utf8').catch(() => '[]');
     for (const image of JSON.parse(list) as StoredImage[])
       (image.isRetired ? this.retired : this.images).set(image.id, image);
-    if (this.retired.size > 0) await this.settle();
+    const hasChanged = await this.forgetUnloaded().catch((error: unknown) =>
+      this.host.logger.warn('loaded images not read', { error }),
+    );
+    if (hasChanged || this.retired.size > 0) await this.settle();
   }
 
   async list(): Promise<readonly ImageRecord[]> {
@@ -78,22 +80,20 @@ export class ImageStore implements Images {
   async find(reference: string): Promise<StoredImage | undefined> {
     const found = this.stored(reference);
     if (reference === '' || /^(sha256:|[a-f0-9]{12,}$)|@/.test(reference)) return found;
-    const unpacked = this.unpackLoaded(reference, found);
-    if (found) await unpacked;
-    else {
-      // A large image is missing until it is unpacked: a pull joins the work, shows in events, and tells of a failure.
-      const patience = Promise.withResolvers<void>();
-      const timer = this.host.timers.after(unpackWaitMax, patience.resolve);
-      await Promise.race([Promise.allSettled([unpacked]), patience.promise]);
-      timer.cancel();
-    }
+    await this.unpackLoaded(reference, found).catch((error: unknown) => {
+      if (found) throw error;
+      // The image is missing then, and its pull reports the failure.
+      this.host.logger.warn('loaded image not unpacked', { reference, error });
+    });
     return this.stored(reference);
   }
 
   private async unpackLoaded(reference: string, present: StoredImage | undefined): Promise<void> {
-    const loaded = await this.archives.digestOf(parseImageReference(reference));
-    if (loaded === undefined || (present ? loaded === sourceOf(present) : this.removed.has(loaded))) return;
-    await this.pull({ reference, credentials: undefined, podAnnotations: {} });
+    const parsed = parseImageReference(reference);
+    const loaded = await this.archives.find(parsed);
+    if (!loaded || (present ? loaded.digest === sourceOf(present) : this.removed.has(loaded.digest))) return;
+    if (present?.pulledOver?.[formatImageReference(parsed)] === loaded.loadedAt) return;
+    await this.pull({ reference, credentials: undefined, podAnnotations: {}, isLoadedOnly: true });
   }
 
   private stored(reference: string): StoredImage | undefined {
@@ -115,26 +115,52 @@ export class ImageStore implements Images {
     );
   }
 
-  async pull({ reference, credentials }: PullRequest): Promise<ImageRecord> {
+  async pull({ reference, credentials, isLoadedOnly = false }: PullRequest): Promise<ImageRecord> {
     const parsed = parseImageReference(reference);
     // A pull with other credentials has to prove them itself.
-    const key = JSON.stringify([parsed, credentials]);
+    const key = JSON.stringify([parsed, credentials, isLoadedOnly]);
     const pull =
       this.pulls.get(key) ??
-      this.settling.then(() => this.pullNow(parsed, credentials)).finally(() => this.pulls.delete(key));
+      this.settling.then(() => this.pullNow(parsed, credentials, isLoadedOnly)).finally(() => this.pulls.delete(key));
     this.pulls.set(key, pull);
     const image = await pull;
     await this.settle();
     return image;
   }
 
-  async remove(reference: string): Promise<void> {
+  /** Garbage collection removes by ID. A loaded image is then unpacked again when it is needed, since no registry may have it. */
+  async remove(reference: string, how?: 'untag'): Promise<void> {
     const image = this.stored(reference);
-    if (!image) return;
-    if (image.repoDigests.length === 0) this.removed.add(sourceOf(image));
+    if (image) {
+      const isById = image.id === reference || image === this.withIdStart(reference);
+      const rest = how === 'untag' && !isById ? withoutName(image, normalizeImageReference(reference)) : undefined;
+      if (!how && !isById && image.repoDigests.length === 0) this.removed.add(sourceOf(image));
+      if (rest && rest.repoTags.length > 0) this.images.set(image.id, rest);
+      else this.retire(image);
+    }
+    if (how === 'untag') await this.forgetUnloaded();
+    if (image || how) await this.settle();
+  }
+
+  private retire(image: StoredImage): void {
     this.images.delete(image.id);
     this.retired.set(image.id, { ...image, isRetired: true });
-    await this.settle();
+  }
+
+  /** Drops the names that are no longer loaded, and the builds that had no other. Returns whether there were any. */
+  private async forgetUnloaded(): Promise<boolean> {
+    const names = [...this.images.values()].flatMap(({ loadedAs = [] }) => loadedAs);
+    if (names.length === 0) return false;
+    const loads = await this.archives.list();
+    const gone = names.filter((name) => !loads.some(({ references }) => references.has(name)));
+    for (const image of [...this.images.values()]) {
+      const own = gone.filter((name) => image.loadedAs?.includes(name));
+      if (own.length === 0) continue;
+      const rest = own.reduce(withoutName, image);
+      if ([rest.repoTags, rest.repoDigests, rest.loadedAs ?? []].flat().length === 0) this.retire(image);
+      else this.images.set(image.id, rest);
+    }
+    return gone.length > 0;
   }
 
   /** The layers of these images stay until `release`, also where an image is removed. */
@@ -164,13 +190,15 @@ export class ImageStore implements Images {
     return { image, config, layers: image.layers.map((layer) => this.layers.pathOf(layer)) };
   }
 
-  private async pullNow(reference: ImageReference, credentials: PullRequest['credentials']): Promise<ImageRecord> {
+  private async pullNow(
+    reference: ImageReference,
+    credentials: PullRequest['credentials'],
+    isLoadedOnly: boolean,
+  ): Promise<ImageRecord> {
     const full = formatImageReference(reference);
     try {
-      for (const source of this.sources) {
-        const found = await source.find(reference, credentials);
-        if (found) return await this.keep(reference, found);
-      }
+      const { found, origin } = await this.chooseSource(reference, credentials, isLoadedOnly);
+      if (found) return await this.keep(reference, found, origin);
     } catch (error) {
       const code = error instanceof CriError ? error.code : 'unknown';
       const why = errorMessage(error);
@@ -182,7 +210,24 @@ export class ImageStore implements Images {
     );
   }
 
-  private async keep(reference: ImageReference, found: FoundImage): Promise<ImageRecord> {
+  /** The registry decides what a tag means. A loaded image is for when the registry has none, or does not respond in time. */
+  private async chooseSource(
+    reference: ImageReference,
+    credentials: PullRequest['credentials'],
+    isLoadedOnly: boolean,
+  ): Promise<{ found: FoundImage | undefined; origin: Origin }> {
+    const loaded = await this.archives.find(reference);
+    if (isLoadedOnly) return { found: loaded, origin: { kind: 'loaded' } };
+    if (!loaded) return { found: await this.registry.find(reference, credentials), origin: { kind: 'pulled' } };
+    if (reference.digest !== undefined)
+      return { found: loaded, origin: { kind: 'loaded', fallbackReason: 'it has the requested digest' } };
+    const verdict = await this.registryCheck.check(reference, credentials);
+    return verdict.kind === 'found'
+      ? { found: verdict.image, origin: { kind: 'pulled', overLoadAt: loaded.loadedAt } }
+      : { found: loaded, origin: { kind: 'loaded', fallbackReason: verdict.reason } };
+  }
+
+  private async keep(reference: ImageReference, found: FoundImage, origin: Origin): Promise<ImageRecord> {
     const download = new ImageDownload(found, this.blobs);
     const manifest = await download.manifest(this.storedAs(found.digest)?.manifestDigest);
     const { config } = manifest.document;
@@ -194,16 +239,17 @@ export class ImageStore implements Images {
     await this.takeTagFromOthers(tag, config.digest);
     const before = this.images.get(config.digest);
     const image: StoredImage = {
+      ...before,
       id: config.digest,
       repoTags: unique([...(before?.repoTags ?? []), ...(tag === undefined ? [] : [tag])]),
       repoDigests: unique([...(before?.repoDigests ?? []), ...(found.fromRegistry ? [repoDigest] : [])]),
-      sizeBytes: manifest.document.layers.reduce((sum, { size }) => sum + size, config.size),
+      sizeBytes: sizeOf(manifest.document),
       user: imageConfig.config?.User ?? '',
       manifestDigest: manifest.digest,
       sourceDigest: found.digest,
       layers,
     };
-    this.images.set(image.id, image);
+    this.images.set(image.id, withOrigin(image, formatImageReference(reference), origin));
     return image;
   }
 
@@ -223,13 +269,13 @@ export class ImageStore implements Images {
     for (const [at, layer] of manifest.layers.entries()) {
       const diffId = diffIds[at] ?? '';
       const chain = this.layers.chain(chains.at(-1), diffId);
-      if (!(await this.layers.has(chain))) missing.push({ ...layer, at, chain, diffId });
+      if (!(await this.layers.obtain(chain))) missing.push({ ...layer, at, chain, diffId });
       chains.push(chain);
     }
     await download.layers(missing, async ({ at, chain, digest, diffId }) => {
       // Another pull may have unpacked it meanwhile.
-      if (await this.layers.has(chain)) return;
-      await this.layers.unpack(chain, chains.slice(0, at), this.blobs.pathOf(digest), diffId);
+      if (await this.layers.obtain(chain)) return;
+      await this.layers.unpack(chain, chains.slice(0, at), download.fileOf(digest), diffId);
     });
     return chains;
   }
@@ -263,10 +309,6 @@ export class ImageStore implements Images {
     this.settling = Promise.allSettled([settled]);
     return settled;
   }
-}
-
-function sourceOf({ sourceDigest, manifestDigest }: StoredImage): string {
-  return sourceDigest ?? manifestDigest;
 }
 
 function unique(texts: readonly string[]): string[] {

@@ -35,7 +35,8 @@ const overlayAttributes = /^(trusted|user)\.overlay\./;
  */
 export async function unpackLayer(tar: AsyncIterable<Uint8Array>, root: string): Promise<string[]> {
   const layer = new LayerWriter(root);
-  for await (const entry of readTar(tar)) await layer.apply(entry);
+  // The diff ID shows whether the layer is whole.
+  for await (const entry of readTar(tar, { mayLackPadding: true })) await layer.apply(entry);
   return layer.finish();
 }
 

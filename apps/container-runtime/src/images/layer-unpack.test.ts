@@ -40,6 +40,15 @@ describe('unpacking a layer', () => {
     content: Buffer.from(text),
   });
 
+  it("accepts an end right after the last file's content, but not within it", async () => {
+    const tar = writeTar([file('last', 'whole')]);
+    await expect(unpackLayer(pieces(tar.subarray(0, 516)), root)).rejects.toThrow('cut off');
+    for (const length of [517, 600]) {
+      await unpackLayer(pieces(tar.subarray(0, length)), root);
+      expect(await readFile(join(root, 'last'), 'utf8')).toBe('whole');
+    }
+  });
+
   it('writes files, folders and links with their modes', async () => {
     const long = `deep/${'long-name-'.repeat(15)}`;
     await unpack(

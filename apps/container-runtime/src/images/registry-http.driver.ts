@@ -27,6 +27,7 @@ export interface RegistryRequest {
   readonly trustsLoopback?: boolean;
   /** Default 5. */
   readonly attemptsMax?: number;
+  readonly signal?: AbortSignal;
 }
 
 /** `origin`: who sent it, after all redirects. */
@@ -75,8 +76,8 @@ export class RegistryHttp {
   }
 
   /** Whether the server at that host on loopback responds over TLS, with whatever certificate. */
-  async speaksTls(host: string): Promise<boolean> {
-    const probe = { method: 'HEAD', headers: {}, trustsLoopback: true } as const;
+  async speaksTls(host: string, signal?: AbortSignal): Promise<boolean> {
+    const probe = { method: 'HEAD', headers: {}, trustsLoopback: true, signal } as const;
     const timeout = Math.min(tlsProbeTimeout, this.silenceMax);
     return this.sendOnce(new URL(`https://${host}/v2/`), probe, timeout).then(
       (response) => Boolean(response.resume()),
@@ -96,8 +97,9 @@ export class RegistryHttp {
     throw new Error(`stopped after ${redirectsMax} redirects`);
   }
 
-  private sendOnce(url: URL, given: RegistryRequest, timeout: Milliseconds): Promise<IncomingMessage> {
-    const { form, method = form ? 'POST' : 'GET', headers, authorizations, trustsLoopback } = given;
+  private async sendOnce(url: URL, given: RegistryRequest, timeout: Milliseconds): Promise<IncomingMessage> {
+    const { form, method = form ? 'POST' : 'GET', headers, authorizations, trustsLoopback, signal } = given;
+    signal?.throwIfAborted();
     const authorization = authorizations?.get(url.origin);
     const isLocal = isLoopback(url.hostname);
     return new Promise((resolve, reject) => {
@@ -106,6 +108,7 @@ export class RegistryHttp {
         method,
         headers: { 'user-agent': 'orrery', ...headers, ...(authorization && { authorization }) },
         timeout,
+        signal,
         ...(isLocal && trustsLoopback && { rejectUnauthorized: false }),
         ...(isLocal && { dial: () => this.connectOnNode(url) }),
       });

@@ -1,7 +1,7 @@
 import type { RegistryCredentials } from '../cri-service/images.ts';
 import { causeOf, type RegistryHttp, type RegistryRequest, readDocument, statusText } from './registry-http.driver.ts';
 
-export interface Login extends Pick<RegistryRequest, 'trustsLoopback'> {
+export interface Login extends Pick<RegistryRequest, 'trustsLoopback' | 'signal'> {
   /** The header `WWW-Authenticate`. */
   readonly challenge: string;
   readonly repository: string;
@@ -10,7 +10,7 @@ export interface Login extends Pick<RegistryRequest, 'trustsLoopback'> {
 
 /** The `Authorization` that meets a challenge: the credentials themselves, or a token for them. `undefined` where there is none to try. */
 export async function authorizationFor(http: RegistryHttp, login: Login): Promise<string | undefined> {
-  const { challenge, repository, credentials, trustsLoopback } = login;
+  const { challenge, repository, credentials, trustsLoopback, signal } = login;
   if (credentials?.kind === 'bearer') return `Bearer ${credentials.token}`;
   const basic = credentials?.kind === 'basic' ? encodeBasic(credentials) : undefined;
   const challenges = parseChallenges(challenge);
@@ -26,7 +26,7 @@ export async function authorizationFor(http: RegistryHttp, login: Login): Promis
       credentials?.kind === 'identityToken'
         ? refresh(realm, wanted, credentials.token)
         : tokenQuery(realm, wanted, basic);
-    const response = await http.send(url, { ...request, trustsLoopback });
+    const response = await http.send(url, { ...request, trustsLoopback, signal });
     if (response.statusCode !== 200) throw new Error(`unexpected status: ${await statusText(response)}`);
     const { token, access_token: accessToken } = JSON.parse((await readDocument(response)).toString());
     return `Bearer ${token ?? accessToken ?? ''}`;

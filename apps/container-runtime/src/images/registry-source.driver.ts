@@ -5,7 +5,7 @@ import { isLoopback } from '@orrery/runtime/http';
 import type { RegistriesConfig } from '../container-runtime.config.ts';
 import type { RegistryCredentials } from '../cri-service/images.ts';
 import { mediaTypes } from './image-manifest.ts';
-import type { FoundImage, ImageSource } from './image-source.ts';
+import { type FoundImage, type ImageSource, RegistryUnreachableError } from './image-source.ts';
 import { resumed } from './registry-download.driver.ts';
 import {
   causeOf,
@@ -48,37 +48,46 @@ export class RegistrySource implements ImageSource {
     this.http = new RegistryHttp(config.silenceMaxMs ?? 60_000, environment, nodeNetwork, host);
   }
 
-  async find(reference: ImageReference, credentials: RegistryCredentials | undefined): Promise<FoundImage | undefined> {
+  async find(
+    reference: ImageReference,
+    credentials: RegistryCredentials | undefined,
+    signal?: AbortSignal,
+  ): Promise<FoundImage | undefined> {
     const failures: unknown[] = [];
-    for await (const endpoint of this.endpoints(reference.registry)) {
+    let hasResponse = false;
+    for await (const endpoint of this.endpoints(reference.registry, signal)) {
+      const repository = new Repository(this.http, endpoint, reference, credentials);
       try {
-        const found = await new Repository(this.http, endpoint, reference, credentials).resolve();
+        const found = await repository.resolve(signal);
         if (found) return found;
       } catch (error) {
         failures.push(error);
       }
+      hasResponse ||= repository.hasResponded;
     }
     if (failures.length === 0) return undefined;
     const [cause] = failures;
-    throw new CriError(
+    throw new (hasResponse ? CriError : RegistryUnreachableError)(
       'unknown',
       `failed to resolve reference "${formatImageReference(reference)}": ${causeOf(cause)}`,
       { cause },
     );
   }
 
-  private async *endpoints(registry: string): AsyncGenerator<Endpoint> {
+  private async *endpoints(registry: string, signal?: AbortSignal): AsyncGenerator<Endpoint> {
     // A mirror may stand for several registries.
     for (const baseUrl of this.config.mirrors?.[registry] ?? []) yield { baseUrl, query: `?ns=${registry}` };
     const host = registry === 'docker.io' ? 'registry-1.docker.io' : registry;
     const isLocal = isLoopback(host.replace(/:\d+$/, ''));
-    const isPlain = this.config.insecureHosts?.includes(host) || (isLocal && !(await this.http.speaksTls(host)));
+    const isPlain =
+      this.config.insecureHosts?.includes(host) || (isLocal && !(await this.http.speaksTls(host, signal)));
     yield { baseUrl: `${isPlain ? 'http' : 'https'}://${host}`, trustsLoopback: isLocal };
   }
 }
 
 /** One repository at one endpoint. Remembers the token of each host that has asked for one. */
 class Repository {
+  hasResponded = false;
   private readonly authorizations = new Map<string, string>();
   private readonly url: string;
 
@@ -92,14 +101,15 @@ class Repository {
   }
 
   /** By HEAD, which Docker Hub does not count as a pull. GET is for registries that do not tell the digest, and for the text of a failure. */
-  async resolve(): Promise<FoundImage | undefined> {
+  async resolve(signal?: AbortSignal): Promise<FoundImage | undefined> {
     const path = `manifests/${this.reference.digest ?? this.reference.tag}`;
-    const head = (await this.request(path, { method: 'HEAD', headers: acceptManifests })).resume();
+    const head = (await this.request(path, { method: 'HEAD', headers: acceptManifests, signal })).resume();
     if (head.statusCode === 404) return undefined;
     const told = String(head.headers['docker-content-digest']);
     if (head.statusCode === 200 && /^sha256:[a-f0-9]{64}$/.test(told)) return this.found(told);
     const response = await this.request(path, {
       headers: acceptManifests,
+      signal,
       ...(isTransient(head) && { attemptsMax: 1 }),
     });
     if (response.statusCode === 404) return void discard(response);
@@ -146,10 +156,11 @@ class Repository {
     const challenged = new Set<string>();
     for (;;) {
       const response = await this.send(path, request);
+      this.hasResponded = true;
       const { statusCode, origin } = response;
       if (statusCode !== 401 || challenged.has(origin) || challenged.size === loginsMax) return response;
       challenged.add(origin);
-      const authorization = await this.logIn(response);
+      const authorization = await this.logIn(response, request.signal);
       if (authorization === undefined) return response;
       discard(response);
       this.authorizations.set(origin, authorization);
@@ -172,13 +183,14 @@ class Repository {
   }
 
   /** The credentials of the pull are not for a host that a redirect names: that gets an anonymous token. */
-  private async logIn(response: RegistryResponse): Promise<string | undefined> {
+  private async logIn(response: RegistryResponse, signal?: AbortSignal): Promise<string | undefined> {
     try {
       return await authorizationFor(this.http, {
         challenge: response.headers['www-authenticate'] ?? '',
         repository: this.reference.repository,
         credentials: response.origin === new URL(this.url).origin ? this.credentials : undefined,
         trustsLoopback: this.endpoint.trustsLoopback,
+        signal,
       });
     } catch (error) {
       discard(response);

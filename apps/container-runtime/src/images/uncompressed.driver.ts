@@ -1,4 +1,4 @@
-import { type FileHandle, open } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { ByteReader } from '@orrery/runtime/tar';
@@ -8,11 +8,26 @@ import { zstdFrameParts } from './zstd-frames.ts';
 export async function* uncompressed(path: string, offset = 0): AsyncGenerator<Uint8Array> {
   const file = await open(path);
   try {
-    const compression = await compressionOf(file);
+    const compression = compressionOf((await file.read(Buffer.alloc(4), 0, 4, 0)).buffer);
     const source = file.createReadStream({ start: compression ? 0 : offset });
     yield* compression ? after(offset, unpacked(source, compression)) : source;
   } finally {
     await file.close();
+  }
+}
+
+/** The same for content that can be read only once, such as a pipe's. */
+export async function* uncompressedStream(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const input = new ByteReader(chunks);
+  try {
+    const start = Buffer.from(await input.take(4));
+    async function* whole(): AsyncGenerator<Uint8Array> {
+      for (let chunk: Uint8Array = start; chunk.length > 0; chunk = await input.next(Infinity)) yield chunk;
+    }
+    const compression = compressionOf(Buffer.concat([start], 4));
+    yield* compression ? unpacked(Readable.from(whole()), compression) : whole();
+  } finally {
+    await input.close();
   }
 }
 
@@ -26,9 +41,7 @@ export async function* uncompressedExtent(path: string, offset: number, size: nu
   }
 }
 
-async function compressionOf(file: FileHandle): Promise<'gzip' | 'zstd' | undefined> {
-  const start = Buffer.alloc(4);
-  await file.read(start, 0, 4, 0);
+function compressionOf(start: Buffer): 'gzip' | 'zstd' | undefined {
   if (start[0] === 0x1f && start[1] === 0x8b) return 'gzip';
   return start.readUInt32LE(0) === 0xfd2fb528 ? 'zstd' : undefined;
 }

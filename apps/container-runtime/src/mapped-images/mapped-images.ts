@@ -52,8 +52,8 @@ export class MappedImages implements Images {
     return this.images.list();
   }
 
-  remove(reference: string): Promise<void> {
-    return this.images.remove(reference);
+  remove(reference: string, how?: 'untag'): Promise<void> {
+    return this.images.remove(reference, how);
   }
 
   usage(): Promise<ImageUsage> {

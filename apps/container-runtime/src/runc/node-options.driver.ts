@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
-import { decodeText } from '@orrery/runtime';
+import { decodeText, type Logger } from '@orrery/runtime';
 import type { RuncDriverConfig } from '../container-runtime.config.ts';
 import { exists } from '../files/exists.driver.ts';
+import { checkRegistries } from './registries-config.ts';
 
 const fieldTypes = new Map([
   ['handlers', 'object'],
@@ -11,21 +12,27 @@ const fieldTypes = new Map([
 ]);
 
 /** The configuration with what the user's file says. */
-export async function withNodeOptions(config: RuncDriverConfig): Promise<RuncDriverConfig> {
+export async function withNodeOptions(config: RuncDriverConfig, logger: Logger): Promise<RuncDriverConfig> {
   const path = config.optionsFile;
   if (path === undefined || !(await exists(path))) return config;
-  return { ...config, ...(await readNodeOptions(path)) };
+  const warn = (problem: string) => logger.warn('invalid option', { problem });
+  return { ...config, ...(await readNodeOptions(path, warn)) };
 }
 
-/** Rejects with an error that names the file. */
-export async function readNodeOptions(path: string): Promise<Partial<RuncDriverConfig>> {
+/** Rejects with an error that names the file. `warn` gets a message for each wrong value that the runtime can do without. */
+export async function readNodeOptions(
+  path: string,
+  warn: (problem: string) => void = () => undefined,
+): Promise<Partial<RuncDriverConfig>> {
   try {
-    const options = JSON.parse(decodeText(await readFile(path))) as object;
+    const options = JSON.parse(decodeText(await readFile(path))) as Partial<RuncDriverConfig>;
     for (const [name, value] of Object.entries(options)) {
       if (!fieldTypes.has(name)) throw new Error(`"${name}" is none of ${[...fieldTypes.keys()].join(', ')}`);
       if (typeof value !== fieldTypes.get(name)) throw new Error(`"${name}" cannot be a ${typeof value}`);
     }
-    return options;
+    const { registries, problems } = checkRegistries(options.registries ?? {});
+    for (const problem of problems) warn(`${path}: ${problem}`);
+    return options.registries ? { ...options, registries } : options;
   } catch (cause) {
     throw new Error(`${path}: ${(cause as Error).message}`, { cause });
   }

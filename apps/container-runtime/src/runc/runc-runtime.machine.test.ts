@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { containerStates } from '@orrery/cri';
-import { LinuxContainerConfig, LinuxContainerResources, Mount } from '@orrery/proto/cri';
+import { containerStates, imageAnnotations } from '@orrery/cri';
+import { type ImageSpec, LinuxContainerConfig, LinuxContainerResources, Mount } from '@orrery/proto/cri';
 import { FileDisk, type Host, SystemClock, SystemTimers, systemIds, virtualHost } from '@orrery/runtime';
 import type { RuncDriverConfig } from '../container-runtime.config.ts';
 import { containerConfig, imageSpec, sandboxConfig } from '../cri-service/cri-messages.fixture.ts';
@@ -12,6 +12,9 @@ import { CriService } from '../cri-service/cri-service.ts';
 import { buildImage } from '../image-build/build-image.ts';
 import { busyboxFiles, storeArchive } from '../image-build/image-archives.driver.ts';
 import { createRuncDriver } from './runc.driver.ts';
+
+/** Its pull sends no request to a registry. */
+const loaded = (image: ImageSpec): ImageSpec => ({ ...image, annotations: { [imageAnnotations.loadedOnly]: 'true' } });
 
 describe('the runc runtime', () => {
   let folder: string;
@@ -79,7 +82,7 @@ describe('the runc runtime', () => {
     const { status } = await runtime.podSandboxStatus({ podSandboxId, verbose: false });
     expect(status?.network?.ip).toMatch(/^10\.244\.250\./);
     const image = imageSpec('hello:1');
-    await runtime.pullImage({ image, auth: undefined, sandboxConfig: pod });
+    await runtime.pullImage({ image: loaded(image), auth: undefined, sandboxConfig: pod });
     const script = 'echo started on $(hostname); trap "echo bye; exit 7" TERM; while :; do sleep 0.1; done';
     const create = (overrides: Parameters<typeof containerConfig>[0]) =>
       runtime.createContainer({ podSandboxId, config: containerConfig({ image, ...overrides }), sandboxConfig: pod });
@@ -167,7 +170,8 @@ describe('the runc runtime', () => {
       'data:1',
       config.archivesFolder,
     );
-    for (const one of [image, data]) await runtime.pullImage({ image: one, auth: undefined, sandboxConfig: pod });
+    for (const one of [image, data])
+      await runtime.pullImage({ image: loaded(one), auth: undefined, sandboxConfig: pod });
     const layerCount = async () => (await readdir(join(config.folder, 'images/layers'))).length;
     const before = await layerCount();
     const { podSandboxId } = await runtime.runPodSandbox({ config: pod, runtimeHandler: '' });
@@ -218,11 +222,11 @@ describe('the runc runtime', () => {
     const statusOf = async () => (await runtime.imageStatus({ image, verbose: false })).image?.id;
     expect(await statusOf()).toBeUndefined();
     await load('first');
-    let first: string | undefined;
-    while (first === undefined) first = await statusOf();
+    const first = await statusOf();
+    expect(first).toBeDefined();
     await runtime.removeImage({ image });
     expect(await statusOf()).toBeUndefined();
-    await runtime.pullImage({ image, auth: undefined, sandboxConfig: undefined });
+    await runtime.pullImage({ image: loaded(image), auth: undefined, sandboxConfig: undefined });
     expect(await statusOf()).toBe(first);
     await load('second');
     expect(await statusOf()).not.toBe(first);

@@ -67,7 +67,7 @@ export async function createRuncDriver(config: RuncDriverConfig, host: Host): Pr
   ]);
   if (exitCode !== 0) throw new CriError('unavailable', `${config.runcPath} --version failed`);
   const version = /version\s+(\S+)/.exec(stdout)?.[1] ?? 'unknown';
-  return new RuncDriver(await withNodeOptions(config), host, processes, version, limits);
+  return new RuncDriver(await withNodeOptions(config, host.logger), host, processes, version, limits);
 }
 
 /** Real containers: an OCI runtime, overlayfs, CNI and cgroups. Everything outlives this process. */
@@ -99,7 +99,7 @@ class RuncDriver implements RuntimeDriver {
     const registry = new RegistrySource(config.registries ?? {}, process.env, config.nodeNamespaces?.network);
     const cache = rootlessHost()?.imageCache;
     const source = cache ? new CachedSource(registry, cache, host.logger) : registry;
-    this.store = new ImageStore(join(folder, 'images'), archives, source, host, processes);
+    this.store = new ImageStore(join(folder, 'images'), archives, source, host, processes, config.layersFolder);
     this.mapped = new MappedContainers(this.store, config.localPods);
     this.images = this.mapped.images;
     this.runc = { path: config.runcPath, stateFolder: join(folder, 'runc') };

@@ -29,21 +29,30 @@ export class ImageAccess {
     return proven.length === 0 || (await this.loginsOf(pod, image)).some((login) => proven.includes(hashOf(login)));
   }
 
-  /** Tries the pod's logins, then the node's; without any, none. Throws the first failure. `find`: what the name stands for on the node. */
+  /**
+   * Tries the pod's logins, then the node's; without any, none. Throws the first failure. `find`: what the name stands for on the node. `isFallback`:
+   * the runtime took a loaded image, which proves no login, and is the result only if no other login gets the registry's.
+   */
   async pull<T extends { readonly id: string }>(
     pod: Pod,
     image: string,
     find: () => Promise<T | undefined>,
     pullWith: (auth: cri.AuthConfig | undefined) => Promise<T>,
+    isFallback: (pulled: T) => boolean,
   ): Promise<T> {
     const reference = parseImageReference(image);
     const own = await this.loginsOf(pod, image);
     const all = [...own, ...loginsFor((await this.providers?.logins(reference)) ?? [], reference)];
     const presentId = own.length > 0 ? (await find())?.id : undefined;
     let failure: unknown;
+    let fallback: T | undefined;
     for (const login of all.length > 0 ? all : [undefined]) {
       try {
         const pulled = await pullWith(login && toAuth(login));
+        if (isFallback(pulled)) {
+          fallback = pulled;
+          continue;
+        }
         const proven = await this.provenFor(pulled.id);
         if (!login || !own.includes(login)) await this.remember(pulled.id, []);
         else if (proven.length > 0 || pulled.id !== presentId)
@@ -53,7 +62,9 @@ export class ImageAccess {
         failure ??= error;
       }
     }
-    throw failure;
+    if (!fallback) throw failure;
+    await this.remember(fallback.id, []);
+    return fallback;
   }
 
   /** The image has left the node. */

@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { type Cri, CriError, describeCriError } from '@orrery/cri';
+import { type Cri, CriError, describeCriError, fallbackAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { type Clock, errorMessage, type Milliseconds, type RecordedSpan, SmallMap } from '@orrery/runtime';
 import { imageSpec } from '../cri/cri-values.ts';
@@ -143,7 +143,12 @@ export class ImagePuller {
         const found = await this.pullFor(pod, image, sandbox);
         const now = this.clock.monotonic();
         const took = `${pullDuration(now - startedAt)} (${pullDuration(now - askedAt)} including waiting)`;
-        const message = `Successfully pulled image "${container.image}" in ${took}. Image size: ${found.size} bytes.`;
+        const reason = fallbackReason(found, image);
+        const outcome =
+          reason === undefined
+            ? `Successfully pulled image "${container.image}" in ${took}`
+            : `Using the loaded image "${container.image}", not one from its registry: ${reason}`;
+        const message = `${outcome}. Image size: ${found.size} bytes.`;
         this.events.containerEvent(pod, container.name, 'Normal', 'Pulled', message);
         pull.outcome = { imageRef: found.id };
       } catch (error) {
@@ -172,7 +177,8 @@ export class ImagePuller {
       if (!found) throw new CriError('notFound', `image "${image}" was removed as soon as it was pulled`);
       return found;
     };
-    return this.access ? this.access.pull(pod, image, () => this.find(image), pullWith) : pullWith();
+    const isFallback = (found: cri.Image) => fallbackReason(found, image) !== undefined;
+    return this.access ? this.access.pull(pod, image, () => this.find(image), pullWith, isFallback) : pullWith();
   }
 
   private async find(image: string): Promise<cri.Image | undefined> {
@@ -194,6 +200,15 @@ export class ImagePuller {
 
 function ready(image: cri.Image, imageRef: string): ImageState {
   return { kind: 'ready', imageRef, uid: image.uid?.value, username: image.username };
+}
+
+/** Why the runtime's pull has taken a loaded image, if it has. */
+function fallbackReason({ spec }: cri.Image, image: string): string | undefined {
+  const annotations = spec?.annotations ?? {};
+  // Another runtime may accept names that ours does not parse.
+  return Object.keys(annotations).some((key) => key.startsWith('orrery.dev/'))
+    ? annotations[fallbackAnnotation(image)]
+    : undefined;
 }
 
 function failureText(error: unknown): string {

@@ -142,7 +142,7 @@ describe('the command line', () => {
       '--bus memory and --processes exclude each other: an in-memory bus does not leave its process',
     ],
     [['stop'], 'orrery stop takes one INSTANCE'],
-    [['image', 'push'], 'orrery image needs build, load, map, unmap or mappings, not "push"'],
+    [['image', 'push'], 'orrery image needs build, load, list, remove, map, unmap or mappings, not "push"'],
     [['storage', 'save'], 'orrery storage needs backup, restore or snapshot-status, not "save"'],
     [['storage', 'backup'], 'orrery storage backup takes one FILE'],
     [['storage', 'restore', 'f', '--members', 'a,a'], '--members must be different names, not "a,a"'],
@@ -214,6 +214,8 @@ describe('the help', () => {
     expect(helpOf('image').match(/^ {2}\w+ \w+/gm)).toEqual([
       '  image build',
       '  image load',
+      '  image list',
+      '  image remove',
       '  image map',
       '  image unmap',
       '  image mappings',
@@ -234,7 +236,7 @@ describe('completion', () => {
   it.each([
     ['sto', ['stop', 'storage']],
     ['as-', []],
-    ['help image ', ['build', 'load', 'map', 'unmap', 'mappings']],
+    ['help image ', ['build', 'load', 'list', 'remove', 'map', 'unmap', 'mappings']],
     ['up --ep', ['--ephemeral']],
     ['down --ep', []],
     ['up --bus ', ['auto', 'nats', 'memory']],

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { type ClusterLayout, clusterLayout, UsageError } from '@orrery/cluster/basics';
+import { sharedLayersFolder } from '@orrery/container-runtime';
 import type { Snapshot } from '@orrery/control';
 import { SystemClock, SystemTimers } from '@orrery/runtime';
 import type { UpOptions } from '../cluster-options/up-options.ts';
@@ -48,6 +49,7 @@ export async function copyNodeData(
         both('link', (layout) => join(layout.node(node).runtime, 'images', name)),
       ),
     ),
+    ...both('link', (layout) => sharedLayersFolder(layout.root)),
   ];
   for (const [, , path = ''] of steps) mkdirSync(dirname(path), { recursive: true });
   await runInUserNamespace(['sh', '-c', copyScript, 'sh', ...steps.flat()]);

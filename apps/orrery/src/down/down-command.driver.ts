@@ -58,7 +58,7 @@ export async function downUnnamed(root: string, terminal: Terminal, timeoutMs: n
   // A failed `rm -r` has left only the nodes.
   const nodes = entriesOf(join(root, 'nodes')).filter(
     (name) =>
-      /^\.(saved|staged)-volumes$/.test(name) ||
+      /^\.(layers|(saved|staged)-volumes)$/.test(name) ||
       ['runtime/containers', 'runtime/images', 'pods/pods', 'pods/plugins', 'pods/host-paths'].some((part) =>
         existsSync(join(root, 'nodes', name, part)),
       ),

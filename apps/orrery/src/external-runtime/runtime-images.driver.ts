@@ -1,14 +1,9 @@
-import { archivedImages } from '@orrery/container-runtime';
+import { type ArchivedImages, archivedImages } from '@orrery/container-runtime';
 import type { Cri } from '@orrery/cri';
 import { ImageSpec } from '@orrery/proto/cri';
-import { CommandNotFoundError, systemProcesses } from '@orrery/runtime';
+import { CommandNotFoundError, errorMessage, systemProcesses } from '@orrery/runtime';
 import type { Terminal } from '../terminal/terminal.ts';
 import { ExternalRuntimeError, withRuntime } from './external-runtime.driver.ts';
-
-interface Archive {
-  readonly path: string;
-  readonly references: readonly string[];
-}
 
 /** CRI can only pull, so an archive goes through the runtime's own client. By the runtime's name; the archive's path follows. */
 const loaders = new Map<string, (socket: string) => [program: string, ...args: string[]]>([
@@ -31,7 +26,7 @@ export function loadImages(socket: string, archivesFolder: string, references: r
 export async function loadMissingImages(socket: string, archivesFolder: string, terminal: Terminal): Promise<void> {
   try {
     await withRuntime(socket, async (cri, name) => {
-      const wanted: Archive[] = [];
+      const wanted: ArchivedImages[] = [];
       for (const archive of await archivedImages(archivesFolder))
         if (!(await hasAll(cri, archive))) wanted.push(archive);
       for (const archive of wanted) await load(cri, name, socket, archive);
@@ -42,19 +37,23 @@ export async function loadMissingImages(socket: string, archivesFolder: string, 
   }
 }
 
-async function load(cri: Cri, runtimeName: string, socket: string, archive: Archive): Promise<void> {
+async function load(cri: Cri, runtimeName: string, socket: string, archive: ArchivedImages): Promise<void> {
   const failure = (reason: string) =>
     new ExternalRuntimeError(`${archive.references.join(', ')} not loaded into ${runtimeName}: ${reason}`);
   const [program, ...args] = loaders.get(runtimeName)?.(socket) ?? [];
-  if (program === undefined) throw failure(`import ${archive.path} with the runtime's own client`);
-  const { exitCode, stderr } = await systemProcesses.run(program, [...args, archive.path]).catch((error: unknown) => {
-    throw error instanceof CommandNotFoundError ? failure(`that needs ${program}, which is not installed`) : error;
-  });
+  if (program === undefined) throw failure("import its archive with the runtime's own client");
+  const { exitCode, stderr } = await archive
+    .withArchive((path) => systemProcesses.run(program, [...args, path]))
+    .catch((error: unknown) => {
+      throw failure(
+        error instanceof CommandNotFoundError ? `that needs ${program}, which is not installed` : errorMessage(error),
+      );
+    });
   if (exitCode !== 0) throw failure(`${program} failed: ${stderr.trim()}`);
   if (!(await hasAll(cri, archive))) throw failure(`${program} uses another image store than the runtime at ${socket}`);
 }
 
-async function hasAll(cri: Cri, { references }: Archive): Promise<boolean> {
+async function hasAll(cri: Cri, { references }: ArchivedImages): Promise<boolean> {
   for (const image of references)
     if (!(await cri.imageStatus({ image: ImageSpec.fromPartial({ image }), verbose: false })).image) return false;
   return true;

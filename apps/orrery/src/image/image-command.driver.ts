@@ -1,20 +1,26 @@
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { clusterLayout } from '@orrery/cluster/basics';
-import { buildImage, busyboxFiles, type ImageRecipe, importArchive, storeArchive } from '@orrery/container-runtime';
+import {
+  buildImage,
+  busyboxFiles,
+  type ImageRecipe,
+  importArchive,
+  storeArchive,
+  storeWholeArchive,
+} from '@orrery/container-runtime';
 import { normalizeImageReference } from '@orrery/cri';
-import { findProgram, plain } from '@orrery/runtime';
+import { errorMessage, findProgram, plain } from '@orrery/runtime';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { UsageError } from '../command-line/command-line.ts';
 import { oneOf } from '../command-line/option-values.ts';
+import { handOver } from '../data-folder/folder-owner.driver.ts';
 import { loadImages } from '../external-runtime/runtime-images.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { archiveInput } from './archive-input.driver.ts';
 import { type Engine, engines, withSavedImage } from './local-engines.driver.ts';
-
-class MissingArchiveError extends Error {
-  override readonly name = 'MissingArchiveError';
-}
+import { requestOfNode, runningNodes } from './node-images.ts';
 
 /** Makes an image from one static binary and hands it to the cluster's nodes. A busybox gets all its names and a shell as entrypoint. */
 export async function imageBuild(root: string, reference: string, binary: string, terminal: Terminal): Promise<void> {
@@ -30,49 +36,73 @@ export async function imageBuild(root: string, reference: string, binary: string
           env: { PATH: '/bin' },
         };
   await storeArchive(buildImage(recipe), reference, clusterLayout(root).archives);
-  await passOn(root, [normalizeImageReference(reference)]);
+  await passOn(root, [normalizeImageReference(reference)], terminal);
   terminal.result({ reference, binary: path }, `built ${reference} from ${path}`);
 }
 
-/** Hands images to the cluster's nodes. Each source is an archive, or the name of an image in a local engine. */
+/** Hands images to the cluster's nodes. Each source is an archive, or the name of an image in a local engine. Resolves with their references. */
 export async function imageLoad(
   root: string,
   sources: readonly string[],
   from: string | undefined,
   terminal: Terminal,
-): Promise<void> {
+): Promise<string[]> {
   const chosen = from === undefined ? undefined : oneOf<Engine>('from', from, engines);
-  const store = async (archive: string) => (await importArchive(archive, clusterLayout(root).archives)).references;
+  const store = async (archive: string) =>
+    (await importArchive(archiveInput(archive, terminal), clusterLayout(root).archives)).references;
   const references: string[] = [];
   for (const source of sources) {
     if (!chosen && isArchive(source)) {
-      if (!existsSync(source))
-        throw new MissingArchiveError(`${resolve(source)} is not an image archive: there is no such file`);
-      references.push(...(await store(resolve(source))));
+      references.push(...(await store(source)));
       continue;
     }
+    terminal.progress(`saving ${source}`);
     const saved = await withSavedImage(source, chosen ? [chosen] : engines, store);
     // Podman calls the images that it builds `localhost/NAME`.
     if (!saved.includes(normalizeImageReference(source)))
       terminal.note(`pods must name ${source} as ${plain(saved.join(' or '))}`);
     references.push(...saved);
   }
-  await passOn(root, references);
+  await passOn(root, references, terminal);
   terminal.result({ references }, ...references.map((reference) => `loaded ${plain(reference)}`));
+  return references;
 }
 
 /** A file that is missing counts too, if its name can only be meant as one. */
 function isArchive(source: string): boolean {
   return (
-    /^[./]|\\|\.(tar|tgz|tar\.gz|tar\.zst)$/.test(source) ||
-    statSync(source, { throwIfNoEntry: false })?.isFile() === true
+    /^-$|^[./]|\\|\.(tar|tgz|tar\.gz|tar\.zst)$/.test(source) ||
+    statSync(source, { throwIfNoEntry: false })?.isDirectory() === false
   );
 }
 
-/** An external runtime does not read the cluster's archives. */
-async function passOn(root: string, references: readonly string[]): Promise<void> {
+/** Resolves when the running nodes have the images. Others unpack them when a pod needs them. */
+async function passOn(root: string, references: readonly string[], terminal: Terminal): Promise<void> {
+  const { archives, adminSocket } = clusterLayout(root);
+  handOver(root);
   const { runtimeSocket } = lastStart(root) ?? {};
-  if (runtimeSocket) await loadImages(runtimeSocket, clusterLayout(root).archives, references);
+  // An external runtime does not read the cluster's archives.
+  if (runtimeSocket) return loadImages(runtimeSocket, archives, references);
+  const nodes = await runningNodes(adminSocket);
+  for (const reference of references) {
+    if (nodes === 'earlierRelease') await storeWholeArchive(reference, archives);
+    else await unpackOn(nodes ?? [], adminSocket, reference, terminal);
+  }
+}
+
+/** One after the other: the first node unpacks the layers for all. */
+async function unpackOn(
+  nodes: readonly string[],
+  adminSocket: string,
+  image: string,
+  terminal: Terminal,
+): Promise<void> {
+  for (const [at, node] of nodes.entries()) {
+    terminal.progress(`unpacking ${image} on ${node} (${at + 1} of ${nodes.length})`);
+    await requestOfNode(adminSocket, { kind: 'unpack', node, image }).catch((error: unknown) =>
+      terminal.warn(`${image} is not present on ${node}: ${errorMessage(error)}`),
+    );
+  }
 }
 
 function find(binary: string): string {

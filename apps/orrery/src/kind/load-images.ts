@@ -9,6 +9,7 @@ import { lastStart } from '../clusters/last-start.driver.ts';
 import { markImageLoaded } from '../clusters/loaded-images.driver.ts';
 import { listed } from '../command-line/option-values.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
+import { archiveInput } from '../image/archive-input.driver.ts';
 import { imageLoad } from '../image/image-command.driver.ts';
 import { requestMappings } from '../local-binaries/mapping-requests.ts';
 import { readRunChoice } from '../local-binaries/run-choice-file.driver.ts';
@@ -35,11 +36,11 @@ export async function loadDockerImages(call: KindCall): Promise<void> {
 export async function loadImageArchives(call: KindCall): Promise<void> {
   if (call.operands.length === 0) throw new KindError('name of image archive is required');
   const cluster = await targetOf(call);
-  const files = call.operands.map((file) => resolve(file));
+  const files = call.operands.map((file) => (file === '-' ? file : resolve(file)));
   const isReal = hasRealContainers(cluster);
-  if (isReal) await load(cluster, files, undefined, call);
-  if (isReal && call.script.runChoice().mappings.length === 0) return;
-  const images = (await Promise.all(files.map((file) => archiveReferences(file)))).flat();
+  const images = isReal
+    ? await load(cluster, files, undefined, call)
+    : (await Promise.all(files.map((file) => archiveReferences(archiveInput(file, call.terminal))))).flat();
   for (const image of isReal ? mappedAmong(images, cluster, call) : images) await resolveImage(cluster, image, call);
 }
 
@@ -79,7 +80,7 @@ function load(
   sources: string[],
   engine: string | undefined,
   { terminal }: KindCall,
-): Promise<void> {
+): Promise<string[]> {
   return imageLoad(layout.root, sources, engine, {
     ...terminal,
     result: (_, ...lines) => terminal.note(lines.join('\n')),

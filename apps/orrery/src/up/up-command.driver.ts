@@ -167,6 +167,8 @@ async function start(
   try {
     if (options.containers === 'runc')
       await (await import('../example-images/example-images.ts')).ensureExampleImages(cluster);
+    if (options.containers === 'runc')
+      await (await import('../image/runtime-options.ts')).warnOfRuntimeOptions(root, terminal);
     const pid = await launch(cluster, options, owner, { timeoutMs, awaited: 'the cluster to be ready' }, terminal);
     if (options.runtimeSocket)
       await (await import('../external-runtime/runtime-images.driver.ts')).loadMissingImages(

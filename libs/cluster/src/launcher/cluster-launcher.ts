@@ -14,6 +14,7 @@ import {
   servedSubjects,
   serviceUsers,
 } from '@orrery/bus';
+import { type CriEndpoint, UnixSocketCriEndpoint } from '@orrery/cri';
 import { OperationJournal } from '@orrery/history';
 import { controlv1 } from '@orrery/proto';
 import {
@@ -208,6 +209,20 @@ export class ClusterLauncher {
   /** The pods that run a local binary, if the services share this process. */
   get localPods(): InProcessLinks['localPods'] {
     return this.links.localPods;
+  }
+
+  /** The CRI of each node with real containers, by the node's name. */
+  get realRuntimes(): ReadonlyMap<string, CriEndpoint> {
+    const runtimes = new Map<string, CriEndpoint>();
+    for (const plan of this.allPlans) {
+      if (plan.service !== 'container-runtime' || plan.settings.driver.kind !== 'runc') continue;
+      const { nodeName, criSocket } = plan.settings;
+      runtimes.set(
+        nodeName,
+        this.parts.processes ? new UnixSocketCriEndpoint(criSocket) : this.links.endpoint(nodeName),
+      );
+    }
+    return runtimes;
   }
 
   /** A backup of storage, with all that was acknowledged before. */

@@ -65,17 +65,23 @@ interface Extended {
 
 const nothingExtended = (): Extended => ({ texts: new Map(), attributes: new Map() });
 
-/** The members of a tar archive in order: POSIX (ustar, pax), GNU's long names and sparse files. Ends `source` when it ends or is left. */
-export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerator<TarEntry> {
+/**
+ * The members of a tar archive in order: POSIX (ustar, pax), GNU's long names and sparse files. Ends `source` when it ends or is left.
+ * `mayLackPadding`: it may end right after a member's content, as Go's archive/tar allows.
+ */
+export async function* readTar(
+  source: AsyncIterable<Uint8Array>,
+  { mayLackPadding = false } = {},
+): AsyncGenerator<TarEntry> {
   const input = new ByteReader(source);
   try {
-    yield* entriesOf(input);
+    yield* entriesOf(input, mayLackPadding);
   } finally {
     await input.close();
   }
 }
 
-async function* entriesOf(input: ByteReader): AsyncGenerator<TarEntry> {
+async function* entriesOf(input: ByteReader, mayLackPadding: boolean): AsyncGenerator<TarEntry> {
   let extended = nothingExtended();
   for (;;) {
     const header = await input.take(blockBytes);
@@ -109,7 +115,7 @@ async function* entriesOf(input: ByteReader): AsyncGenerator<TarEntry> {
         content,
       };
     await content.skipRest();
-    await input.skip(padding(size));
+    await (mayLackPadding ? input.take(padding(size)) : input.skip(padding(size)));
     extended = nothingExtended();
   }
 }

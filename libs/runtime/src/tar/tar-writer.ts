@@ -26,13 +26,28 @@ export function writeTar(members: readonly TarMember[]): Uint8Array {
   return Buffer.concat(parts);
 }
 
+/** A file with a short path and `size` bytes of content, to go before the result of `writeTar`. */
+export async function* streamedMember(
+  path: string,
+  size: number,
+  content: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  yield header(path, typeFlags.file, size, 0o644, '');
+  yield* content;
+  yield padding(size);
+}
+
 function longName(flag: 'L' | 'K', name: string): Uint8Array[] {
   const body = Buffer.from(`${name}\0`);
   return [header('././@LongLink', flag, body.length, 0o644, ''), ...padded(body)];
 }
 
 function padded(content: Uint8Array): Uint8Array[] {
-  return [content, new Uint8Array((512 - (content.length % 512)) % 512)];
+  return [content, padding(content.length)];
+}
+
+function padding(size: number): Uint8Array {
+  return new Uint8Array((512 - (size % 512)) % 512);
 }
 
 function header(path: string, flag: string, size: number, mode: number, linkTarget: string): Uint8Array {

@@ -1,6 +1,7 @@
 import { PROTOCOL_VERSION, type ReplayRequest } from '@orrery/bus';
 import type { ClusterLauncher, Readiness } from '@orrery/cluster';
 import type { Host } from '@orrery/runtime';
+import type { NodeImageRequest } from '../../image/node-images.ts';
 import type { MappingRequest } from '../../local-binaries/mapping-requests.ts';
 import { writeNewFile } from '../../storage/backup-file.driver.ts';
 import { ownBuild } from '../../version/own-build.ts';
@@ -67,6 +68,9 @@ const verbs: Readonly<Record<string, Verb>> = {
     (await import('./relay-search.ts')).relaySearch(launcher, host, search),
   ),
   monitoring: withJson<ScrapeChoices>(({ scrapes }, choices) => scrapes.open(choices)),
+  images: withJson<NodeImageRequest>(async ({ launcher }, request) =>
+    (await import('./image-verb.ts')).imageVerb(launcher, request),
+  ),
   mappings: withJson<MappingRequest>(({ binaries }, request) => {
     if (binaries === undefined) throw new Error('a joined node runs no local binaries');
     return binaries.respond(request);

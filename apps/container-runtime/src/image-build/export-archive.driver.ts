@@ -1,0 +1,62 @@
+import { createWriteStream } from 'node:fs';
+import { rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { streamedMember, writeTar } from '@orrery/runtime/tar';
+import { ArchiveSource } from '../images/archive-source.driver.ts';
+import { type Descriptor, findManifest, mediaTypes } from '../images/image-manifest.ts';
+import type { Load } from '../images/loaded-image.driver.ts';
+import { fileNameOf, LoadedImages } from './loaded-images.driver.ts';
+
+export interface ArchivedImages {
+  readonly references: readonly string[];
+  /** Gives `work` the path of an archive with them, which may be temporary. */
+  withArchive<T>(work: (path: string) => Promise<T>): Promise<T>;
+}
+
+/** What was loaded into `archivesFolder`, the oldest first. */
+export async function archivedImages(archivesFolder: string): Promise<ArchivedImages[]> {
+  return (await new ArchiveSource(archivesFolder).list()).map((load) => ({
+    references: [...load.references.keys()],
+    withArchive: (work) =>
+      load.fileOf === undefined
+        ? work(load.path)
+        : new LoadedImages(archivesFolder).withDraft(async (draft) => {
+            await pipeline(archiveOf(load), createWriteStream(join(draft, 'image.tar')));
+            return work(join(draft, 'image.tar'));
+          }),
+  }));
+}
+
+/** For the running nodes of an earlier release, which read only whole archives. */
+export async function storeWholeArchive(reference: string, archivesFolder: string): Promise<void> {
+  const newest = (await archivedImages(archivesFolder)).findLast(({ references }) => references.includes(reference));
+  await newest?.withArchive((path) => rename(path, join(archivesFolder, `${fileNameOf(reference)}.tar`)));
+}
+
+/** A loaded image as an OCI layout that Docker reads too. */
+async function* archiveOf({ references, blob }: Load): AsyncGenerator<Uint8Array> {
+  const [name = '', top = ''] = [...references].flat();
+  const { digest, document } = await findManifest(top, async (of) => JSON.parse((await buffer(blob(of))).toString()));
+  const { mediaType = mediaTypes.ociManifest, config, layers } = document;
+  const manifest: Descriptor = { mediaType, digest, size: (await buffer(blob(digest))).length };
+  const pathOf = (descriptor: Descriptor) => `blobs/${descriptor.digest.replace(':', '/')}`;
+  for (const [path, one] of new Map([manifest, config, ...layers].map((each) => [pathOf(each), each])))
+    yield* streamedMember(path, one.size, blob(one.digest));
+  const annotations = { 'io.containerd.image.name': name, 'org.opencontainers.image.ref.name': name };
+  const documents = {
+    'oci-layout': { imageLayoutVersion: '1.0.0' },
+    'index.json': { schemaVersion: 2, mediaType: mediaTypes.ociIndex, manifests: [{ ...manifest, annotations }] },
+    'manifest.json': [
+      { Config: pathOf(config), RepoTags: name.includes('@') ? [] : [name], Layers: layers.map(pathOf) },
+    ],
+  };
+  yield writeTar(
+    Object.entries(documents).map(([path, value]) => ({
+      path,
+      type: 'file',
+      content: Buffer.from(JSON.stringify(value)),
+    })),
+  );
+}

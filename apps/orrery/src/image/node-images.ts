@@ -1,0 +1,46 @@
+import {
+  AdminAccessError,
+  AdminError,
+  AdminTimeoutError,
+  askAdmin,
+  NotRunningError,
+} from '../admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../admin/wait-timeout.ts';
+
+type NodeChange = { readonly kind: 'unpack' | 'remove'; readonly node: string; readonly image: string };
+
+/** The launcher's verb `images`. */
+export type NodeImageRequest =
+  | { readonly kind: 'nodes' }
+  | { readonly kind: 'list'; readonly node: string }
+  | NodeChange;
+
+export interface NodeImage {
+  readonly id: string;
+  /** Its tags, or without any its digests. A build that a later one has replaced has none. */
+  readonly references: readonly string[];
+  readonly sizeBytes: number;
+}
+
+/** The nodes with Orrery's real containers. `undefined` where no launcher responds to this user. */
+export function runningNodes(adminSocket: string): Promise<string[] | 'earlierRelease' | undefined> {
+  return askAdmin<string[]>(adminSocket, pathOf({ kind: 'nodes' }), responseTimeoutMs).catch((error: unknown) => {
+    if (error instanceof AdminError) return 'earlierRelease';
+    if ([NotRunningError, AdminAccessError, AdminTimeoutError].some((kind) => error instanceof kind)) return undefined;
+    throw error;
+  });
+}
+
+/** Throws as `askAdmin` does. */
+export function imagesOfNode(adminSocket: string, node: string): Promise<NodeImage[]> {
+  return askAdmin(adminSocket, pathOf({ kind: 'list', node }), responseTimeoutMs);
+}
+
+/** Has no timeout, since an image may be of any size. Throws as `askAdmin` does. */
+export async function requestOfNode(adminSocket: string, change: NodeChange): Promise<void> {
+  await askAdmin(adminSocket, pathOf(change));
+}
+
+function pathOf(request: NodeImageRequest): string {
+  return `/images/${encodeURIComponent(JSON.stringify(request))}`;
+}
