@@ -67,7 +67,7 @@ export interface RuncDriverConfig {
   readonly enableSelinux?: boolean;
   /** Where specifications of the Container Device Interface lie. Default `/etc/cdi` and `/var/run/cdi`. */
   readonly cdiFolders?: readonly string[];
-  /** JSON in which a user may set `registries`, `handlers`, `defaultHandler` and `cdiFolders`. It need not exist. */
+  /** JSON in which a user may set `registries`, `handlers`, `defaultHandler`, `cdiFolders` and `enableSelinux`. It need not exist. */
   readonly optionsFile?: string;
   /** With it, a local binary takes the place of the program of a mapped image. */
   readonly localPods?: LocalPods;

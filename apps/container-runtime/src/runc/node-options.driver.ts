@@ -9,6 +9,7 @@ const fieldTypes = new Map([
   ['defaultHandler', 'string'],
   ['registries', 'object'],
   ['cdiFolders', 'object'],
+  ['enableSelinux', 'boolean'],
 ]);
 
 /** The configuration with what the user's file says. */
