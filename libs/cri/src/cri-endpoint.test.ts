@@ -18,6 +18,9 @@ function tinyRuntime(): Cri {
       if (cmd[0] === 'slow') throw new CriError('deadlineExceeded', 'timeout 1s exceeded');
       return { stdout: new TextEncoder().encode(cmd.join(' ')), stderr: new Uint8Array(), exitCode: 3 };
     },
+    async startContainer() {
+      throw new Error('EACCES: permission denied');
+    },
     async listImages() {
       return {
         images: [
@@ -104,6 +107,15 @@ describe.each([
       code: 'deadlineExceeded',
     });
     await expect(client.removeImage({ image: undefined })).rejects.toMatchObject({ code: 'unimplemented' });
+  });
+
+  it('turns any other error of the runtime into a failure with the code unknown', async () => {
+    await serve();
+    await expect(client.startContainer({ containerId: 'c' })).rejects.toMatchObject({
+      name: 'CriError',
+      code: 'unknown',
+      message: 'EACCES: permission denied',
+    });
   });
 
   it('streams events until the caller leaves', async () => {

@@ -1,5 +1,5 @@
 import type * as cri from '@orrery/proto/cri';
-import type { Host } from '@orrery/runtime';
+import { errorMessage, type Host } from '@orrery/runtime';
 import type { Cri, CriEndpoint } from './cri.ts';
 import { CriError } from './cri.ts';
 import { callUnary, forwardingCri, type UnaryMethod } from './cri-methods.ts';
@@ -48,9 +48,9 @@ export class InProcessCriEndpoint implements CriEndpoint {
     };
     const forward = (method: UnaryMethod, request: unknown) => {
       try {
-        return callUnary(reach().implementation, method, request);
+        return callUnary(reach().implementation, method, request).catch(rejectAsCriError);
       } catch (error) {
-        return Promise.reject(error);
+        return rejectAsCriError(error);
       }
     };
     return forwardingCri(forward, {
@@ -61,4 +61,9 @@ export class InProcessCriEndpoint implements CriEndpoint {
       close: () => closed.abort(),
     });
   }
+}
+
+/** As over gRPC, where a caller gets any other error of the runtime with the code `unknown`. */
+function rejectAsCriError(cause: unknown): Promise<never> {
+  return Promise.reject(cause instanceof CriError ? cause : new CriError('unknown', errorMessage(cause), { cause }));
 }

@@ -1,9 +1,10 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { CriError, describeCriError } from '@orrery/cri';
+import type * as cri from '@orrery/proto/cri';
 import { awaited, errorMessage, type Milliseconds, type RecordedSpan, runTask, type Task } from '@orrery/runtime';
 import { ContainerConfigError } from '../environment/container-config-error.ts';
 import { containerEnvironment } from '../environment/container-environment.ts';
 import type { PodExecution } from '../execution/pod-execution.ts';
+import type { ImageState } from '../images/image-puller.ts';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import { podAddresses } from '../pod-lifecycle/pod-addresses.ts';
 import { ephemeralContainersOf, gracePeriodSeconds } from '../pod-lifecycle/pod-shape.ts';
@@ -21,6 +22,7 @@ import { runHook } from './lifecycle-hook.ts';
 import type { NodeContext } from './node-context.ts';
 import type { RunMarks } from './run-marks.ts';
 import { podDomain, podHostname, sandboxConfig } from './sandbox-config.ts';
+import { startProblem } from './start-problem.ts';
 
 export interface StartOrder {
   readonly pod: Pod;
@@ -62,22 +64,18 @@ export class ContainerStarter {
 
   *start(order: StartOrder): Task<StartOutcome> {
     const { pod, container, sandbox } = order;
-    const { images, events, cri } = this.context;
+    const { events, cri } = this.context;
     const waiting = this.execution.waiting?.(pod, container);
     if (waiting) return { kind: 'failed', waiting, retryAt: undefined };
     const config = sandboxConfig(pod, sandbox.attempt, this.context.sandbox);
-    const image = yield* awaited(
-      prepareImages(container, order.volumes, (one) =>
-        images.prepare(pod, this.execution.forPull?.(one) ?? one, config, this.wake, order.syncSpan),
-      ),
-    );
+    const image = yield* this.prepareImages(order, config);
     if (image.kind === 'pulling') return { kind: 'pulling' };
     if (image.kind === 'failed') {
       return { kind: 'failed', waiting: { reason: image.reason, message: image.message }, retryAt: image.retryAt };
     }
     const problem = nonRootProblem(pod, container, image.uid, image.username);
     if (problem) return this.failed(order, 'CreateContainerConfigError', problem);
-    let step = 'CreateContainerConfigError';
+    let step: string | undefined = 'CreateContainerConfigError';
     try {
       const [containerConfiguration] = yield* awaited(
         Promise.all([runTask(this.configure(order, image.imageRef)), runTask(this.prepareCgroup(order))]),
@@ -95,15 +93,15 @@ export class ContainerStarter {
       events.containerEvent(pod, container.name, 'Normal', 'Created', 'Container created');
       step = 'RunContainerError';
       yield* awaited(cri.startContainer({ containerId }));
+      step = undefined;
       events.containerEvent(pod, container.name, 'Normal', 'Started', 'Container started');
       this.execution.started?.(pod, container, containerConfiguration.annotations);
       yield* awaited(this.context.logLinks.add({ ...containerConfiguration, id: containerId }));
       this.runPostStart(order, containerId);
       return { kind: 'started', containerId };
     } catch (error) {
-      if (!(error instanceof ContainerConfigError || error instanceof CriError)) throw error;
-      const message = error instanceof CriError ? describeCriError(error) : error.message;
-      return this.failed(order, step, message);
+      if (step === undefined) throw error;
+      return this.failed(order, step, startProblem(error));
     }
   }
 
@@ -135,6 +133,25 @@ export class ContainerStarter {
   /** Gives up the postStart hooks that still run. */
   stop(): void {
     this.endOfHooks?.abort();
+  }
+
+  private *prepareImages(
+    { pod, container, volumes, syncSpan }: StartOrder,
+    sandbox: cri.PodSandboxConfig,
+  ): Task<ImageState> {
+    const { images, events } = this.context;
+    try {
+      return yield* awaited(
+        prepareImages(container, volumes, (one) =>
+          images.prepare(pod, this.execution.forPull?.(one) ?? one, sandbox, this.wake, syncSpan),
+        ),
+      );
+    } catch (error) {
+      const message = `Failed to inspect image "${container.image}": ${startProblem(error)}`;
+      events.containerEvent(pod, container.name, 'Warning', 'InspectFailed', message);
+      events.containerEvent(pod, container.name, 'Warning', 'Failed', 'Error: ImageInspectError');
+      return { kind: 'failed', reason: 'ImageInspectError', message, retryAt: undefined };
+    }
   }
 
   private *prepareCgroup({ pod, isResizing }: StartOrder): Task<void> {

@@ -1,5 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { awaited, errorTypeOf, parseTime, runTask, type Task } from '@orrery/runtime';
+import { CriError } from '@orrery/cri';
+import { AbortedError, awaited, errorTypeOf, parseTime, runTask, type Task } from '@orrery/runtime';
 import type { PodFailure } from '../pod-lifecycle/pod-failure.ts';
 import { plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
 import { newestContainer, type RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
@@ -7,6 +8,7 @@ import { adoptedVerdicts } from '../probes/pod-probes.ts';
 import type { NodeContext } from './node-context.ts';
 import { hasNews } from './pod-news.ts';
 import { RunningSync } from './running-sync.ts';
+import { startProblem } from './start-problem.ts';
 import { syncEnding } from './sync-ending.ts';
 import { type WorkerLinks, WorkerState } from './worker-state.ts';
 
@@ -155,11 +157,24 @@ export class PodWorker {
       } catch (error) {
         span?.end(errorTypeOf(error));
         this.context.host.logger.warn('pod sync failed', { pod: this.state.pod.metadata.name, reconcileID, error });
+        this.reportFailedSync(error);
         this.state.alarm.after(this.state.retries.failed('sync'));
       }
       this.context.durations.podWorker.since(startedAt, operation);
     }
     this.running = undefined;
+  }
+
+  /** For what no step of a start has reported. A runtime that is down shows in the Node's conditions. */
+  private reportFailedSync(error: unknown): void {
+    if (this.state.stopped || this.state.isEnding || error instanceof AbortedError) return;
+    if (error instanceof CriError && error.code === 'unavailable') return;
+    this.context.events.event(
+      this.state.pod,
+      'Warning',
+      'FailedSync',
+      `error determining status: ${startProblem(error)}`,
+    );
   }
 
   private *sync(): Task<void> {

@@ -1,8 +1,8 @@
 import { type Pod, RuntimeClass } from '@orrery/api/objects';
-import { CriError, describeCriError } from '@orrery/cri';
 import { awaited, type Task } from '@orrery/runtime';
 import type { NodeContext } from './node-context.ts';
 import { sandboxConfig } from './sandbox-config.ts';
+import { startProblem } from './start-problem.ts';
 
 const hostnameLengthMax = 64;
 
@@ -11,7 +11,12 @@ export function* startSandbox(context: NodeContext, pod: Pod, attempt: number): 
   const { events } = context;
   if (attempt > 0)
     events.event(pod, 'Normal', 'SandboxChanged', 'Pod sandbox changed, it will be killed and re-created.');
-  const problem = yield* tryToStart(context, pod, attempt);
+  let problem: string | undefined;
+  try {
+    problem = yield* tryToStart(context, pod, attempt);
+  } catch (error) {
+    problem = startProblem(error);
+  }
   context.counters.sandboxStarted(pod, problem !== undefined);
   if (problem) events.event(pod, 'Warning', 'FailedCreatePodSandBox', `Failed to create pod sandbox: ${problem}`);
   return problem === undefined;
@@ -30,12 +35,7 @@ function* tryToStart(
   const name = pod.spec.runtimeClassName;
   const runtimeHandler = name ? (yield* awaited(api.get(RuntimeClass, { namespace: '', name })))?.handler : '';
   if (runtimeHandler === undefined) return `runtimeclass.node.k8s.io "${name}" not found`;
-  try {
-    yield* awaited(volumeDriver.makeFolder(config.logDirectory));
-    yield* awaited(cri.runPodSandbox({ config, runtimeHandler }));
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof CriError)) throw error;
-    return describeCriError(error);
-  }
+  yield* awaited(volumeDriver.makeFolder(config.logDirectory));
+  yield* awaited(cri.runPodSandbox({ config, runtimeHandler }));
+  return undefined;
 }

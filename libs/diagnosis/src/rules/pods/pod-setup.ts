@@ -32,6 +32,7 @@ const symptoms = new Map([
   ['FailedCreatePodSandBox', 'cannot get a sandbox'],
   ['FailedCreatePodContainer', 'cannot get a cgroup'],
   ['FailedPrepareDynamicResources', 'cannot get its devices'],
+  ['FailedSync', 'cannot be synced by its kubelet'],
   ['NetworkNotReady', 'cannot get a network'],
 ]);
 const progressReasons = ['Pulling', 'Pulled', 'Created', 'Started', 'SuccessfulAttachVolume'];
