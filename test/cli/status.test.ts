@@ -54,6 +54,15 @@ describe('orrery status', () => {
   });
 });
 
+it('orrery why lists a service that is not healthy, and its exit code stays', async () => {
+  succeeded(await cluster.orrery('stop', 'scheduler-1'));
+  const outcome = await cluster.orrery('why', '-n', 'default', '--fail-on=problems');
+  succeeded(await cluster.orrery('start', 'scheduler-1'));
+  await untilHealthy();
+  expect(succeeded(outcome)).toMatch(/^Orrery's scheduler \(scheduler-1\) is stopped.*^1 unhealthy service found/ms);
+  expect(outcome.stdout).not.toContain('No problems found');
+});
+
 describe('a wait that reaches its deadline', () => {
   it('orrery start says what the service waits for', async () => {
     for (const instance of ['apiserver-1', 'storage-1']) succeeded(await cluster.orrery('stop', instance));

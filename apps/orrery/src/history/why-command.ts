@@ -14,6 +14,9 @@ import { type Cluster, chosenCluster } from '../clusters/known-clusters.driver.t
 import type { Call } from '../command-line/command.ts';
 import { listed, oneOf } from '../command-line/option-values.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
+import { fullDisks } from '../status/full-disks.ts';
+import { unhealthySentence } from '../status/status-table.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import type { whyFlags } from './history-flags.ts';
 import { logReader } from './live-diagnosis.ts';
 import { withHistory } from './with-history.ts';
@@ -32,7 +35,10 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
     throw new UsageError("suspects are listed for a cluster or a namespace; an object's are among its notes");
   return withHistory(call, async ({ history, nowMs, revisionOf }) => {
     const isPresent = nowMs !== undefined && values.at === 'now';
-    const present = isPresent && { nowMs, ...(await liveEvidence(chosenCluster(values))) };
+    const units = isPresent ? await unitsOf(chosenCluster(values), terminal) : undefined;
+    const present = isPresent && { nowMs, ...(await liveEvidence(chosenCluster(values), units)) };
+    const unhealthy = units && [...units, ...fullDisks(chosenCluster(values).root)].filter(({ healthy }) => !healthy);
+    const sentences = unhealthy?.map(unhealthySentence) ?? [];
     const source = { history, at: await revisionOf(values.at), ...present };
     if (object === undefined) {
       const { namespace } = values;
@@ -45,10 +51,13 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
         ...(problems.length > 0 ? [...problems, ''] : []),
       ];
       const scope = eventLines.length > 0 ? ' in Kubernetes objects' : '';
-      const { text, ...report } = await problemReport(cluster, namespace, scope);
+      const { text, ...report } = await problemReport(cluster, namespace, scope, sentences);
       const suspects = findSuspects(cluster.view, ({ metadata }) => !namespace || metadata.namespace === namespace);
       const events = consumers.length + problems.length > 0 ? { consumers, problems } : undefined;
-      const result = { revision: source.at, ...report, suspects, events };
+      const unhealthyServices = unhealthy?.length
+        ? unhealthy.map(({ service, instance, state, message }) => ({ service, instance, state, message }))
+        : undefined;
+      const result = { revision: source.at, ...report, suspects, events, unhealthyServices };
       if (failing.some((kind) => result[kind].length > 0)) process.exitCode = 1;
       return terminal.result(result, [...eventLines, text].join('\n'), ...suspectLines(suspects, listsSuspects));
     }
@@ -59,6 +68,7 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
     );
     if (failing.length > 0 && report.diagnosis?.health === 'problem') process.exitCode = 1;
     terminal.result(report, objectReportText(report, terminal.paint));
+    for (const sentence of sentences) terminal.warn(sentence);
   });
 }
 
@@ -71,9 +81,14 @@ function notFound({ ref: { resource, namespace, name }, suggestion }: UnknownObj
   );
 }
 
+async function unitsOf({ adminSocket }: Cluster, terminal: Terminal): Promise<UnitStatus[] | undefined> {
+  const units = await askAdmin<UnitStatus[]>(adminSocket, '/status', statusTimeoutMs).catch(() => undefined);
+  if (!units) terminal.warn("the launcher did not respond, so the services' health was not checked; try orrery status");
+  return units;
+}
+
 /** The services' mirror pods lag, and ephemeral clusters have none. They are used if the launcher is slow. */
-async function liveEvidence({ adminSocket, kubeconfig }: Cluster) {
-  const all = await askAdmin<UnitStatus[]>(adminSocket, '/status', statusTimeoutMs).catch(() => undefined);
+async function liveEvidence({ kubeconfig }: Cluster, all: readonly UnitStatus[] | undefined) {
   const logs = logReader(kubeconfig);
   if (!all) return { logs };
   const stopped = new Set(all.filter(({ state }) => state === 'stopped').map(({ instance }) => instance));

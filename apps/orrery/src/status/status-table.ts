@@ -19,6 +19,12 @@ export function statusTable(units: readonly UnitStatus[], paint: Paint): string 
   return table(headings, rows, paint, (row) => (units[row]?.healthy ? undefined : 'red'));
 }
 
+/** A row that is not healthy, for `orrery why`. */
+export function unhealthySentence({ service, instance, state, message }: UnitStatus): string {
+  const reason = message.replace(/\s+/g, ' ').trim();
+  return `Orrery's ${service} (${instance}) is ${state === 'running' ? 'unhealthy' : state}${reason ? `: ${reason}` : '.'}`;
+}
+
 function healthText({ state, healthy, message }: UnitStatus): string {
   if (state !== 'running') return message || '-';
   return healthy ? 'healthy' : `unhealthy: ${message}`;

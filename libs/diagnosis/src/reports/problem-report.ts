@@ -21,8 +21,13 @@ export interface ProblemReport {
 const printedMax = 50;
 const waitingMax = 5;
 
-/** Throws `ApiError` for a namespace that does not exist, so that a typo does not pass for good health. `scope` words what was checked, where the caller reports on more. */
-export async function problemReport(cluster: DiagnosedCluster, namespace = '', scope = ''): Promise<ProblemReport> {
+/** Throws `ApiError` for a namespace that does not exist, so that a typo does not pass for good health. `scope` words what was checked, where the caller reports on more. `failing` are sentences on the cluster's own unhealthy services, which only the text has. */
+export async function problemReport(
+  cluster: DiagnosedCluster,
+  namespace = '',
+  scope = '',
+  failing: readonly string[] = [],
+): Promise<ProblemReport> {
   if (namespace && cluster.view.isMissing(objectId(Namespace, '', namespace)))
     throw badRequest(`there is no namespace "${oneLine(namespace)}"`);
   const { unreadable } = cluster;
@@ -30,9 +35,14 @@ export async function problemReport(cluster: DiagnosedCluster, namespace = '', s
   const waiting = waitingOf(cluster, namespace);
   const count = problems.length === 0 ? 'No problems' : counted(problems.length, 'problem');
   const rest = problems.length > printedMax ? `; the first ${printedMax} are shown` : '';
+  const place = namespace && ` in the namespace ${oneLine(namespace)}`;
+  const isOnlyServices = failing.length > 0 && problems.length === 0;
   const lines = [
+    ...(failing.length > 0 ? [...failing, ''] : []),
     ...problems.slice(0, printedMax).flatMap((problem) => [...problemLines(problem), '']),
-    `${count} found${scope}${namespace && ` in the namespace ${oneLine(namespace)}`}${rest}.`,
+    isOnlyServices
+      ? `${counted(failing.length, 'unhealthy service')} found. No Kubernetes object${place} shows a problem.`
+      : `${count} found${scope}${place}${rest}.`,
     ...(waiting.length > 0 ? ['Still in progress:', ...waiting.map((sentence) => `  ${sentence}`)] : []),
     ...(unreadable.length > 0 ? [`Could not be read, and so not checked: ${oneLine(unreadable.join(', '))}.`] : []),
   ];
