@@ -2,7 +2,7 @@
 import { existsSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { Node, PersistentVolumeClaim, Pod } from '@orrery/api/objects';
+import { EndpointSlice, Node, PersistentVolumeClaim, Pod } from '@orrery/api/objects';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { ProcessRecords } from '@orrery/cluster/basics';
 import { buildImage } from '@orrery/container-runtime';
@@ -69,6 +69,12 @@ describe('the executable of orrery kind', () => {
     expect(created.stdout).toBe('');
     expect(created.stderr).toMatch(/^Creating cluster "e2e" \.\.\.\nWARNING: nodes\[0\]\.extraPortMappings is ignored/);
     expect(created.stderr).toContain('Set kubectl context to "kind-e2e"\n');
+  });
+
+  it("names port 6443 as the API server's endpoint", async () => {
+    expect((await api.get(EndpointSlice, { namespace: 'default', name: 'kubernetes' }))?.ports).toMatchObject([
+      { port: 6443 },
+    ]);
   });
 
   it('names, labels and taints nodes as kind does, with the version of the image', async () => {

@@ -13,6 +13,8 @@ export interface DnsConfig {
   readonly advertiseAddress: string;
   /** Absolute path of the `resolv.conf` whose servers are asked for names outside the cluster. Left out: only those of the ConfigMap `kube-dns`. */
   readonly resolvConf?: string;
+  /** Addresses of names outside the cluster's domain, which are then not forwarded. */
+  readonly hosts?: Readonly<Record<string, readonly string[]>> | undefined;
   /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
   readonly kubeconfig?: string;
 }

@@ -1,4 +1,4 @@
-import { type Service, serviceModule } from '@orrery/service';
+import { resolvableNodes, type Service, serviceModule } from '@orrery/service';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
 
 export type { DnsConfig } from './dns-config.ts';
@@ -20,16 +20,19 @@ export const dnsService: Service<DnsConfig> = {
     { group: '', resource: 'configmaps' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  settings: ({ network: { dnsServiceIp, gatewayIp } }) =>
-    dnsServiceIp === undefined
-      ? undefined
-      : {
-          clusterDomain: 'cluster.local',
-          serviceIp: dnsServiceIp,
-          bindAddress: gatewayIp,
-          advertiseAddress: gatewayIp,
-          resolvConf: '/etc/resolv.conf',
-        },
+  settings(cluster) {
+    const { dnsServiceIp, gatewayIp } = cluster.network;
+    if (dnsServiceIp === undefined) return undefined;
+    const hosts = resolvableNodes(cluster);
+    return {
+      clusterDomain: 'cluster.local',
+      serviceIp: dnsServiceIp,
+      bindAddress: gatewayIp,
+      advertiseAddress: gatewayIp,
+      resolvConf: '/etc/resolv.conf',
+      ...(hosts && { hosts }),
+    };
+  },
   module: serviceModule(async () => (await import('./dns.module.ts')).DnsModule),
 };
 

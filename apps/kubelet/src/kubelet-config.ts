@@ -14,6 +14,8 @@ export interface KubeletConfig extends ReleaseChoice {
   readonly nodeIp: string;
   /** The second address of a node with both families. */
   readonly nodeIpv6?: string;
+  /** Addresses by node name, for the `/etc/hosts` of pods on the node's network, which do not use cluster DNS. */
+  readonly nodeAddresses?: Readonly<Record<string, readonly string[]>>;
   /** File that names an API server to work for over HTTPS. Default: the cluster on the bus. */
   readonly kubeconfig?: string;
   /** Upstream's `KubeletConfiguration`; docs/guides/configuration.md lists the fields that count. */

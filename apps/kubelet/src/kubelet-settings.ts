@@ -1,7 +1,7 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
 import { UnixSocketCriEndpoint } from '@orrery/cri';
 import { FileDisk, type Host, NodeRoot, type NodeRootSettings } from '@orrery/runtime';
-import { type NodeMount, type PlannedCluster, plannedRunChecks } from '@orrery/service';
+import { type NodeMount, type PlannedCluster, plannedRunChecks, resolvableNodes } from '@orrery/service';
 import { defaultEvictionHard } from './configuration/eviction-policy.ts';
 import { SimulatedProbeNetwork } from './execution/simulated-probe-network.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
@@ -19,6 +19,7 @@ export interface KubeletSettings
     | 'nodeName'
     | 'nodeIp'
     | 'nodeIpv6'
+    | 'nodeAddresses'
     | 'kubeconfig'
     | 'configuration'
     | 'tracing'
@@ -76,10 +77,12 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
   const keyPair = certificates.kubelets[node];
   const own = network.hosts?.[node];
   const nodeIpv6 = own?.ipv6Address ?? (real ? network.ipv6?.gatewayIp : undefined);
+  const nodeAddresses = resolvableNodes(cluster);
   return {
     nodeName: node,
     ...releaseChoiceOf(cluster),
     ...(nodeIpv6 && { nodeIpv6 }),
+    ...(nodeAddresses && { nodeAddresses }),
     configuration: {
       ...(real && { evictionHard: defaultEvictionHard }),
       ...(cluster.runtimeSocket !== undefined && keepingImages),

@@ -31,6 +31,7 @@ import { PodCounters } from './stats/pod-counters.ts';
 import { ProbeMetrics } from './stats/probe-metrics.ts';
 import { startUpkeep } from './upkeep/node-upkeep.ts';
 import { CachedObjects } from './volumes/cached-objects.ts';
+import { withNodeNames } from './volumes/hosts-file.ts';
 import { NodeLogFolder } from './volumes/node-log-folder.ts';
 import { PodFolders } from './volumes/pod-folders.ts';
 import { PodVolumes } from './volumes/pod-volumes.ts';
@@ -133,7 +134,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     }),
     imported,
     capacity,
-    machineHosts: facts.hosts,
+    machineHosts: withNodeNames(facts.hosts, config.nodeAddresses),
     allocatable,
     memoryCapacity: bytesOf(capacity.memory ?? '0'),
     services: () => services.lister.list(),

@@ -79,7 +79,7 @@ export const settingNames = {
     'tracing',
     'monitoring',
   ],
-  dns: ['clusterDomain', 'serviceIp', 'bindAddress', 'advertiseAddress', 'resolvConf', 'kubeconfig'],
+  dns: ['clusterDomain', 'serviceIp', 'bindAddress', 'advertiseAddress', 'resolvConf', 'hosts', 'kubeconfig'],
   'cloud-controller-manager': ['cidr', 'nodes', 'nodeAddresses', 'providerIdPrefix', 'url', 'cloud', 'kubeconfig'],
   'ingress-controller': ['bindAddress', 'advertiseAddress', 'ignoresNetworkPolicies', 'kubeconfig'],
   'metrics-server': [
@@ -154,6 +154,7 @@ export const settingNames = {
     'nodeRoot',
     'nodeMounts',
     'ownHostPaths',
+    'nodeAddresses',
   ],
   'kube-proxy': [
     'nodeName',

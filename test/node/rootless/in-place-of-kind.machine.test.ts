@@ -160,6 +160,24 @@ it("gives pods Services and egress, but nothing on the host's loopback", async (
   expect(await machine.inPod('client', attempts)).toBe('refused\nrefused\nrefused');
 });
 
+it('resolves the names of nodes, and lets a pod whose egress is limited to port 6443 reach the API', async () => {
+  expect(await machine.inPod('client', 'nslookup -type=a e2e-worker.')).toContain('Address: 10.243.0.2');
+  const webIp = await machine.kubectl('get', 'service/web', '-o=jsonpath={.spec.clusterIP}');
+  await machine.apply({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'api-only' },
+    spec: {
+      podSelector: { matchLabels: { app: 'client' } },
+      policyTypes: ['Egress'],
+      egress: [{ ports: [{ port: 6443 }] }],
+    },
+  });
+  await machine.inPod('client', `${retried(unanswered(webIp))}; nc -w 5 10.96.0.1 443 -e true`);
+  await machine.kubectl('delete', 'networkpolicy/api-only');
+  await machine.inPod('client', retried(`timeout 1 wget -qO- ${webIp}`));
+});
+
 it('enforces a NetworkPolicy', async () => {
   await machine.apply({
     apiVersion: 'networking.k8s.io/v1',

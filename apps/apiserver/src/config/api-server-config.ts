@@ -109,6 +109,8 @@ export interface HttpsConfig {
   readonly proxyCertificateAuthority?: string;
   /** A second port on loopback, for pods that do not trust `certificate`. It is not renewed. Default: none. */
   readonly podListener?: Pick<HttpsConfig, 'port' | 'certificate' | 'key'> | undefined;
+  /** The port that `default/kubernetes` names in place of `port`, unless it is taken. Nothing listens without `bindAddress`, for simulated pods. */
+  readonly endpoint?: { readonly port: number; readonly bindAddress?: string };
 }
 
 export interface ServiceAccountConfig {

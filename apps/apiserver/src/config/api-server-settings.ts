@@ -2,6 +2,9 @@ import { releaseChoiceOf } from '@orrery/api/objects';
 import { frontProxyName, inEachFamily, type PlannedCluster, plannedRunChecks } from '@orrery/service';
 import type { ApiServerConfig } from './api-server-config.ts';
 
+/** Inside every kind cluster. NetworkPolicies name it. */
+const kindApiPort = 6443;
+
 /** The settings of the API server of a planned cluster, but for what a person may choose. */
 export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
   const {
@@ -19,6 +22,10 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
       // Pods reach the API through the pod bridge; simulated ones do not reach anything.
       bindAddress: cluster.containers === 'runc' ? '0.0.0.0' : '127.0.0.1',
       port: apiPort,
+      ...(cluster.hasKindNetwork &&
+        apiPort !== kindApiPort && {
+          endpoint: { port: kindApiPort, ...(cluster.containers === 'runc' && { bindAddress: network.gatewayIp }) },
+        }),
       ...certificates.apiserver,
       clientCertificateAuthority: certificateAuthority,
     },

@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex, Readable, Writable } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { badRequest, tooLarge } from '@orrery/api';
-import type { Timers } from '@orrery/runtime';
+import type { Logger, Timers } from '@orrery/runtime';
 import { serverCloser, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import { presentedCertificate } from '../authentication/certificates/presented-certificate.driver.ts';
@@ -52,16 +52,24 @@ export class HttpsServer {
   private server: Http2SecureServer | undefined;
   private close: (() => Promise<void>) | undefined;
   private podListener: HttpsServer | undefined;
+  private endpointListener: HttpsServer | undefined;
+  private isEndpointTaken = false;
 
   constructor(
     private config: HttpsConfig,
     private readonly handler: RequestHandler,
     private readonly timers: Timers,
+    private readonly logger?: Logger,
   ) {}
 
   /** The port in use; the configured one, or the one that was free. */
   get port(): number {
     return (this.server?.address() as AddressInfo | null)?.port ?? this.config.port;
+  }
+
+  /** The port at which pods are to connect. */
+  get endpointPort(): number {
+    return this.config.endpoint && !this.isEndpointTaken ? this.config.endpoint.port : this.port;
   }
 
   async start(): Promise<void> {
@@ -107,10 +115,23 @@ export class HttpsServer {
     server.on('sessionError', () => undefined);
     this.server = server;
     await this.startPodListener();
+    await this.startEndpointListener();
+  }
+
+  /** As root the port is the host's, where another Kubernetes may have it. */
+  private async startEndpointListener(): Promise<void> {
+    const { endpoint, podListener: _, ...shared } = this.config;
+    if (endpoint?.bindAddress === undefined) return;
+    this.endpointListener = new HttpsServer({ ...shared, ...endpoint }, this.handler, this.timers);
+    await this.endpointListener.start().catch((error: unknown) => {
+      if (!(error instanceof ListenError)) throw error;
+      this.isEndpointTaken = true;
+      this.logger?.warn('the endpoint of default/kubernetes keeps the main port', { error });
+    });
   }
 
   private async startPodListener(): Promise<void> {
-    const { podListener, ...shared } = this.config;
+    const { podListener, endpoint: _, ...shared } = this.config;
     if (podListener === undefined) return;
     const config = { ...shared, ...podListener, bindAddress: '127.0.0.1' };
     this.podListener = new HttpsServer(config, this.handler, this.timers);
@@ -120,13 +141,14 @@ export class HttpsServer {
   async stop(): Promise<void> {
     if (this.server === undefined) return;
     this.server = undefined;
-    await Promise.all([this.close?.(), this.podListener?.stop()]);
+    await Promise.all([this.close?.(), this.podListener?.stop(), this.endpointListener?.stop()]);
   }
 
   /** For new connections. */
   useCertificates(config: Pick<HttpsConfig, 'certificate' | 'key' | 'clientCertificateAuthority'>): void {
     this.config = { ...this.config, ...config };
     this.server?.setSecureContext(secureContext(this.config));
+    this.endpointListener?.useCertificates(config);
   }
 
   private serveHttp1(request: IncomingMessage, response: ServerResponse): void {

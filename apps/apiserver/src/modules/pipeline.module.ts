@@ -120,6 +120,7 @@ const ROUTES = token<RequestRoutes>('ROUTES');
           { ...config.https, proxyCertificateAuthority: config.authentication?.proxy?.certificateAuthority },
           whenFilled(cache, health, pipeline, (request) => isUnsafeDeletion(request, release)),
           host.timers,
+          host.logger,
         );
         host.death?.addEventListener('abort', () => void server.stop());
         return server;

@@ -29,6 +29,12 @@ export function hostNetworkHostsFile(machineHosts: string, aliases: readonly Hos
   return `# Kubernetes-managed hosts file (host network).\n${machineHosts}${aliasEntries(aliases)}`;
 }
 
+/** The machine's `/etc/hosts`, with a line for each address of each node. */
+export function withNodeNames(machineHosts: string, nodes: Readonly<Record<string, readonly string[]>> = {}): string {
+  const lines = Object.entries(nodes).flatMap(([name, addresses]) => addresses.map((ip) => `${ip}\t${name}\n`));
+  return lines.length === 0 ? machineHosts : `${machineHosts.trimEnd()}\n${lines.join('')}`;
+}
+
 function aliasEntries(aliases: readonly HostAlias[]): string {
   if (aliases.length === 0) return '';
   const lines = aliases.map(({ ip, hostnames }) => `${ip}\t${(hostnames ?? []).join('\t')}\n`);

@@ -40,6 +40,35 @@ networking: { ipFamily: dual, apiServerPort: 7443, kubeProxyMode: nftables, disa
     expect(parseKindConfig(Buffer.from(yaml, 'utf16le')).nodes).toEqual([{ labels }, { role: 'worker', labels }]);
   });
 
+  describe('with node-labels in kubeadm patches', () => {
+    const patch = (kind: string, args: string) =>
+      JSON.stringify(`kind: ${kind}Configuration\nnodeRegistration:\n  kubeletExtraArgs: ${args}\n`);
+
+    it('labels the nodes that kubeadm would', () => {
+      const { nodes, warnings } = plan(`kubeadmConfigPatches: [${patch('Join', '{ node-labels: pool=all }')}]
+nodes:
+- { role: worker, labels: { own: a } }
+- kubeadmConfigPatches: [${patch('Init', '{ node-labels: "ingress-ready=true, empty=" }')}]
+- { role: worker, kubeadmConfigPatches: [${patch('Join', '[{ name: node-labels, value: zone=b }]')}] }`);
+      expect(warnings).toEqual([]);
+      expect(nodes[0]?.labels).toMatchObject({ 'ingress-ready': 'true', empty: '' });
+      expect(nodes[0]?.labels).not.toHaveProperty('pool');
+      expect(nodes.slice(1).map(({ labels }) => labels)).toEqual([{ own: 'a', pool: 'all' }, { zone: 'b' }]);
+    });
+
+    it.each([
+      [patch('Join', '{ node-labels: a=b, max-pods: 9 }'), 'ignored, except for node-labels:', { a: 'b' }],
+      [patch('Init', '{ node-labels: a=b }'), 'ignored:', {}],
+      [patch('Join', '{ node-labels: a=b c }'), 'ignored:', {}],
+      [patch('Join', '*missing'), 'ignored:', {}],
+      [patch('Join', '{'), 'ignored:', {}],
+    ])('warns of what it leaves out of %s', (text, warning, labels) => {
+      const { nodes, warnings } = plan(`nodes: [{}, { role: worker, kubeadmConfigPatches: [${text}] }]`);
+      expect(warnings).toEqual([expect.stringContaining(`nodes[1].kubeadmConfigPatches is ${warning}`)]);
+      expect(nodes[1]?.labels).toEqual(labels);
+    });
+  });
+
   it('has a warning for each thing that is not honoured', () => {
     const config = `kubeadmConfigPatches: [a]
 networking: { ipFamily: ipv6, disableDefaultCNI: true }

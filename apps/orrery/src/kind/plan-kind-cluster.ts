@@ -2,7 +2,8 @@ import { kubernetesVersions } from '@orrery/api/basics';
 import type { GivenFlags } from '../remembered-flags/remembered-flags.ts';
 import type { KindConfig } from './kind-config.ts';
 import { KindError } from './kind-error.ts';
-import { type KindNode, kindNodes } from './kind-nodes.ts';
+import { type KindNode, kindNodes, kubeadmKind } from './kind-nodes.ts';
+import { labelPatch } from './kubeadm-patches.ts';
 import { isLocalRegistryPatch, planNodeExtras } from './node-extras.ts';
 
 export interface KindPlan {
@@ -19,7 +20,6 @@ const noContainerd = 'Orrery does not use containerd';
 
 /** Why these fields of the cluster, a node or `networking` are ignored. */
 const ignoredFields = new Map([
-  ['kubeadmConfigPatches', noKubeadm],
   ['kubeadmConfigPatchesJSON6902', noKubeadm],
   ['containerdConfigPatches', noContainerd],
   ['containerdConfigPatchesJSON6902', noContainerd],
@@ -78,10 +78,14 @@ export function planKindCluster(
   };
   const warnings = [
     ...images.flatMap((image) => imageWarning(image, version) ?? []),
+    ...patchWarnings(config.kubeadmConfigPatches, ''),
     ...ignoredIn(config, '', honoured),
     ...(extras?.warnings ?? []),
     ...ignoredIn(config.networking ?? {}, 'networking.'),
-    ...(config.nodes ?? []).flatMap((node, index) => ignoredIn(node, `nodes[${index}].`, honoured)),
+    ...(config.nodes ?? []).flatMap((node, index) => [
+      ...ignoredIn(node, `nodes[${index}].`, honoured),
+      ...patchWarnings(node.kubeadmConfigPatches, `nodes[${index}].`, kubeadmKind(config, index)),
+    ]),
     ...(nodes[1]?.role === 'control-plane'
       ? ['the control-plane nodes share one API server and one storage member']
       : []),
@@ -122,6 +126,13 @@ function versionOf(image: string): string | undefined {
 function imageWarning(image: string, version: string | undefined): string | undefined {
   if (versionOf(image) !== version) return `node image ${image} is ignored: "orrery kind" chose Kubernetes ${version}`;
   return image.includes('kindest/node:') ? undefined : `only the version of node image ${image} is used`;
+}
+
+/** `kind`: the only one that applies to the node. */
+function patchWarnings(patches: readonly unknown[] | undefined, prefix: string, kind?: string): string[] {
+  const used = patches?.map(labelPatch).filter((patch) => patch && patch.kind === (kind ?? patch.kind)) ?? [];
+  if (used.length === (patches?.length ?? 0) && !used.some((patch) => patch?.hasMore)) return [];
+  return [`${prefix}kubeadmConfigPatches is ignored${used.length > 0 ? ', except for node-labels' : ''}: ${noKubeadm}`];
 }
 
 function ignoredIn(fields: object, prefix: string, honoured: readonly string[] = []): string[] {

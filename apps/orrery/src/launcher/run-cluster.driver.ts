@@ -227,6 +227,8 @@ async function planner(
     nodes,
     addOns,
     volumeProvisioner,
+    // A fork has no note.
+    hasKindNetwork: Boolean(options.likeKind || readKindNote(layout.root)),
     monitoringPorts: monitoringPorts(options),
     ...(!hasRecorder && { recorder: undefined }),
   };

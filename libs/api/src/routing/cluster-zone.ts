@@ -7,6 +7,13 @@ export interface KnownObjects {
   readonly slices: Lister<EndpointSlice>;
 }
 
+interface ZoneSettings {
+  readonly clusterDomain: string;
+  readonly serviceIp: string;
+  /** Addresses of names outside the domain. */
+  readonly hosts?: Readonly<Record<string, readonly string[]>> | undefined;
+}
+
 /** The part of an informer's lister that the zone reads. */
 interface Lister<T> {
   get(key: { readonly namespace: string; readonly name: string }): T | undefined;
@@ -55,13 +62,15 @@ export class ClusterZone {
   readonly authority: Answer;
   private readonly domain: string;
   private readonly serviceIp: string;
+  private readonly fixed: ReadonlyMap<string, readonly string[]>;
 
   constructor(
-    { clusterDomain: name, serviceIp }: { readonly clusterDomain: string; readonly serviceIp: string },
+    { clusterDomain: name, serviceIp, hosts = {} }: ZoneSettings,
     private readonly known: KnownObjects,
   ) {
     this.domain = name;
     this.serviceIp = serviceIp;
+    this.fixed = new Map(Object.entries(hosts));
     const times = { serial: 1, refresh: 7200, retry: 1800, expire: 86_400, minimum: ttl };
     this.authority = {
       name,
@@ -75,6 +84,8 @@ export class ClusterZone {
   lookUp(name: string): Records | 'foreign' {
     const { domain } = this;
     if (name === domain) return [this.authority, { name, type: 'NS', ttl, data: `ns.dns.${domain}` }];
+    const addresses = this.fixed.get(name);
+    if (addresses) return addressRecords(name, addresses);
     if (!name.endsWith(`.${domain}`)) return this.pointers(name);
     const relative = name.slice(0, -domain.length - 1);
     if (relative === 'dns-version') return [{ name, type: 'TXT', ttl, data: schemaVersion }];

@@ -31,6 +31,7 @@ export interface ClusterShape
     | 'nodeMounts'
     | 'hostPaths'
     | 'likeKind'
+    | 'hasKindNetwork'
     | 'cloudProvider'
     | 'addOns'
     | 'runsLocalBinaries'

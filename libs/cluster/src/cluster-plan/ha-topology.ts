@@ -30,5 +30,6 @@ export function seenByReplica(cluster: PlannedCluster, index: number): PlannedCl
 export function behindLoadBalancer(plan: ServicePlan): ServicePlan {
   if (plan.service !== 'apiserver' || plan.settings.https === undefined) return plan;
   const bindAddress = apiServerAddresses[(machineOf(plan) ?? 1) - 1] ?? '';
-  return { ...plan, settings: { ...plan.settings, https: { ...plan.settings.https, bindAddress } } };
+  const { endpoint: _, ...https } = plan.settings.https;
+  return { ...plan, settings: { ...plan.settings, https: { ...https, bindAddress } } };
 }

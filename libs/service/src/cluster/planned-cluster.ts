@@ -42,6 +42,8 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly nodeMounts?: readonly NodeMount[] | undefined;
   /** `node`: each node with real containers has its own hostPaths. Default: they are the host's. */
   readonly hostPaths?: 'host' | 'node';
+  /** As inside a kind cluster, the API server's endpoint has port 6443 whatever `apiPort` is, and node names resolve. */
+  readonly hasKindNetwork?: boolean;
   /** The name of the kind cluster whose provider IDs and local-path provisioner this one has. */
   readonly likeKind?: string;
   /** URL of an HTTP cloud provider, or `none`. Left out: the machine is the cloud of real nodes. */
@@ -157,4 +159,23 @@ export interface NodeMount {
   readonly nodePath: string;
   /** Pods cannot write to it. */
   readonly readOnly: boolean;
+}
+
+/** The addresses of a kind cluster's real nodes, by name, for pods to resolve. `undefined` for any other cluster. */
+export function resolvableNodes({
+  hasKindNetwork,
+  containers,
+  nodes,
+  network,
+}: PlannedCluster): Record<string, string[]> | undefined {
+  if (!hasKindNetwork || containers !== 'runc') return undefined;
+  return Object.fromEntries(
+    nodes.map((node) => {
+      const own = network.hosts?.[node];
+      return [
+        node,
+        own ? [own.address, ...(own.ipv6Address ? [own.ipv6Address] : [])] : inEachFamily(network, 'gatewayIp'),
+      ];
+    }),
+  );
 }
