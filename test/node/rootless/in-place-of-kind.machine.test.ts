@@ -114,13 +114,20 @@ it("runs an image from the host's localhost as another user, with a claim and a 
   await warned(/^web .*limits are not enforced/m);
 });
 
-it('pulls each layer once for all nodes and clusters of the user', async () => {
+it('pulls each layer once for all nodes and clusters of the user, one of which has hostPaths of its own', async () => {
   machine.registry.requests.length = 0;
-  await machine.shell('orrery up second --containers runc --bus memory --json > second.json');
+  await machine.shell('orrery up second --containers runc --bus memory --host-paths node --json > second.json');
   const { kubeconfig, dashboard } = JSON.parse(readFileSync(join(machine.folder, 'second.json'), 'utf8'));
-  await machine.kubectl('--kubeconfig', kubeconfig, 'run', 'again', '--image', machine.image(), '--', 'sleep', '600');
+  const volumes = [{ name: 'home', hostPath: { path: machine.folder } }];
+  const mounts = { volumeMounts: [{ name: 'home', mountPath: '/home' }] };
+  writeFileSync(
+    join(machine.folder, 'again.json'),
+    JSON.stringify(machine.pod('again', 'exec sleep 600', { volumes }, mounts)),
+  );
+  await machine.kubectl('--kubeconfig', kubeconfig, 'create', '--validate=false', '-f', 'again.json');
   await machine.kubectl('--kubeconfig', kubeconfig, 'wait', '--for=condition=Ready', '--timeout=90s', 'pod/again');
   expect(machine.registry.requests).toEqual(['HEAD manifests/busybox']);
+  expect(await machine.kubectl('--kubeconfig', kubeconfig, 'exec', 'again', '--', 'ls', '/home')).toBe('');
   expect(await machine.fetch(dashboard)).toContain('<html');
   await machine.shell('orrery down second --remove');
 });
@@ -191,14 +198,26 @@ it('enforces a NetworkPolicy', async () => {
 
 it('shows the mistakes of a chart that simulated pods hide', async () => {
   const once = { restartPolicy: 'Never' };
+  await machine.asRoot('mkdir -m 700 ~/private');
   await machine.apply(
     machine.pod('tag', serve, once, { image: machine.image('typo') }),
     machine.pod('flag', serve.replace('-f', '--foreground'), once),
     machine.pod('probe', serve, once, { readinessProbe: { httpGet: { port: 8081 } } }),
     machine.pod('root', serve, once, { securityContext: { runAsNonRoot: true } }),
+    machine.pod(
+      'denied',
+      serve,
+      { volumes: [{ name: 'v', hostPath: { path: join(machine.folder, 'private/files') } }] },
+      { volumeMounts: [{ name: 'v', mountPath: '/v' }] },
+    ),
     machine.pod('read-only', serve, once, { securityContext: { readOnlyRootFilesystem: true } }),
   );
-  await warned(/^tag .*not found/m, /^probe .*Readiness probe failed/m, /^root .*runAsNonRoot/m);
+  await warned(
+    /^tag .*not found/m,
+    /^probe .*Readiness probe failed/m,
+    /^root .*runAsNonRoot/m,
+    /^denied .*rpc error: code = Unknown desc = EACCES/m,
+  );
   await eventually(
     'two pods fail',
     async () => (await machine.kubectl('get', 'pod', 'flag', 'read-only', '-o=jsonpath={..phase}')) === 'Failed Failed',
