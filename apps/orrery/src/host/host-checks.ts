@@ -34,6 +34,7 @@ const usualPrograms = [
   ['setsid', 'volumes with enforced sizes cannot be copied'],
   ['resize2fs', 'volumes with enforced sizes cannot grow'],
   ['blkid', 'local volumes cannot be disks'],
+  ['flock', 'each node unpacks its own copy of an image'],
   ['fallocate', "containers' raw output stays on disk"],
   ['kill', 'exec commands outlive their timeout'],
   ['ss', 'port-forward misses servers that listen only on IPv6'],

@@ -47,6 +47,7 @@ const packages = {
   setsid: { linux: 'util-linux', apk: 'util-linux-misc' },
   resize2fs: { linux: 'e2fsprogs', apk: 'e2fsprogs-extra' },
   blkid: { linux: 'util-linux', apk: 'blkid' },
+  flock: { linux: 'util-linux', apk: 'flock' },
   fallocate: { linux: 'util-linux', apk: 'util-linux-misc' },
   kill: { linux: 'util-linux', 'apt-get': 'procps', apk: 'busybox' },
   ss: { linux: 'iproute2', dnf: 'iproute', apk: 'iproute2-ss' },
