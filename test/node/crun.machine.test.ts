@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { kubectlPath } from '../support/kubectl-versions.ts';
+import { succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod } from '../support/web.fixture.ts';
 
@@ -20,13 +21,16 @@ const reopening = 'echo one; sleep 1; echo two > /dev/stdout; echo three';
 const limited = { resources: { limits: { cpu: '500m', memory: '64Mi' } } };
 const status = (pod: string, path: string) => machine.kubectl('get', 'pod', pod, '-o', `jsonpath={.status.${path}}`);
 
+async function pidFileOf(pod: string): Promise<string> {
+  const id = (await status(pod, 'containerStatuses[0].containerID')).replace(/.*\//, '');
+  return join(machine.data, 'nodes/node-1/runtime/containers', id, 'pid');
+}
+
 /** The name of the process that started the pod's container, and waits for it. */
 async function ociRuntimeOf(pod: string): Promise<string> {
-  const id = (await status(pod, 'containerStatuses[0].containerID')).replace(/.*\//, '');
-  const pidFile = join(machine.data, 'nodes/node-1/runtime/containers', id, 'pid');
   return machine.shell(
     'cat /proc/$(awk \'/^PPid/ { print $2 }\' /proc/$(cat "$1")/status)/cmdline | tr "\\0" "\\n" | head -1',
-    pidFile,
+    await pidFileOf(pod),
   );
 }
 
@@ -82,6 +86,15 @@ describe('crun [ordered]', () => {
   it('keeps the log of a container that opens its output anew', async () => {
     await machine.kubectl('wait', '--for=jsonpath={.status.phase}=Succeeded', 'pod/reopening');
     expect(await machine.kubectl('logs', 'reopening')).toBe('one\ntwo\nthree');
+  });
+
+  it('keeps what a container prints while the runtime is stopped', async () => {
+    const pidFile = await pidFileOf('default');
+    succeeded(await machine.orrery('stop', 'container-runtime-node-1'));
+    await machine.shell('echo meanwhile > /proc/$(cat "$1")/fd/1', pidFile);
+    succeeded(await machine.orrery('start', 'container-runtime-node-1'));
+    await machine.shell(retried('"$1" logs default | grep meanwhile'), kubectlPath());
+    expect(await machine.kubectl('logs', 'default')).toBe('default\nmeanwhile');
   });
 
   it('deletes pods', async () => {
