@@ -22,6 +22,7 @@ export interface StagedSource {
 /**
  * Perl, which every Debian has, makes the system calls that neither Node nor older `mount` and runc offer: open_tree (428), mount_setattr (442)
  * and move_mount (429), numbered alike on all architectures. Flags: clone 1, empty path 0x1000 and 4, recursive 0x8000, id map 0x100000.
+ * Each layer is staged by itself, because it may be a relative link to one that nodes share.
  */
 const program = `
 my ($users, $layers, $options, $count) = splice @ARGV, 0, 4;
@@ -39,7 +40,8 @@ sub stage {
 }
 system(qw(mount -t tmpfs -o mode=755 stage ${stage})) == 0 or exit 1;
 stage "${stage}/$_", splice @ARGV, 0, 2 for 0 .. $count - 1;
-stage '${stage}/layers', $layers, 1;
+mkdir '${stage}/layers';
+stage "${stage}/layers/$_", "$layers/$_", 1 for split /:/, ($options =~ /lowerdir=([^,]*)/)[0];
 mkdir '${stagedRoot}';
 system(qw(env -C ${stage}/layers ${forceMount2} mount -t overlay overlay ${stagedRoot} -o), $options) == 0 or exit 1;
 exec @ARGV;
