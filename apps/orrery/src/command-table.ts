@@ -100,7 +100,11 @@ export const commands: readonly Command[] = [
   command({
     name: 'doctor',
     summary: 'check what this host can run, and print fixes',
-    run: async (call) => (await import('./doctor/doctor-command.driver.ts')).doctor(call),
+    flags: { probe: { about: 'run a real pod in a temporary cluster, offline; exit with 1 if a step fails' } },
+    run: async (call) =>
+      call.values.probe
+        ? (await import('./doctor/probe/probe-command.driver.ts')).probe(call)
+        : (await import('./doctor/doctor-command.driver.ts')).doctor(call),
   }),
   command({
     name: 'logs',

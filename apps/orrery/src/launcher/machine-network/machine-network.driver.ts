@@ -106,7 +106,7 @@ async function mustBeFree(processes: Processes, range: string): Promise<void> {
  * Without this module, packets between pods on one bridge pass no rules. Where it cannot be loaded, pod-network warns. Once loaded it filters every
  * bridge, which cuts off virtual machines where the FORWARD policy is DROP; so that is switched off again, and pod-network asks for its own bridge.
  */
-async function loadBridgeFilter(processes: Processes): Promise<void> {
+export async function loadBridgeFilter(processes: Processes): Promise<void> {
   if (existsSync('/proc/sys/net/bridge')) return;
   try {
     if ((await processes.run('modprobe', ['br_netfilter'])).exitCode !== 0) return;
