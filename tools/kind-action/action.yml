@@ -6,8 +6,10 @@ inputs:
     description: The command of the installed package.
     default: node_modules/.bin/orrery
   setup:
-    description: Run the one-time setup that orrery doctor prints, with sudo.
+    description: Run the one-time setup that orrery doctor prints, with sudo, and allow the ports below 1024 that the config maps.
     default: "true"
+  host-paths:
+    description: As --host-paths of orrery kind. With node, each node has its own hostPaths, as on kind.
   cluster_name:
     description: As --name of kind create cluster.
     default: chart-testing

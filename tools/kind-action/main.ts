@@ -1,6 +1,8 @@
-import { writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { append, input, isOn, kind, kindFolder, orrery, run, warn } from './runner.ts';
+import { lowestHostPort } from './host-ports.ts';
+import { ActionError, append, input, isOn, kind, kindFolder, orrery, run, step, warn } from './runner.ts';
 
 interface Check {
   readonly name: string;
@@ -8,16 +10,31 @@ interface Check {
   readonly fix?: string;
 }
 
-if (input('version')) warn('version is ignored: the cluster is not created by kind');
-if (input('kubectl_version')) warn("kubectl_version is ignored: the runner's kubectl is used");
-if (isOn('cloud_provider')) warn('cloud_provider is ignored: only pods reach the addresses of load balancers');
-if (isOn('setup')) setUpHost();
-orrery('kind', kindFolder, '--containers=runc', '--control-api=on');
-append('GITHUB_PATH', kindFolder);
-if (!isOn('install_only')) {
+step(main);
+
+function main(): void {
+  if (input('version')) warn('version is ignored: the cluster is not created by kind');
+  if (input('kubectl_version')) warn("kubectl_version is ignored: the runner's kubectl is used");
+  if (isOn('cloud_provider')) warn('cloud_provider is ignored: only pods reach the addresses of load balancers');
+  if (isOn('setup')) setUpHost();
+  const hostPaths = input('host-paths') ? [`--host-paths=${input('host-paths')}`] : [];
+  orrery('kind', kindFolder, '--containers=runc', '--control-api=on', ...hostPaths);
+  append('GITHUB_PATH', kindFolder);
+  if (isOn('install_only')) return;
   const before = dataFolders();
-  kind('create', { config: 'config', image: 'node_image', wait: 'wait', verbosity: 'verbosity' });
+  createCluster();
   if (isOn('registry')) startRegistry(dataFolders().find((data) => !before.includes(data)) ?? '');
+}
+
+/** After a failure, the probe shows whether the runner is the cause. */
+function createCluster(): void {
+  try {
+    kind('create', { config: 'config', image: 'node_image', wait: 'wait', verbosity: 'verbosity' });
+  } catch (error) {
+    // Any name selects the file system of named clusters.
+    spawnSync(input('orrery'), ['doctor', '--probe', '--name=probe'], { stdio: 'inherit' });
+    throw error;
+  }
 }
 
 /** A cluster also runs without delegated cgroups, and then says so. */
@@ -29,6 +46,15 @@ function setUpHost(): void {
   const commands = needed.flatMap(({ fix = '' }) => (/^(sudo|printf) /.test(fix) ? fix : []));
   if (commands.some((command) => command.includes('apt-get'))) run('sudo', 'apt-get', 'update');
   for (const command of commands) run('sh', '-xc', command.replace('apt-get install', 'apt-get install -y'));
+  allowMappedPorts();
+}
+
+/** kind opens its ports through Docker's daemon, which is root. A config that is missing is reported by `kind create`. */
+function allowMappedPorts(): void {
+  if (process.getuid?.() === 0 || !existsSync(input('config'))) return;
+  const port = lowestHostPort(readFileSync(input('config'), 'utf8'));
+  if (port < Number(readFileSync('/proc/sys/net/ipv4/ip_unprivileged_port_start', 'utf8')))
+    run('sudo', 'sysctl', '-w', `net.ipv4.ip_unprivileged_port_start=${port}`);
 }
 
 function dataFolders(): string[] {
@@ -38,7 +64,7 @@ function dataFolders(): string[] {
 function startRegistry(data: string): void {
   const [name, port] = [input('registry_name'), input('registry_port')];
   const host = `${name}:${port}`;
-  if (!/^\w[\w.-]*:\d+$/.test(host)) throw new Error(`${host} is not a host name and a port`);
+  if (!/^\w[\w.-]*:\d+$/.test(host)) throw new ActionError(`${host} is not a host name and a port`);
   const settings = [
     `--env=REGISTRY_HTTP_ADDR=:${port}`,
     `--env=REGISTRY_STORAGE_DELETE_ENABLED=${isOn('registry_enable_delete')}`,

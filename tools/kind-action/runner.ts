@@ -1,5 +1,5 @@
 /** What the action's steps need of GitHub's runner. An action runs without an install, so they import only Node's modules. */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -14,9 +14,31 @@ export function isOn(name: string): boolean {
   return input(name).toLowerCase() === 'true';
 }
 
-/** Returns the standard output. Throws if the command fails. */
+/** A failure that is no bug of the action. */
+export class ActionError extends Error {
+  override readonly name = 'ActionError';
+}
+
+/** Runs a step of the action. An `ActionError` fails it with an annotation instead of a stack trace. */
+export function step(work: () => void): void {
+  try {
+    work();
+  } catch (error) {
+    if (!(error instanceof ActionError)) throw error;
+    annotate('error', error.message);
+    process.exitCode = 1;
+  }
+}
+
+/** Returns the standard output. Throws `ActionError` if the command fails. */
 export function run(program: string, ...args: string[]): string {
-  return execFileSync(program, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+  const { error, status, signal, stdout } = spawnSync(program, args, {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  if (error) throw new ActionError(`cannot run ${program}: ${error.message}`);
+  if (status !== 0) throw new ActionError(`${[program, ...args].join(' ')} exited with ${status ?? signal}`);
+  return stdout;
 }
 
 export function orrery(...args: string[]): string {
@@ -32,7 +54,11 @@ export function kind(verb: string, inputsByFlag: Readonly<Record<string, string>
 }
 
 export function warn(text: string): void {
-  process.stdout.write(`::warning::${text.replace(/[%\r\n]/g, encodeURIComponent)}\n`);
+  annotate('warning', text);
+}
+
+function annotate(level: 'warning' | 'error', text: string): void {
+  process.stdout.write(`::${level}::${text.replace(/[%\r\n]/g, encodeURIComponent)}\n`);
 }
 
 export function append(file: 'GITHUB_PATH' | 'GITHUB_OUTPUT' | 'GITHUB_ENV', line: string): void {
