@@ -1,1 +1,2 @@
 export function useCondaPackages(root: string): void;
+export function condaInstaller(): string | undefined;

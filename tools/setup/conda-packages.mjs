@@ -12,6 +12,8 @@ const condaPackages = [
 
 const prefixOf = (root, { program }) => join(root, 'node_modules/.cache/orrery/conda', program);
 
+export const condaInstaller = () => ['micromamba', 'mamba', 'conda'].find((name) => onPath(name));
+
 /** Appends them to this process's `PATH`. */
 export function useCondaPackages(root) {
   const folders = condaPackages.map((entry) => join(prefixOf(root, entry), 'bin'));
@@ -24,7 +26,7 @@ export async function provideCondaPackages(root, { long }) {
   const missing = condaPackages.filter(({ program, isLong }) => (long || !isLong) && !onPath(program));
   if (missing.length === 0) return;
   const list = missing.map(({ program, why }) => `\n  ${program}: ${why}`).join('');
-  const installer = ['micromamba', 'mamba', 'conda'].find((name) => onPath(name));
+  const installer = condaInstaller();
   if (installer === undefined) return say(`put these on PATH, or micromamba to have them installed:${list}`);
   say(`installing from conda-forge into node_modules/.cache:${list}`);
   for (const entry of missing) {
