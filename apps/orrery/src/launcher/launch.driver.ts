@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../admin/wait-timeout.ts';
@@ -60,6 +60,8 @@ export async function launchCommand(
     windowsHide: true,
     stdio: ['ignore', file, file, 'ipc'],
   });
+  // FUSE and NFS keep an open file under a hidden name, so its directory could not be removed.
+  closeSync(file);
   const kill = () => child.kill('SIGKILL');
   signal?.addEventListener('abort', kill);
   const report = reporter(terminal);
