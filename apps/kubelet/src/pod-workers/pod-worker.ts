@@ -165,10 +165,11 @@ export class PodWorker {
     this.running = undefined;
   }
 
-  /** For what no step of a start has reported. A runtime that is down shows in the Node's conditions. */
+  /** For what keeps a pending pod from starting, and no step of the start has reported. A runtime that is down shows in the Node's conditions. */
   private reportFailedSync(error: unknown): void {
     if (this.state.stopped || this.state.isEnding || error instanceof AbortedError) return;
     if (error instanceof CriError && error.code === 'unavailable') return;
+    if (this.state.knownStatus().phase !== 'Pending') return;
     this.context.events.event(
       this.state.pod,
       'Warning',
