@@ -67,7 +67,9 @@ describe('kind load with real containers [ordered]', () => {
   it('takes a compressed archive from a pipe, says that a pod runs it, and removes it under that pod', async () => {
     const image = 'localhost:1/piped:1';
     const orrery = async (...args: string[]) =>
-      succeeded(await machine.run([...machine.orreryCommand.slice(0, 2), 'image', ...args, '--name=kind-my-operator-test-e2e']));
+      succeeded(
+        await machine.run([...machine.orreryCommand.slice(0, 2), 'image', ...args, '--name=kind-my-operator-test-e2e']),
+      );
     const files = { ...(await busyboxFiles()), '/note': { content: 'piped' } };
     writeFileSync(join(home, 'piped.tar'), buildImage({ reference: image, files, command: ['sleep', '600'] }));
     await machine.shell('cd; bin/kind load image-archive <(gzip -1 < piped.tar) --name=my-operator-test-e2e');
@@ -79,6 +81,7 @@ describe('kind load with real containers [ordered]', () => {
     );
     expect(await orrery('remove', image)).toBe(`removed ${image}\n`);
     expect(await orrery('list')).not.toContain(image);
+    expect((await machine.orrery('image', 'list', '--data', '/nowhere')).stderr).toContain('there is no cluster');
     expect(await machine.kubectl('exec', 'piped', '--', 'cat', '/note')).toBe('piped');
   });
 });

@@ -26,7 +26,7 @@ function serve(plane: DataPlane, index: number, endpointNet: number, endpointCou
   const endpoints = Array.from({ length: endpointCount }, (_, at) => ({ addresses: [addressOf(endpointNet, at + 1)] }));
   const slice: unknown = { metadata, addressType: 'IPv4', endpoints, ports: ports(8080, 8080) };
   const place = { nodeName: 'here', zone: undefined };
-  plane.set(metadata.name, routedPorts(service as Service, [slice as EndpointSlice], 'IPv4', place));
+  plane.set(metadata.name, routedPorts(service as Service, [slice as EndpointSlice], 'IPv4', place), undefined);
 }
 
 it.each(['iptables', 'nftables'] as const)(
@@ -39,7 +39,7 @@ it.each(['iptables', 'nftables'] as const)(
       await lines.next();
       const ask = async (ip: string, port = 80, patienceMs = 10_000): Promise<string> => {
         node.stdin.write(`${JSON.stringify({ ip, port, patienceMs })}\n`);
-        return (await lines.next()).value.replace(/ .*/, '');
+        return String((await lines.next()).value).replace(/ .*/, '');
       };
       const prefix = ['nsenter', `--target=${node.pid}`, '--user', '--net', '--preserve-credentials', '--'];
       const shell = (script: string) => new NodePrograms(systemProcesses, prefix).output(['sh', '-ec', script]);

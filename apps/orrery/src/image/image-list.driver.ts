@@ -1,4 +1,5 @@
-import { clusterLayout } from '@orrery/cluster/basics';
+import { existsSync } from 'node:fs';
+import { clusterLayout, UsageError } from '@orrery/cluster/basics';
 import { LoadedImages } from '@orrery/container-runtime';
 import { normalizeImageReference } from '@orrery/cri';
 import { errorMessage, plain } from '@orrery/runtime';
@@ -72,6 +73,7 @@ function matching(operand: string, images: readonly ListedImage[]): ListedImage[
 
 async function survey(root: string, terminal: Terminal): Promise<{ images: ListedImage[]; nodes: string[] }> {
   const { archives, adminSocket } = clusterLayout(root);
+  if (!existsSync(root)) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
   const loaded = await new LoadedImages(archives).list();
   const images = loaded.map((image): ListedImage => ({ ...image, isLoaded: true, nodes: [] }));
   const nodes = await reachableNodes(root, terminal);
