@@ -46,6 +46,19 @@ export const newRunc = runc('1.4', async ({ machine }) => {
   return join(prefix, 'bin');
 });
 
+export const crun: HostCondition = {
+  name: 'crun 1.27',
+  async make(host) {
+    const prefix = await condaPackage('crun', '1.27');
+    // It executes a copy of itself in memory, which has no directory to find its libraries from.
+    await host.provide('crun', `env LD_LIBRARY_PATH=${prefix}/lib ${prefix}/bin/crun`);
+    // crun rejects a host with controllers in both versions of cgroups.
+    await host.machine.asRoot('! mountpoint -q /sys/fs/cgroup/unified || umount /sys/fs/cgroup/unified');
+    await host.run(`mkdir .orrery; echo '{ "defaultHandler": "crun" }' > .orrery/container-runtime.json`);
+  },
+  verify: prints('crun --version; cat ~/calls/crun', /^crun version 1\.27.* run .*--bundle/s),
+};
+
 /** They replace the plugins in every directory that Orrery searches. */
 function cniPlugins(version: string, directory: () => Promise<string>, newestSpec: string): HostCondition {
   return {

@@ -5,6 +5,7 @@ import { afterEach, expect, it, jest } from '@jest/globals';
 import { probeSteps, type StepName, type StepResult } from '../../../apps/orrery/src/doctor/probe/probe-steps.ts';
 import { RootlessMachine } from '../rootless/rootless-machine.ts';
 import {
+  crun,
   dataOnFuse,
   dataOnOverlay,
   defaultAcl,
@@ -33,7 +34,7 @@ const rows: readonly Row[] = [
   { conditions: [node(20), oldRunc, oldCni, lockedFlags] },
   { conditions: [node(22), oldRunc, defaultAcl] },
   { conditions: [node(26), newRunc, newCni, strictUmask, lockedFlags] },
-  { conditions: [node(24), legacyIptables] },
+  { conditions: [node(24), crun, legacyIptables] },
   { conditions: [node(20), noScript], fails: { step: 'terminal', detail: /script/, fix: /apt-get install bsdutils/ } },
   { conditions: [node(24), dataOnFuse], fails: { step: 'container', detail: /overlay/, fix: /--data/ } },
   { conditions: [node(24), dataOnOverlay], fails: { step: 'host', detail: /overlayfs/, fix: /--data/ } },

@@ -123,7 +123,8 @@ export function ociSpec(input: SpecInput): OciSpec {
       'io.kubernetes.cri.sandbox-id': sandbox.id,
     },
     linux: {
-      cgroupsPath: input.cgroupsPath,
+      // crun takes an empty path for the root cgroup, and kills all its processes when it deletes the container.
+      ...(input.cgroupsPath !== '' && { cgroupsPath: input.cgroupsPath }),
       sysctl: sysctlsOf(input),
       seccomp: confinement?.seccomp,
       mountLabel: confinement?.selinux?.files,
