@@ -1,3 +1,4 @@
+/** @needs linux, mkfifo */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +9,7 @@ import { shimScript } from './container-shim.ts';
 /** As crun, it gives its own output to the container. */
 const runtime = '#!/bin/sh\necho one; echo two >/dev/stdout; echo three; echo four >&2; echo five >/dev/stderr; exit 3';
 
-it.each([false, true])('keeps the output of a container that reopens it (stdin: %s) [needs linux, mkfifo]', (stdin) => {
+it.each([false, true])('keeps the output of a container that reopens it (stdin: %s)', (stdin) => {
   const cwd = mkdtempSync(join(tmpdir(), 'orrery-shim-'));
   try {
     writeFileSync(join(cwd, 'runtime'), runtime, { mode: 0o755 });
