@@ -33,8 +33,7 @@ describe('in a namespace that allows only restricted pods', () => {
     await inner.applyExample();
     expect(await inner.scaleExample(3)).toBe(3);
     expect(await inner.kubectl('exec', 'deployment/hello', '--', 'hostname')).toMatch(/^hello-/);
-    // The guide warns of this: its curl step needs real containers.
-    expect(await inner.kubectl('exec', 'deployment/hello', '--', 'sh', '-c', 'curl -s hello; echo $?')).toBe('6');
+    expect(await inner.kubectl('exec', 'deployment/hello', '--', 'curl', '-s', 'hello')).toMatch(/^hello-/);
 
     const nats = await outer('get', 'pods', '-l=app.kubernetes.io/name=nats', '-o=jsonpath={.items[0].status.podIP}');
     const { strikes } = await inner.chaos(nats, 'inject', 'kill', 'instance=storage-1');
