@@ -42,9 +42,9 @@ export const volumes: Cases = {
   },
 
   async 'an init container hands a file over in an emptyDir'(namespace) {
-    const init = { name: 'init', image: 'app:1', ...shell('echo baton > /work/file'), ...mounts('work') };
-    const spec = { initContainers: [init], volumes: [{ name: 'work', emptyDir: {} }] };
-    await namespace.create(job('relay', 'cat /work/file; cat /work/other', spec, mounts('work')));
+    const init = { name: 'init', image: 'app:1', ...shell('echo baton > /relay/file'), ...mounts('relay') };
+    const spec = { initContainers: [init], volumes: [{ name: 'relay', emptyDir: {} }] };
+    await namespace.create(job('relay', 'cat /relay/file; cat /relay/other', spec, mounts('relay')));
     expect(await namespace.outcome('relay')).toEqual({
       exitCode: 1,
       log: expect.stringMatching(/^baton\n.*No such file/),
