@@ -18,8 +18,9 @@ import { consumerCommands } from './events/consumer-commands.ts';
 import { exploreCommands } from './explore/explore-commands.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
+import { joinCommands } from './join/join-commands.ts';
 import { kindCommands } from './kind/kind-commands.ts';
-import { joinFlags, nodeFlags, tokenFlags } from './launcher/node-bootstrap/join-flags.ts';
+import { nodeFlags } from './launcher/node-bootstrap/join-flags.ts';
 import { launcherCommands } from './launcher-commands.ts';
 import { mappingCommands } from './local-binaries/mapping-commands.ts';
 import { isSearch, searchFlags } from './logs/search-flags.ts';
@@ -147,19 +148,7 @@ export const commands: readonly Command[] = [
   ...controlCommands,
   ...exploreCommands,
   ...instanceCommands,
-  command({
-    name: 'token create',
-    summary: 'create a bootstrap token and print the join command; needs up --node-ip',
-    flags: tokenFlags,
-    run: async (call) => (await import('./token/token-command.ts')).createToken(call),
-  }),
-  command({
-    name: 'join',
-    operands: ['HOST:PORT'],
-    summary: 'join this host to a cluster as a node, until orrery down',
-    flags: joinFlags,
-    run: async (call) => (await import('./join/join-command.driver.ts')).join(call),
-  }),
+  ...joinCommands,
   command({
     name: 'new controller',
     operands: ['NAME', '[DIR]'],

@@ -9,6 +9,7 @@ export function storageSettings(cluster: PlannedCluster, { instance, index }: Pl
   return {
     member: instance,
     members: Array.from({ length: storageReplicas }, (_, member) => `storage-${member + 1}`),
+    ...((cluster.serverNumber ?? 1) > 1 && { join: true }),
     dataFolder: layout.service(instance),
     ...(etcdPort !== undefined && tls && { etcd: { listen: `127.0.0.1:${etcdPort + index}`, tls } }),
   };

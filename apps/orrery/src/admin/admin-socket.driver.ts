@@ -1,15 +1,25 @@
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, request, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, request, type Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { connectToSocket, errorMessage, listenOnSocket } from '@orrery/runtime';
 import { AdminStream } from './admin-stream.driver.ts';
 
 /** A request's arguments are in its path, such as the result of an experiment. */
-const requestBytesMax = 4 * 2 ** 20;
+export const requestBytesMax = 4 * 2 ** 20;
 
 /** What the launcher answers on its unix socket. Bodies are JSON, or the lines of an `AdminStream`. */
 export type AdminHandler = (path: string) => Promise<unknown>;
+
+/** The launcher of another host. */
+export interface RemoteLauncher {
+  readonly name: string;
+  /** Throws `NotRunningError`. */
+  connect(): Promise<Socket>;
+}
+
+/** A launcher: on this host, the path of its socket. */
+export type AdminTarget = string | RemoteLauncher;
 
 /** A launcher is there but could not do what was asked. */
 export class AdminError extends Error {
@@ -36,7 +46,13 @@ export class AdminAccessError extends Error {
 
 /** Listens for the `orrery` command; only this machine's owner of the data folder can connect. */
 export async function serveAdmin(socketPath: string, handler: AdminHandler): Promise<{ stop(): Promise<void> }> {
-  const server = createServer({ maxHeaderSize: requestBytesMax }, (incoming, outgoing) => {
+  const server = createServer({ maxHeaderSize: requestBytesMax }, adminListener(handler));
+  await once(listenOnSocket(server, socketPath), 'listening');
+  return { stop: () => closeAdmin(server) };
+}
+
+export function adminListener(handler: AdminHandler): RequestListener {
+  return (incoming, outgoing) => {
     handler(incoming.url ?? '/').then(
       (answer) =>
         answer instanceof AdminStream
@@ -44,19 +60,17 @@ export async function serveAdmin(socketPath: string, handler: AdminHandler): Pro
           : outgoing.writeHead(200).end(JSON.stringify(answer ?? {})),
       (error: unknown) => outgoing.writeHead(500).end(JSON.stringify({ error: errorMessage(error) })),
     );
-  });
-  await once(listenOnSocket(server, socketPath), 'listening');
-  return { stop: () => close(server) };
+  };
 }
 
 /** Asks the launcher behind the socket. Throws `NotRunningError`, `AdminError`, and after `timeoutMs` an `AdminTimeoutError`. */
-export async function askAdmin<T>(socketPath: string, path: string, timeoutMs?: number): Promise<T> {
-  return (await json(await send(socketPath, path, timeoutMs))) as T;
+export async function askAdmin<T>(target: AdminTarget, path: string, timeoutMs?: number): Promise<T> {
+  return (await json(await send(target, path, timeoutMs))) as T;
 }
 
 /** The lines of an `AdminStream`, until it ends or the cluster stops. Throws `NotRunningError` and `AdminError`. */
-export async function* followAdmin<T>(socketPath: string, path: string): AsyncGenerator<T> {
-  const incoming = (await send(socketPath, path)).setEncoding('utf8');
+export async function* followAdmin<T>(target: AdminTarget, path: string): AsyncGenerator<T> {
+  const incoming = (await send(target, path)).setEncoding('utf8');
   let rest = '';
   try {
     for await (const piece of incoming) {
@@ -73,15 +87,16 @@ export async function* followAdmin<T>(socketPath: string, path: string): AsyncGe
   }
 }
 
-async function send(socketPath: string, path: string, timeoutMs = 0): Promise<IncomingMessage> {
-  const socket = await open(socketPath);
+async function send(target: AdminTarget, path: string, timeoutMs = 0): Promise<IncomingMessage> {
+  const [name, socket] =
+    typeof target === 'string' ? [target, await open(target)] : [target.name, await target.connect()];
   const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
     socket.setTimeout(timeoutMs, () => {
       reject(new AdminTimeoutError(timeoutMs));
       socket.destroy();
     });
     request({ createConnection: () => socket, path, method: 'POST' }, resolve)
-      .on('error', (cause) => reject(new NotRunningError(`no cluster is listening at ${socketPath}`, { cause })))
+      .on('error', (cause) => reject(new NotRunningError(`no cluster is listening at ${name}`, { cause })))
       .end();
   });
   if (incoming.statusCode === 200) return incoming;
@@ -122,7 +137,7 @@ function whyNot(socketPath: string, cause: NodeJS.ErrnoException): Error {
   }
 }
 
-function close(server: Server): Promise<void> {
+export function closeAdmin(server: Server): Promise<void> {
   server.closeAllConnections();
   return new Promise((resolve) => server.close(() => resolve()));
 }

@@ -39,6 +39,8 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'cni',
     'proxy-mode',
     'node-ip',
+    'tls-san',
+    'load-balancer-cidr',
     'cloud-provider',
   ],
   'Storage and history': ['storage-replicas', 'storage', 'etcd-port', 'history-size', 'history-age'],

@@ -112,6 +112,11 @@ export const clusterFlags = {
   'like-kind': { value: 'NAME', about: "have the provider IDs and the local-path provisioner of kind's cluster NAME" },
   'dual-stack': { about: 'give nodes, pods and Services IPv6 addresses too' },
   'node-ip': { value: 'IPV4[,IPV6]', about: "this host's address, so that other hosts can join" },
+  'tls-san': { value: 'NAME', multiple: true, about: "another name or address for the API server's certificate" },
+  'load-balancer-cidr': {
+    value: 'CIDR',
+    about: "with --node-ip: unused addresses of the hosts' network, for load balancers",
+  },
   cni: { value: 'orrery|none', about: 'none: install your own CNI plugin' },
   'proxy-mode': { value: 'iptables|nftables|ipvs|userspace', about: 'kube-proxy mode (default iptables)' },
   'cloud-provider': {

@@ -177,7 +177,15 @@ export async function runCluster(
     await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
   };
   const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
-  await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, { servicePods, control, binaries });
+  const hostApi = options.nodeIps && {
+    credentials: () => ({ authority: made.authority.certificate, serving: made.apiserver }),
+  };
+  await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, {
+    servicePods,
+    control,
+    binaries,
+    hostApi,
+  });
   await control.saveClock();
   releasing.cancel();
   certificates.stop();
@@ -251,7 +259,15 @@ function certificateNames(
 ): CertificateNames {
   const address = hosts || spansMachines ? gatewayIp : nodeAddress(options);
   return {
-    apiserver: [...new Set([...apiServerNames(), gatewayIp, ...machineNames(), ...podApiOf(options).addresses])],
+    apiserver: [
+      ...new Set([
+        ...apiServerNames(),
+        gatewayIp,
+        ...machineNames(),
+        ...podApiOf(options).addresses,
+        ...(options.tlsSans ?? []),
+      ]),
+    ],
     ...(Object.keys(monitoringPorts(options)).length > 0 && {
       monitoring: [...new Set(['localhost', '127.0.0.1', address, ...machineNames()])],
     }),

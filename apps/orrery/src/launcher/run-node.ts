@@ -58,7 +58,8 @@ export async function runNode(root: string, { nodeIps, ...logs }: ClusterSpec, h
   };
   const nodes = completeNodes({ nodes: [stored.node], without: facts.without, cni: facts.network.cni });
   const readiness = new Readiness(launcher, host, { nodes, startedAt, kubeconfig: layout.kubeconfig });
-  await serveUntilStopped(launcher, readiness, layout, lock, host, async () => repeat(follow, host));
+  const hostApi = { credentials: () => current.credentials };
+  await serveUntilStopped(launcher, readiness, layout, lock, host, async () => repeat(follow, host), { hostApi });
   await exit();
 }
 

@@ -2,22 +2,26 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import type { ClusterLauncher, ClusterLayout, Readiness } from '@orrery/cluster';
-import { collectByHeapGrowth, type Host, type Milliseconds, useCompilerTiers } from '@orrery/runtime';
-import { serveAdmin } from '../admin/admin-socket.driver.ts';
+import { collectByHeapGrowth, errorMessage, type Host, type Milliseconds, useCompilerTiers } from '@orrery/runtime';
+import { type AdminHandler, serveAdmin } from '../admin/admin-socket.driver.ts';
 import { pausedClockNotice } from '../admin/paused-clock.ts';
 import type { FolderLock } from '../data-folder/folder-lock.driver.ts';
+import { type HostApiOptions, serveHostApi } from '../hosts/host-api.driver.ts';
 import type { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
 import type { LocalBinaries } from './local-binaries.ts';
 import { ScrapeEndpoint } from './scrapes/scrape-endpoint.driver.ts';
 import type { ServicePods } from './service-pods/service-pods.ts';
-import { respond } from './verbs/verb-table.ts';
+import { type RunningCluster, respond } from './verbs/verb-table.ts';
 
 /** How often a cluster that is not ready says why. */
 const progressInterval: Milliseconds = 10_000;
 
-/** What the launcher of a joined node lacks. */
-interface ControlPlaneParts {
+/** What only some launchers have. */
+interface OptionalParts {
+  /** In a cluster with `--node-ip`. */
+  readonly hostApi?: HostApiOptions | undefined;
+  readonly servers?: RunningCluster['servers'];
   readonly servicePods?: ServicePods | undefined;
   readonly control?: LauncherControl;
   readonly binaries?: LocalBinaries;
@@ -31,7 +35,7 @@ export async function serveUntilStopped(
   lock: FolderLock | undefined,
   host: Host,
   afterStart: () => Promise<void>,
-  { servicePods, control, binaries }: ControlPlaneParts = {},
+  { servicePods, control, binaries, hostApi, servers }: OptionalParts = {},
 ): Promise<void> {
   const time = control?.time;
   const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
@@ -47,11 +51,24 @@ export async function serveUntilStopped(
   const scrapes = new ScrapeEndpoint(launcher, host, { root, kubeconfig });
   scrapes.start(launched);
   const clock = time ?? host.clock;
-  const parts = { launcher, host: { ...host, clock }, readiness, ready, stop, kubeconfig, scrapes, time, binaries };
-  const admin = await serveAdmin(adminSocket, async (path) => {
+  const parts = {
+    launcher,
+    host: { ...host, clock },
+    readiness,
+    ready,
+    stop,
+    kubeconfig,
+    scrapes,
+    time,
+    binaries,
+    servers,
+  };
+  const handler = async (path: string) => {
     lock?.check();
     return respond(parts, path);
-  });
+  };
+  const admin = await serveAdmin(adminSocket, handler);
+  const remote = hostApi && (await serveOtherHosts(hostApi, handler, host));
   const progress = host.timers.every(progressInterval, () => {
     if (time?.isPaused) tellParent({ warning: pausedClockNotice });
     readiness.obstacles().then(
@@ -77,5 +94,15 @@ export async function serveUntilStopped(
   servicePods?.stop();
   await scrapes.stop();
   await launcher.stop();
+  await remote?.stop();
   await admin.stop();
+}
+
+/** A host whose port is taken still works as a node. */
+function serveOtherHosts(options: HostApiOptions, handler: AdminHandler, { logger }: Host) {
+  return serveHostApi(options, handler).catch((error: unknown) => {
+    logger.warn('the host API is not served', { error });
+    tellParent({ warning: `commands on other hosts cannot reach this one: ${errorMessage(error)}` });
+    return undefined;
+  });
 }

@@ -25,6 +25,7 @@ export type { ServicePlan } from './service-plan.ts';
 export interface ClusterShape
   extends Pick<
     PlannedCluster,
+    | 'serverNumber'
     | 'proxyMode'
     | 'kubeletConfiguration'
     | 'runtimeSocket'
@@ -65,6 +66,8 @@ export interface ClusterShape
   readonly dualStack?: boolean;
   /** The addresses of a node that is this machine, one for each family, where other machines may be nodes too. */
   readonly nodeIps?: readonly string[];
+  /** With `nodeIps`: addresses of the hosts' network. */
+  readonly loadBalancerCidr?: string;
   readonly cni?: 'none';
   /** In place of the addresses that the other fields imply for one host. */
   readonly network?: ClusterNetwork;
@@ -115,7 +118,8 @@ export function networkOf(
     nodeIps,
     cni,
     addOns,
-  }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack' | 'nodeIps' | 'cni' | 'addOns'>,
+    loadBalancerCidr: pool,
+  }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack' | 'nodeIps' | 'cni' | 'addOns' | 'loadBalancerCidr'>,
   layout: ClusterLayout,
 ): ClusterNetwork {
   const network = { ...clusterNetwork, ...(dualStack && { ipv6: ipv6Network }), ...(cni && { cni }) };
@@ -126,7 +130,8 @@ export function networkOf(
       ...(addOns && { loadBalancerCidr }),
     };
   }
-  if (nodeIps) return seenFrom({ ...network, loadBalancerCidr, spansMachines: true }, nodeIps);
+  const announced = pool !== undefined && { loadBalancerCidr: pool, announcesLoadBalancers: true };
+  if (nodeIps) return seenFrom({ ...network, loadBalancerCidr, ...announced, spansMachines: true }, nodeIps);
   if (nodes.length < 2) return { ...network, loadBalancerCidr };
   return {
     ...network,
@@ -241,9 +246,10 @@ function apiRightsOf(all: readonly AnyService[]): Record<string, ApiRights> {
 
 function planInCluster(service: AnyService, cluster: PlannedCluster, shape: ClusterShape): ServicePlan[] {
   const { name } = service;
-  const replicas = (shape.topology && haReplicas[name]) ?? service.replicas?.(cluster) ?? 1;
+  const wanted = (shape.topology && haReplicas[name]) ?? service.replicas?.(cluster) ?? 1;
+  const replicas = shape.serverNumber ? Math.min(wanted, 1) : wanted;
   return Array.from({ length: replicas }, (_, index) => index).flatMap((index) => {
-    const instance = `${name}-${index + 1}`;
+    const instance = `${name}-${shape.serverNumber ?? index + 1}`;
     const settings = settingsOf(service, seenByReplica(cluster, index), { instance, index, node: '' });
     if (settings === undefined) return [];
     return [

@@ -252,6 +252,14 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     memory: networkInMemory,
     rootless: needsRoot,
   },
+  tlsSans: {
+    ...configuration,
+    ...inNoFork(dropped('the names belong to the original')),
+    restore: kept,
+    deployment: rejected('a deployment takes no {flag}; its certificate has the name of --server'),
+    test: notInTests,
+  },
+  loadBalancerCidr: { ...onThisHost, ...inNoFork(dropped('the addresses belong to the original')), join: kept },
   proxyMode: { ...configuration, realFork: kept, kind: own, join: kept },
   cloudProvider: {
     ...configuration,

@@ -21,6 +21,8 @@ export function checkReferences(spec: ClusterSpec): void {
         throw new SpecError(field, `there is no node ${node}; the cluster has ${names.join(', ')}`);
     }
   if (etcdPort !== undefined) numberOf('--etcd-port', String(etcdPort), 1, 65_535 - storageReplicas);
+  if (spec.loadBalancerCidr && !spec.nodeIps)
+    throw new SpecError('loadBalancerCidr', '--load-balancer-cidr needs --node-ip');
   const shipped = logFields.find((field) => spec[field] !== undefined);
   if (shipped && spec.without?.includes('log-collector'))
     throw new SpecError(shipped, `${flagText(shipped, spec)} and --without log-collector exclude each other`);

@@ -85,6 +85,10 @@ export interface ClusterSpec {
   readonly cni?: 'orrery' | 'none';
   /** This host's addresses, IPv4 first. With them, other hosts can join. */
   readonly nodeIps?: readonly string[];
+  /** More DNS names and addresses for the API server's certificate, such as a load balancer's. */
+  readonly tlsSans?: readonly string[];
+  /** With `nodeIps`: unused addresses of the hosts' network, for Ingresses and LoadBalancer Services. */
+  readonly loadBalancerCidr?: string;
   /** kube-proxy's mode. */
   readonly proxyMode?: 'iptables' | 'nftables' | 'ipvs' | 'userspace';
   /** The URL of an HTTP cloud provider, or `none`. */

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { parseFeatureGates, parseKubernetesVersion, ReleaseChoiceError } from '@orrery/api/basics';
+import { parseFeatureGates, parseIpAddress, parseKubernetesVersion, ReleaseChoiceError } from '@orrery/api/basics';
 import { parseStartTime } from '@orrery/runtime';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import { absoluteNatsUrl } from '../external-nats/nats-url.ts';
@@ -58,6 +58,21 @@ export const nodeNameList = list(nodeName, (names) => names.split(','));
 
 export const addresses = list(
   mustBe('a list of IP addresses', (address) => /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f:]*)$/i.test(address)),
+);
+
+export const serverNames = repeated(
+  mustBe('a DNS name or an IP address', (name) =>
+    /^[\d.]+$|:/.test(name)
+      ? parseIpAddress(name) !== undefined
+      : /^(?=.{1,253}$)(\*\.)?[a-z0-9]+((-+|\.)[a-z0-9]+)*$/i.test(name),
+  ),
+);
+
+export const addressPool = text(
+  mustBe('an IPv4 CIDR from /24 to /30, such as 192.0.2.224/28', (cidr) => {
+    const [, address = '', length = '0'] = /^([\d.]+)\/(2[4-9]|30)$/.exec(cidr) ?? [];
+    return parseIpAddress(address) !== undefined && Number(address.split('.')[3]) % 2 ** (32 - Number(length)) === 0;
+  }),
 );
 
 /** The message does not repeat the URL, which may contain a password. */

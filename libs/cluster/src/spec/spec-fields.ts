@@ -71,6 +71,8 @@ export const specFields = {
   runtimeSocket: { flag: 'container-runtime-endpoint', kind: values.socket },
   cni: { flag: 'cni', kind: choice('orrery', 'none'), usual: 'orrery' },
   nodeIps: { flag: 'node-ip', kind: list(undefined, (addresses) => addresses.split(',')) },
+  tlsSans: { flag: 'tls-san', kind: values.serverNames, usual: [] },
+  loadBalancerCidr: { flag: 'load-balancer-cidr', kind: values.addressPool },
   proxyMode: { flag: 'proxy-mode', kind: choice('iptables', 'nftables', 'ipvs', 'userspace') },
   cloudProvider: { flag: 'cloud-provider', kind: values.cloudUrl },
   kubeletConfig: { flag: 'kubelet-config', kind: configFile },

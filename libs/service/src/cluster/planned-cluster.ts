@@ -23,6 +23,11 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly simulatedBackends?: SimulatedBackendMode;
   /** API servers serve the control API, to which the launcher responds. */
   readonly controlApi?: boolean;
+  /**
+   * In a cluster that has had several servers: the number of the one that is planned, whose node is the only one in `nodes`. Each server runs one
+   * instance of every service of the cluster, named after this number.
+   */
+  readonly serverNumber?: number | undefined;
   /** Names of the nodes. */
   readonly nodes: readonly string[];
   /** Members of the storage service; 0 where an etcd cluster keeps the objects. */
@@ -85,8 +90,10 @@ export interface ClusterNetwork {
   readonly clusterDns?: readonly string[];
   /** Cluster IP of the cluster's own name server. Left out: it does not run. */
   readonly dnsServiceIp?: string;
-  /** The `/24` from which Services of the type LoadBalancer get an address. Left out: they get none. */
+  /** The CIDR from which Services of the type LoadBalancer get an address. Left out: they get none. */
   readonly loadBalancerCidr?: string;
+  /** `loadBalancerCidr` is part of the hosts' network, where its addresses are announced with ARP. */
+  readonly announcesLoadBalancers?: boolean;
   /** The nodes that are hosts of their own, by name. Other nodes have the machine's network. */
   readonly hosts?: Readonly<Record<string, NodeHost>>;
   /** The second family of a dual-stack cluster. */

@@ -5,6 +5,7 @@ import { timeoutFlag } from '../../command-line/timeout-flag.ts';
 
 export const nodeFlags = {
   'node-ip': { value: 'IPV4[,IPV6]', about: "the node's IP (default: the current source address towards the cluster)" },
+  processes: { about: 'run each service of this host in its own process' },
   ...logFlags,
 } satisfies Flags;
 

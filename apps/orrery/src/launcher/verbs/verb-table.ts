@@ -24,6 +24,8 @@ export interface RunningCluster {
   readonly time: LauncherControl['time'] | undefined;
   /** A joined node has none. */
   readonly binaries: LocalBinaries | undefined;
+  /** Of a server of a cluster with `--node-ip`: changes which servers there are. */
+  readonly servers: { respond(json: string): unknown } | undefined;
   stop(): void;
 }
 
@@ -71,6 +73,10 @@ const verbs: Readonly<Record<string, Verb>> = {
   images: withJson<NodeImageRequest>(async ({ launcher }, request) =>
     (await import('./image-verb.ts')).imageVerb(launcher, request),
   ),
+  servers: ({ servers }, json) => {
+    if (servers === undefined) throw new Error('run this command on a server of a cluster with --node-ip');
+    return servers.respond(json);
+  },
   mappings: withJson<MappingRequest>(({ binaries }, request) => {
     if (binaries === undefined) throw new Error('a joined node runs no local binaries');
     return binaries.respond(request);

@@ -1,0 +1,57 @@
+import { once } from 'node:events';
+import { createServer } from 'node:https';
+import type { TLSSocket } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
+import type { KeyPair } from '@orrery/certificates';
+import { type AdminHandler, adminListener, closeAdmin, requestBytesMax } from '../admin/admin-socket.driver.ts';
+import { hostApiPort } from './host-ports.ts';
+
+const connectionsMax = 128;
+const handshakeTimeoutMs = 10_000;
+
+export interface HostApiOptions {
+  /** Called for each connection, since certificates are renewed. A server has the API server's certificate, a worker its kubelet's. */
+  credentials(): { readonly authority: string; readonly serving: KeyPair };
+  /** Gets the requests of clients without an administrator's certificate. Default: they are rejected. */
+  readonly anonymous?: AdminHandler;
+}
+
+/** Serves a launcher's requests to other hosts, with mutual TLS. The CSR API signs no certificate for `system:masters`. */
+export async function serveHostApi(options: HostApiOptions, handler: AdminHandler): Promise<{ stop(): Promise<void> }> {
+  const context = () => {
+    const { authority: ca, serving } = options.credentials();
+    return { ca, cert: serving.certificate, key: serving.key, minVersion: 'TLSv1.3' as const };
+  };
+  let current = context();
+  const server = createServer(
+    {
+      ...current,
+      requestCert: true,
+      rejectUnauthorized: false,
+      maxHeaderSize: requestBytesMax,
+      handshakeTimeout: handshakeTimeoutMs,
+      keepAlive: true,
+      keepAliveInitialDelay: handshakeTimeoutMs,
+    },
+    (incoming, outgoing) => {
+      const chosen = isAdministrator(incoming.socket as TLSSocket) ? handler : (options.anonymous ?? deny);
+      adminListener(chosen)(incoming, outgoing);
+    },
+  );
+  server.maxConnections = connectionsMax;
+  server.prependListener('connection', () => {
+    if (isDeepStrictEqual(current, context())) return;
+    current = context();
+    server.setSecureContext(current);
+  });
+  await once(server.listen(hostApiPort, '0.0.0.0'), 'listening');
+  return { stop: () => closeAdmin(server) };
+}
+
+export async function deny(): Promise<never> {
+  throw new Error('this request needs a client certificate of system:masters');
+}
+
+function isAdministrator(socket: TLSSocket): boolean {
+  return socket.authorized && [socket.getPeerCertificate().subject?.O].flat().includes('system:masters');
+}

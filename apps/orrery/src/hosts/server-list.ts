@@ -1,0 +1,28 @@
+/** A host that runs the control plane. */
+export interface Server {
+  /** In the names of its instances, such as `storage-2`. A cluster never uses a number twice. */
+  readonly number: number;
+  readonly node: string;
+  /** IPv4. */
+  readonly address: string;
+  /** `joining` until it votes in storage and has a replica of each stream. */
+  readonly state: 'joining' | 'member' | 'leaving';
+  /** Of its data directory, which may repeat an interrupted join. The first server has none. */
+  readonly joinId?: string;
+}
+
+/** The servers of a cluster with `--node-ip`. */
+export interface ServerList {
+  /** Grows with each change. */
+  readonly generation: number;
+  /** The highest number that any server has had. */
+  readonly lastNumber: number;
+  readonly servers: readonly Server[];
+}
+
+/** The ConfigMap that has the `ServerList`, as JSON under `servers`. Earlier releases have none. */
+export const serverListKey = { namespace: 'kube-system', name: 'orrery-servers' } as const;
+
+export function serverListIn(map: { readonly data?: Record<string, string> } | undefined): ServerList | undefined {
+  return map?.data?.servers ? JSON.parse(map.data.servers) : undefined;
+}
