@@ -7,16 +7,11 @@ import { kubectlPath } from './kubectl-versions.ts';
 import { MachineCgroups } from './machine-cgroups.ts';
 import { type Outcome, repository, run, succeeded } from './orrery-command.ts';
 
-const namespaces = ['--net', '--mount', '--cgroup'];
-
-/** Forwarding is off and forbidden, as on a machine with a firewall. `cat` holds the namespaces until the test's process closes its input. */
+/** Forwarding is off and forbidden, as on a machine with a firewall. */
 const setUp = `ip link set lo up
-mount --bind "$0" /etc/resolv.conf
 echo 0 > /proc/sys/net/ipv4/ip_forward
 iptables -P FORWARD DROP
-ip6tables -P FORWARD DROP
-echo ready
-exec cat`;
+ip6tables -P FORWARD DROP`;
 
 /** A firewall as ufw sets it up: nothing comes in unasked. */
 export const closeInput = `iptables -P INPUT DROP; iptables -A INPUT -i lo -j ACCEPT
@@ -29,24 +24,48 @@ export class TestMachine {
   readonly data = join(this.folder, 'the data');
   readonly orreryCommand = [process.execPath, join(repository, 'apps/orrery/bin/orrery.js'), '--data', this.data];
   private readonly cgroups = new MachineCgroups(this.folder.slice(-6));
+  protected readonly namespaces = ['--net', '--mount', '--cgroup'];
   private holder: ChildProcess | undefined;
+  /** Of the first process in the namespaces. */
+  private pid: number | undefined;
 
   async start(): Promise<void> {
     const resolvConf = join(this.folder, 'resolv.conf');
     writeFileSync(resolvConf, 'nameserver 127.0.0.1\n');
+    await this.createNamespaces({ first: 'mount --bind "$1" /etc/resolv.conf', args: [resolvConf] });
+  }
+
+  /** A shell runs `first`, holds the namespaces until the test's process closes its input, and then runs `last`. */
+  protected async createNamespaces(scripts: { first: string; last?: string; args: string[] }): Promise<void> {
     this.cgroups.create();
-    const script = `${this.cgroups.mountScript}\n${setUp}`;
-    const [program = '', ...args] = this.cgroups.around(['unshare', ...namespaces, 'sh', '-ec', script, resolvConf]);
+    const { first, last } = scripts;
+    const hold = last === undefined ? 'exec cat' : `cat\n${last}`;
+    const steps = ['read pid _ < /proc/self/stat', this.cgroups.mountScript, setUp, first, 'echo $pid', hold];
+    const fork = this.namespaces.includes('--pid') ? ['--fork'] : [];
+    const shell = ['sh', '-ec', steps.join('\n'), 'sh', ...scripts.args];
+    const [program = '', ...args] = this.cgroups.around(['unshare', ...fork, ...this.namespaces, ...shell]);
     const holder = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
     this.holder = holder;
-    await once(holder.stdout, 'data');
+    const [pid] = await Promise.race([once(holder.stdout, 'data'), once(holder.stdout, 'end')]);
+    if (pid === undefined) throw new Error("the machine's namespaces could not be set up");
+    this.pid = Number(String(pid));
+  }
+
+  protected async removeNamespaces(): Promise<void> {
+    this.pid = undefined;
+    this.holder?.stdin?.end();
+    const [exitCode] = this.holder?.exitCode === null ? await once(this.holder, 'exit') : [0];
+    this.cgroups.remove();
+    if (exitCode !== 0) throw new Error(`the machine's first process exited with ${exitCode}`);
+  }
+
+  get isRunning(): boolean {
+    return this.pid !== undefined && this.holder?.exitCode === null;
   }
 
   async remove(): Promise<void> {
     const outcome = await this.orrery('down');
-    this.holder?.stdin?.end();
-    if (this.holder?.exitCode === null) await once(this.holder, 'exit');
-    this.cgroups.remove();
+    await this.removeNamespaces();
     succeeded(outcome);
     rmSync(this.folder, { recursive: true, force: true });
   }
@@ -54,25 +73,33 @@ export class TestMachine {
   /** Lays a cable from this machine's `eth0` to a new link of another one. */
   async plugInto(other: TestMachine, port: string, mtu: number): Promise<void> {
     await this.shell(
-      `ip link add eth0 mtu ${mtu} type veth peer name ${port} mtu ${mtu} netns ${other.holder?.pid}; ip link set eth0 up`,
+      `ip link add eth0 mtu ${mtu} type veth peer name ${port} mtu ${mtu} netns ${other.pid}; ip link set eth0 up`,
     );
     await other.shell(`ip link set ${port} up`);
   }
 
   run(command: readonly string[], input = '', timeoutMs?: number): Promise<Outcome> {
-    const env = { PATH: process.env.PATH, KUBECONFIG: join(this.data, 'kubeconfig'), HOME: this.folder };
-    const pid = this.holder?.exitCode === null ? this.holder.pid : undefined;
-    const [program = '', ...args] = this.cgroups.around(['nsenter', `--target=${pid}`, ...namespaces, ...command], pid);
-    return run(program, args, { env, input, timeoutMs });
+    const [program = '', ...args] = this.inside(command);
+    return run(program, args, { env: this.environment, input, timeoutMs });
+  }
+
+  /** A command line that runs `command` on the machine. It fails if the machine is not running. */
+  inside(command: readonly string[]): string[] {
+    const pid = this.isRunning ? this.pid : undefined;
+    return this.cgroups.around(['nsenter', `--target=${pid}`, ...this.namespaces, ...command], pid);
+  }
+
+  get environment(): NodeJS.ProcessEnv {
+    return { PATH: process.env.PATH, KUBECONFIG: join(this.data, 'kubeconfig'), HOME: this.folder };
   }
 
   get networkNamespace(): string {
-    return `/proc/${this.holder?.pid}/ns/net`;
+    return `/proc/${this.pid}/ns/net`;
   }
 
   /** The host's path of a file that the machine sees at `path`. */
   hostPath(path: string): string {
-    return `/proc/${this.holder?.pid}/root${path}`;
+    return `/proc/${this.pid}/root${path}`;
   }
 
   /** The output of a script that must succeed. */

@@ -79,6 +79,13 @@ const debianPackages = [
   { name: 'podman', program: 'podman', for: 'test', why: 'orrery image load takes images from it' },
   { name: 'uidmap', program: 'newuidmap', for: 'test', why: 'the subordinate IDs of rootless clusters' },
   { name: 'slirp4netns', program: 'slirp4netns', for: 'test', why: 'the egress of rootless clusters' },
+  {
+    name: 'haproxy',
+    program: 'haproxy',
+    service: 'haproxy',
+    for: 'test',
+    why: 'the example of a load balancer for API servers',
+  },
   { name: 'crun', program: 'crun', for: 'test', why: 'another OCI runtime' },
   {
     name: 'nfs-kernel-server',

@@ -1,0 +1,3 @@
+import type { ThreeHosts } from './three-hosts.ts';
+
+export function networkCases(_hosts: ThreeHosts): void {}
