@@ -6,6 +6,8 @@ export const cloudUser = 'system:cloud-controller-manager';
 export type CloudConfig = CloudChoice & CloudClusterConfig;
 
 export interface CloudClusterConfig {
+  /** Only the instance that holds the Lease `kube-system/orrery-cloud-controller-manager` works. Default: this is the only instance. */
+  readonly leaderElect?: boolean;
   /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
   readonly kubeconfig?: string;
 }
@@ -14,7 +16,7 @@ export interface CloudClusterConfig {
 export type CloudChoice = MachineCloudConfig | { readonly url: string } | { readonly cloud: Cloud };
 
 export interface MachineCloudConfig {
-  /** The addresses of load balancers: an IPv4 `/24`. */
+  /** The addresses of load balancers: an IPv4 CIDR from `/24` to `/30`, without its first and last address. */
   readonly cidr: string;
   /** Names of the machine's nodes. Left out: nodes are left alone. */
   readonly nodes?: readonly string[];

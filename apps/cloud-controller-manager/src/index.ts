@@ -14,15 +14,31 @@ export const cloudControllerManagerService: Service<CloudConfig> = {
     { verbs: ['update'], apiGroups: [''], resources: ['services/status', 'nodes/status'] },
     { verbs: ['delete'], apiGroups: [''], resources: ['nodes'] },
     { verbs: ['create', 'patch'], apiGroups: [''], resources: ['events'] },
+    {
+      verbs: ['get', 'create', 'update'],
+      apiGroups: ['coordination.k8s.io'],
+      resources: ['leases'],
+      namespace: 'kube-system',
+    },
   ],
   follows: [
     { group: '', resource: 'services' },
     { group: '', resource: 'nodes' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  settings: ({ containers, cloudProvider: url, nodes, likeKind, network: { loadBalancerCidr: cidr, hosts } }) => {
-    if (url !== undefined) return url === 'none' ? undefined : { url };
+  settings: ({
+    containers,
+    cloudProvider: url,
+    nodes,
+    likeKind,
+    serverNumber,
+    network: { loadBalancerCidr: cidr, hosts },
+  }) => {
+    const election = serverNumber !== undefined && { leaderElect: true };
+    if (url !== undefined) return url === 'none' ? undefined : { url, ...election };
     if (cidr === undefined) return undefined;
+    // No server can tell whether another host still exists, so nodes are left alone.
+    if (election) return { cidr, ...election };
     // Users choose the zones and provider IDs of simulated nodes.
     if (containers === 'simulated') return { cidr };
     const addresses = Object.entries(hosts ?? {}).map(([node, { address }]) => [node, address]);

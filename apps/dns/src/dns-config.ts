@@ -15,6 +15,8 @@ export interface DnsConfig {
   readonly resolvConf?: string;
   /** Addresses of names outside the cluster's domain, which are then not forwarded. */
   readonly hosts?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** The node of this server, where each of several servers runs an instance with its own EndpointSlice. Default: this is the only instance. */
+  readonly serverNode?: string;
   /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
   readonly kubeconfig?: string;
 }

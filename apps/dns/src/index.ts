@@ -1,4 +1,4 @@
-import { resolvableNodes, type Service, serviceModule } from '@orrery/service';
+import { plannedServerNode, resolvableNodes, type Service, serviceModule } from '@orrery/service';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
 
 export type { DnsConfig } from './dns-config.ts';
@@ -13,7 +13,7 @@ export const dnsService: Service<DnsConfig> = {
     { verbs: ['list', 'watch'], apiGroups: [''], resources: ['services', 'configmaps'] },
     { verbs: ['list', 'watch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'] },
     { verbs: ['create'], apiGroups: [''], resources: ['services'], namespace },
-    { verbs: ['create', 'patch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], namespace },
+    { verbs: ['create', 'patch', 'delete'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], namespace },
   ],
   follows: [
     { group: '', resource: 'services' },
@@ -30,6 +30,7 @@ export const dnsService: Service<DnsConfig> = {
       bindAddress: gatewayIp,
       advertiseAddress: gatewayIp,
       resolvConf: '/etc/resolv.conf',
+      ...plannedServerNode(cluster),
       ...(hosts && { hosts }),
     };
   },

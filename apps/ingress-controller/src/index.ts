@@ -1,4 +1,4 @@
-import { type Service, serviceModule } from '@orrery/service';
+import { plannedServerNode, type Service, serviceModule } from '@orrery/service';
 import { gatewayGroup, type IngressConfig, ingressUser } from './ingress-config.ts';
 
 export type { IngressConfig } from './ingress-config.ts';
@@ -13,7 +13,7 @@ export const ingressControllerService: Service<IngressConfig> = {
     { verbs: read, apiGroups: [''], resources: ['secrets', 'namespaces', 'pods'] },
     { verbs: [...read, 'create', 'patch', 'delete'], apiGroups: [''], resources: ['services'] },
     { verbs: ['create', 'patch'], apiGroups: [''], resources: ['events'] },
-    { verbs: [...read, 'create', 'patch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'] },
+    { verbs: [...read, 'create', 'patch', 'delete'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'] },
     { verbs: read, apiGroups: ['apiextensions.k8s.io'], resources: ['customresourcedefinitions'] },
     { verbs: read, apiGroups: ['networking.k8s.io'], resources: ['ingresses', 'networkpolicies'] },
     { verbs: [...read, 'create'], apiGroups: ['networking.k8s.io'], resources: ['ingressclasses'] },
@@ -25,6 +25,12 @@ export const ingressControllerService: Service<IngressConfig> = {
       apiGroups: [gatewayGroup],
       resources: ['gatewayclasses/status', 'gateways/status', 'httproutes/status'],
     },
+    {
+      verbs: ['get', 'create', 'update'],
+      apiGroups: ['coordination.k8s.io'],
+      resources: ['leases'],
+      namespace: 'kube-system',
+    },
   ],
   follows: [
     { group: 'networking.k8s.io', resource: 'ingresses' },
@@ -32,11 +38,14 @@ export const ingressControllerService: Service<IngressConfig> = {
     { group: '', resource: 'services' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  settings: ({ containers, addOns, network: { gatewayIp, cni } }) => {
+  settings: (cluster) => {
+    const { containers, addOns } = cluster;
+    const { gatewayIp, cni } = cluster.network;
     if (containers === 'runc')
       return {
         bindAddress: gatewayIp,
         advertiseAddress: gatewayIp,
+        ...plannedServerNode(cluster),
         ...(cni === 'none' && { ignoresNetworkPolicies: true }),
       };
     return addOns ? { advertiseAddress: gatewayIp } : undefined;

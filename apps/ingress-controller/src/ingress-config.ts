@@ -13,6 +13,8 @@ export interface IngressConfig {
   readonly advertiseAddress: string;
   /** For clusters in which NetworkPolicies are another network plugin's work. Default: the controller applies them to its connections to pods. */
   readonly ignoresNetworkPolicies?: boolean;
+  /** The node of this server, where each of several servers runs an instance with its own EndpointSlice. Default: this is the only instance. */
+  readonly serverNode?: string;
   /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
   readonly kubeconfig?: string;
 }

@@ -1,11 +1,12 @@
 import { CustomResourceDefinition, Ingress } from '@orrery/api/objects';
 import { CoalescedSync } from '@orrery/client';
-import type { Manager, Startup } from '@orrery/service';
+import type { Leadership, Manager, Startup } from '@orrery/service';
 import type { ControllerContext, EntranceKeeper } from './entrances/entrance-keeper.ts';
 import { gatewayGroup, type IngressConfig } from './ingress-config.ts';
 import { ProxyMetrics } from './proxy/proxy-metrics.ts';
 
 const gatewayResources = ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants'];
+const lease = { namespace: 'kube-system', name: 'orrery-ingress-controller' };
 
 /** Waits for the first Ingress and for the Gateway API's definitions, and only then loads what serves them. */
 export class IngressController {
@@ -13,14 +14,18 @@ export class IngressController {
   private readonly startup: Startup;
   private readonly context: ControllerContext;
   private readonly parts = new Map<'ingresses' | 'gateways', EntranceKeeper>();
+  private readonly leadership: Leadership;
 
-  constructor(config: IngressConfig, { cluster, informers, startup, metrics }: Manager) {
+  constructor(config: IngressConfig, manager: Manager) {
+    const { cluster, informers, startup, metrics } = manager;
+    this.leadership = manager.leadership({ lease, leaderElect: config.serverNode !== undefined });
     this.startup = startup;
     this.context = {
       config,
       api: cluster.api,
       host: cluster.host,
       informers,
+      leadership: this.leadership,
       metrics: new ProxyMetrics(metrics, cluster.host.clock),
     };
   }
@@ -30,6 +35,7 @@ export class IngressController {
     const { informers, host } = this.context;
     const awaited = [informers.for(Ingress), informers.for(CustomResourceDefinition)];
     const sync = new CoalescedSync(() => this.runNeededParts(), host.timers, host.logger);
+    await startup.run({ stop: () => this.leadership.stop() });
     await startup.run(sync);
     await startup.run({ stop: async () => void (await Promise.all([...parts.values()].map((part) => part.stop()))) });
     await startup.run(informers);
@@ -69,7 +75,15 @@ export class IngressController {
   private launch(name: 'ingresses' | 'gateways', part: EntranceKeeper): void {
     if (this.startup.signal.aborted) return;
     this.parts.set(name, part);
+    // Not earlier: a cluster without Ingresses need not renew a Lease.
+    this.leadership.start((term) => this.lead(term));
     part.start().catch((error: unknown) => this.context.host.logger.info('a part has not started', { name, error }));
+  }
+
+  private async lead(term: AbortSignal): Promise<void> {
+    if (term.aborted) return;
+    for (const part of this.parts.values()) part.replan();
+    await new Promise((resolve) => term.addEventListener('abort', resolve));
   }
 
   private servedVersion(resource: string): string | undefined {

@@ -26,6 +26,7 @@ export const kubeProxyService: Service<KubeProxyConfig> = {
       clusterCidr: network.clusterCidr,
       ...(network.ipv6 && { secondClusterCidr: network.ipv6.clusterCidr }),
       ...statusPorts,
+      ...(network.announcesLoadBalancers && { announcedCidr: network.loadBalancerCidr }),
       ...(own && { networkNamespace: own.namespaces.network, tunesConntrack: true }),
     };
   },

@@ -27,6 +27,8 @@ export interface KubeProxyConfig {
   readonly metricsPort?: number;
   /** Sets upstream's timeouts of connection tracking, which nothing puts back. Default no. */
   readonly tunesConntrack?: boolean;
+  /** IPv4 CIDR in the nodes' subnet. One node responds to ARP requests for each load balancer's address in it. Default: none does. */
+  readonly announcedCidr?: string;
 }
 
 /** Of a proxy that has traffic to carry. */

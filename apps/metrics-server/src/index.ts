@@ -1,5 +1,5 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
-import { metricsServerUser, type Service, serviceModule } from '@orrery/service';
+import { metricsServerUser, plannedServerNode, type Service, serviceModule } from '@orrery/service';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
 
 export type { MetricsServerConfig } from './metrics-server-config.ts';
@@ -15,18 +15,25 @@ export const metricsServerService: Service<MetricsServerConfig> = {
     { verbs: ['get'], apiGroups: [''], resources: ['nodes/metrics'] },
     { verbs: ['list', 'watch', 'create', 'delete'], apiGroups: ['apiregistration.k8s.io'], resources: ['apiservices'] },
     { verbs: ['get', 'create'], apiGroups: [''], resources: ['services'], namespace },
-    { verbs: ['get', 'create', 'update'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], namespace },
+    {
+      verbs: ['get', 'list', 'watch', 'create', 'update', 'delete'],
+      apiGroups: ['discovery.k8s.io'],
+      resources: ['endpointslices'],
+      namespace,
+    },
   ],
   follows: [{ group: 'apiregistration.k8s.io', resource: 'apiservices' }],
-  settings: ({ network, certificates: { metricsServer, authority, frontProxyAuthority }, containers, ...cluster }) =>
-    containers === 'runc' && metricsServer
-      ? {
-          ...releaseChoiceOf(cluster),
-          address: network.gatewayIp,
-          keyPair: metricsServer,
-          kubeletAuthority: authority.certificate,
-          frontProxyAuthority: frontProxyAuthority.certificate,
-        }
-      : undefined,
+  settings(cluster) {
+    const { metricsServer, authority, frontProxyAuthority } = cluster.certificates;
+    if (cluster.containers !== 'runc' || !metricsServer) return undefined;
+    return {
+      ...releaseChoiceOf(cluster),
+      ...plannedServerNode(cluster),
+      address: cluster.network.gatewayIp,
+      keyPair: metricsServer,
+      kubeletAuthority: authority.certificate,
+      frontProxyAuthority: frontProxyAuthority.certificate,
+    };
+  },
   module: serviceModule(async () => (await import('./metrics-server.module.ts')).MetricsServerModule),
 };

@@ -12,6 +12,8 @@ export interface MetricsServerConfig extends ReleaseChoice {
   readonly kubeletAuthority: string;
   /** Has signed the API server's certificate as a proxy. No other client is let in. */
   readonly frontProxyAuthority: string;
+  /** The node of this server, where each of several servers runs an instance with its own EndpointSlice. Default: this is the only instance. */
+  readonly serverNode?: string;
   /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
   readonly kubeconfig?: string;
 }

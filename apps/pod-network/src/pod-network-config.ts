@@ -30,6 +30,8 @@ export interface PodNetworkConfig {
   readonly kubeconfig?: string;
   /** IPv4 CIDR of the load balancers' addresses, where the cluster gives them out. */
   readonly loadBalancerCidr?: string;
+  /** Sets `arp_ignore`. With IPVS every node has the load balancers' addresses, and would respond to ARP requests for them. */
+  readonly strictArp?: boolean;
   /** Where the node is a network namespace of the machine that this process runs on. Default: the node is the machine. */
   readonly nodeHost?: {
     /** File of the namespace. */

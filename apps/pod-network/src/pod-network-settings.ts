@@ -12,7 +12,7 @@ export const sinkDevice = 'orrery-sink';
 
 /** The settings of the agent of a node with real pods; also says what is to be taken away when the cluster ends. */
 export function podNetworkSettings(
-  { layout, network }: Pick<PlannedCluster, 'layout' | 'network'>,
+  { layout, network, proxyMode }: Pick<PlannedCluster, 'layout' | 'network' | 'proxyMode'>,
   node: string,
 ): PodNetworkSettings {
   const own = network.hosts?.[node];
@@ -26,6 +26,7 @@ export function podNetworkSettings(
     clusterCidr: network.clusterCidr,
     serviceCidr: network.serviceCidr,
     ...(network.loadBalancerCidr && { loadBalancerCidr: network.loadBalancerCidr }),
+    ...(network.announcesLoadBalancers && proxyMode === 'ipvs' && { strictArp: true }),
     ...(network.ipv6 && { ipv6: network.ipv6 }),
     ...(network.spansMachines && { tunnels: true }),
     ...(own && {

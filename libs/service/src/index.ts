@@ -35,6 +35,8 @@ export { OrderRefusedError } from './order-refused-error.ts';
 export * from './restore-mark.ts';
 export { callRoll } from './roll-call.ts';
 export * from './running-service.ts';
+export * from './servers/probe-tcp.driver.ts';
+export * from './servers/server-slices.ts';
 export * from './service.ts';
 export * from './service-flags.driver.ts';
 export * from './service-process.ts';

@@ -28,6 +28,7 @@ export interface AggregationDependencies {
   /** Answers for discovery and OpenAPI of what this server serves by itself. */
   readonly paths: LocalPaths;
   readonly proxyClient: ProxyClientConfig | undefined;
+  readonly ownAddress: string;
 }
 
 /** The API as one whole: what this server serves, and behind it what extension API servers serve. */
@@ -43,7 +44,7 @@ export class ApiAggregation {
     const { table, cache, host, resolver, simulatedBackends, proxyClient, paths } = parts;
     const info = table.mustFind(APIService);
     const services = new ApiServices(cache);
-    this.servers = new RemoteApiServers(resolver, host.timers, proxyClient);
+    this.servers = new RemoteApiServers(resolver, host.timers, proxyClient, parts.ownAddress);
     this.documents = new RemoteDocuments(services, this.servers, simulatedBackends, cache, host);
     this.registration = new ApiServiceRegistration({ ...parts, info, services });
     this.availability = new AvailabilityController({ ...parts, info, services, servers: this.servers });

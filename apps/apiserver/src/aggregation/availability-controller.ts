@@ -1,7 +1,7 @@
 import type { APIService, ResourceInfo } from '@orrery/api';
 import { hostAndPort } from '@orrery/api';
 import { formatTime, type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
-import type { MetricsRegistry } from '@orrery/service';
+import { isServerSlice, type MetricsRegistry } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { CacheEvent } from '../cache/resource-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
@@ -129,12 +129,17 @@ export class AvailabilityController {
     const path = `/apis/${group}/${version}`;
     let url = path;
     try {
-      const authority = servers.resolve(service);
-      url = `https://${hostAndPort(authority.host, authority.port)}${path}`;
-      const { status } = await servers.get(service, authority, path, {}, checkTimeout, { verified: false });
+      const { status } = await servers.withEndpoint(service, (authority) => {
+        url = `https://${hostAndPort(authority.host, authority.port)}${path}`;
+        return servers.get(service, authority, path, {}, checkTimeout, { verified: false });
+      });
       if (status >= 200 && status < 300) return passed;
       return failedDiscovery(`failing or missing response from ${url}: bad status from ${url}: ${status}`);
     } catch (error) {
+      // API servers try the instances in different orders, and would overwrite each other's message without end.
+      const { namespace, name } = service.spec.service;
+      if (this.parts.resolver.slices(namespace, name).some(isServerSlice))
+        return failedDiscovery(`failing or missing response from ${path} on every server`);
       const reason = `Get ${JSON.stringify(url)}: ${connectionProblem(error)}`;
       return failedDiscovery(`failing or missing response from ${url}: ${reason}`);
     }

@@ -11,6 +11,7 @@ import type { Authority, ServiceResolver } from '../webhooks/service-resolver.ts
 import { trustedBundle } from '../webhooks/trusted-bundle.ts';
 import type { RemoteApiService } from './api-services.ts';
 import { headersOfUser, remoteUserHeaders } from './remote-user-headers.ts';
+import { serverInstances } from './server-instances.ts';
 
 /** How this server proves to extension API servers that it may name the user. PEM. */
 export interface ProxyClientConfig {
@@ -40,10 +41,11 @@ export class RemoteApiServers {
   private readonly upgradeAgent = new HttpConnections().secureAgent;
 
   constructor(
-    private readonly services: Pick<ServiceResolver, 'resolve'>,
+    private readonly services: Pick<ServiceResolver, 'resolve' | 'service' | 'slices'>,
     private readonly timers: Timers,
     /** `undefined`: extension API servers will take every request for an anonymous one. */
     private client: ProxyClientConfig | undefined,
+    private readonly ownAddress: string,
   ) {}
 
   /** For new connections: those that are kept count as others, because they were made with another certificate. */
@@ -61,15 +63,21 @@ export class RemoteApiServers {
     return this.services.resolve(service.namespace, service.name, service.port);
   }
 
+  /** Calls `send` with one endpoint; for a built-in service of several servers, with the next one after a failure. Throws the last failure. */
+  async withEndpoint<T>(service: RemoteApiService, send: (authority: Authority) => Promise<T>): Promise<T> {
+    const [first = this.resolve(service), ...others] = serverInstances(this.services, service, this.ownAddress);
+    return others.reduce((attempt, next) => attempt.catch(() => send(next)), send(first));
+  }
+
   /** Passes a client's request on, upgrades and watches included. Throws what the connection throws. */
   async forward(service: RemoteApiService, user: UserInfo, request: ApiRequest): Promise<ApiResponse> {
-    const authority = this.resolve(service);
     const query = request.query.toString();
     const path = `${request.path}${query === '' ? '' : `?${query}`}`;
     const agent = request.upgrade === undefined ? this.agent : this.upgradeAgent;
-    const target = this.target(service, authority, path, user, { agent });
     const foreign = request.rawHeaders && { rawHeaders: withoutRemoteUser(request.rawHeaders) };
-    return tunnel({ ...request, ...foreign }, target);
+    const send = (authority: Authority) =>
+      tunnel({ ...request, ...foreign }, this.target(service, authority, path, user, { agent }));
+    return request.method === 'GET' ? this.withEndpoint(service, send) : send(this.resolve(service));
   }
 
   /** Gets a document on the server's own account. Throws what the connection throws, and `context deadline exceeded`. */

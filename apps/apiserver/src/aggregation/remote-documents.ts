@@ -125,8 +125,9 @@ export class RemoteDocuments {
     path: string,
     accept: string,
   ): Promise<Record<string, unknown> | undefined> {
-    const authority = this.servers.resolve(service);
-    const answer = await this.servers.get(service, authority, path, { accept }, fetchTimeout, { verified: true });
+    const answer = await this.servers.withEndpoint(service, (authority) =>
+      this.servers.get(service, authority, path, { accept }, fetchTimeout, { verified: true }),
+    );
     if (answer.status !== 200) return undefined;
     try {
       const value: unknown = JSON.parse(answer.text);

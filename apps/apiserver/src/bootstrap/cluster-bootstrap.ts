@@ -19,6 +19,7 @@ import {
   WorkLoop,
   withDeadline,
 } from '@orrery/runtime';
+import { serverSliceLabels } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemObject, SystemWriter } from '../registry/system-writer.ts';
 import {
@@ -32,6 +33,7 @@ import {
   systemNamespaces,
 } from './cluster-objects.ts';
 import { EndpointLeases } from './endpoint-leases.ts';
+import { pruneServerSlices } from './prune-server-slices.ts';
 
 /** How long, in all, another API server may take between having the API's address and having made the service. */
 const addressAttemptsMax = 50;
@@ -42,6 +44,7 @@ type Purpose = 'announce' | 'restore';
 export interface BootstrapOptions {
   readonly advertiseAddress: string;
   readonly usesLeases: boolean;
+  readonly hasPeerServers: boolean;
   readonly port: () => number;
   /** Where cluster IPs come from; the API's own is the first address of the first range. */
   readonly serviceCidrs: readonly Cidr[];
@@ -106,16 +109,28 @@ export class ClusterBootstrap {
       ...priorityClasses.map((object) => this.writer.ensure(classes, object)),
     ]);
     if (made.includes(true)) await this.cache.waitUntilFresh();
-    if (this.leases) await this.publishApi(await this.leases.renew(), 'announce');
+    const live = await this.leases?.renew();
+    if (live) await this.publishApi(live, 'announce');
     else await this.publishApi([this.options.advertiseAddress], purpose);
     await this.publishServiceCidr();
     await this.trackLegacyTokens();
     await this.publishExtensionAuthentication();
+    // At a start, the other servers may be about to renew their Leases. A single server looks only then: its data may be a backup of several.
+    if (purpose === (this.options.hasPeerServers ? 'restore' : 'announce')) await this.pruneSlices(live ?? []);
+  }
+
+  private pruneSlices(live: readonly string[]): Promise<void> {
+    return pruneServerSlices(
+      this.resource('discovery.k8s.io', 'v1', 'endpointslices'),
+      this.writer,
+      this.cache,
+      live,
+    ).catch((error: unknown) => this.host.logger.warn('endpoints of a lost server not deleted', { error }));
   }
 
   /** `default/kubernetes`: how pods find the API. */
   private async publishApi(addresses: readonly string[], purpose: Purpose): Promise<void> {
-    const { serviceCidrs, port } = this.options;
+    const { serviceCidrs, port, hasPeerServers } = this.options;
     const [primary] = serviceCidrs;
     invariant(primary !== undefined, 'there is a range of cluster IPs');
     const services = this.resource('', 'v1', 'services');
@@ -124,7 +139,7 @@ export class ClusterBootstrap {
       this.publish(this.resource('', 'v1', 'endpoints'), kubernetesEndpoints(addresses, port()), 'subsets', purpose),
       this.publish(
         this.resource('discovery.k8s.io', 'v1', 'endpointslices'),
-        kubernetesEndpointSlice(addresses, port()),
+        kubernetesEndpointSlice(addresses, port(), hasPeerServers ? serverSliceLabels : {}),
         'endpoints',
         purpose,
       ),
@@ -206,9 +221,11 @@ export class ClusterBootstrap {
     await this.writer.repair(info, namespace, name, '', (current) => {
       if (purpose === 'restore' && !isChangedByOthers(current, field)) return current;
       const fields = current as unknown as Record<string, unknown>;
-      if (deepEqual(fields[field], object[field]) && deepEqual(fields.ports, object.ports)) return current;
+      const labels = { ...current.metadata.labels, ...(object.metadata as ApiObject['metadata']).labels };
+      const isSame = deepEqual(fields[field], object[field]) && deepEqual(fields.ports, object.ports);
+      if (isSame && deepEqual(labels, current.metadata.labels)) return current;
       isChanged = true;
-      return { ...current, ...object, metadata: current.metadata } as ApiObject;
+      return { ...current, ...object, metadata: { ...current.metadata, labels } } as ApiObject;
     });
     if (isChanged) this.host.logger.info('address of the API has changed', { resource: info.resource });
   }

@@ -44,9 +44,9 @@ export function kubernetesEndpoints(ips: readonly string[], port: number): Syste
   } as SystemObject;
 }
 
-export function kubernetesEndpointSlice(ips: readonly string[], port: number): SystemObject {
+export function kubernetesEndpointSlice(ips: readonly string[], port: number, moreLabels: object = {}): SystemObject {
   return {
-    metadata: { ...key, labels: { 'kubernetes.io/service-name': 'kubernetes' } },
+    metadata: { ...key, labels: { 'kubernetes.io/service-name': 'kubernetes', ...moreLabels } },
     addressType: 'IPv4',
     endpoints: ips.map((ip) => ({ addresses: [ip], conditions: { ready: true } })),
     ports: [{ name: 'https', port, protocol: 'TCP' }],

@@ -19,6 +19,8 @@ export interface ApiServerConfig extends ReleaseChoice {
   readonly advertiseAddress: string;
   /** `lease`: `default/kubernetes` lists every API server with this setting, all on one port. Default: only the one that started last. */
   readonly endpointReconciler?: 'lease';
+  /** With `lease`, on one of several servers: kube-proxy probes the API's endpoints, and a server without a Lease loses its built-in services' EndpointSlices. */
+  readonly hasPeerServers?: boolean;
   /** Connects to pods through their kubelets, which need `tunnelsToPods`. Default false: directly. */
   readonly dialsThroughKubelets?: boolean;
   /**

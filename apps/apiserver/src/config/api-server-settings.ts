@@ -31,6 +31,7 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
     },
     // Also where pods are simulated and reach nothing: the API takes no loopback address for an endpoint.
     advertiseAddress: network.gatewayIp,
+    ...(cluster.serverNumber !== undefined && { endpointReconciler: 'lease', hasPeerServers: true }),
     ...(cluster.containers === 'simulated' && { simulatedPodCidr: inEachFamily(network, 'clusterCidr').join() }),
     ...(simulatedBackends && { simulatedBackends }),
     ...((addOns || cluster.runStrict) && cluster.containers === 'simulated' && { installsPodRules: true }),

@@ -32,6 +32,7 @@ export const POD_RULE_KEEPER = token<PodRuleKeeper | undefined>('POD_RULE_KEEPER
         const settings = {
           advertiseAddress: config.advertiseAddress,
           usesLeases: config.endpointReconciler === 'lease',
+          hasPeerServers: config.hasPeerServers === true,
           port: () => https?.endpointPort || config.https?.port || httpsPortDefault,
           serviceCidrs: parseCidrs(config.serviceCidr),
           extensionAuthentication: extensionAuthenticationConfig(config),

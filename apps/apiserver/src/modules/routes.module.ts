@@ -122,7 +122,12 @@ import { KUBELETS, WebhooksModule } from './webhooks.module.ts';
         host: HOST,
       },
       ({ config, paths, ...others }) =>
-        new ApiAggregation({ ...others, paths: (request) => paths.answer(request), proxyClient: config.proxyClient }),
+        new ApiAggregation({
+          ...others,
+          paths: (request) => paths.answer(request),
+          proxyClient: config.proxyClient,
+          ownAddress: config.advertiseAddress,
+        }),
     ),
   ],
   exports: [ResourceRoutes, HealthRoutes, ApiAggregation],

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { type Claim, chooseAddress } from './choose-address.ts';
+import { type Claim, chooseAddress, poolOf } from './choose-address.ts';
 
 const cidr = '10.0.0.0/24';
 const [fresh, holder, wisher] = [{ held: [] }, { held: ['10.0.0.1'] }, { held: [], wished: '10.0.0.1' }];
@@ -15,6 +15,10 @@ it.each<[string, Claim, Claim[], string | undefined]>([
   ['leaves a host name alone', { held: [''] }, [], undefined],
 ])('chooseAddress %s', (_, claim, others, expected) => {
   expect(chooseAddress(claim, others, cidr)).toBe(expected);
+});
+
+it('a pool smaller than /24 has only its own addresses', () => {
+  expect(poolOf('192.0.2.228/30')).toEqual(['192.0.2.229', '192.0.2.230']);
 });
 
 it.each<[string, Claim, Claim[]]>([

@@ -6,7 +6,7 @@ export interface Claim {
   readonly wished?: string;
 }
 
-/** An address of the `/24`; `undefined` for a Service that has one from another load balancer. Throws where it can have none. */
+/** An address of the pool; `undefined` for a Service that has one from another load balancer. Throws where it can have none. */
 export function chooseAddress({ held, wished }: Claim, others: readonly Claim[], cidr: string): string | undefined {
   const pool = poolOf(cidr);
   if (!held.every((ip) => pool.includes(ip))) return undefined;
@@ -19,7 +19,14 @@ export function chooseAddress({ held, wished }: Claim, others: readonly Claim[],
   return ip;
 }
 
+/** Without the first and the last address. Of a CIDR wider than `/24`, only the first `/24` is used. */
 export function poolOf(cidr: string): string[] {
   const prefix = cidr.slice(0, cidr.lastIndexOf('.'));
-  return Array.from({ length: 254 }, (_, index) => `${prefix}.${index + 1}`);
+  const [lastByte = 0, length = 24] = cidr
+    .slice(prefix.length + 1)
+    .split('/')
+    .map(Number);
+  const size = 2 ** (32 - Math.max(length, 24));
+  const first = lastByte - (lastByte % size) + 1;
+  return Array.from({ length: size - 2 }, (_, index) => `${prefix}.${first + index}`);
 }

@@ -2,15 +2,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Draft, EndpointSlice, isAlreadyExists, isInvalid, isNotFound, Service } from '@orrery/api/objects';
 import type { KnownObjects } from '@orrery/api/routing';
 import type { ApiClient } from '@orrery/client';
+import { deleteSingleServerSlice, type InstancePlace, ownSliceKey, serverSliceLabels } from '@orrery/service';
 import type { Transport } from '../messages/query.ts';
 
 /** Of the Service, its EndpointSlice, and the ConfigMap with the resolvers. */
 export const kubeDnsKey = { namespace: 'kube-system', name: 'kube-dns' };
 
 /** Where pods ask, and where the server is. */
-export interface ServerPlace {
+export interface ServerPlace extends InstancePlace {
   readonly serviceIp: string;
-  readonly advertiseAddress: string;
   readonly ports: Readonly<Record<Transport, number>>;
 }
 
@@ -19,10 +19,12 @@ export async function publishKubeDns(api: ApiClient, known: KnownObjects, place:
   const service = known.services.get(kubeDnsKey) ?? (await createService(api, place.serviceIp));
   if (service === undefined) return;
   const wanted = sliceOf(service, place);
-  const found = known.slices.get(kubeDnsKey);
+  const key = ownSliceKey(kubeDnsKey, place);
+  await deleteSingleServerSlice(api, known.slices, kubeDnsKey, place);
+  const found = known.slices.get(key);
   if (found ? isDeepStrictEqual(contentOf(found), contentOf(wanted)) : wanted.endpoints?.length === 0) return;
   try {
-    await api.patch(EndpointSlice, kubeDnsKey, { type: 'merge', body: wanted });
+    await api.patch(EndpointSlice, key, { type: 'merge', body: wanted });
   } catch (error) {
     if (!isNotFound(error)) throw error;
     await api.create(EndpointSlice, wanted);
@@ -53,12 +55,24 @@ function sliceOf({ metadata: { name, uid }, spec }: Service, place: ServerPlace)
   const hasPods = Object.keys(spec.selector ?? {}).length > 0;
   return {
     metadata: {
-      ...kubeDnsKey,
-      labels: { 'kubernetes.io/service-name': name, 'endpointslice.kubernetes.io/managed-by': 'orrery-dns' },
+      ...ownSliceKey(kubeDnsKey, place),
+      labels: {
+        'kubernetes.io/service-name': name,
+        'endpointslice.kubernetes.io/managed-by': 'orrery-dns',
+        ...(place.serverNode && serverSliceLabels),
+      },
       ownerReferences: [{ apiVersion: 'v1', kind: 'Service', name, uid }],
     },
     addressType: 'IPv4',
-    endpoints: hasPods ? [] : [{ addresses: [place.advertiseAddress], conditions: { ready: true } }],
+    endpoints: hasPods
+      ? []
+      : [
+          {
+            addresses: [place.advertiseAddress],
+            conditions: { ready: true },
+            ...(place.serverNode && { nodeName: place.serverNode }),
+          },
+        ],
     ports: portsOf(place.ports),
   };
 }

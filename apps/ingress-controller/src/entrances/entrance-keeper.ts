@@ -19,10 +19,11 @@ import {
   withCause,
 } from '@orrery/client';
 import type { Host, Milliseconds } from '@orrery/runtime';
-import { Startup } from '@orrery/service';
+import { probeTcp, Startup } from '@orrery/service';
 import type { IngressConfig } from '../ingress-config.ts';
 import { PolicyGate } from '../network-policy/policy-gate.ts';
 import { BackendConnections } from '../proxy/backend-connections.driver.ts';
+import { Outliers } from '../proxy/outliers.ts';
 import type { ProxyMetrics } from '../proxy/proxy-metrics.ts';
 import { EndpointPools, serviceOf } from '../references/endpoint-pools.ts';
 import { References } from '../references/references.ts';
@@ -38,6 +39,8 @@ export interface ControllerContext {
   /** Of the resources that the service follows in the registry log. */
   readonly informers: Informers;
   readonly metrics: ProxyMetrics;
+  /** Every instance serves requests and writes its own EndpointSlices. The leader writes all other objects. */
+  readonly leadership: { readonly isLeader: boolean };
 }
 
 /** Ingresses or Gateways. */
@@ -74,6 +77,7 @@ export class EntranceKeeper {
   /** Of the last plan. */
   private references: References | undefined;
   private hasClass = false;
+  private hasStarted = false;
   private restEnd: Milliseconds = 0;
 
   constructor(
@@ -98,12 +102,13 @@ export class EntranceKeeper {
       pools: this.pools,
       connections: new BackendConnections(host.timers),
       metrics: context.metrics,
+      ...(config.serverNode && { outliers: new Outliers(host, probeTcp) }),
     });
     this.writer = new PlanWriter(this.source.kind, {
       events,
       services,
       slices,
-      advertiseAddress: config.advertiseAddress,
+      place: config,
     });
     this.sync = new CoalescedSync((triggers) => this.apply(triggers), host.timers, host.logger);
   }
@@ -117,7 +122,12 @@ export class EntranceKeeper {
     await this.follow(this.slices, (slice) => pools.forget(serviceOf(slice)));
     await this.follow(this.secrets);
     for (const informer of this.source.informers) await startup.run(informer.onChange(() => sync.request()));
+    this.hasStarted = true;
     sync.request();
+  }
+
+  replan(): void {
+    if (this.hasStarted) this.sync.request();
   }
 
   stop(): Promise<void> {
@@ -145,6 +155,7 @@ export class EntranceKeeper {
     const bound = await this.ports.keep(plan.entrances);
     this.restEnd = begun + Math.min((clock.monotonic() - begun) * restFactor, restMax);
     const api = withCause(this.context.api, { controller: 'ingress-controller', triggers });
+    if (!this.context.leadership.isLeader) return this.writer.writeSlices(api, bound);
     await this.writer.write(api, plan, bound);
     if (this.hasClass) return;
     await api.create(this.source.ownClass.type, this.source.ownClass.draft).catch((error: unknown) => {

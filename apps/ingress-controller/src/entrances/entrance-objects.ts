@@ -1,5 +1,6 @@
 import type { ApiObject, Draft, EndpointSlice, LoadBalancerIngress, ObjectKey, Service } from '@orrery/api/objects';
 import { ownerReference } from '@orrery/client';
+import { type InstancePlace, ownSliceKey, serverSliceLabels } from '@orrery/service';
 import { serviceNameLabel } from '../references/endpoint-pools.ts';
 import type { Entrance } from './entrance.ts';
 
@@ -49,18 +50,26 @@ export function entranceService(
 export function entranceSlice(
   key: ObjectKey,
   service: Service,
-  address: string,
+  place: InstancePlace,
   boundPorts: ReadonlyMap<number, number>,
 ): Draft<EndpointSlice> {
+  const { advertiseAddress: address, serverNode: nodeName } = place;
+  // A server prefers its own instance, which saves a hop and keeps the client's address.
+  const onServer = nodeName && { nodeName, hints: { forNodes: [{ name: nodeName }] } };
   const labels = {
     [entranceLabel]: entranceKindOf(service) ?? '',
     [serviceNameLabel]: key.name,
     'endpointslice.kubernetes.io/managed-by': 'orrery-ingress-controller',
+    ...(nodeName && serverSliceLabels),
   };
   return {
-    metadata: { ...key, labels, ownerReferences: [{ ...ownerReference(service), apiVersion: 'v1', kind: 'Service' }] },
+    metadata: {
+      ...ownSliceKey(key, place),
+      labels,
+      ownerReferences: [{ ...ownerReference(service), apiVersion: 'v1', kind: 'Service' }],
+    },
     addressType: 'IPv4',
-    endpoints: [{ addresses: [address], conditions: { ready: true } }],
+    endpoints: [{ addresses: [address], conditions: { ready: true }, ...onServer }],
     ports: [...boundPorts].map(([port, bound]) => namedPort(port, bound)),
   };
 }

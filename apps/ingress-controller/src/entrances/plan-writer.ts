@@ -14,6 +14,7 @@ import {
 } from '@orrery/api/objects';
 import { type ApiClient, type EventRecorder, isTerminating, type Lister } from '@orrery/client';
 import { forEachBounded } from '@orrery/runtime';
+import { deleteSingleServerSlice, type InstancePlace, ownSliceKey } from '@orrery/service';
 import type { Entrance, Plan, Warning } from './entrance.ts';
 import { type EntranceKind, entranceKindOf, entranceService, entranceSlice } from './entrance-objects.ts';
 
@@ -22,7 +23,7 @@ interface WriterContext {
   /** With the index `entrance`, by `entranceKindOf`. */
   readonly services: Lister<Service>;
   readonly slices: Lister<EndpointSlice>;
-  readonly advertiseAddress: string;
+  readonly place: InstancePlace;
 }
 
 const writesAtOnceMax = 8;
@@ -64,13 +65,18 @@ export class PlanWriter {
               api.updateStatus<typeof object>(type, { ...object, status }),
         ),
     ];
-    const failures: unknown[] = [];
-    await forEachBounded(writes, writesAtOnceMax, async (write) => {
-      await write().catch((error: unknown) => failures.push(error));
-    });
-    // An object that has changed, come or gone causes another plan by itself.
-    const failure = failures.find((error) => !isConflict(error) && !isNotFound(error) && !isAlreadyExists(error));
-    if (failure) throw failure;
+    await writeAll(writes);
+  }
+
+  /** Only this instance's endpoints, for the Services that the leader has created. */
+  writeSlices(api: ApiClient, bound: ReadonlyMap<Entrance, ReadonlyMap<number, number>>): Promise<void> {
+    return writeAll(
+      [...bound].map(([{ key }, ports]) => async () => {
+        const service = this.context.services.get(key);
+        if (service && entranceKindOf(service) === this.kind && !isTerminating(service))
+          await this.publishSlice(api, service, ports);
+      }),
+    );
   }
 
   private tell(warnings: readonly Warning[]): void {
@@ -82,7 +88,7 @@ export class PlanWriter {
   }
 
   private async publish(api: ApiClient, entrance: Entrance, boundPorts: ReadonlyMap<number, number>): Promise<void> {
-    const { services, slices, advertiseAddress } = this.context;
+    const { services } = this.context;
     const { key } = entrance;
     const service = await this.ensure(
       api,
@@ -90,8 +96,19 @@ export class PlanWriter {
       services.get(key),
       entranceService(this.kind, entrance, services.get(key)),
     );
-    if (service)
-      await this.ensure(api, EndpointSlice, slices.get(key), entranceSlice(key, service, advertiseAddress, boundPorts));
+    if (service) await this.publishSlice(api, service, boundPorts);
+  }
+
+  private async publishSlice(api: ApiClient, service: Service, boundPorts: ReadonlyMap<number, number>): Promise<void> {
+    const { slices, place } = this.context;
+    const key = keyOf(service);
+    await this.ensure(
+      api,
+      EndpointSlice,
+      slices.get(ownSliceKey(key, place)),
+      entranceSlice(key, service, place, boundPorts),
+    );
+    await deleteSingleServerSlice(api, slices, key, place);
   }
 
   /** `undefined` where the name belongs to somebody else's object, or to one that is going. */
@@ -105,6 +122,16 @@ export class PlanWriter {
     if (entranceKindOf(present) !== this.kind || isTerminating(present)) return undefined;
     return contains(present, wanted) ? present : api.patch(type, keyOf(present), { type: 'merge', body: wanted });
   }
+}
+
+async function writeAll(writes: readonly (() => Promise<unknown>)[]): Promise<void> {
+  const failures: unknown[] = [];
+  await forEachBounded(writes, writesAtOnceMax, async (write) => {
+    await write().catch((error: unknown) => failures.push(error));
+  });
+  // An object that has changed, come or gone causes another plan by itself.
+  const failure = failures.find((error) => !isConflict(error) && !isNotFound(error) && !isAlreadyExists(error));
+  if (failure) throw failure;
 }
 
 /** Whether a merge patch would change nothing. */

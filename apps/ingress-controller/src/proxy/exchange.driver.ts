@@ -2,11 +2,12 @@ import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:ht
 import { constants, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import type { Socket } from 'node:net';
 import { type Duplex, pipeline, type Readable } from 'node:stream';
-import type { Host } from '@orrery/runtime';
-import type { Pool } from '../references/endpoint-pools.ts';
+import type { Host, Milliseconds, Timer } from '@orrery/runtime';
+import type { Endpoint, Pool } from '../references/endpoint-pools.ts';
 import { answerHeaders, type Onward, type OwnAnswer } from '../routing/decide.ts';
 import { endToEnd, type Headers, withLengthLast } from '../routing/headers.ts';
 import type { Answer, BackendConnections, Call } from './backend-connections.driver.ts';
+import type { Outliers } from './outliers.ts';
 
 export type Request = IncomingMessage | Http2ServerRequest;
 export type Response = ServerResponse | Http2ServerResponse;
@@ -19,6 +20,8 @@ interface Client {
 }
 
 const attemptsMax = 3;
+/** An endpoint that has not responded for this long is probed: a kept connection to a dead host gives no error. */
+const doubtTime: Milliseconds = 500;
 const idempotent = new Set(['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE']);
 const grpcType = /^application\/grpc($|[+;])/;
 
@@ -29,12 +32,15 @@ export class Exchange {
   private call: Call | undefined;
   private giveUp: (() => void) | undefined;
   private attempts = 0;
+  /** Runs while an attempt has no response. */
+  private doubt: { readonly timer: Timer; readonly endpoint: Endpoint } | undefined;
 
   constructor(
     private readonly client: Client,
     private readonly onward: Onward,
     private readonly connections: BackendConnections,
     private readonly host: Host,
+    private readonly outliers?: Outliers,
   ) {
     this.body = hasBody(client.request) ? client.request : undefined;
   }
@@ -58,9 +64,10 @@ export class Exchange {
   }
 
   private attempt(pool: Pool, turn: number): void {
-    const { request, response, upgrading } = this.client;
+    const { request, upgrading } = this.client;
     const { method, target, headers } = this.onward;
-    const endpoint = pool.endpoints[turn % pool.endpoints.length];
+    const endpoints = this.outliers?.usable(pool) ?? pool.endpoints;
+    const endpoint = endpoints[turn % endpoints.length];
     if (!endpoint) return;
     // After an upgrade to h2c, further requests would pass by all routes.
     const upgrade = upgrading && !/h2c/i.test(String(request.headers.upgrade)) ? request.headers.upgrade : undefined;
@@ -73,7 +80,8 @@ export class Exchange {
       onUpgrade: (received, socket) => this.tunnel(received, socket, upgrade ? upgrading : undefined),
       onFailure: (error, isSent) => {
         if (this.call !== call) return;
-        const mayRepeat = !isSent || (!this.body && idempotent.has(method) && !response.headersSent);
+        const mayRepeat = !isSent || this.isRepeatable;
+        this.endDoubt('silent');
         this.host.logger.debug('an endpoint has failed', { ...endpoint, error });
         if (mayRepeat && this.attempts < attemptsMax) this.attempt(pool, turn + 1);
         else this.fail(502, 'the endpoint does not answer');
@@ -82,12 +90,38 @@ export class Exchange {
     const isHttp2 = !upgrade && (pool.speaksHttp2 || grpcType.test(request.headers['content-type'] ?? ''));
     this.attempts += 1;
     this.call = call;
+    this.beginDoubt(call, pool, endpoint);
     this.guarded(() => {
       this.giveUp = isHttp2 ? this.connections.http2(endpoint, call) : this.connections.http1(endpoint, call);
     });
   }
 
+  private get isRepeatable(): boolean {
+    return !this.body && idempotent.has(this.onward.method) && !this.client.response.headersSent;
+  }
+
+  /** A request is only taken from an unreachable endpoint where another one can have it: the first may merely have a full backlog. */
+  private beginDoubt(call: Call, pool: Pool, endpoint: Endpoint): void {
+    const { outliers } = this;
+    if (!outliers || pool.endpoints.length < 2) return;
+    const timer = this.host.timers.every(doubtTime, async () => {
+      if (!(await outliers.check(endpoint)) || this.doubt?.timer !== timer) return;
+      if (!this.isRepeatable || this.attempts >= attemptsMax || outliers.usable(pool).includes(endpoint)) return;
+      this.giveUp?.();
+      call.onFailure(new Error('the endpoint is unreachable'), true);
+    });
+    this.doubt = { timer, endpoint };
+  }
+
+  private endDoubt(outcome: 'responded' | 'silent'): void {
+    if (!this.doubt) return;
+    this.doubt.timer.cancel();
+    if (outcome === 'silent') void this.outliers?.check(this.doubt.endpoint);
+    this.doubt = undefined;
+  }
+
   private pass({ status, headers: received, body, trailers }: Answer): void {
+    this.endDoubt('responded');
     const { response } = this.client;
     const headers = answerHeaders(received, this.onward);
     if (!body && 'stream' in response) {
@@ -113,6 +147,7 @@ export class Exchange {
   }
 
   private tunnel(received: Headers, endpoint: Socket, client: Duplex | undefined): void {
+    this.endDoubt('responded');
     if (!client) {
       endpoint.destroy();
       this.fail(502, 'the endpoint has changed the protocol unasked');
@@ -144,6 +179,7 @@ export class Exchange {
   }
 
   private end(): void {
+    this.endDoubt('silent');
     this.call = undefined;
     this.giveUp?.();
     // The rest of an upload would block the client's next request.

@@ -17,6 +17,7 @@ import { RouteTable } from '../routing/route-table.ts';
 import { type BackendConnections, headerBytesMax, headersMax } from './backend-connections.driver.ts';
 import { answer, closeAfterWrites, Exchange, type Request, type Response } from './exchange.driver.ts';
 import { restored, serveNormalized } from './lenient-requests.driver.ts';
+import type { Outliers } from './outliers.ts';
 import { clientClosed, type ProxyMetrics } from './proxy-metrics.ts';
 
 /** What all ports share. */
@@ -25,6 +26,8 @@ export interface ProxyContext {
   readonly pools: Pick<EndpointPools, 'of'>;
   readonly connections: BackendConnections;
   readonly metrics: ProxyMetrics;
+  /** In a cluster of several servers. */
+  readonly outliers?: Outliers;
 }
 
 /** Of one port; further ones are closed at once. */
@@ -162,7 +165,7 @@ export class ProxyPort {
   }
 
   private serve(request: Request, response: Response, upgrading?: Duplex): void {
-    const { host, pools, connections, metrics } = this.context;
+    const { host, pools, connections, metrics, outliers } = this.context;
     const head = requestHead(request.method ?? 'GET', request.url ?? '', request.headers);
     const arrival = { scheme: this.place.scheme, port: this.place.port, client: request.socket.remoteAddress ?? '' };
     const decision = head
@@ -171,7 +174,10 @@ export class ProxyPort {
     const ended = metrics.begin('status' in decision ? undefined : decision.service);
     response.on('close', () => ended(statusSent(response)));
     if ('status' in decision) answer(response, decision);
-    else new Exchange({ request, response, upgrading }, decision, connections, host).start(pools.of(decision.service));
+    else
+      new Exchange({ request, response, upgrading }, decision, connections, host, outliers).start(
+        pools.of(decision.service),
+      );
   }
 }
 

@@ -1,6 +1,7 @@
 import { type IpFamily, IptablesPacketFilter, ipFamilies } from '@orrery/packet-filter';
 import type { StreamingProcesses } from '@orrery/runtime';
 import type { ProxyMode } from '@orrery/service';
+import { releaseAddresses } from '../announcements/held-addresses.ts';
 import { ipvsDevice, nftTable } from '../data-plane/kernel-names.ts';
 import { cleanupKubeProxy } from '../iptables-rules/iptables-plane.ts';
 import { NodePrograms } from '../node-programs/node-programs.ts';
@@ -9,8 +10,10 @@ import { NodePrograms } from '../node-programs/node-programs.ts';
 const tools = { iptables: 'iptables', userspace: 'iptables', nftables: 'nft', ipvs: 'nft' };
 
 /** Takes away what kube-proxy has left in a network, in whichever mode. `prefix`: a command that runs its arguments there. */
-export function removeServiceRules(processes: StreamingProcesses, prefix: readonly string[] = []): Promise<void> {
-  return removeOtherRules(new NodePrograms(processes, prefix));
+export async function removeServiceRules(processes: StreamingProcesses, prefix: readonly string[] = []): Promise<void> {
+  const programs = new NodePrograms(processes, prefix);
+  await releaseAddresses(programs);
+  await removeOtherRules(programs);
 }
 
 /** Takes away the rules of all modes and families but the `kept` ones. A tool that is not installed has left none. */

@@ -1,6 +1,7 @@
 import { CoalescedSync } from '@orrery/client';
 import { familyOf, type IpFamily, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Manager } from '@orrery/service';
+import type { Announcer } from '../announcements/announcer.ts';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import { type HealthCheck, healthAnswer, healthCheck } from '../health-checks/health-checks.ts';
 import type { HttpPort } from '../health-checks/http-port.ts';
@@ -10,6 +11,7 @@ import type { ActiveConfig } from '../kube-proxy-config.ts';
 import { dataPlane } from '../modes/data-planes.ts';
 import { proxyModeObstacle } from '../modes/mode-obstacle.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
+import { resetConnections } from '../server-endpoints/reset-connections.ts';
 import { ChangeMetrics } from './change-metrics.ts';
 import type { ServiceChanges } from './service-changes.ts';
 import { settleIn } from './settle-in.ts';
@@ -39,6 +41,7 @@ export class Proxier {
     private readonly programs: NodePrograms,
     private readonly status: ProxyStatus,
     private readonly httpPorts: HttpPorts,
+    private readonly announcer: Announcer | undefined,
   ) {
     const { clock, timers, logger } = manager.cluster.host;
     this.metrics = new ChangeMetrics(manager.metrics, clock, clusterCidrsOf(config).map(familyOf));
@@ -51,7 +54,8 @@ export class Proxier {
     const { sync } = this;
     const { cluster, informers, startup } = this.manager;
     await this.openPlanes();
-    for (const part of [informers, this.httpPorts, this.followUp, sync]) await startup.run(part);
+    for (const part of [informers, this.httpPorts, this.announcer, this.followUp, sync])
+      if (part) await startup.run(part);
     await this.changes.follow(startup, this.metrics, () => sync.request());
     await startup.open(
       async () => cluster.host.timers.every(ruleCheckInterval, () => this.check()),
@@ -95,6 +99,7 @@ export class Proxier {
       if (check) this.checks.set(service, check);
       else this.checks.delete(service);
     }
+    const lost = changes.servers.takeLost();
     // One family's failure does not hold up the other.
     const errors: unknown[] = [];
     for (const { family, plane } of planes)
@@ -106,6 +111,8 @@ export class Proxier {
         );
     if (errors.length > 0) throw errors[0];
     this.followUp.request();
+    this.announcer?.rulesWritten();
+    if (!this.config.packetFilter) await resetConnections(this.programs, lost);
   }
 
   private async afterRules(): Promise<void> {

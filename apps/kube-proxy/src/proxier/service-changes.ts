@@ -3,10 +3,14 @@ import { EndpointSlice, Node, type ObjectKey, Service } from '@orrery/api/object
 import { addressesIn, type RoutedPort, routedPorts } from '@orrery/api/routing';
 import type { Informer, Informers } from '@orrery/client';
 import type { IpFamily } from '@orrery/packet-filter';
-import type { Startup } from '@orrery/service';
+import { isServerSlice, type Startup } from '@orrery/service';
+import type { ServerEndpoints } from '../server-endpoints/server-endpoints.ts';
 import type { ChangeMetrics } from './change-metrics.ts';
 
-const sliceIndexes = { service: (slice: EndpointSlice) => [textOf(serviceOf(slice))] };
+const sliceIndexes = {
+  service: (slice: EndpointSlice) => [textOf(serviceOf(slice))],
+  ofServers: (slice: EndpointSlice) => (isServerSlice(slice) ? ['true'] : []),
+};
 
 /** Follows services, their slices and the node, and knows which services have changed. */
 export class ServiceChanges {
@@ -18,6 +22,7 @@ export class ServiceChanges {
   constructor(
     informers: Informers,
     private readonly nodeName: string,
+    readonly servers: ServerEndpoints,
   ) {
     this.services = informers.for(Service);
     this.slices = informers.for(EndpointSlice, { indexes: sliceIndexes });
@@ -34,6 +39,10 @@ export class ServiceChanges {
       for (const { metadata } of this.services.lister.list()) note(metadata);
     };
     noteAll();
+    await startup.run(this.servers);
+    this.servers.onChange(() => {
+      for (const slice of this.serverSlices()) note(serviceOf(slice));
+    });
     await startup.run(
       this.services.onChange(({ previous, current = previous }) => {
         metrics.serviceChanged();
@@ -56,6 +65,7 @@ export class ServiceChanges {
   /** The services that have changed since the last call, by `namespace/name`. */
   take(): ReadonlyMap<string, ObjectKey> {
     const { changed } = this;
+    this.servers.update(this.serverSlices());
     this.changed = new Map();
     return changed;
   }
@@ -75,7 +85,17 @@ export class ServiceChanges {
   ports(key: ObjectKey, family: IpFamily): RoutedPort[] {
     const service = this.services.lister.get(key);
     const topology = { nodeName: this.nodeName, zone: placeOf(this.node).zone };
-    return service ? routedPorts(service, this.slices.lister.byIndex('service', textOf(key)), family, topology) : [];
+    return service ? routedPorts(service, this.servers.withoutDead(this.slicesOf(key)), family, topology) : [];
+  }
+
+  slicesOf(service: ObjectKey): EndpointSlice[] {
+    return this.slices.lister.byIndex('service', textOf(service));
+  }
+
+  private serverSlices(): EndpointSlice[] {
+    return this.slices.lister
+      .byIndex('ofServers', 'true')
+      .filter((slice) => this.services.lister.get(serviceOf(slice))?.spec.clusterIP !== 'None');
   }
 }
 

@@ -163,7 +163,8 @@ export class PodNetworkAgent {
     // After the rules, one of which guards loopback addresses.
     const parameters = new KernelParameters(network, nodeHost ? undefined : host.disk);
     const optional = (isOurs ? optionalParameters : externalParameters)[family];
-    for (const [path, error] of await parameters.enable([forwarding[family]], Object.keys(optional)))
+    const needed = [forwarding[family], ...(this.config.strictArp ? ['net/ipv4/conf/all/arp_ignore'] : [])];
+    for (const [path, error] of await parameters.enable(needed, Object.keys(optional)))
       host.logger.warn(optional[path] ?? path, { error });
     // Probes, webhooks and proxies of the API server come from the machine.
     const via = inFamily([nodeHost?.address, nodeHost?.ipv6Address], family);

@@ -1,0 +1,143 @@
+import { type EndpointSlice, keyOf, Node, type ObjectKey, Service } from '@orrery/api/objects';
+import { CoalescedSync, type Informer, type Informers } from '@orrery/client';
+import type { Host, Milliseconds } from '@orrery/runtime';
+import { probeTcp, Startup } from '@orrery/service';
+import { HttpPorts } from '../health-checks/http-ports.driver.ts';
+import type { NodePrograms } from '../node-programs/node-programs.ts';
+import { PortProber, type Target } from '../server-endpoints/port-prober.ts';
+import type { ServerEndpoints } from '../server-endpoints/server-endpoints.ts';
+import { announcedAddresses, candidates } from './candidates.ts';
+import { holdAddresses, linkOf, releaseAddresses } from './held-addresses.ts';
+
+/** Open on a node while it is able to announce addresses. */
+const candidacyPort = 6453;
+const renewInterval: Milliseconds = 3_000;
+/** Gratuitous ARP is repeated until the address has expired on a host whose process was killed. */
+const arpDuration: Milliseconds = 12_000;
+/** And once in this time, since another node may have held the address without this one noticing. */
+const arpInterval: Milliseconds = 60_000;
+
+/** What the proxy knows. */
+interface ProxyView {
+  readonly servers: ServerEndpoints;
+  nodeIp(family: 'IPv4'): string | undefined;
+  slicesOf(service: ObjectKey): EndpointSlice[];
+}
+
+/**
+ * Holds each load balancer's address for which no candidate before this node is alive. Nodes decide without writing to the API, so two may hold an address
+ * for a moment; both then carry its traffic.
+ */
+export class Announcer {
+  private readonly startup = new Startup();
+  private readonly services: Informer<Service>;
+  private readonly nodes: Informer<Node>;
+  private readonly time: Pick<Host, 'clock' | 'timers'>;
+  private readonly sync: CoalescedSync;
+  private readonly prober: PortProber;
+  private readonly ports: HttpPorts;
+  private hasRules = false;
+  private link: string | undefined;
+  /** `undefined` until those of an earlier process are released. */
+  private held: readonly string[] | undefined;
+  private isRenewalDue = false;
+  private changedAt: Milliseconds = 0;
+  private arpSentAt: Milliseconds = 0;
+
+  constructor(
+    private readonly cidr: string,
+    informers: Informers,
+    private readonly host: Host,
+    private readonly view: ProxyView,
+    private readonly programs: NodePrograms,
+  ) {
+    this.services = informers.for(Service, { indexes: { type: ({ spec }) => [spec.type ?? ''] } });
+    this.nodes = informers.for(Node);
+    this.time = host.real ?? host;
+    this.sync = new CoalescedSync(() => this.apply(), this.time.timers, host.logger);
+    this.prober = new PortProber(host, probeTcp, () => this.sync.request());
+    this.ports = new HttpPorts(undefined, host.logger);
+  }
+
+  async start(): Promise<void> {
+    const { startup, sync, programs, cidr, host } = this;
+    this.link = await linkOf(programs, cidr);
+    if (!this.link)
+      return host.logger.warn('this node announces no load balancers: their CIDR is in none of its subnets', { cidr });
+    host.death?.addEventListener('abort', () => void this.ports.stop(), { signal: startup.signal });
+    for (const part of [{ stop: () => releaseAddresses(programs) }, this.ports, this.prober, sync])
+      await startup.run(part);
+    await startup.run(this.nodes.onChange(() => sync.request()));
+    const renew = (): void => {
+      this.isRenewalDue = true;
+      this.ports.doubt();
+      sync.request();
+    };
+    await startup.open(
+      async () => this.time.timers.every(renewInterval, renew),
+      (timer) => timer.cancel(),
+    );
+  }
+
+  stop(): Promise<void> {
+    return this.startup.stop();
+  }
+
+  /** After each change of Services, endpoints or servers. A node without rules must attract no traffic. */
+  rulesWritten(): void {
+    this.hasRules = true;
+    this.sync.request();
+  }
+
+  private async apply(): Promise<void> {
+    const { link, prober, view } = this;
+    if (!link || !this.hasRules) return;
+    const own = view.servers.reachesQuorum ? view.nodeIp('IPv4') : undefined;
+    const rivals = own ? this.rivalsOf(own) : new Map<string, Target[]>();
+    prober.watch([...rivals.values()].flat());
+    // A new rival's first probe changes nothing until it has ended.
+    const isOurs = (ip: string) => (rival: Target) => {
+      const state = prober.stateOf(rival);
+      return state ? state !== 'open' : this.held?.includes(ip);
+    };
+    const wanted = [...rivals].filter(([ip, before]) => before.every(isOurs(ip))).map(([ip]) => ip);
+    try {
+      await this.hold(link, wanted.sort());
+    } catch (error) {
+      await this.ports.serve([]);
+      throw error;
+    }
+    await this.ports.serve(
+      own ? [{ purpose: 'load balancers', bindAddress: own, port: candidacyPort, answer: () => undefined }] : [],
+    );
+  }
+
+  /** For each address of which this node is a candidate, those before it. */
+  private rivalsOf(own: string): Map<string, Target[]> {
+    const [nodes, servers] = [this.nodes.lister.list(), this.view.servers.addresses];
+    const rivals = new Map<string, Target[]>();
+    for (const service of this.services.lister.byIndex('type', 'LoadBalancer')) {
+      for (const ip of announcedAddresses(service, this.cidr)) {
+        const order = candidates({ ip, service, slices: this.view.slicesOf(keyOf(service)) }, nodes, servers);
+        const before = order.slice(0, order.indexOf(own)).map((address) => ({ address, port: candidacyPort }));
+        if (order.includes(own)) rivals.set(ip, before);
+      }
+    }
+    return rivals;
+  }
+
+  private async hold(link: string, ips: readonly string[]): Promise<void> {
+    const now = this.time.clock.monotonic();
+    const isChanged = this.held?.join() !== ips.join();
+    if (!isChanged && !this.isRenewalDue) return;
+    if (isChanged) this.changedAt = now;
+    const sendsArp = now - this.changedAt < arpDuration || now - this.arpSentAt > arpInterval;
+    if (ips.length > 0) await holdAddresses(this.programs, link, ips, sendsArp);
+    if (sendsArp) this.arpSentAt = now;
+    this.isRenewalDue = false;
+    if (!isChanged) return;
+    await releaseAddresses(this.programs, ips);
+    this.held = ips;
+    this.host.logger.info('announced load balancer addresses', { addresses: ips.join(), link });
+  }
+}
