@@ -1,5 +1,6 @@
-import type { IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
 import { HttpConnections, ProxyError } from '@orrery/runtime/http';
 import { causeHeader } from '../cause/write-cause.ts';
 import { accessOptions } from './access-options.ts';
@@ -57,7 +58,7 @@ export class HttpsTransport implements ApiTransport {
     const connections = silenceMaxMs === undefined && !isForLease(request) ? this.shared : this.own;
     return new Promise((resolve, reject) => {
       const outgoing = connections.request(url, { ...options, method, timeout });
-      outgoing.on('error', (error) => reject(unreachable(path, error)));
+      outgoing.on('error', (error) => reject(unreachable(path, error, isInHandshake(outgoing))));
       outgoing.on('timeout', () => outgoing.destroy(new Error(`nothing came for ${timeout} ms`)));
       outgoing.on('response', (response) => {
         const { statusCode: status = 0 } = response;
@@ -114,7 +115,15 @@ async function* bodyOf(response: IncomingMessage, path: string): AsyncIterable<U
   }
 }
 
-function unreachable(path: string, cause: NodeJS.ErrnoException): ApiUnreachableError {
-  const isUnsent = cause.code === 'ECONNREFUSED' || cause instanceof ProxyError;
+/** The server's certificate has no verdict yet. No request is sent before that. */
+function isInHandshake({ socket }: ClientRequest): boolean {
+  const tls = socket as Partial<TLSSocket> | null;
+  return tls?.authorized === false && !tls.authorizationError;
+}
+
+function unreachable(path: string, cause: NodeJS.ErrnoException, inHandshake = false): ApiUnreachableError {
+  // A TCP load balancer without a backend accepts the connection, and then closes it.
+  const isUnsent =
+    (inHandshake && cause.code === 'ECONNRESET') || cause.code === 'ECONNREFUSED' || cause instanceof ProxyError;
   return new ApiUnreachableError(path, isUnsent ? 'no' : 'unknown', { cause });
 }
