@@ -9,6 +9,8 @@ import { SignerAuthorization } from '../admission/certificates/signer-authorizat
 import { DeviceGuard } from '../admission/devices/device-guard.ts';
 import { storedConfigurations } from '../admission/matching/configuration-source.ts';
 import { RequestMatcher } from '../admission/matching/request-matcher.ts';
+import { ServerNameGuard } from '../admission/node/server-name-guard.ts';
+import { NodeVolumeGuard } from '../admission/node-volumes/node-volume-guard.ts';
 import { selectPlugins } from '../admission/plugin-selection.ts';
 import { ParamGuard } from '../admission/policy/param-guard.ts';
 import { policyPlugins } from '../admission/policy/policy-plugins.ts';
@@ -115,6 +117,8 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
           new EscalationGuard(rbac, authorizer),
           new ParamGuard(lookup, catalog, authorizer),
           new DeviceGuard(reader, authorizer),
+          new NodeVolumeGuard(reader, catalog, objects),
+          new ServerNameGuard(reader),
           ...(release.has('podCertificateRequestsAreStable')
             ? [new PodCertificateGuard(new SignerAuthorization(authorizer), host.clock)]
             : []),

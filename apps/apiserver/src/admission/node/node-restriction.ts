@@ -12,6 +12,7 @@ import {
 import { readSigningRequest } from '@orrery/certificates';
 import { awaited, errorMessage, type Task, type Work } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
+import { nodesProvisionVolumes } from '../../authorization/node/joined-hosts.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -36,7 +37,10 @@ export class NodeRestriction implements AdmissionPlugin {
   private readonly tokens: NodeTokens;
   private readonly podCertificates: PodCertificates;
 
-  constructor(reader: AdmissionReader, authorizer: Pick<Authorizer, 'decide'>) {
+  constructor(
+    private readonly reader: AdmissionReader,
+    authorizer: Pick<Authorizer, 'decide'>,
+  ) {
     this.pods = new NodePods(reader);
     this.tokens = new NodeTokens(reader, authorizer);
     this.podCertificates = new PodCertificates(reader);
@@ -62,7 +66,11 @@ export class NodeRestriction implements AdmissionPlugin {
   private problem(attributes: AdmissionAttributes, node: string): Work<string | undefined> {
     if (isAbout(attributes, Pod)) return this.pods.problem(attributes, node);
     if (isAbout(attributes, Node)) return nodeProblem(attributes, node);
-    if (isAbout(attributes, PersistentVolumeClaim)) return claimStatusProblem(attributes, node);
+    if (isAbout(attributes, PersistentVolumeClaim)) {
+      // NodeVolumeGuard has checked it.
+      const isProvisioning = attributes.subresource === '' && nodesProvisionVolumes(this.reader);
+      return isProvisioning ? undefined : claimStatusProblem(attributes, node);
+    }
     if (isAbout(attributes, ServiceAccount)) return this.tokens.problem(attributes, node);
     if (isAbout(attributes, PodCertificateRequest)) return this.podCertificates.problem(attributes, node);
     if (isAbout(attributes, Lease)) return leaseProblem(attributes, node);

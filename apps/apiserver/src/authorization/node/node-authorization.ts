@@ -1,10 +1,11 @@
-import { parseFieldSelector, SelectorError } from '@orrery/api';
+import { PersistentVolume, PersistentVolumeClaim, parseFieldSelector, SelectorError } from '@orrery/api';
 import type { UserInfo } from '../../authentication/user-info.ts';
 import type { RequestInfo, ResourceRequest } from '../../request-info/request-info.ts';
 import type { AuthorizationMode, Decision, UserRules } from '../authorization-mode.ts';
 import { defaultClusterRoles } from '../rbac/default-cluster-roles.ts';
 import { policyRule } from '../rbac/default-rule.ts';
 import { ruleAllows } from '../rbac/policy-rule.ts';
+import { isVolumeOf, nodesProvisionVolumes, serversOf } from './joined-hosts.ts';
 import type { NodeReferences } from './node-references.ts';
 
 type Answer = Decision | Promise<Decision>;
@@ -15,8 +16,24 @@ const leaseNamespace = 'kube-node-lease';
 const nodeRules = (defaultClusterRoles['system:node'] ?? []).map(policyRule);
 /** Verbs for the one object of its own that a node keeps. */
 const ownVerbs = ['get', 'create', 'update', 'patch', 'delete'];
+/** The writes of a worker's volume-provisioner, which NodeVolumeGuard confines. */
+const provisioningRules = [
+  { verbs: ['patch'], apiGroups: [''], resources: ['persistentvolumeclaims'] },
+  { verbs: ['create', 'patch', 'delete'], apiGroups: [''], resources: ['persistentvolumes'] },
+  { verbs: ['create', 'patch'], apiGroups: ['storage.k8s.io'], resources: ['csistoragecapacities'] },
+  {
+    verbs: ['create', 'patch', 'delete'],
+    apiGroups: ['snapshot.storage.k8s.io'],
+    resources: ['volumesnapshotcontents'],
+  },
+  {
+    verbs: ['patch'],
+    apiGroups: ['snapshot.storage.k8s.io'],
+    resources: ['volumesnapshots/status', 'volumesnapshotcontents/status'],
+  },
+];
 
-/** Lets each node's kubelet have what its pods need, and nothing of other nodes; never denies. Admission (NodeRestriction) looks at what it writes. */
+/** Lets each node's kubelet have what its pods need, and nothing of other nodes. Admission (NodeRestriction) looks at what it writes. */
 export class NodeAuthorization implements AuthorizationMode {
   readonly name = 'Node';
 
@@ -32,6 +49,10 @@ export class NodeAuthorization implements AuthorizationMode {
     const node = nodeOf(user);
     if (node === undefined) return no('');
     if (node === '') return no(`unknown node for user ${JSON.stringify(user.name)}`);
+    if (this.posesAsServer(user, node, request))
+      return { verdict: 'deny', reason: `node '${node}' is a server; join with another --node-name` };
+    if (provisioningRules.some((rule) => ruleAllows(rule, request)) && nodesProvisionVolumes(this.references))
+      return allowed;
     const special = request.kind === 'resource' ? this.decideSpecial(node, request) : undefined;
     return special ?? (nodeRules.some((rule) => ruleAllows(rule, request)) ? allowed : no(''));
   }
@@ -39,6 +60,24 @@ export class NodeAuthorization implements AuthorizationMode {
   rulesOf(user: UserInfo): UserRules {
     if (nodeOf(user) === undefined) return { rules: [], problems: [], isComplete: true };
     return { rules: [], problems: ['node authorizer does not support user rule resolution'], isComplete: false };
+  }
+
+  /** A server's kubelet uses the bus, so a certificate with its name is a worker's, from before that server joined. It may learn that the name is taken. */
+  private posesAsServer({ extra }: UserInfo, node: string, request: RequestInfo): boolean {
+    if (extra?.['authentication.kubernetes.io/credential-id'] === undefined) return false;
+    if (request.kind === 'resource' && request.verb === 'get' && request.resource === 'nodes' && !request.subresource)
+      return false;
+    const { nodes, hasGrown } = serversOf(this.references);
+    return hasGrown && nodes.includes(node);
+  }
+
+  /** A node's volume-provisioner also expands the volumes that no pod uses. */
+  private hasClaim(node: string, request: ResourceRequest): boolean {
+    const { references } = this;
+    if (this.refersTo(node, request, 'persistentvolumeclaims')) return true;
+    if (!nodesProvisionVolumes(references)) return false;
+    const claim = references.cached(PersistentVolumeClaim, request.namespace, request.name);
+    return isVolumeOf(node, references.cached(PersistentVolume, '', claim?.spec.volumeName ?? ''));
   }
 
   /** Undefined where the rules for all nodes decide. */
@@ -54,7 +93,7 @@ export class NodeAuthorization implements AuthorizationMode {
         }
         return (
           (subresource === 'status' ? undefined : getOnly(request)) ??
-          this.related(node, request, () => this.refersTo(node, request, 'persistentvolumeclaims'))
+          this.related(node, request, () => this.hasClaim(node, request))
         );
       case 'persistentvolumes':
         return getOnly(request) ?? this.related(node, request, () => this.references.hasVolume(node, name));
@@ -172,7 +211,7 @@ export class NodeAuthorization implements AuthorizationMode {
 }
 
 /** The node that the user is; `''` for a node without a name, `undefined` for everybody else. */
-function nodeOf({ name, groups }: UserInfo): string | undefined {
+export function nodeOf({ name, groups }: UserInfo): string | undefined {
   return name.startsWith(userPrefix) && groups.includes('system:nodes') ? name.slice(userPrefix.length) : undefined;
 }
 

@@ -5,6 +5,7 @@ import {
   type Pod,
   type ResourceInfo,
   type ResourceTable,
+  type ResourceType,
   storageKey,
   storagePrefix,
 } from '@orrery/api';
@@ -77,6 +78,15 @@ export class NodeReferences implements CacheListener {
     const info = this.table.all().find((row) => row.group === group && row.resource === resource);
     const object = info && this.get<ApiObject & { spec?: { nodeName?: string } }>(info, namespace, name);
     return object?.spec?.nodeName === node;
+  }
+
+  cached<T extends ApiObject>(
+    { group, version, resource }: ResourceType<T>,
+    namespace: string,
+    name: string,
+  ): T | undefined {
+    const info = this.table.find(group, version, resource);
+    return info && this.get<T>(info, namespace, name);
   }
 
   private readPods(): void {
