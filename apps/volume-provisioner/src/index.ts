@@ -30,6 +30,14 @@ const may = (verbs: string[], group: string, ...resources: string[]): ApiRule =>
   resources,
 });
 
+/** What an instance reads, unless it installs the default class. */
+export const volumeProvisionerReads: readonly ApiRule[] = [
+  ...follows.map(({ group, resource }) => may(['list', 'watch'], group, resource)),
+  may(['get'], '', 'persistentvolumes'),
+  may(['list'], snapshotGroup, 'volumesnapshotclasses'),
+  may(['get'], snapshotGroup, 'volumesnapshots', 'volumesnapshotcontents'),
+];
+
 /** Makes volumes on the disk of its node, and gives the cluster its default StorageClass. */
 export const volumeProvisionerService: Service<VolumeProvisionerConfig, VolumeProvisionerSettings> = {
   name: 'volume-provisioner',

@@ -1,23 +1,30 @@
 import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
 import { PortTakenError } from '@orrery/bus';
 import { CannotKillError, type Unit, type UnitStatus } from '@orrery/cluster/basics';
 import type { Milliseconds, Timer } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
-import { Backend, type BackendOptions } from './backend.driver.ts';
+import { Backend, type BackendAddress, type BackendOptions } from './backend.driver.ts';
 
 const checkInterval: Milliseconds = 500;
-/** After so many checks an unready server loses its connections. More than one: after an election in storage the servers get ready one by one. */
-const passedOverMax = 4;
+/** Longer, because every worker checks every server. */
+const remoteCheckInterval: Milliseconds = 1_000;
+/** Finds a single dead connection, such as one that a NAT has dropped. */
+const keepAliveAfter: Milliseconds = 5_000;
+/** After so long an unready server loses its connections. Not at once: after an election in storage the servers get ready one by one. */
+const passedOverMax: Milliseconds = 2_000;
 /** How long a server may take to begin the TLS handshake while there is another one to try. */
 const handshakeMax: Milliseconds = 2_000;
 /** A TLS client says less before it waits for the server. */
 const helloBytesMax = 64 * 1024;
 
 export interface LoadBalancerOptions extends BackendOptions {
-  /** Where clients connect, on the port that the API servers have too. */
+  /** Where clients connect. */
   readonly addresses: readonly string[];
-  /** Addresses of the API servers. */
+  /** 0 takes a free one. */
+  readonly port: number;
+  /** Addresses of API servers that have the same port. */
   readonly backends: readonly string[];
   readonly processId: number;
 }
@@ -26,21 +33,40 @@ export interface LoadBalancerOptions extends BackendOptions {
 export class LoadBalancer implements Unit {
   readonly service = 'load-balancer';
   readonly instance = 'load-balancer';
-  private readonly backends: readonly Backend[];
+  private backends: readonly Backend[];
+  private fallback: Backend | undefined;
   private servers: Server[] = [];
   private checks: Timer | undefined;
   private starts = 0;
 
   constructor(private readonly options: LoadBalancerOptions) {
-    this.backends = options.backends.map((address) => new Backend(address, options));
+    this.backends = options.backends.map((host) => new Backend({ host, port: options.port }, options));
+  }
+
+  /** Where it listens, once it has started. */
+  get port(): number {
+    return (this.servers[0]?.address() as AddressInfo | undefined)?.port ?? this.options.port;
+  }
+
+  /** Servers that stay keep their connections. Unless `fallback` is listed, it has clients only while no other server is ready. */
+  setBackends(listed: readonly BackendAddress[], fallback: BackendAddress): void {
+    const former = this.backends;
+    const isListed = listed.some((address) => isDeepStrictEqual(address, fallback));
+    this.backends = (isListed ? listed : [...listed, fallback]).map(
+      (wanted) => former.find(({ address }) => isDeepStrictEqual(address, wanted)) ?? new Backend(wanted, this.options),
+    );
+    this.fallback = isListed ? undefined : this.backends.at(-1);
+    for (const backend of former) if (!this.backends.includes(backend)) backend.cutOff();
   }
 
   /** Throws `PortTakenError`. */
   async start(): Promise<void> {
     if (this.checks) return;
-    const { addresses, backends, port, timers, logger } = this.options;
+    const { addresses, port, timers, logger, isRemote } = this.options;
     this.starts++;
-    this.checks = timers.every(checkInterval, () => this.check());
+    const interval = isRemote ? remoteCheckInterval : checkInterval;
+    this.checks = timers.every(interval, () => this.check(interval));
+    if (isRemote) this.check(0);
     for (const address of addresses) {
       const server = createServer({ noDelay: true }, (client) => this.accept(client));
       this.servers.push(server);
@@ -49,7 +75,8 @@ export class LoadBalancer implements Unit {
         throw error.code === 'EADDRINUSE' ? new PortTakenError(`${address}:${port}`) : error;
       });
     }
-    logger.info('load balancer started', { addresses, port, backends });
+    const backends = this.backends.map(({ address }) => address.host);
+    logger.info('load balancer started', { addresses, port: this.port, backends });
   }
 
   async stop(): Promise<void> {
@@ -80,21 +107,27 @@ export class LoadBalancer implements Unit {
   }
 
   /** Clients of a server that stays unready reconnect to a ready one: their watches would get no events. */
-  private check(): void {
-    const isOneReady = this.backends.some(({ isReady }) => isReady);
+  private check(elapsed: Milliseconds): void {
+    const best = Math.min(...this.backends.filter(({ isReady }) => isReady).map((backend) => this.rank(backend)));
     for (const backend of this.backends) {
-      backend.passedOver = isOneReady && !backend.isReady ? backend.passedOver + 1 : 0;
+      backend.passedOver = this.rank(backend) > best ? backend.passedOver + elapsed : 0;
       if (backend.passedOver > passedOverMax) backend.cutOff();
-      backend.check();
+      backend.checkLiveness();
+      if (this.backends.length > 1) backend.checkReadiness();
     }
+  }
+
+  /** Lowest first. Where none is known to be ready the others are tried: they can tell a client what is wrong. */
+  private rank(backend: Backend): number {
+    if (!backend.isAlive) return 3;
+    if (!backend.isReady) return 2;
+    return backend === this.fallback ? 1 : 0;
   }
 
   private accept(client: Socket): void {
     // An error closes the socket, and `close` ends the other side.
     client.on('error', () => undefined);
-    // Where none is known to be ready the others are tried: they can tell a client what is wrong.
-    const rank = ({ isAlive, isReady }: Backend): number => (isAlive ? (isReady ? 0 : 1) : 2);
-    const candidates = this.backends.toSorted((a, b) => rank(a) - rank(b) || a.clients.size - b.clients.size);
+    const candidates = this.backends.toSorted((a, b) => this.rank(a) - this.rank(b) || a.clients.size - b.clients.size);
     this.pass(client, candidates, []);
   }
 
@@ -107,7 +140,12 @@ export class LoadBalancer implements Unit {
       client.destroy();
       return;
     }
-    const upstream = connect({ host: backend.address, port: this.options.port, noDelay: true });
+    const upstream = connect({
+      ...backend.address,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: keepAliveAfter,
+    });
     const keep = (chunk: Buffer): void => {
       hello.push(chunk);
       upstream.write(chunk);
@@ -123,7 +161,9 @@ export class LoadBalancer implements Unit {
       release();
       this.pass(client, others, hello);
     };
-    const timer = this.options.timers.after(handshakeMax, () => others.length > 0 && upstream.destroy());
+    // A slow server is better than a dead one.
+    const hasAlternative = () => others.some(({ isAlive }) => isAlive || !backend.isAlive);
+    const timer = this.options.timers.after(handshakeMax, () => hasAlternative() && upstream.destroy());
     for (const chunk of hello) upstream.write(chunk);
     backend.clients.add(client.on('data', keep).once('close', release));
     upstream.on('error', () => undefined).once('close', tryNext);

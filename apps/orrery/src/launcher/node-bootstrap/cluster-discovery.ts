@@ -1,11 +1,16 @@
 import { hash, X509Certificate } from 'node:crypto';
 import { ApiError, ConfigMap, type ObjectKey } from '@orrery/api/objects';
-import { type ApiClient, type ClusterAccess, HttpApiClient } from '@orrery/client';
-import type { Timers } from '@orrery/runtime';
+import { type ApiClient, type ClusterAccess, HttpApiClient, type HttpApiClientOptions } from '@orrery/client';
+import type { Milliseconds, Timers } from '@orrery/runtime';
 import { parse } from 'yaml';
+import { within } from '../../admin/wait-timeout.ts';
+import { apiFailure } from './api-failure.ts';
 import { JoinError } from './join-error.ts';
 
 export const clusterInfoKey: ObjectKey = { namespace: 'kube-public', name: 'cluster-info' };
+
+/** A firewall that drops packets gives no other sign. */
+const discoveryTimeout: Milliseconds = 40_000;
 
 /** The hash of an authority's public key, as kubeadm writes it. It outlasts renewals. */
 export function authorityHash(certificate: string): string {
@@ -15,7 +20,8 @@ export function authorityHash(certificate: string): string {
 /** The certificate of the server's authority, which must have the hash. No secret is sent, because the server is not trusted yet. Throws `JoinError`. */
 export function discoverAuthority(server: string, expectedHash: string, timers: Timers): Promise<string> {
   return withApi({ server, insecureSkipTlsVerify: true }, timers, async (api) => {
-    const info = await api.get(ConfigMap, clusterInfoKey).catch((error: unknown) => {
+    const response = within(api.get(ConfigMap, clusterInfoKey), 'a response', discoveryTimeout, timers);
+    const info = await response.catch((error: unknown) => {
       if (!(error instanceof ApiError && error.status.code === 403)) throw error;
     });
     const data = parse(info?.data?.kubeconfig ?? '')?.clusters?.[0]?.cluster?.['certificate-authority-data'];
@@ -23,7 +29,9 @@ export function discoverAuthority(server: string, expectedHash: string, timers: 
     // Only the first certificate: the hash says nothing of others behind it.
     const certificate = new X509Certificate(Buffer.from(data, 'base64')).toString();
     if (authorityHash(certificate) === expectedHash) return certificate;
-    throw new JoinError(`the CA of ${server} does not have the hash ${expectedHash}`);
+    throw new JoinError(
+      `the CA of ${server} does not have the hash ${expectedHash}; orrery token create, on a server, prints the whole command`,
+    );
   });
 }
 
@@ -32,16 +40,15 @@ export async function withApi<T>(
   access: ClusterAccess,
   timers: Timers,
   work: (api: ApiClient) => Promise<T>,
+  options?: HttpApiClientOptions,
 ): Promise<T> {
-  // A node must reach the control plane directly: its connection to NATS takes no proxy either.
-  const api = new HttpApiClient({ ...access, proxyUrl: false }, timers);
+  // A node must reach the control plane directly: its load balancer takes no proxy either.
+  const api = new HttpApiClient({ ...access, proxyUrl: false }, timers, options);
   try {
     return await work(api);
   } catch (cause) {
     if (cause instanceof JoinError || !(cause instanceof Error)) throw cause;
-    const refusal = `the ${access.bearerToken ? 'token' : 'certificate'} is unknown or has expired; orrery token create prints a new join command`;
-    const reason = cause instanceof ApiError && cause.status.code === 401 ? refusal : cause.message;
-    throw new JoinError(`${access.server}: ${reason}`, { cause });
+    throw apiFailure(access, cause);
   } finally {
     api.close();
   }

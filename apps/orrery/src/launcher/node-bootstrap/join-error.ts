@@ -2,3 +2,6 @@
 export class JoinError extends Error {
   override readonly name = 'JoinError';
 }
+
+/** The cluster is unavailable, so a later attempt may succeed. */
+export class UnavailableError extends JoinError {}

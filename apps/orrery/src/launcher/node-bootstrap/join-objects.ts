@@ -8,11 +8,18 @@ import {
   Role,
   RoleBinding,
 } from '@orrery/api/objects';
+import { PROTOCOL_VERSION } from '@orrery/bus';
+import { type ClusterSpec, seenFrom } from '@orrery/cluster';
 import { podNetworkService } from '@orrery/pod-network';
 import type { PlannedCluster } from '@orrery/service';
+import { volumeProvisionerReads } from '@orrery/volume-provisioner';
 import { stringify } from 'yaml';
+import { type ServerList, serverListKey } from '../../hosts/server-list.ts';
 import { joiningGroup } from './bootstrap-token.ts';
 import { clusterInfoKey } from './cluster-discovery.ts';
+
+const logUrlFields = ['logElasticsearch', 'logOtlp', 'logLoki'] as const;
+type LogUrls = Pick<ClusterSpec, (typeof logUrlFields)[number]>;
 
 /** The choices of `orrery up` that hold for the nodes of all machines. */
 export interface NodeFacts
@@ -21,6 +28,19 @@ export interface NodeFacts
     'network' | 'proxyMode' | 'kubeletConfiguration' | 'tracing' | 'kubernetesVersion' | 'featureGates'
   > {
   readonly without?: readonly string[];
+  /** For workers without log flags of their own. Published once the cluster has had several servers. */
+  readonly logs?: LogUrls | undefined;
+  /** Of every server. `joinObjects` adds this field and those below; earlier releases lack them. */
+  readonly apiPort?: number;
+  readonly protocolVersion?: number;
+  /** The API lets nodes provision their own volumes. */
+  readonly provisionsVolumes?: boolean;
+}
+
+/** The destinations that need no credentials, which may be in `--log-config` or in a URL's query. */
+export function inheritableLogs(spec: ClusterSpec): LogUrls {
+  const fields = logUrlFields.filter((field) => URL.parse(spec[field] ?? '')?.search === '');
+  return spec.logConfig === undefined ? Object.fromEntries(fields.map((field) => [field, spec[field]])) : {};
 }
 
 /** The ConfigMap that holds `NodeFacts`, as JSON under `facts`. */
@@ -31,6 +51,7 @@ export interface JoinableCluster {
   readonly apiPort: number;
   /** The authority's certificate, PEM. */
   readonly authority: string;
+  readonly servers?: ServerList | undefined;
 }
 
 type Entry = readonly [type: ResourceType<ApiObject>, key: ObjectKey, content: object];
@@ -40,7 +61,9 @@ const signing = 'system:certificates.k8s.io:certificatesigningrequests';
 const nodes = 'system:nodes';
 
 /** The objects through which a machine finds the cluster, gets certificates, and runs the services of a node. */
-export function joinObjects({ facts, apiPort, authority }: JoinableCluster): Entry[] {
+export function joinObjects(joinable: JoinableCluster): Entry[] {
+  const { apiPort, authority } = joinable;
+  const facts = publishedFacts(joinable);
   const cluster = {
     server: `https://${facts.network.gatewayIp}:${apiPort}`,
     'certificate-authority-data': Buffer.from(authority).toString('base64'),
@@ -49,6 +72,7 @@ export function joinObjects({ facts, apiPort, authority }: JoinableCluster): Ent
   return [
     ...published(clusterInfoKey, { kubeconfig }, 'system:unauthenticated'),
     ...published(nodeFactsKey, { facts: JSON.stringify(facts) }, nodes),
+    ...readable(serverListKey, ['get', 'list', 'watch'], nodes),
     granted('system:node-bootstrapper', joiningGroup),
     granted(`${signing}:nodeclient`, joiningGroup),
     granted(`${signing}:selfnodeclient`, nodes),
@@ -56,19 +80,38 @@ export function joinObjects({ facts, apiPort, authority }: JoinableCluster): Ent
     granted('system:node-proxier', nodes),
     [ClusterRole, { namespace: '', name: 'orrery:pod-network' }, { rules: podNetworkService.apiRights }],
     granted('orrery:pod-network', nodes),
+    ...(facts.provisionsVolumes ? volumeProvisioning() : []),
   ];
+}
+
+/** The same on every server: they have the address of the oldest one. Workers need no server's IPv6 address. */
+function publishedFacts({ facts: { logs, ...facts }, apiPort, servers: list }: JoinableCluster): NodeFacts {
+  const staying = list && list.lastNumber > 1 ? list.servers.filter(({ state }) => state !== 'leaving') : [];
+  const [oldest] = staying.toSorted((a, b) => a.number - b.number);
+  return {
+    ...facts,
+    ...(oldest && { network: seenFrom(facts.network, [oldest.address]), logs }),
+    apiPort,
+    protocolVersion: PROTOCOL_VERSION,
+    provisionsVolumes: !facts.without?.includes('volume-provisioner'),
+  };
+}
+
+/** RBAC cannot confine writes to one node. The Node authorizer allows those while this binding exists. */
+function volumeProvisioning(): Entry[] {
+  const name = 'orrery:volume-provisioner';
+  return [[ClusterRole, { namespace: '', name }, { rules: volumeProvisionerReads }], granted(name, nodes)];
 }
 
 /** A ConfigMap that a group may read. */
 function published(key: ObjectKey, data: object, group: string): Entry[] {
+  return [[ConfigMap, key, { data }], ...readable(key, ['get'], group)];
+}
+
+function readable(key: ObjectKey, verbs: readonly string[], group: string): Entry[] {
   const role = { ...key, name: `orrery:join:${key.name}` };
   return [
-    [ConfigMap, key, { data }],
-    [
-      Role,
-      role,
-      { rules: [{ verbs: ['get'], apiGroups: [''], resources: ['configmaps'], resourceNames: [key.name] }] },
-    ],
+    [Role, role, { rules: [{ verbs, apiGroups: [''], resources: ['configmaps'], resourceNames: [key.name] }] }],
     [RoleBinding, role, binding('Role', role.name, group)],
   ];
 }

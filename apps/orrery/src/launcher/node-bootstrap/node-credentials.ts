@@ -26,31 +26,32 @@ export async function readCredentials(dataFolder: Disk): Promise<NodeCredentials
   return content && JSON.parse(Buffer.from(content).toString('utf8'));
 }
 
-/** Also writes the kubeconfig of the node's services. */
+/** Also writes a kubeconfig with them. */
 export async function writeCredentials(dataFolder: Disk, credentials: NodeCredentials): Promise<void> {
-  const { server, authority: certificateAuthority, client } = credentials;
   await dataFolder.writeFile(file, Buffer.from(JSON.stringify(credentials)));
-  await dataFolder.writeFile(
-    'kubeconfig',
-    Buffer.from(kubeconfig({ cluster: 'orrery', server, certificateAuthority, user: 'node', ...client })),
-  );
+  await dataFolder.writeFile('kubeconfig', kubeconfigOf(credentials));
+}
+
+export function kubeconfigOf({ server, authority: certificateAuthority, client }: NodeCredentials): Buffer {
+  return Buffer.from(kubeconfig({ cluster: 'orrery', server, certificateAuthority, user: 'node', ...client }));
 }
 
 export function accessOf({ server, authority, client }: NodeCredentials): ClusterAccess {
   return { server, certificateAuthority: authority, clientCertificate: client.certificate, clientKey: client.key };
 }
 
-/** The credentials with new certificates for those that are missing, due, or made for other addresses. Throws `JoinError`. */
+/** The credentials with new certificates, from `server`, for those that are missing, due, or made for other addresses. Throws `JoinError`. */
 export async function renewedCredentials(
   known: NodeCredentials,
   addresses: readonly string[],
+  server: string,
   { clock, timers }: Pick<Host, 'clock' | 'timers'>,
 ): Promise<Required<NodeCredentials>> {
   const { node } = known;
   const ensure = (pair: KeyPair | undefined, names?: readonly string[]) =>
     pair && !isDue(pair, clock.now()) && holdsFor(pair, subjectOf(node, names))
       ? pair
-      : requestCertificate(accessOf(known), timers, node, names);
+      : requestCertificate(accessOf({ ...known, server }), timers, node, names);
   return { ...known, serving: await ensure(known.serving, addresses), client: await ensure(known.client) };
 }
 

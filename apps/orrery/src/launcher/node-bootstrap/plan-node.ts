@@ -1,11 +1,28 @@
 import type { AnyService } from '@orrery/cluster';
-import { type ClusterLayout, layoutIn, planOnNode, type ServicePlan, seenFrom, services } from '@orrery/cluster';
+import {
+  type ClusterLayout,
+  type ClusterSpec,
+  layoutIn,
+  logChoice,
+  logFields,
+  planOnNode,
+  type ServicePlan,
+  seenFrom,
+  services,
+} from '@orrery/cluster';
 import type { ContainerRuntimeSettings } from '@orrery/container-runtime';
 import type { ClusterCertificates, PlannedCluster } from '@orrery/service';
 import type { NodeFacts } from './join-objects.ts';
 import type { NodeCredentials } from './node-credentials.ts';
 
-const nodeServices = ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy', 'log-collector'] as const;
+const nodeServices = [
+  'container-runtime',
+  'pod-network',
+  'kubelet',
+  'kube-proxy',
+  'volume-provisioner',
+  'log-collector',
+] as const;
 
 /** The services of a joined machine: those of a single node, but they follow the API over HTTPS. */
 export function planNode(
@@ -20,7 +37,7 @@ export function planNode(
     containers: 'runc',
     nodes: [node],
     storageReplicas: 0,
-    apiPort: Number(new URL(server).port || 443),
+    apiPort: facts.apiPort ?? Number(new URL(server).port || 443),
     // The cluster's cloud does not know this machine.
     cloudProvider: 'none',
     network: seenFrom(facts.network, addresses),
@@ -29,11 +46,18 @@ export function planNode(
     certificates: { authority: { certificate: authority }, kubelets: { [node]: serving } } as ClusterCertificates,
     apiRights: {},
     logCollector,
+    volumeProvisioner: facts.provisionsVolumes ?? false,
   };
   return nodeServices
     .filter((name) => name === 'log-collector' || !facts.without?.includes(name))
     .flatMap((name) => planOnNode(services[name] as AnyService, cluster, node))
     .map((plan) => fromAfar(plan, facts, layout));
+}
+
+/** By the host's own log flags, or without any by its cluster's. Throws `UsageError`. */
+export function logShippingOf(own: ClusterSpec, { logs = {} }: NodeFacts): PlannedCluster['logCollector'] {
+  const chosen = [own, logs].find((spec) => logFields.some((field) => field in spec));
+  return chosen && logChoice(chosen);
 }
 
 function fromAfar(plan: ServicePlan, { network }: NodeFacts, { kubeconfig }: ClusterLayout): ServicePlan {
@@ -50,6 +74,8 @@ function fromAfar(plan: ServicePlan, { network }: NodeFacts, { kubeconfig }: Clu
       };
     case 'kube-proxy':
       return { ...plan, settings: { ...plan.settings, kubeconfig } };
+    case 'volume-provisioner':
+      return { ...plan, settings: { ...plan.settings, kubeconfig, installs: false } };
     case 'log-collector':
       return { ...plan, settings: { ...plan.settings, kubeconfig } };
     default:
