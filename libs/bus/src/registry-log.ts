@@ -1,4 +1,6 @@
+import type { Host } from '@orrery/runtime';
 import type { Bus, Log } from './bus.ts';
+import type { ProcessBroker } from './near-first/process-broker.ts';
 import type { Subjects } from './subjects.ts';
 
 /** Bytes of the registry log that are kept where nothing else is configured; whoever falls further behind lists again. */
@@ -17,4 +19,19 @@ export function openRegistryLog(bus: Bus, subjects: Subjects, bytesMax = REGISTR
 export function openRegistryLogToWrite(bus: Bus, subjects: Subjects, bytesMax = REGISTRY_LOG_BYTES_MAX): Promise<Log> {
   const limits = { bytesMax, ageMaxMs: REGISTRY_LOG_AGE_MAX_MS, discardsAfterMs: STUCK_AFTER_MS };
   return bus.log(subjects.registryLog(), { subjects: [subjects.registryOfAll()], ...limits });
+}
+
+/** Feeds the consumers of one process from the broker, for a cluster whose storage leader may be on another host. Ends when the signal aborts. */
+export async function mirrorRegistryLog(
+  near: ProcessBroker,
+  far: Bus,
+  subjects: Subjects,
+  host: Pick<Host, 'timers' | 'logger'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const end = near.logEnd(subjects.registryLog(), {
+    subjects: [subjects.registryOfAll()],
+    bytesMax: REGISTRY_LOG_BYTES_MAX,
+  });
+  void end.mirror(await openRegistryLog(far, subjects), host, signal);
 }

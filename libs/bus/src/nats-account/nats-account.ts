@@ -29,7 +29,7 @@ export class NatsAccount {
     private readonly options: NatsBusOptions,
   ) {
     this.requester = new Requester(wire, options.timers);
-    this.api = new JetStreamApi(this.requester, options.timers, options.random, wire.isClustered);
+    this.api = new JetStreamApi(this.requester, options.timers, options.random, wire);
     this.claims = new AccountClaim(this.api, subjects, wire.isClustered ? 3 : 1);
     this.launcherSubject = `${subjects.cluster}.launcher`;
   }

@@ -6,6 +6,10 @@ export interface JetStreamReport {
   readonly isEnabled: boolean;
   /** Always true for a single server. */
   readonly hasMetaLeader: boolean;
+  /** The number of servers in JetStream's metadata group. */
+  readonly metaSize?: number | undefined;
+  /** Only from that group's leader: the IDs of the others. */
+  readonly metaFollowers?: readonly string[] | undefined;
   /** What its streams may grow to. */
   readonly reservedBytes: number;
   /** Without streams of users' events, which do not follow storage's revision. */
@@ -36,7 +40,11 @@ export interface EventReplica extends Omit<StreamReplica, 'peers'> {
 export interface Jsz {
   readonly disabled?: boolean;
   readonly reserved_storage?: number;
-  readonly meta_cluster?: { readonly leader?: string };
+  readonly meta_cluster?: {
+    readonly leader?: string;
+    readonly cluster_size?: number;
+    readonly replicas?: readonly { readonly peer: string }[];
+  };
   readonly account_details?: readonly { readonly stream_detail?: readonly JszStream[] }[];
 }
 
@@ -62,6 +70,9 @@ export function jetStreamReport(jsz: Jsz, memberName: string | undefined): JetSt
   return {
     isEnabled: jsz.disabled !== true,
     hasMetaLeader: memberName === undefined || Boolean(jsz.meta_cluster?.leader),
+    metaSize: jsz.meta_cluster?.cluster_size,
+    metaFollowers:
+      jsz.meta_cluster?.leader === memberName ? jsz.meta_cluster?.replicas?.map(({ peer }) => peer) : undefined,
     reservedBytes: jsz.reserved_storage ?? 0,
     replicas: streams
       .filter(({ name }) => !isEventStream(name))

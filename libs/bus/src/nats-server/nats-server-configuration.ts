@@ -5,6 +5,7 @@ const HANDSHAKE_TIMEOUT_S = 30;
 
 /** A server of several takes a route or a client for dead after so many pings without an answer. A machine that loses power closes no connection. */
 const PING_INTERVAL_S = 2;
+const HOST_PING_INTERVAL_S = 1;
 const PINGS_UNANSWERED_MAX = 3;
 
 /** One of the servers that are a broker together. */
@@ -17,6 +18,15 @@ export interface BrokerMember {
   readonly routes: readonly string[];
   /** The same for all servers, and known to no client: a route may use every subject, and every client has a certificate of the same authority. */
   readonly password: string;
+  /** For the only server of its host, whose clients are all on that host. Needs nats-server 2.10. */
+  readonly ofHost?: {
+    /** Where it listens for the others, in place of `host`. */
+    readonly address: string;
+    /** They cross no route. */
+    readonly localSubjects: readonly string[];
+    /** Of the system account, which may remove servers. */
+    readonly systemUser: Pick<BusUser, 'name' | 'password'>;
+  };
 }
 
 /** A user of the broker, with the subjects it may use and no others. */
@@ -62,6 +72,8 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     'jetstream {',
     `  store_dir: ${quoted(storeFolder)}`,
     ...(options.storeBytesMax ? [`  max_file_store: ${options.storeBytesMax}`] : []),
+    // A host that loses power must not forget its votes, or what it has acknowledged.
+    ...(member?.ofHost ? ['  sync_interval: always'] : []),
     '}',
     ...(tls ? tlsBlock(tls) : []),
     ...(member ? clusterBlock(member, host, tls) : []),
@@ -85,13 +97,13 @@ function nameOf(member: BrokerMember | undefined): string {
 }
 
 function clusterBlock(member: BrokerMember, host: string, tls: NatsServerConfigurationOptions['tls']): string[] {
-  const { routePort, routes, password } = member;
+  const { routePort, routes, password, ofHost } = member;
   return [
-    `ping_interval: "${PING_INTERVAL_S}s"`,
-    `ping_max: ${PINGS_UNANSWERED_MAX}`,
+    ...(ofHost ? systemAccount(ofHost.systemUser) : pingLines(PING_INTERVAL_S)),
     'cluster {',
     '  name: orrery',
-    `  host: ${quoted(host)}`,
+    ...(ofHost ? hostRouteLines(ofHost.localSubjects) : []),
+    `  host: ${quoted(ofHost?.address ?? host)}`,
     `  port: ${routePort}`,
     // Clients stay with the names that they were given, for which the certificate holds.
     '  no_advertise: true',
@@ -100,6 +112,21 @@ function clusterBlock(member: BrokerMember, host: string, tls: NatsServerConfigu
     ...(tls ? tlsBlock(tls).map((line) => `  ${line}`) : []),
     '}',
   ];
+}
+
+function pingLines(seconds: number): string[] {
+  return [`ping_interval: "${seconds}s"`, `ping_max: ${PINGS_UNANSWERED_MAX}`];
+}
+
+function hostRouteLines(localSubjects: readonly string[]): string[] {
+  const denied = `{ deny: ${list(localSubjects)} }`;
+  return [...pingLines(HOST_PING_INTERVAL_S), `permissions { import: ${denied}, export: ${denied} }`].map(
+    (line) => `  ${line}`,
+  );
+}
+
+function systemAccount({ name, password }: Pick<BusUser, 'name' | 'password'>): string[] {
+  return [`accounts { $SYS { users = [{ user: ${quoted(name)}, password: ${quoted(password)} }] } }`];
 }
 
 /** Versions and cipher suites are nats-server's own: TLS 1.2 and 1.3, with those of the CIS benchmark's list. */

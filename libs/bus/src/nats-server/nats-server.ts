@@ -73,6 +73,7 @@ export class NatsServer {
   private readonly lastLines: string[] = [];
   private certificates: BrokerCertificates | undefined;
   private users: readonly BusUser[];
+  private member: BrokerMember | undefined;
   /** By `isolate`. */
   isIsolated = false;
   /** Called with the outcome of a reload, which is a problem or none. */
@@ -83,6 +84,7 @@ export class NatsServer {
     this.portInUse = options.port;
     this.certificates = options.certificates;
     this.users = options.users;
+    this.member = options.member;
   }
 
   /** The port, known after the first start. */
@@ -214,6 +216,12 @@ export class NatsServer {
     await this.replaceUsers(this.users);
   }
 
+  /** For one of several servers, when others come or go. Throws `BrokerReloadError`. */
+  async replaceRoutes(routes: readonly string[]): Promise<void> {
+    this.member &&= { ...this.member, routes };
+    await this.replaceUsers(this.users);
+  }
+
   /** Nothing happens where it does not run. */
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
     this.child?.kill(signal);
@@ -234,11 +242,11 @@ export class NatsServer {
   }
 
   private async writeConfiguration(port: number): Promise<void> {
-    const { disk, folder, host, maxPayloadBytes, member, isMonitored } = this.options;
+    const { disk, folder, host, maxPayloadBytes, isMonitored } = this.options;
     const storeFolder = `${folder}/jetstream`;
     if (this.certificates) await writeCertificates(disk, this.certificates);
     const tls = this.certificates && serverTls(folder);
-    const { users, storeBytesMax } = this;
+    const { users, storeBytesMax, member } = this;
     const text = natsServerConfiguration({
       port,
       host,
@@ -247,7 +255,7 @@ export class NatsServer {
       users,
       tls,
       maxPayloadBytes,
-      member: member && this.isIsolated ? { ...member, password: `${member.password}-${member.routePort}` } : member,
+      member: member && this.isIsolated ? { ...member, password: `${member.password}-${member.name}` } : member,
       isMonitored,
     });
     await disk.writeFile('nats-server.conf', Buffer.from(text));

@@ -102,15 +102,15 @@ export interface ConsumerInfo {
  * The client library's own consumers would need wider permissions than a node may have.
  */
 export class JetStreamApi {
-  private readonly timeouts: Partial<typeof CLUSTERED_TIMEOUTS>;
-
   constructor(
     private readonly requester: Pick<Requester, 'request'>,
     private readonly timers: Timers,
     private readonly random: Pick<Random, 'next'>,
-    isClustered = false,
-  ) {
-    this.timeouts = isClustered ? CLUSTERED_TIMEOUTS : {};
+    private readonly broker: { readonly isClustered: boolean } = { isClustered: false },
+  ) {}
+
+  private get timeouts(): Partial<typeof CLUSTERED_TIMEOUTS> {
+    return this.broker.isClustered ? CLUSTERED_TIMEOUTS : {};
   }
 
   /** For retries while JetStream starts or another client changes a stream. */

@@ -34,7 +34,7 @@ export class LogStream {
     private readonly ids: Ids,
     private readonly timers: Timers,
     /** Servers that are to keep a copy. */
-    private readonly replicas = 1,
+    private readonly replicas = () => 1,
   ) {}
 
   /** Name of the stream; `undefined` where there is none. */
@@ -128,7 +128,7 @@ export class LogStream {
 
   /** `make` asks for all bytes and replicas again. */
   private withRoom(change: (room: Room) => Promise<void>, bytesMax = this.options.bytesMax): Promise<void> {
-    return withRoom({ bytesMax, replicas: this.replicas }, change);
+    return withRoom({ bytesMax, replicas: this.replicas() }, change);
   }
 
   private configOf(name: string, { bytesMax, replicas }: Room, subjects = this.options.subjects): StreamConfig {

@@ -55,7 +55,7 @@ export class NatsBus extends WireBus {
     private readonly options: NatsBusOptions,
   ) {
     super(parts);
-    this.jetStream = new JetStreamApi(this.requester, parts.timers, options.random, natsWire.isClustered);
+    this.jetStream = new JetStreamApi(this.requester, parts.timers, options.random, natsWire);
     this.streams = new NatsStreams(natsWire, this.jetStream, parts.timers, this.closed.signal);
   }
 

@@ -17,7 +17,7 @@ const NOBODY_MAX = 16;
 const STORE_FAILURES_MAX = 3;
 
 /** Copies of a log on a broker of several servers: one of them may be lost. */
-const REPLICAS = 3;
+export const LOG_REPLICAS = 3;
 
 /** A server closes the connection at a longer line than `max_control_line`, by default 4,096 bytes with the reply subject. Names of RBAC objects have no limit. */
 const SUBJECT_BYTES_MAX = 3_900;
@@ -66,7 +66,7 @@ export class NatsLog implements Log {
     const { name, options, jetStream, ids, timers, clock, wire } = parts;
     const { discardsAfterMs } = options;
     this.stuck = discardsAfterMs === undefined ? undefined : new StuckStreamDetector(clock, discardsAfterMs);
-    this.stream = new LogStream(name, options, jetStream, ids, timers, wire.isClustered ? REPLICAS : 1);
+    this.stream = new LogStream(name, options, jetStream, ids, timers, () => (wire.isClustered ? LOG_REPLICAS : 1));
   }
 
   async append(entry: LogEntry, previous: LogPosition): Promise<void> {

@@ -44,8 +44,7 @@ export class NatsWire implements Wire {
   /** As the broker said last: without a connection it says nothing. */
   private messageBytesMax: number;
   private lastVersion: string;
-  /** The broker is several servers. */
-  readonly isClustered: boolean;
+  private wasClustered: boolean;
   private readonly timers: WireHost['timers'];
   private readonly logger: Logger;
   private readonly moveBackoff: Backoff;
@@ -61,8 +60,14 @@ export class NatsWire implements Wire {
     this.moveBackoff = new Backoff(MOVE_BACKOFF, host.random);
     this.messageBytesMax = connection.info?.max_payload ?? 0;
     this.lastVersion = connection.info?.version ?? '';
-    this.isClustered = Boolean(connection.info?.cluster);
+    this.wasClustered = Boolean(connection.info?.cluster);
     void this.watchStatus();
+  }
+
+  /** The broker is several servers. A reconnect can change that, when a cluster gains or loses hosts. */
+  get isClustered(): boolean {
+    if (this.connection.info) this.wasClustered = Boolean(this.connection.info.cluster);
+    return this.wasClustered;
   }
 
   /** Of the server that it is connected to. */

@@ -5,7 +5,7 @@ import { PrivateServers, type PrivateServersParts, type ServerPlace } from './pr
 import type { StreamAdmin } from './stream-admin.ts';
 
 /** For a stream whose configuration is lost, until its producer sets the size again. */
-const bytesMaxDefault = 64 * 1024 ** 2;
+export const bytesMaxDefault = 64 * 1024 ** 2;
 
 export interface StreamRebuildParts extends PrivateServersParts {
   /** All servers of the broker, none of which runs. */

@@ -1,0 +1,61 @@
+import type { Host } from '@orrery/runtime';
+import type { Bus } from '../bus.ts';
+import { JetStreamApi, type StreamConfig } from '../nats/jet-stream-api.ts';
+import { isEventStream } from '../streams/stream-subjects.ts';
+import type { PeerChange } from './plan-peers.ts';
+
+interface PlacedStream {
+  readonly config: StreamConfig;
+  readonly cluster?: {
+    readonly leader?: string;
+    readonly replicas?: readonly { readonly name: string; readonly current: boolean }[];
+  };
+}
+
+/** Reads and changes which servers of a NATS cluster have which stream. */
+export class PeerAdmin {
+  private readonly api: JetStreamApi;
+  private readonly systemApi: JetStreamApi;
+
+  /** `system` is a connection to the system account. */
+  constructor(bus: Bus, system: Bus, { timers, random }: Pick<Host, 'timers' | 'random'>) {
+    this.api = new JetStreamApi(bus, timers, random, { isClustered: true });
+    this.systemApi = new JetStreamApi(system, timers, random, { isClustered: true });
+  }
+
+  /** Throws while one of them has no leader. */
+  async streams(isWanted = (_name: string) => true): Promise<PlacedStream[]> {
+    const names = (await this.api.streamNames()).filter(isWanted);
+    return Promise.all(names.map((name) => this.api.call<PlacedStream>(`$JS.API.STREAM.INFO.${name}`)));
+  }
+
+  async apply(change: PeerChange): Promise<void> {
+    if (change.kind === 'remove') await this.systemApi.call('$JS.API.SERVER.REMOVE', { peer_id: change.peer });
+    else if (change.kind === 'create') await this.api.createStream(change.config);
+    else await this.api.updateStream(change.config);
+  }
+
+  /** An event stream of which one of the servers has no current replica. */
+  async unreplicated(servers: readonly string[]): Promise<string | undefined> {
+    const isOn = ({ cluster }: PlacedStream, server: string) =>
+      cluster?.leader === server || cluster?.replicas?.some(({ name, current }) => name === server && current);
+    const streams = await this.streams(isEventStream);
+    return streams.find((stream) => !servers.every((server) => isOn(stream, server)))?.config.name;
+  }
+
+  /**
+   * Takes one step towards leaving each event stream on this one of two servers alone, and resolves with those that are not there yet. Only a
+   * leader has stored an event by the time that it is acknowledged.
+   */
+  async gatherOn(server: string): Promise<string[]> {
+    const spread = (await this.streams(isEventStream)).filter(
+      ({ cluster }) => cluster?.leader !== server || cluster.replicas?.length,
+    );
+    for (const { config, cluster } of spread) {
+      if (cluster?.leader === server) await this.api.updateStream({ ...config, num_replicas: 1 });
+      else if (config.num_replicas === 1) await this.api.updateStream({ ...config, num_replicas: 2 });
+      else await this.api.call(`$JS.API.STREAM.LEADER.STEPDOWN.${config.name}`);
+    }
+    return spread.map(({ config }) => config.name);
+  }
+}
