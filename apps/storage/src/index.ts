@@ -6,6 +6,7 @@ import { storageSettings } from './storage-settings.ts';
 export { Backup } from './backup/backup.ts';
 export { BackupFile, type BackupFileOptions } from './backup/backup-file.ts';
 export { type BackupStatus, backupStatus } from './backup/backup-status.ts';
+export { offlineBackup } from './backup/offline-backup.ts';
 export { type Restored, type RestoredCluster, type RestoreOptions, restoreBackup } from './backup/restore-backup.ts';
 export { resizeMembers } from './resizing/resize-members.ts';
 export type { StorageConfig } from './storage-config.ts';

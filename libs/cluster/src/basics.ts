@@ -9,6 +9,7 @@ export { absoluteNatsUrl, type NatsUrl, natsAccessOf, parseNatsUrl, withNatsFile
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { type SharedProcessFile, sharedProcessName } from './launcher/shared-process-messages.ts';
 export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
+export { withLeaderCheck } from './launcher/unit-progress.ts';
 export { checkModes, decisionsOf, fieldsKeptBy, fitToMode, rejectionsOf } from './modes/fit-to-mode.ts';
 export { instrumentObstacles, obstacleTo } from './modes/instruments.ts';
 export { cellOf } from './modes/mode-table.ts';

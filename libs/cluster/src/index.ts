@@ -7,6 +7,8 @@ export {
   type CertificateNames,
   type ClusterCertificates,
   ensureClusterCertificates,
+  sharedKeysOf,
+  storeSharedKeys,
 } from './certificates/cluster-certificates.ts';
 export { machineNames } from './certificates/machine-names.driver.ts';
 export {
@@ -34,6 +36,7 @@ export { ClusterLauncher, type LauncherParts } from './launcher/cluster-launcher
 export { CrashScope } from './launcher/crash-scope.ts';
 export { ExternalBroker } from './launcher/external-broker.ts';
 export { heapEnvironment, heapVariables } from './launcher/heap-environment.ts';
+export type { HostPlacement } from './launcher/host-broker/host-placement.ts';
 export { mortalBus } from './launcher/mortal-bus.ts';
 export { pauseFor } from './launcher/pause-for.ts';
 export type { Predecessor } from './launcher/predecessor.ts';

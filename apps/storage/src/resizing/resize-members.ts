@@ -15,19 +15,22 @@ interface Connection {
 class RefusedError extends Error {}
 
 /**
- * Makes exactly `wanted` the voters, one change at a time, and yields each. A new member must run, and votes only once it has caught up. It can be
+ * Makes exactly the chosen members the voters, one change at a time, and yields each. A new member must run, and votes only once it has caught up. It can be
  * repeated after any failure.
  */
 export async function* resizeMembers(
   connection: Connection,
-  wanted: readonly string[],
+  choice: readonly string[] | ((current: readonly string[]) => readonly string[]),
   timeout: Milliseconds,
 ): AsyncGenerator<string> {
   const { clock, timers } = connection.host;
   const deadline = clock.monotonic() + timeout;
-  for (;;) {
+  const wantedOf = typeof choice === 'function' ? choice : () => choice;
+  for (let wanted = wantedOf([]); ; ) {
     try {
-      const change = nextChange(await ask(connection, { $case: 'memberList', value: { linearizable: true } }), wanted);
+      const members = await ask(connection, { $case: 'memberList', value: { linearizable: true } });
+      wanted = wantedOf(members.map(({ name }) => name));
+      const change = nextChange(members, wanted);
       if (change === undefined) return;
       const [action, member, done] = change;
       await ask(connection, { $case: 'memberChange', value: { action, member, peerUrls: [] } });

@@ -27,6 +27,28 @@ export interface CertificateNames {
 
 const file = 'certificates.json';
 
+/** The keys that all servers of a cluster have in common. Each issues its own certificates with them. */
+export function sharedKeysOf({
+  authority,
+  frontProxyAuthority,
+  serviceAccountKey,
+  broker,
+  etcd,
+}: ClusterCertificates): object {
+  return {
+    authority,
+    frontProxyAuthority,
+    serviceAccountKey,
+    broker: broker && { authority: broker.authority },
+    etcd: etcd && { authority: etcd.authority },
+  };
+}
+
+/** Before the first `ensureClusterCertificates` of a server that joins. */
+export function storeSharedKeys(disk: Disk, keys: object): Promise<void> {
+  return disk.writeFile(file, Buffer.from(JSON.stringify(keys)));
+}
+
 /**
  * Reads the cluster's keys and certificates, makes those that are missing or due, and writes them back in one step. Authorities keep their keys, so that
  * services may take new certificates one after another.

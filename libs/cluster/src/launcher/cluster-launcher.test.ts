@@ -2,7 +2,8 @@ import { expect, it } from '@jest/globals';
 import { MemoryDisk, systemProcesses, virtualHost } from '@orrery/runtime';
 import { clusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
-import { ClusterLauncher, StillStartingError, UnknownUnitError } from './cluster-launcher.ts';
+import { ClusterLauncher } from './cluster-launcher.ts';
+import { StillStartingError, UnknownUnitError } from './unit-errors.ts';
 
 it('lets nobody stop a part of a cluster that is still starting, which would end all of it', async () => {
   const launcher = new ClusterLauncher({

@@ -5,6 +5,7 @@ import {
   busUserName,
   type DeclaredStream,
   MemoryBroker,
+  mirrorRegistryLog,
   NatsBus,
   NearFirstBus,
   ProcessBroker,
@@ -19,7 +20,6 @@ import { OperationJournal } from '@orrery/history';
 import { controlv1 } from '@orrery/proto';
 import {
   type AdjustableTime,
-  didYouMean,
   errorMessage,
   FileDisk,
   type Host,
@@ -39,6 +39,8 @@ import { busServices, declaredStreams, rightsInMemory } from './bus-services.ts'
 import { BusTap, busObserver } from './bus-tap.ts';
 import { ChildProcesses } from './child-processes.ts';
 import type { ExternalBroker } from './external-broker.ts';
+import { type HostPlacement, streamKeeper } from './host-broker/host-placement.ts';
+import type { PeerCare } from './host-broker/peer-care.ts';
 import { InProcessUnit } from './in-process-unit.ts';
 import { lastErrorIn } from './last-error.ts';
 import { MachineUnit } from './machine-unit.ts';
@@ -53,6 +55,7 @@ import { type SharedProcessFile, sharedProcessName } from './shared-process-mess
 import { sharingPlans } from './sharing-plans.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
+import { RefusedOrderError, StillStartingError, UnknownUnitError } from './unit-errors.ts';
 import { withLag, withLeaderCheck } from './unit-progress.ts';
 
 /** A member lays the whole file out before it sends the first part. */
@@ -80,6 +83,8 @@ export interface LauncherParts {
   readonly serviceCommand: (plan: ServicePlan | typeof sharedProcessName) => ServiceCommand;
   /** With `--topology ha`: a port for the routes of each NATS server, and what stands before the API servers. */
   readonly ha?: { readonly routePorts: readonly number[]; readonly loadBalancer: Unit } | undefined;
+  /** On a server of a cluster that has had several. */
+  readonly placement?: HostPlacement | undefined;
   /** The clock of the services in this process. Default: the host's. */
   readonly time?: AdjustableTime | undefined;
   /** Runs when the API servers do, before the other services start. */
@@ -111,6 +116,8 @@ export class ClusterLauncher {
     throw new Error('the broker has not been started');
   };
   private broker: NatsBroker | undefined;
+  /** Until it has run: lets the services in this process see the writes of a storage leader on another host. */
+  private mirrorLog: (() => Promise<void>) | undefined;
   /** Of the units that have no process of their own, by their names. */
   private readonly sharedProcesses = new Map<string, SharedProcess>();
   private ownBus: Bus | undefined;
@@ -270,12 +277,31 @@ export class ClusterLauncher {
     this.logger.info('certificates renewed', { unit: plan.unit });
   }
 
-  /** Starts services of this process again, with new plans. */
+  /** Adapts the bus to the cluster's servers. Repeat it after an error. */
+  async place(placement: HostPlacement): Promise<void> {
+    const { broker, units } = this;
+    await this.mirrorLog?.();
+    await broker?.place(placement).finally(() => units.splice(0, 1, ...broker.units));
+  }
+
+  /** While other hosts have NATS servers. */
+  get natsPeers(): PeerCare | undefined {
+    return this.broker?.peers;
+  }
+
+  /** Does some work on a connection that may call storage. */
+  async withStorageBus<T>(work: (bus: Bus) => Promise<T>): Promise<T> {
+    const bus = await this.connect('apiserver');
+    return work(bus).finally(() => bus.close());
+  }
+
+  /** Starts services again, with new plans. */
   async restart(plans: readonly ServicePlan[]): Promise<void> {
     await Promise.all(
       plans.map(async (plan) => {
         await this.unit(plan.unit).stop();
         this.plans.set(plan.unit, plan);
+        if (this.parts.processes) await this.writeServiceFile(plan);
         if (this.ownBus) await this.unit(plan.unit).start();
       }),
     );
@@ -298,7 +324,8 @@ export class ClusterLauncher {
 
   async status(): Promise<UnitStatus[]> {
     const units = await Promise.all(this.units.map((unit) => unit.status()));
-    return withLeaderCheck(withLag(units, this.revisions)).map((unit) => {
+    const lagged = withLag(units, this.revisions);
+    return (this.natsPeers ? lagged : withLeaderCheck(lagged)).map((unit) => {
       const definition = this.plans.get(unit.instance)?.definition;
       return definition ? { ...unit, serves: servedSubjects(definition) } : unit;
     });
@@ -371,11 +398,13 @@ export class ClusterLauncher {
         nodes,
         password,
         registryWriter: plans.some(({ service }) => service === 'storage') ? 'storage' : 'apiserver',
-        services: [...busServices(plans), busObserver],
+        services: [...busServices(plans), busObserver, streamKeeper],
       });
     const servers = { folder: layout.broker, routePorts: ha?.routePorts, certificates, users, predecessor };
     const broker = new NatsBroker({
       ...servers,
+      placement: this.parts.placement,
+      declared: this.streams.map(({ name }) => ({ cluster: clusterName, name })),
       host,
       childProcesses,
       revisions: this.revisions,
@@ -401,12 +430,22 @@ export class ClusterLauncher {
     this.connect = async (role) =>
       new NearFirstBus(near, await connect(role), busUserName(role), rightsInMemory(plans, this.subjects, role));
     await this.expireLogsOf(near);
+    const ended = new AbortController();
+    let far: Bus | undefined;
+    await this.startup.run({ stop: () => far?.close() });
+    await this.startup.run({ stop: () => ended.abort() });
+    this.mirrorLog = async () => {
+      far = await connect('orrery');
+      await mirrorRegistryLog(near, far, this.subjects, host, ended.signal);
+      this.mirrorLog = undefined;
+    };
+    if (this.parts.placement) await this.mirrorLog();
   }
 
   private async storageRevision(): Promise<number | undefined> {
     const members = this.units.filter(({ service }) => service === 'storage');
     const statuses = await Promise.all(members.map((member) => member.status()));
-    return statuses.find(({ leader }) => leader)?.revision;
+    return statuses.find(({ leader, healthy }) => leader || (healthy && this.natsPeers))?.revision;
   }
 
   private async unitOf(plan: ServicePlan, links: InProcessLinks): Promise<Unit> {
@@ -524,36 +563,4 @@ function startGroups(services: readonly Unit[]): Unit[][] {
   const named = (name: string): Unit[] => services.filter((unit) => unit.service === name);
   const others = services.filter((unit) => unit.service !== 'storage' && unit.service !== 'apiserver');
   return [named('storage'), named('apiserver'), others].filter((group) => group.length > 0);
-}
-
-/** There is no such part in the cluster. */
-export class UnknownUnitError extends Error {
-  override readonly name = 'UnknownUnitError';
-  constructor(
-    readonly unit: string,
-    readonly known: readonly string[],
-  ) {
-    const advice = didYouMean(unit, known) || '; orrery up and orrery down start and stop a whole cluster';
-    super(`there is no "${unit}" in this cluster; there are ${known.join(', ')}${advice}`);
-  }
-}
-
-/** Single parts can be stopped and started once all of them run. */
-export class StillStartingError extends Error {
-  override readonly name = 'StillStartingError';
-  constructor(readonly unit: string) {
-    super(`${unit}: the cluster is still starting; \`orrery status\` shows what it waits for`);
-  }
-}
-
-/** The service does not do what it was told. */
-export class RefusedOrderError extends Error {
-  override readonly name = 'RefusedOrderError';
-  constructor(
-    readonly unit: string,
-    reason: string,
-    options: ErrorOptions,
-  ) {
-    super(`${unit}: ${reason}`, options);
-  }
 }

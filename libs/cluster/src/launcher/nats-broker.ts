@@ -2,26 +2,26 @@ import { join } from 'node:path';
 import {
   type BrokerCertificates,
   type BrokerMember,
-  BrokerStartError,
   type BusRole,
   type BusUser,
   busUserName,
   mergedRights,
+  NatsBus,
   NatsServer,
+  type StreamKey,
 } from '@orrery/bus';
-import { FileDisk, type Host, type Milliseconds, type Processes } from '@orrery/runtime';
+import { FileDisk, type Host, type Processes } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { BrokerFaults } from './broker-faults.ts';
-import { BrokerSupervisor } from './broker-health/broker-supervisor.ts';
-import { EventKeeper } from './broker-health/event-keeper.ts';
-import { KnownStreams } from './broker-health/known-streams.ts';
+import type { BrokerCare } from './broker-health/broker-care.ts';
+import { LocalCare } from './broker-health/local-care.ts';
 import { BrokerUnit } from './broker-unit.ts';
+import { type HostPlacement, memberOf, streamKeeper } from './host-broker/host-placement.ts';
+import { PeerCare } from './host-broker/peer-care.ts';
+import { leaveCluster } from './host-broker/store-migration.ts';
 import type { Predecessor } from './predecessor.ts';
 import { privately } from './private-processes.ts';
 import type { RevisionHistory } from './revision-history.ts';
-
-/** A cluster's start does not wait longer for JetStream data of its last run: writing the log again is quicker. */
-const recoveryTimeout: Milliseconds = 30_000;
 
 export interface NatsBrokerParts {
   readonly folder: string;
@@ -30,6 +30,10 @@ export interface NatsBrokerParts {
   readonly certificates: BrokerCertificates | undefined;
   /** One for each of several servers. Left out: there is one server. */
   readonly routePorts: readonly number[] | undefined;
+  /** On a server of a cluster that has had several. */
+  readonly placement?: HostPlacement | undefined;
+  /** Of the users' services. */
+  readonly declared?: readonly StreamKey[];
   readonly predecessor: Predecessor | undefined;
   readonly host: Host;
   readonly childProcesses: Processes;
@@ -42,58 +46,59 @@ export interface NatsBrokerParts {
 
 /** The NATS servers of a cluster, and how each service reaches them. */
 export class NatsBroker {
-  readonly units: readonly BrokerUnit[];
+  units: readonly BrokerUnit[] = [];
   /** By the name of the unit. */
-  readonly faults: ReadonlyMap<string, BrokerFaults>;
+  faults: ReadonlyMap<string, BrokerFaults> = new Map();
   private readonly users: readonly BusUser[];
-  private readonly supervisor: BrokerSupervisor;
-  private readonly known: KnownStreams;
-  private readonly keeper: EventKeeper;
+  private readonly systemUser: Pick<BusUser, 'name' | 'password'>;
+  private certificates: BrokerCertificates | undefined;
+  private placement: HostPlacement | undefined;
+  private care: BrokerCare;
+  /** False while the server of a new placement has not started. */
+  private isPlaced = true;
   private isStopped = false;
 
   constructor(private readonly parts: NatsBrokerParts) {
-    const formerUsers = parts.predecessor?.users ?? [];
+    const { users: formerUsers = [], brokerPorts = [] } = parts.predecessor ?? {};
     this.users = parts.users((user) => formerUsers.find(({ name }) => name === user)?.password ?? this.newPassword());
-    const users = withRightsOf(formerUsers, this.users);
-    const places = this.members().map((member) => ({ member, folder: join(parts.folder, member?.name ?? '') }));
-    this.units = places.map(({ member, folder }, index) => this.unitOf(member, folder, index, users));
-    this.known = new KnownStreams(new FileDisk(parts.folder), parts.host.logger);
-    const shared = { ...parts, units: this.units, known: this.known };
-    const probe = async () => (await this.supervisor.diagnose()).events;
-    this.keeper = new EventKeeper({ ...shared, places, processes: privately(parts.childProcesses), probe });
-    this.supervisor = new BrokerSupervisor({ ...shared, keeper: this.keeper });
-    const faultsOf = (unit: BrokerUnit) =>
-      new BrokerFaults(unit, this.units.length > 1, parts.host, parts.childProcesses);
-    this.faults = new Map(this.units.map((unit) => [unit.instance, faultsOf(unit)]));
+    this.systemUser = { name: 'orrery:system', password: this.newPassword() };
+    this.certificates = parts.certificates;
+    this.placement = parts.placement;
+    this.care = this.assemble(withRightsOf(formerUsers, this.users), brokerPorts);
   }
 
   async start(): Promise<void> {
     const { predecessor } = this.parts;
-    await this.known.load();
-    try {
-      await this.startOnEarlierData();
-    } catch (error) {
-      if (!(error instanceof BrokerStartError) || this.isStopped) throw error;
-      await this.discardData();
-      if (this.isStopped) throw error;
-      await Promise.all(this.units.map((unit) => unit.start()));
-    }
-    const stuck = this.known.all.size > 0 && (await this.supervisor.diagnose()).stuckEvents;
-    if (stuck) await this.keeper.rebuild(stuck);
-    if (stuck && !this.isStopped) await Promise.all(this.units.map((unit) => unit.start()));
-    if (!this.isStopped) this.supervisor.start();
+    await this.startServers();
     const server = this.units[0]?.server;
     if (server?.clientTls) await predecessor?.bridgeTo({ port: server.port, tls: server.clientTls });
   }
 
-  /** Servers in trouble leave no data, so that the next start does not inherit it, unless users' events are among it. */
   async stop(): Promise<void> {
     this.isStopped = true;
-    this.supervisor.stop();
-    await this.keeper.stop();
-    await this.supervisor.saveSequences();
-    if (this.supervisor.isTroubled && !(await this.keeper.hasEvents())) await this.discardData();
-    else await Promise.all(this.units.map((unit) => unit.stop()));
+    await this.care.stop();
+  }
+
+  /** While other hosts have NATS servers. */
+  get peers(): PeerCare | undefined {
+    return this.care instanceof PeerCare ? this.care : undefined;
+  }
+
+  /** Adapts to other hosts' servers. For the first and after the last of them, `units` gets a new server on the same port. Repeat it after an error. */
+  async place(placement: HostPlacement): Promise<void> {
+    const isSameCluster =
+      this.isPlaced && this.placement?.name === placement.name && this.placement.password === placement.password;
+    this.placement = placement;
+    if (isSameCluster) return this.peers?.place(placement);
+    this.isPlaced = false;
+    await this.endFaults();
+    await this.care.stop();
+    this.care = this.assemble(
+      this.users,
+      this.units.map(({ server }) => server.port),
+    );
+    await this.startServers();
+    this.isPlaced = true;
   }
 
   async endFaults(): Promise<void> {
@@ -108,6 +113,7 @@ export class NatsBroker {
   /** Throws where a server does not take them. */
   async renewCertificates(certificates: BrokerCertificates): Promise<void> {
     for (const { server } of this.units) await server.renewCertificates(certificates);
+    this.certificates = certificates;
   }
 
   /** A service on a machine, counted from 1, tries that machine's server first: the death of another machine then leaves its connection alone. */
@@ -122,20 +128,29 @@ export class NatsBroker {
     };
   }
 
-  /** Worth a try: after a restore of storage, only the old log knows which revisions clients have seen. */
-  private async startOnEarlierData(): Promise<void> {
-    const timer = this.parts.host.timers.after(recoveryTimeout, () => {
-      for (const unit of this.units) if (unit.isStarting) void unit.kill();
-    });
-    await Promise.all(this.units.map((unit) => unit.start())).finally(() => timer.cancel());
+  private async startServers(): Promise<void> {
+    if (this.placement && !this.peers) await leaveCluster(this.parts.folder);
+    if (!this.isStopped) await this.care.start();
   }
 
-  /** Stops the servers. Storage's leader writes the log again, and users' events are kept. */
-  private async discardData(): Promise<void> {
-    await Promise.all(this.units.map((unit) => unit.stop()));
-    if (await this.keeper.hasEvents()) return this.keeper.rebuild('a server does not start on its data');
-    this.parts.host.logger.warn('discarding the JetStream data');
-    await Promise.all(this.units.map(({ server }) => server.discardStreams()));
+  private assemble(users: readonly BusUser[], ports: readonly number[]): BrokerCare {
+    const { parts, placement } = this;
+    const { folder, host, childProcesses } = parts;
+    const places = placement
+      ? [{ member: memberOf(placement, this.systemUser), folder }]
+      : this.members().map((member) => ({ member, folder: join(folder, member?.name ?? '') }));
+    const units = places.map((place, index) => this.unitOf(place.member, place.folder, ports[index] ?? 0, users));
+    const isClustered = places[0]?.member !== undefined;
+    this.units = units;
+    this.faults = new Map(
+      units.map((unit) => [unit.instance, new BrokerFaults(unit, isClustered, host, childProcesses)]),
+    );
+    const shared = { ...parts, processes: privately(childProcesses) };
+    if (!placement || !isClustered || !units[0]) return new LocalCare({ ...shared, units, places });
+    const system = { user: this.systemUser.name, password: this.systemUser.password };
+    const connect = (account: 'cluster' | 'system') =>
+      NatsBus.connect({ ...host, ...this.credentials(streamKeeper.name), ...(account === 'system' && system) });
+    return new PeerCare({ ...shared, unit: units[0], connect }, placement);
   }
 
   private members(): (BrokerMember | undefined)[] {
@@ -148,37 +163,36 @@ export class NatsBroker {
   private unitOf(
     member: BrokerMember | undefined,
     folder: string,
-    index: number,
+    port: number,
     users: readonly BusUser[],
   ): BrokerUnit {
-    const { certificates, predecessor, host, childProcesses, onProcess } = this.parts;
-    const name = member?.name ?? 'nats';
+    const { host, childProcesses, onProcess } = this.parts;
+    const name = (member ?? this.placement)?.name ?? 'nats';
     const { timers } = host;
     const logger = host.logger.child({ unit: name });
     const server = new NatsServer({
       folder,
       disk: new FileDisk(folder),
-      port: predecessor?.brokerPorts[index] ?? 0,
+      port,
       users,
-      certificates,
+      certificates: this.certificates,
       member,
       processes: privately(childProcesses),
       timers,
       logger,
       isMonitored: true,
       onEnded: (exit) => void unit.ended(exit),
-      onStoreFailure: () => this.supervisor.check(),
+      onStoreFailure: () => this.care.notice('storeFailure'),
     });
     const unit: BrokerUnit = new BrokerUnit({
       instance: name,
       server,
       host: { timers, random: host.random, logger },
-      health: () => this.supervisor.healthOf(name),
-      admit: (request) => this.keeper.admit(unit, request),
+      health: () => this.care.healthOf(name),
+      admit: (request) => this.care.admit(unit, request),
       reservedBytes: () => this.reservedBytes(),
       onProcess: (processId) => onProcess(name, processId),
-      // Before new events hide that a stream has lost its end.
-      onStarted: () => this.known.all.size > 0 && this.supervisor.check(),
+      onStarted: () => this.care.notice('started'),
     });
     return unit;
   }

@@ -36,6 +36,7 @@ const notDeployed = rejected('a deployment cannot have {flag}');
 const notInTests = rejected('a test cluster cannot have {flag}');
 const inTheTest = dropped("a test cluster runs in the test's process");
 const notOnJoined = dropped('it applies to the first host only');
+const oneServerOnly = (when?: Condition) => rejected('a cluster with {flag} cannot have several servers', when);
 const needsRoot = rejected('{flag} needs root');
 const needsNats = rejected('{flag} needs --bus nats');
 const noLoopback = (scheme?: string) =>
@@ -64,6 +65,7 @@ const configuration: Row = {
   kind: noFlag,
   envtest: noFlag,
   join: own,
+  server: kept,
 };
 /** The same, where kube-apiserver has such a flag. */
 const apiServerFlag: Row = { ...configuration, envtest: kept };
@@ -107,11 +109,13 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     ...inNoFork(own),
     deployment: dropped('a deployment runs on NATS', is('memory')),
     test: dropped('the option bus sets it for a test cluster', is('nats')),
+    server: oneServerOnly(is('memory')),
     kind: kept,
     join: own,
   },
   natsUrl: {
     ...configuration,
+    server: oneServerOnly(),
     ...inNoFork(staysInside),
     test: inTheTest,
     memory: rejected('--bus memory and {flag} exclude each other'),
@@ -119,6 +123,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   topology: {
     ...configuration,
+    server: oneServerOnly(),
     ...inNoFork(inOneProcess),
     restore: kept,
     test: inTheTest,
@@ -147,12 +152,13 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   runStrict: { ...configuration, ...inEveryFork, kind: kept, envtest: kept },
   controlApi: {
     ...configuration,
+    server: oneServerOnly(is(true)),
     ...inNoFork(dropped('a fork is loaded through the control API', is(false))),
     deployment: dropped('the control API needs a launcher', is(true)),
     test: dropped('a test cluster always has it', is(false)),
     kind: kept,
   },
-  startTime: { ...apiServerFlag, ...inNoFork(own), restore: own, deployment: notDeployed },
+  startTime: { ...apiServerFlag, ...inNoFork(own), restore: own, server: own, deployment: notDeployed },
   nodes: {
     ...apiServerFlag,
     ...inEveryCopy,
@@ -162,6 +168,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   nodeNames: {
     ...configuration,
+    server: own,
     ...inEveryCopy,
     deployment: notDeployed,
     kind: own,
@@ -173,6 +180,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   terminatedPodGcThreshold: configuration,
   storageReplicas: {
     ...configuration,
+    server: oneServerOnly(),
     ...inNoFork(dropped('a fork has one storage member')),
     restore: kept,
     deployment: rejected('a deployment takes no {flag}; orrery deployment scale-storage changes its members'),
@@ -182,6 +190,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   storage: {
     ...apiServerFlag,
+    server: oneServerOnly(),
     ...inNoFork(staysInside),
     restore: rejected('no storage service runs here; back up where the objects are kept'),
     deployment: notDeployed,
@@ -205,12 +214,20 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   clusterDns: { ...configuration, realFork: kept, deployment: notDeployed, join: kept },
   publish: {
     ...onThisHost,
+    server: notOnJoined,
     ...inNoFork(dropped('the ports belong to the original')),
     kind: own,
     join: notOnJoined,
     simulated: needsRunc,
   },
-  nodeMounts: { ...onThisHost, realFork: kept, kind: own, join: notOnJoined, simulated: needsRunc },
+  nodeMounts: {
+    ...onThisHost,
+    server: notOnJoined,
+    realFork: kept,
+    kind: own,
+    join: notOnJoined,
+    simulated: needsRunc,
+  },
   hostPaths: {
     ...onThisHost,
     realFork: kept,
@@ -231,6 +248,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   runtimeSocket: {
     ...onThisHost,
+    server: notOnJoined,
     realFork: needsRoot,
     join: notOnJoined,
     simulated: runsRealContainers,
@@ -247,6 +265,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   nodeIps: {
     ...onThisHost,
+    server: own,
     realFork: needsRoot,
     simulated: needsRealNetwork,
     memory: networkInMemory,
@@ -269,7 +288,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     rootless: noLoopback(),
   },
   kubeletConfig: { ...configuration, deployment: noHostFiles, kind: kept, join: kept },
-  userServices: { ...configuration, ...inEveryFork, join: notOnJoined },
+  userServices: { ...configuration, ...inEveryFork, join: dropped('it applies to servers only') },
   without: {
     ...configuration,
     realFork: kept,

@@ -10,6 +10,7 @@ export const startModes = {
   kind: '`kind`',
   envtest: '`envtest`',
   join: '`join`',
+  server: '`join --control-plane`',
 } as const;
 
 interface RunMode {

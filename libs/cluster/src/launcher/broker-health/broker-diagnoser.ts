@@ -55,6 +55,7 @@ export class BrokerDiagnoser {
   constructor(
     clock: Pick<Clock, 'monotonic'>,
     private readonly revisions: RevisionHistory,
+    private readonly view = { seesAllServers: true },
   ) {
     this.stalls = new Stalls(clock);
   }
@@ -64,6 +65,8 @@ export class BrokerDiagnoser {
     const lasts = this.stalls.nextRound();
     const replicas = observations.flatMap(({ report }) => report?.replicas ?? []);
     const newest = newestOf(replicas.filter(({ leader }) => leader !== 'none')) ?? newestOf(replicas);
+    // The log has three replicas, which may all be on other hosts.
+    const isElsewhere = newest === undefined && !this.view.seesAllServers;
     const end = newest?.lastSequence ?? 0;
     this.revisions.record(storageRevision ?? end);
 
@@ -72,7 +75,8 @@ export class BrokerDiagnoser {
       const replica = report?.replicas.find(({ stream }) => stream === newest?.stream);
       // A log that was begun while a server was away has no replica there.
       const isPeer = replicas.some(({ stream, peers }) => stream === newest?.stream && peers.includes(name));
-      const revision = report && (replica?.lastSequence ?? (isPeer || newest === undefined ? 0 : undefined));
+      const revision =
+        report && (replica?.lastSequence ?? (isPeer || (newest === undefined && !isElsewhere) ? 0 : undefined));
       const message = this.problemOf(observed, replica, revision);
       const isStuck =
         revision !== undefined && revision < end && lasts(name, `${processId} at ${revision}`, replicaStuckAfter);
@@ -88,7 +92,7 @@ export class BrokerDiagnoser {
         remedy: isBroken ? 'rebuild' : isSilent ? 'restart' : undefined,
       };
     };
-    const isBehind = storageRevision !== undefined && end < storageRevision;
+    const isBehind = !isElsewhere && storageRevision !== undefined && end < storageRevision;
     const processes = observations.map(({ processId }) => processId).join();
     return {
       brokers: new Map(observations.map((observed) => [observed.name, diagnosisOf(observed)])),

@@ -1,0 +1,144 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Bus, type JetStreamReport, PeerAdmin, planPeers, type StreamKey, streamKeyOf } from '@orrery/bus';
+import { type Milliseconds, WorkLoop } from '@orrery/runtime';
+import type { BrokerCare } from '../broker-health/broker-care.ts';
+import { BrokerDiagnoser, type Diagnosis } from '../broker-health/broker-diagnoser.ts';
+import { BrokerRepairs } from '../broker-health/broker-repairs.ts';
+import type { BrokerSupervisorParts } from '../broker-health/broker-supervisor.ts';
+import type { BrokerUnit, StartRequest } from '../broker-unit.ts';
+import type { UnitHealth } from '../unit.ts';
+import { type HostPlacement, routesOf } from './host-placement.ts';
+import { enterCluster, type MigrationParts } from './store-migration.ts';
+
+const probeInterval: Milliseconds = 1_000;
+
+interface PeerCareParts extends MigrationParts, Pick<BrokerSupervisorParts, 'revisions' | 'storageRevision'> {
+  readonly unit: BrokerUnit;
+  readonly declared?: readonly StreamKey[];
+  connect(account: 'cluster' | 'system'): Promise<Bus>;
+}
+
+/** For a NATS server whose peers are on other hosts. Their copies cannot be checked from here, so its data is never discarded. See docs/adr/0100. */
+export class PeerCare implements BrokerCare {
+  private readonly diagnoser: BrokerDiagnoser;
+  private readonly repairs: BrokerRepairs;
+  private readonly loop: WorkLoop;
+  private readonly stopping = new AbortController();
+  private readonly connections: Bus[] = [];
+  private starting: Promise<PeerAdmin> | undefined;
+
+  constructor(
+    private readonly parts: PeerCareParts,
+    private placement: HostPlacement,
+  ) {
+    const { host, revisions, unit } = parts;
+    this.diagnoser = new BrokerDiagnoser(host.clock, revisions, { seesAllServers: false });
+    this.repairs = new BrokerRepairs([unit.instance], host);
+    const timing = { name: 'NATS peers', interval: probeInterval, retryDelay: probeInterval };
+    this.loop = new WorkLoop(() => this.check(), timing, host.timers, host.logger);
+  }
+
+  async start(): Promise<void> {
+    await this.admin();
+    if (!this.stopping.signal.aborted) this.loop.start();
+  }
+
+  async stop(): Promise<void> {
+    this.stopping.abort();
+    const stopped = this.loop.stop();
+    await Promise.allSettled([this.starting]);
+    await Promise.all(this.connections.splice(0).map((bus) => bus.close()));
+    await stopped;
+    await this.parts.unit.stop();
+  }
+
+  admit(_unit: BrokerUnit, request: StartRequest): Promise<void> {
+    return request.start(false);
+  }
+
+  notice(): void {
+    this.loop.wake();
+  }
+
+  async healthOf(name: string): Promise<UnitHealth> {
+    const { brokers, report } = await this.diagnose();
+    const health = brokers.get(name)?.health ?? { healthy: false, message: 'starting', version: '' };
+    const leaderless = report?.eventReplicas?.find(({ leader }) => leader === 'none');
+    if (!leaderless || !health.healthy) return health;
+    return {
+      ...health,
+      healthy: false,
+      message: `the event stream ${streamKeyOf(leaderless.stream).name} has no leader`,
+    };
+  }
+
+  async place(placement: HostPlacement): Promise<void> {
+    if (!isDeepStrictEqual(placement.peers, this.placement.peers))
+      await this.parts.unit.server.replaceRoutes(routesOf(placement));
+    this.placement = placement;
+    this.loop.wake();
+    await this.loop.settled();
+  }
+
+  /** Throws unless JetStream has the placement's servers, and those of `running` have every event. */
+  async checkReplicated(running: readonly string[]): Promise<void> {
+    const { report } = await this.diagnose();
+    const count = this.placement.peers.length + 1;
+    if (!report?.hasMetaLeader) throw new Error('JetStream has no leader');
+    if (report.metaSize !== count) throw new Error(`JetStream has ${report.metaSize} servers instead of ${count}`);
+    const stream = await (await this.admin()).unreplicated(running);
+    if (stream) throw new Error(`the event stream ${streamKeyOf(stream).name} is still being copied`);
+  }
+
+  /** Before the only peer leaves. Throws until this server alone has the event streams. */
+  async gather(): Promise<void> {
+    const [stream] = await (await this.admin()).gatherOn(this.placement.name);
+    if (stream) throw new Error(`the event stream ${streamKeyOf(stream).name} is still being moved`);
+  }
+
+  private admin(): Promise<PeerAdmin> {
+    this.starting ??= this.launch();
+    return this.starting;
+  }
+
+  private async launch(): Promise<PeerAdmin> {
+    const { parts, connections } = this;
+    await enterCluster(parts, this.placement, this.stopping.signal);
+    await parts.unit.start();
+    const bus = await parts.connect('cluster');
+    connections.push(bus);
+    const system = await parts.connect('system');
+    connections.push(system);
+    return new PeerAdmin(bus, system, parts.host);
+  }
+
+  private async check(): Promise<boolean> {
+    const { unit, host } = this.parts;
+    const diagnosis = await this.diagnose();
+    const repair = this.repairs.next(diagnosis, unit.isStarting);
+    if (repair) {
+      host.logger.warn('restarting the NATS server', { reason: repair.reason });
+      await unit.restart();
+    } else if (diagnosis.report?.metaFollowers) await this.lead(diagnosis.report.metaFollowers);
+    return true;
+  }
+
+  /** Only the host of JetStream's metadata leader changes peers and streams. */
+  private async lead(followers: readonly string[]): Promise<void> {
+    const { peers, formerPeers, isShrinking } = this.placement;
+    const { declared = [], host } = this.parts;
+    const admin = await this.admin();
+    const servers = { peers: peers.map(({ name }) => name), formerPeers, followers };
+    // Without the streams first, which may have no leader until a former server is gone.
+    let changes = planPeers({ ...servers, streams: [], declared: [] });
+    if (changes.length === 0 && !isShrinking)
+      changes = planPeers({ ...servers, streams: (await admin.streams()).map(({ config }) => config), declared });
+    await Promise.all(changes.map((change) => admin.apply(change)));
+    if (changes.length > 0) host.logger.info('JetStream adapted to the servers', { servers: peers.length + 1 });
+  }
+
+  private async diagnose(): Promise<Diagnosis & { readonly report: JetStreamReport | undefined }> {
+    const [observed, revision] = await Promise.all([this.parts.unit.observe(), this.parts.storageRevision()]);
+    return { ...this.diagnoser.diagnose(observed ? [observed] : [], revision), report: observed?.report };
+  }
+}
