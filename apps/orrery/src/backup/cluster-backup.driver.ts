@@ -34,7 +34,7 @@ const files = {
   encryption: 'encryption.yaml',
 };
 /** Clients keep their certificates, and with them come back with resource versions from after the backup. */
-const bumpRevision = 1_000_000_000;
+export const bumpRevision = 1_000_000_000;
 
 /** Written last: a folder without it is no backup. */
 interface Manifest {

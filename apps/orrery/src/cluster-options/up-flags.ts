@@ -166,7 +166,14 @@ export const runFlags = {
   'take-over': { about: 'in the place of the launcher that runs' },
 } satisfies Flags;
 
+export const foregroundFlag = {
+  foreground: {
+    about: 'keep running until SIGTERM or Ctrl-C, then do what orrery down does; the default --timeout is 24h',
+  },
+} satisfies Flags;
+
 export const upFlags = {
+  ...foregroundFlag,
   ...configFlag,
   'kubeconfig-merge': { about: 'make it the current context of ~/.kube/config, until orrery down' },
   ephemeral: { about: 'a throwaway cluster, by default with --bus memory; runs until Ctrl-C' },

@@ -7,7 +7,7 @@ const jobs: Readonly<Record<string, readonly string[]>> = {
   'Find out why': ['why', 'dashboard', 'logs', 'events', 'diff', 'at', 'recording'],
   'Control time and state': ['time', 'settle', 'snapshot', 'fork', 'import'],
   'Inject faults': ['chaos', 'kill', 'stop', 'start', 'step-down'],
-  'Deploy and monitor': ['deployment', 'monitoring', 'log-level', 'token', 'join'],
+  'Deploy and monitor': ['deployment', 'monitoring', 'log-level', 'token', 'join', 'host'],
   'Upgrade and back up': ['upgrade', 'backup', 'restore', 'storage'],
   Other: ['help', 'version', 'completion'],
 };

@@ -96,6 +96,10 @@ export function checkUnlocked(root: string): void {
   if (holder) throw new FolderLockedError(root, holder);
 }
 
+export function isLockedByOther(root: string): boolean {
+  return otherHolders(root).length > 0;
+}
+
 /** The launchers that hold the lock, except this process. There are two during an upgrade. */
 export function otherLaunchers(root: string): Holder[] {
   return otherHolders(root).filter(({ role }) => role === 'launcher');

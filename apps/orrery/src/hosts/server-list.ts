@@ -17,6 +17,8 @@ export interface ServerList {
   readonly generation: number;
   /** The highest number that any server has had. */
   readonly lastNumber: number;
+  /** Chosen anew when a single server gets a second. NATS servers of an earlier time cannot connect to those of this one. */
+  readonly routeId?: string;
   readonly servers: readonly Server[];
 }
 

@@ -18,8 +18,10 @@ import type { Call, Values } from '../command-line/command.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { ensureExampleImages } from '../example-images/example-images.ts';
+import { withForeground } from '../foreground/with-foreground.ts';
 import { hostChecks, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
+import { readServerNote } from '../hosts/server-note.driver.ts';
 import { launchCommand } from '../launcher/launch.driver.ts';
 import { discoverAuthority, withApi } from '../launcher/node-bootstrap/cluster-discovery.ts';
 import { JoinError } from '../launcher/node-bootstrap/join-error.ts';
@@ -38,9 +40,19 @@ import {
   writeCredentials,
 } from '../launcher/node-bootstrap/node-credentials.ts';
 import { checkVacant } from '../up/up-command.driver.ts';
+import { enrollServer, startServer } from './join-server.driver.ts';
+
+export function join(call: Call<typeof joinFlags>): Promise<void> {
+  return withForeground(call, chosenCluster(call.values).root, joinHost);
+}
 
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
-export async function join({ values, operands: [address = ''], terminal }: Call<typeof joinFlags>): Promise<void> {
+async function joinHost(call: Call<typeof joinFlags>): Promise<void> {
+  const {
+    values,
+    operands: [address = ''],
+    terminal,
+  } = call;
   const server = serverUrl(address);
   const timeoutMs = timeoutOf(values);
   const spec = nodeSpecOf(values);
@@ -48,18 +60,28 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
   logChoice(spec);
   const place = chosenCluster(values);
   const { root } = place;
+  if (readServerNote(root)) return startServer(call, server, spec);
   const disk = new FileDisk(root);
   const known = await readCredentials(disk);
   const node = values['node-name'] ?? known?.node ?? hostname().toLowerCase().replace(/\..*/, '');
   checkNodeName(node);
   await checkVacant(place, false);
-  if (known ? known.node !== node : lastStart(root)) {
+  if (known ? known.node !== node || values['control-plane'] : lastStart(root)) {
     throw new UsageError(
       `${root} contains ${known ? `the node ${known.node}` : 'a cluster'}; choose another directory with --data`,
     );
   }
-  const obstacles = obstaclesTo('containers', hostChecks(hostFacts(root))).map(problemAndFix);
+  const checks = hostChecks(hostFacts(root));
+  const needsNats = values.processes || values['control-plane'];
+  const obstacles = [...obstaclesTo('containers', checks), ...(needsNats ? obstaclesTo('nats', checks) : [])].map(
+    problemAndFix,
+  );
   if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
+  if (values['control-plane']) {
+    const enrolling = enrollServer(root, server, { ...invitationOf(values), node, own: spec }, terminal);
+    await within(enrolling, `${server} to admit the server ${node}`, timeoutMs, new SystemTimers());
+    return startServer(call, server, {});
+  }
 
   const admission = credentialsFor(server, node, known, values);
   const credentials = await within(admission, `${server} to admit the node ${node}`, timeoutMs, new SystemTimers());
@@ -108,6 +130,8 @@ async function bootstrap(server: string, node: string, values: Values<typeof joi
 async function checkNameIsFree(credentials: NodeCredentials): Promise<void> {
   const { node: name } = credentials;
   if (await withApi(accessOf(credentials), new SystemTimers(), (api) => api.get(Node, { namespace: '', name }))) {
-    throw new JoinError(`the cluster has a node ${name} already; delete it, or choose another with --node-name`);
+    throw new JoinError(
+      `the cluster has a node ${name} already; run orrery host remove ${name} on a server, or choose another with --node-name`,
+    );
   }
 }

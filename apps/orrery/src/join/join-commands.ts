@@ -1,4 +1,5 @@
 import { type Command, command } from '../command-line/command.ts';
+import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { joinFlags, tokenFlags } from '../launcher/node-bootstrap/join-flags.ts';
 
 /** The commands that change which hosts a cluster has. */
@@ -12,8 +13,26 @@ export const joinCommands: readonly Command[] = [
   command({
     name: 'join',
     operands: ['HOST:PORT'],
-    summary: 'join this host to a cluster as a node, until orrery down',
+    summary: 'join this host to a cluster as a worker or a server, until orrery down',
     flags: joinFlags,
     run: async (call) => (await import('./join-command.driver.ts')).join(call),
+  }),
+  command({
+    name: 'host remove',
+    operands: ['NODE'],
+    summary: 'remove another host, dead or alive, unless that would break the quorum',
+    flags: timeoutFlag('5m'),
+    run: async (call) => (await import('./remove-host.ts')).removeHost(call),
+  }),
+  command({
+    name: 'host reset-quorum',
+    summary: 'make this stopped server the only one, when most servers are lost for good',
+    run: async (call) => (await import('./reset-quorum.driver.ts')).resetQuorum(call),
+  }),
+  command({
+    name: 'host unit',
+    summary: 'print a systemd unit that starts this host at boot',
+    examples: ['orrery host unit > /etc/systemd/system/orrery.service'],
+    run: async (call) => (await import('./print-unit.driver.ts')).printUnit(call),
   }),
 ];

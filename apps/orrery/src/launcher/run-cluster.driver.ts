@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { BusApiClient } from '@orrery/client';
 import type { CertificateNames, ClusterCertificates, Predecessor } from '@orrery/cluster';
 import {
@@ -17,10 +18,11 @@ import {
   type ServicePlan,
   shapeOf,
 } from '@orrery/cluster';
-import { withContents } from '@orrery/cluster/user-files';
+import { selfContained, withContents } from '@orrery/cluster/user-files';
 import { defaultDashboardPort } from '@orrery/dashboard';
 import { type Disk, type HelperProcesses, type Logger, releaseMemoryWhenIdle } from '@orrery/runtime';
 import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
+import { askAdmin } from '../admin/admin-socket.driver.ts';
 import type { Mode } from '../cluster-options/mode-choice.ts';
 import { specOf } from '../cluster-options/up-options.ts';
 import { readKindNote } from '../clusters/kind-note.driver.ts';
@@ -32,6 +34,7 @@ import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.t
 import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
+import { readServerNote } from '../hosts/server-note.driver.ts';
 import { type PodApi, podApiOf, runObstacle } from '../local-binaries/pod-api.ts';
 import { rememberedFlags, rememberFlags } from '../remembered-flags/flags-file.driver.ts';
 import type { GivenFlags } from '../remembered-flags/remembered-flags.ts';
@@ -47,6 +50,7 @@ import { LocalBinaries } from './local-binaries.ts';
 import { prepareMachineNetwork } from './machine-network/machine-network.driver.ts';
 import { checkNodeAddresses } from './node-bootstrap/node-addresses.driver.ts';
 import { serveUntilStopped } from './serve-until-stopped.driver.ts';
+import { placementOf } from './servers/server-placement.ts';
 import { ServicePods } from './service-pods/service-pods.ts';
 import { recordUpgrade } from './upgrade-entry.ts';
 
@@ -102,9 +106,14 @@ export async function runCluster(
   const planWith = await planner(layout, { ...options, dashboardPort, controlApi: control.isOn }, nodes, host.logger);
   const names = () => certificateNames(options, nodes, network);
   const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
-  const made = await certificates.ensure();
+  let made = await certificates.ensure();
+  const stored = readServerNote(root);
+  const note =
+    stored && (await (await import('./servers/server-start.ts')).checkedNote(root, stored, options, made, processes));
+  let serverNumber = note?.number;
+  const currentPlans = () => adapt(planWith(made, serverNumber));
   // Before the machine is changed: planning refuses wrong choices.
-  const plans = adapt(planWith(made));
+  const plans = currentPlans();
   const { externalBroker, warnings } = await natsChoice(root, { ...options, takesOver }, host);
   for (const warning of warnings) tellParent({ warning });
   if (wasLeft) await removeOtherNodes(layout, options, host.logger);
@@ -134,6 +143,7 @@ export async function runCluster(
     processes: options.processes,
     nodeProcesses: options.nodeProcesses,
     ha,
+    placement: note && placementOf(note, made),
     predecessor,
     time: control.time,
     afterApiServers: async () => {
@@ -153,7 +163,8 @@ export async function runCluster(
   await binaries.start();
   certificates.start((renewed) => {
     handOver(root);
-    return launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker);
+    made = renewed;
+    return launcher.renewCertificates(currentPlans(), renewed.broker);
   });
   const readiness = new Readiness(launcher, host, {
     nodes: completeNodes({ ...options, nodes }),
@@ -164,28 +175,56 @@ export async function runCluster(
     readStartNote(root).ephemeral || options.imported
       ? undefined
       : new ServicePods(launcher, host, { plans, processes: options.processes, kind });
+  const servers =
+    options.nodeIps &&
+    new (await import('./servers/server-role.ts')).ServerRole(
+      {
+        root,
+        launcher,
+        host,
+        network,
+        processes,
+        node: nodes[0] ?? '',
+        certificates: () => made,
+        spec: () => selfContained(spec, '.'),
+        onGrowth: () => {
+          serverNumber = 1;
+          const isRunning = (plan: ServicePlan) =>
+            launcher.allPlans.some(
+              ({ unit, settings }) => unit === plan.unit && isDeepStrictEqual(settings, plan.settings),
+            );
+          return launcher.restart(currentPlans().filter((plan) => !isRunning(plan)));
+        },
+        onRemoved: () => {
+          host.logger.error('this server was removed from its cluster, and stops');
+          askAdmin(layout.adminSocket, '/leave').catch(() => process.kill(process.pid, 'SIGTERM'));
+        },
+      },
+      note,
+    );
+  servers?.start();
   const afterStart = async (): Promise<void> => {
     if (flags) await rememberFlags(root, flags);
-    if (!network.spansMachines) return;
+    if (!servers) return;
+    await servers.launched();
     const { admitMachines, nodeFactsOf } = await import('./node-bootstrap/admit-machines.ts');
     const cluster = {
       facts: nodeFactsOf(spec, { ...network, ...nameServersOf(options) }, host.logger),
       apiPort: options.port,
       authority: made.authority.certificate,
-      apiNames: () => names().apiserver,
+      apiNames: () => [...names().apiserver, ...servers.addresses],
     };
     await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
   };
   const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
-  const hostApi = options.nodeIps && {
-    credentials: () => ({ authority: made.authority.certificate, serving: made.apiserver }),
-  };
   await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, {
     servicePods,
     control,
     binaries,
-    hostApi,
+    servers,
+    hostApi: servers?.hostApi,
   });
+  servers?.stop();
   await control.saveClock();
   releasing.cancel();
   certificates.stop();
@@ -227,7 +266,7 @@ async function planner(
   options: RunOptions,
   nodes: readonly string[],
   logger: Logger,
-): Promise<(certificates: ClusterCertificates) => ServicePlan[]> {
+): Promise<(certificates: ClusterCertificates, serverNumber?: number) => ServicePlan[]> {
   const userServices = await importUserServices(options.userServices);
   const { addOns, volumeProvisioner, hasRecorder = true } = options;
   const shape = {
@@ -240,7 +279,7 @@ async function planner(
     monitoringPorts: monitoringPorts(options),
     ...(!hasRecorder && { recorder: undefined }),
   };
-  return (certificates) => planCluster(shape, layout, certificates, userServices);
+  return (certificates, serverNumber) => planCluster({ ...shape, serverNumber }, layout, certificates, userServices);
 }
 
 /** Upstream's ports where a cluster is more than an experiment in one process, unless others were asked for. */
@@ -274,6 +313,6 @@ function certificateNames(
     nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1', hosts?.[node]?.address ?? address]])),
     ...(options.containers === 'runc' && { hasMetricsServer: true }),
     ...(options.etcdPort !== undefined && { etcd: etcdServerNames }),
-    ...(options.bus === 'nats' && { broker: ['localhost', '127.0.0.1'] }),
+    ...(options.bus === 'nats' && { broker: ['localhost', '127.0.0.1', ...(spansMachines ? [gatewayIp] : [])] }),
   };
 }

@@ -21,9 +21,11 @@ import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { FolderLock, otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
+import { withForeground } from '../foreground/with-foreground.ts';
 import { problemAndFix } from '../host/host-checks.ts';
 import { missingLoopbackAliases } from '../host/loopback-aliases.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
+import { readServerNote } from '../hosts/server-note.driver.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
@@ -45,8 +47,15 @@ const stopping = () => import('../down/down-command.driver.ts');
 
 const dashboardTimeoutMs = 3000;
 
-/** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */
 export async function up(call: Call<typeof upFlags>): Promise<void> {
+  const { values, operands } = call;
+  if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
+  // An ephemeral cluster is in the foreground anyway.
+  await (values.ephemeral ? bringUp(call) : withForeground(call, chosenCluster(values, operands[0]).root, bringUp));
+}
+
+/** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */
+async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   const { values, operands, terminal } = call;
   const { ephemeral, 'kubeconfig-merge': merges } = values;
   const chosen = chosenCluster(values, operands[0]);
@@ -163,13 +172,18 @@ async function start(
   mkdirSync(cluster.logs, { recursive: true, mode: 0o700 });
   writeStartNote(root, { ...readStartNote(root), ephemeral });
   const revertRunChoice = replaceRunChoice(root, runChoice);
+  // The other servers need this one for their quorum.
+  const keepsTrying = (readServerNote(root)?.list.servers.length ?? 1) > 1;
+  const awaited = keepsTrying
+    ? 'the server to be ready; its services keep trying until orrery down'
+    : 'the cluster to be ready';
   const hadKubeconfig = existsSync(cluster.kubeconfig);
   try {
     if (options.containers === 'runc')
       await (await import('../example-images/example-images.ts')).ensureExampleImages(cluster);
     if (options.containers === 'runc')
       await (await import('../image/runtime-options.ts')).warnOfRuntimeOptions(root, terminal);
-    const pid = await launch(cluster, options, owner, { timeoutMs, awaited: 'the cluster to be ready' }, terminal);
+    const pid = await launch(cluster, options, owner, { timeoutMs, awaited }, terminal);
     if (options.runtimeSocket)
       await (await import('../external-runtime/runtime-images.driver.ts')).loadMissingImages(
         options.runtimeSocket,
@@ -178,6 +192,7 @@ async function start(
       );
     return pid;
   } catch (error) {
+    if (keepsTrying && error instanceof WaitTimeoutError) throw error;
     if (ephemeral || error instanceof WaitTimeoutError) await (await stopping()).stopCluster(root, terminal);
     if (ephemeral) await (await stopping()).removeCluster(root, terminal);
     else revertRunChoice();

@@ -1,5 +1,5 @@
 import { UsageError } from '@orrery/cluster/basics';
-import { logFlags } from '../../cluster-options/up-flags.ts';
+import { foregroundFlag, logFlags } from '../../cluster-options/up-flags.ts';
 import type { Flags, Values } from '../../command-line/command.ts';
 import { timeoutFlag } from '../../command-line/timeout-flag.ts';
 
@@ -11,6 +11,8 @@ export const nodeFlags = {
 
 export const joinFlags = {
   ...timeoutFlag('5m'),
+  ...foregroundFlag,
+  'control-plane': { about: 'join as a server, with NATS, storage and an API server; needs such a token' },
   token: { value: 'TOKEN', about: 'from orrery token create; required for the first join' },
   'discovery-token-ca-cert-hash': { value: 'sha256:HEX', about: 'pins the cluster CA; required with --token' },
   'node-name': { value: 'NAME', about: "the node's name (default: the hostname)" },
@@ -19,6 +21,9 @@ export const joinFlags = {
 
 export const tokenFlags = {
   ttl: { value: 'DURATION', default: '24h', about: 'lifetime of the token' },
+  'control-plane': {
+    about: "a token for servers, which get the cluster's keys; valid for 15m, or a --ttl of up to 2h",
+  },
 } satisfies Flags;
 
 /** `HOST:PORT`, with or without `https://`, as a URL. Throws `UsageError`. */

@@ -21,7 +21,7 @@ const syncInterval: Milliseconds = 1_000;
 const backoffMax: Milliseconds = 8_000;
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 
-type Launcher = Pick<ClusterLauncher, 'bus' | 'subjects' | 'allUnits' | 'unit'>;
+type Launcher = Pick<ClusterLauncher, 'bus' | 'subjects' | 'allUnits' | 'unit' | 'natsPeers'>;
 
 /** Keeps a mirror pod in `kube-system` for each service of a launcher, with the status that `orrery status` shows. */
 export class ServicePods {
@@ -57,8 +57,6 @@ export class ServicePods {
     const { launcher, host } = this;
     const { bus, subjects } = launcher;
     const { kind } = this.planned;
-    const own = shownServices(launcher.allUnits, this.planned);
-    const shown = kind ? withKindPods(own, kind.isSimulated) : own;
     const source = clusterSource({ bus, subjects, host, fieldManager: 'orrery' }, 'system:admin');
     const informers = createInformers({ ...source, sharesObjects: true });
     const { lister } = informers.for(Pod, { namespace: servicePodNamespace, skipsOtherNamespaces: true });
@@ -67,6 +65,8 @@ export class ServicePods {
     for (let delay = syncInterval; !signal.aborted; await sleepOrStop(host.timers, delay, signal)) {
       // Without a controller's name, each write would count as a user's and begin a trace.
       const api = withCause(source.api, { controller: 'launcher', triggers: [] });
+      const own = shownServices(launcher.allUnits, this.planned);
+      const shown = kind ? withKindPods(own, kind.isSimulated) : own;
       const [error] = await this.sync(api, lister, shown);
       if (error && delay === syncInterval && !signal.aborted)
         host.logger.warn('mirror pods of the services not updated', { error });
@@ -77,7 +77,9 @@ export class ServicePods {
   /** Resolves with the errors: one pod's failure does not hold up the others. */
   private async sync(api: ApiClient, pods: Lister<Pod>, shown: readonly ShownService[]): Promise<unknown[]> {
     const names = new Set(shown.map(({ podName }) => podName));
-    const stale = pods.list().filter((pod) => isServicePod(pod) && !names.has(pod.metadata.name));
+    const isOfThisHost = ({ spec }: Pod) =>
+      !this.launcher.natsPeers || shown.some(({ node }) => node === spec.nodeName);
+    const stale = pods.list().filter((pod) => isServicePod(pod) && isOfThisHost(pod) && !names.has(pod.metadata.name));
     const nodes = new Map<string, Promise<Node | undefined>>();
     const nodeNamed = (name: string): Promise<Node | undefined> => {
       const isControlPlane = shown.some(({ node, tier }) => node === name && tier === 'control-plane');

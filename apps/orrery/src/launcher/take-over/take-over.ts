@@ -3,6 +3,7 @@ import type { Predecessor, ProcessRecords } from '@orrery/cluster';
 import { type SharedProcessFile, sharedProcessName } from '@orrery/cluster/basics';
 import type { Disk } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
+import { serverNoteFile } from '../../hosts/server-note.driver.ts';
 import { openPlainBridge } from './plain-bridge.driver.ts';
 
 /** The cluster that runs cannot be upgraded. Nothing of it was stopped. */
@@ -33,7 +34,12 @@ export async function takeOver(
   const users = isExternal
     ? []
     : usersInConfiguration(
-        await textOf(disk, brokers.includes('nats') ? 'nats/nats-server.conf' : 'nats/nats-1/nats-server.conf'),
+        await textOf(
+          disk,
+          brokers.includes('nats') || (await disk.readFile(serverNoteFile))
+            ? 'nats/nats-server.conf'
+            : 'nats/nats-1/nats-server.conf',
+        ),
       );
   // Both kinds are there where an earlier upgrade did not come to its end.
   const [plainPort] = portsOf(accesses.find(({ tls }) => tls === undefined));

@@ -1,0 +1,73 @@
+import type { ClusterCertificates, ClusterSpec } from '@orrery/cluster';
+import type { Milliseconds } from '@orrery/runtime';
+import { type AdminTarget, askAdmin } from '../../admin/admin-socket.driver.ts';
+import { remoteLauncher } from '../../hosts/remote-launcher.driver.ts';
+import type { Server, ServerList } from '../../hosts/server-list.ts';
+import type { ServerNote } from '../../hosts/server-note.driver.ts';
+import type { Applicant } from './membership-rules.ts';
+
+const peerTimeout: Milliseconds = 10_000;
+
+/** `/servers/REQUEST`, of a launcher. */
+export type ServerRequest =
+  | { readonly kind: 'report' }
+  /** Responds once the server has adapted to this list. */
+  | { readonly kind: 'adopt'; readonly list: ServerList }
+  /** Responds with an `AdminStream` of the steps, and `null` when it is complete. */
+  | { readonly kind: 'remove'; readonly node: string };
+
+export interface ServerReport {
+  readonly number: number;
+  readonly list: ServerList;
+  readonly isStorageHealthy: boolean;
+}
+
+/** `/admit/REQUEST`, which needs no client certificate. */
+export interface AdmissionRequest extends Applicant {
+  readonly token: string;
+  /** The cluster stays as it is, and the response has no `grant`. */
+  readonly isDryRun: boolean;
+}
+
+export interface Admission {
+  /** With the contents of its files. */
+  readonly spec: ClusterSpec;
+  readonly warnings: readonly string[];
+  /** Why the request has to be repeated later. */
+  readonly obstacle?: string | undefined;
+  readonly grant?: { readonly keys: object; readonly note: ServerNote };
+}
+
+export function requestPath(verb: 'servers' | 'admit', request: ServerRequest | AdmissionRequest): string {
+  return `/${verb}/${encodeURIComponent(JSON.stringify(request))}`;
+}
+
+export function launcherOf(
+  server: Pick<Server, 'node' | 'address'>,
+  { authority, admin }: ClusterCertificates,
+  isServer = true,
+): AdminTarget {
+  return remoteLauncher({ ...server, isServer }, authority.certificate, admin);
+}
+
+/** The responses of those that respond. */
+export async function askServers(
+  servers: readonly Server[],
+  certificates: ClusterCertificates,
+  request: ServerRequest = { kind: 'report' },
+): Promise<ServerReport[]> {
+  const path = requestPath('servers', request);
+  const results = await Promise.allSettled(
+    servers.map((server) => askAdmin<ServerReport>(launcherOf(server, certificates), path, peerTimeout)),
+  );
+  return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+}
+
+/** Needs no quorum, so that a server which has been away finds the others, or learns of its removal. */
+export async function newestList({ number, list }: ServerNote, certificates: ClusterCertificates): Promise<ServerList> {
+  const reports = await askServers(
+    list.servers.filter((server) => server.number !== number),
+    certificates,
+  );
+  return reports.reduce((newest, report) => (report.list.generation > newest.generation ? report.list : newest), list);
+}

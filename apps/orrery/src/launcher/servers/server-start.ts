@@ -1,0 +1,39 @@
+import { type ClusterCertificates, type ClusterSpec, checkModes, clusterLayout, UsageError } from '@orrery/cluster';
+import type { Processes } from '@orrery/runtime';
+import { lastOptions } from '../../clusters/known-clusters.driver.ts';
+import { ownServer, type ServerNote, writeServerNote } from '../../hosts/server-note.driver.ts';
+import { natsProblem } from './membership-rules.ts';
+import { newestList } from './server-requests.ts';
+
+/** Before a server of a cluster that has had several starts: its note, as the others know it. Throws `UsageError` if it must not start. */
+export async function checkedNote(
+  root: string,
+  stored: ServerNote,
+  spec: ClusterSpec,
+  certificates: ClusterCertificates,
+  processes: Processes,
+): Promise<ServerNote> {
+  const note = { ...stored, list: await newestList(stored, certificates) };
+  if (note.list !== stored.list) await writeServerNote(root, note);
+  const own = ownServer(note);
+  if (!own)
+    throw new UsageError(`this server was removed from its cluster; to join again, run orrery down and delete ${root}`);
+  checkModes(spec, ['server']);
+  const [address] = spec.nodeIps ?? [];
+  const { list } = note;
+  if (address && address !== own.address && list.servers.length === 1) {
+    const moved = { ...note, list: { ...list, generation: list.generation + 1, servers: [{ ...own, address }] } };
+    await writeServerNote(root, moved);
+    return moved;
+  }
+  if (address !== own.address)
+    throw new UsageError(
+      `this server needs --node-ip ${own.address}; for another address, remove it with orrery host remove and join again`,
+    );
+  if (list.servers.length === 1) return note;
+  const { port } = lastOptions(clusterLayout(root)) ?? spec;
+  if (port !== spec.port) throw new UsageError(`all servers of this cluster need --port ${port}`);
+  const problem = natsProblem((await processes.run('nats-server', ['--version'])).stdout, 'this host');
+  if (problem) throw new UsageError(problem);
+  return note;
+}
