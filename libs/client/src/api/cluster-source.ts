@@ -1,11 +1,13 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { type Host, recoveryTimers } from '@orrery/runtime';
 import type { DynamicClient } from './api-client.ts';
+import type { ApiTransport } from './api-transport.ts';
 import type { ApiWatcher } from './api-watcher.ts';
 import { BusApiClient } from './bus-api-client.ts';
-import { HttpApiClient } from './http-api-client.ts';
+import { HttpsTransport } from './https-transport.driver.ts';
 import { readKubeconfigFile } from './kubeconfig-file.driver.ts';
 import type { ApiObserver } from './observed-transport.ts';
+import { RestApiClient } from './rest-api-client.ts';
 
 /** A cluster as components see it: its API, and how they learn of changes. Informers, controllers and the object graph are made from it. */
 export type ClusterSource = {
@@ -27,7 +29,15 @@ export function clusterSource(
     subjects,
     host,
     fieldManager,
-  }: { readonly bus: Bus; readonly subjects: Subjects; readonly host: Host; readonly fieldManager?: string },
+    httpsSeam,
+  }: {
+    readonly bus: Bus;
+    readonly subjects: Subjects;
+    readonly host: Host;
+    readonly fieldManager?: string;
+    /** Where injected faults enter the requests over HTTPS. */
+    readonly httpsSeam?: (https: HttpsTransport) => ApiTransport;
+  },
   user: string,
   kubeconfig?: string,
   observer?: ApiObserver,
@@ -37,6 +47,7 @@ export function clusterSource(
   if (kubeconfig === undefined) {
     return { api: new BusApiClient(bus, subjects, user, options), bus, subjects, host, close: () => undefined };
   }
-  const api = new HttpApiClient(readKubeconfigFile(kubeconfig), timers, options);
-  return { api, host, close: () => api.close() };
+  const https = new HttpsTransport(readKubeconfigFile(kubeconfig));
+  const api = new RestApiClient(httpsSeam?.(https) ?? https, timers, options);
+  return { api, host, close: () => https.close() };
 }
