@@ -85,7 +85,7 @@ export function joinObjects(joinable: JoinableCluster): Entry[] {
 }
 
 /** The same on every server: they have the address of the oldest one. Workers need no server's IPv6 address. */
-function publishedFacts({ facts: { logs, ...facts }, apiPort, servers: list }: JoinableCluster): NodeFacts {
+function publishedFacts({ facts: { logs = {}, ...facts }, apiPort, servers: list }: JoinableCluster): NodeFacts {
   const staying = list && list.lastNumber > 1 ? list.servers.filter(({ state }) => state !== 'leaving') : [];
   const [oldest] = staying.toSorted((a, b) => a.number - b.number);
   return {

@@ -54,9 +54,9 @@ export function planNode(
     .map((plan) => fromAfar(plan, facts, layout));
 }
 
-/** By the host's own log flags, or without any by its cluster's. Throws `UsageError`. */
-export function logShippingOf(own: ClusterSpec, { logs = {} }: NodeFacts): PlannedCluster['logCollector'] {
-  const chosen = [own, logs].find((spec) => logFields.some((field) => field in spec));
+/** By the host's own log flags, or without any by its cluster's. A collector without a destination still serves searches. Throws `UsageError`. */
+export function logShippingOf(own: ClusterSpec, { logs }: NodeFacts): PlannedCluster['logCollector'] {
+  const chosen = logFields.some((field) => field in own) ? own : logs;
   return chosen && logChoice(chosen);
 }
 
