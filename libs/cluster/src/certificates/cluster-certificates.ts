@@ -19,6 +19,7 @@ export interface CertificateNames {
   /** Of scheduler and controller manager, where they serve their metrics. */
   readonly monitoring?: readonly string[];
   readonly hasMetricsServer?: boolean;
+  readonly hasWebhookAuthority?: boolean;
   /** Of storage, where it serves etcd's clients. */
   readonly etcd?: readonly string[];
   /** Of the NATS servers, where there are any: for clients and for each other. */
@@ -32,6 +33,7 @@ export function sharedKeysOf({
   authority,
   frontProxyAuthority,
   serviceAccountKey,
+  webhookAuthority,
   broker,
   etcd,
 }: ClusterCertificates): object {
@@ -39,6 +41,7 @@ export function sharedKeysOf({
     authority,
     frontProxyAuthority,
     serviceAccountKey,
+    webhookAuthority,
     broker: broker && { authority: broker.authority },
     etcd: etcd && { authority: etcd.authority },
   };
@@ -91,6 +94,7 @@ export async function ensureClusterCertificates(
     : known.monitoring;
   const metricsServer =
     names.hasMetricsServer && (await authority.ensure(known.metricsServer, { commonName: metricsServerUser }));
+  const webhooks = names.hasWebhookAuthority && (await authorityOf(known.webhookAuthority, 'webhooks', clock));
   const all: ClusterCertificates = {
     authority: authority.keyPair,
     apiserver,
@@ -102,6 +106,7 @@ export async function ensureClusterCertificates(
     serviceAccountKey,
     ...(monitoring && { monitoring }),
     ...(metricsServer && { metricsServer }),
+    ...(webhooks && { webhookAuthority: webhooks.keyPair }),
     ...(etcd && { etcd }),
     ...(broker && { broker }),
   };

@@ -12,6 +12,7 @@ import { checkRoles, declaredStreamsOf, type MessageRoles, messageRights } from 
 import { MessageServer } from '../messages/message-server.ts';
 import type { Operator } from '../operator/operator.ts';
 import type { RunOptions } from '../running/run-operator.driver.ts';
+import { splitSharedWebhooks, withSharedWebhooks } from '../running/shared-webhooks.ts';
 import { type ModuleParts, operatorModule } from './operator.module.ts';
 
 /** The second argument of `operatorService`. */
@@ -45,7 +46,7 @@ export function operatorService(operator: Operator, options: OperatorServiceOpti
     nest,
     servesWebhooks,
     streams: declaredStreamsOf(name, roles),
-    settings: () => settings,
+    settings: (cluster) => (servesWebhooks ? withSharedWebhooks(settings, name, cluster) : settings),
     apiRights: serviceRules(operator),
     follows: reconcilers
       .flatMap(({ settings }) => followedTypes(settings))
@@ -55,7 +56,8 @@ export function operatorService(operator: Operator, options: OperatorServiceOpti
         publish: [...(serves.length > 0 ? [repliesTo()] : []), ...sends.map((subject) => `${cluster}.${subject}`)],
         subscribe: serves.map((subject) => `${cluster}.${subject}`),
       }),
-    module(config, context) {
+    module(all, context) {
+      const { config, webhooks } = splitSharedWebhooks(all);
       const { bus, subjects, host, instance, address = '127.0.0.1' } = context;
       const api = new BusApiClient(bus, subjects, user, { timers: recoveryTimers(host), fieldManager: name });
       return operatorModule(
@@ -72,7 +74,7 @@ export function operatorService(operator: Operator, options: OperatorServiceOpti
           cluster: { api, bus, subjects, host },
         },
         // A restarted instance takes its Lease back at once. A standby would see it expire during an advance of the clock.
-        { address, identity: instance, renewsInRealTime: this?.replicas === undefined },
+        { address, webhooks, identity: instance, renewsInRealTime: this?.replicas === undefined },
       );
     },
   };

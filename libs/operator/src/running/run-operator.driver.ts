@@ -14,6 +14,7 @@ import {
 import { listening } from './listening.driver.ts';
 import { monitoringServer } from './monitoring-server.driver.ts';
 import { OperatorError } from './operator-error.ts';
+import type { SharedWebhooks } from './shared-webhooks.ts';
 
 /** Options of `runOperator`. */
 export interface RunOptions extends LeadingOptions {
@@ -58,7 +59,7 @@ export async function runOperator(operator: Operator, options: RunOptions = {}):
 }
 
 /** Of an operator that runs as a service on the bus. API servers reach it at `address`. */
-export type ServiceIdentity = Candidate & { readonly address: string };
+export type ServiceIdentity = Candidate & { readonly address: string; readonly webhooks?: SharedWebhooks };
 
 /** The parts of a running operator: connection, webhooks, monitoring, reconcilers. */
 export class OperatorInstance implements RunningOperator {
@@ -121,7 +122,7 @@ export class OperatorInstance implements RunningOperator {
     const hasWebhooks = operator.webhooks.length > 0;
     if (hasWebhooks && this.service) {
       const { serveOwnWebhooks } = await holdTime(cluster.host.timers, import('./service-webhooks.driver.ts'));
-      await serveOwnWebhooks(startup, operator, cluster, this.service.address);
+      await serveOwnWebhooks(startup, operator, cluster, this.service.address, this.service.webhooks);
     } else if (hasWebhooks) {
       // Loaded only where there are webhooks, with all that makes certificates.
       const { serveWebhooks } = await import('./webhook-server.driver.ts');

@@ -7,18 +7,22 @@ import type { Startup } from '@orrery/service';
 import { configurationsOf, definitionOf, webhookEntries } from '../manifests/webhook-manifests.ts';
 import type { Operator } from '../operator/operator.ts';
 import type { ClusterConnection } from './leading-controllers.ts';
+import type { SharedWebhooks } from './shared-webhooks.ts';
 import { serveReviews } from './webhook-server.driver.ts';
 
-/** For a service on the bus, which has no manifests: serves its webhooks on a free port with a CA of this run, and registers them and its kinds. */
+/** For a service on the bus, which has no manifests: serves its webhooks, by default on a free port with a CA of this run, and registers them and its kinds. */
 export async function serveOwnWebhooks(
   startup: Startup,
   operator: Operator,
   cluster: ClusterConnection,
   address: string,
+  shared?: SharedWebhooks,
 ): Promise<void> {
   const { api, host } = cluster;
   // TLS checks certificates against the real time.
-  const authority = await holdTime(host.timers, CertificateAuthority.create(operator.name, new SystemClock()));
+  const authority = shared
+    ? CertificateAuthority.load(shared.authority, new SystemClock())
+    : await holdTime(host.timers, CertificateAuthority.create(operator.name, new SystemClock()));
   let pair: KeyPair | undefined;
   const certificate = async () => {
     pair = await holdTime(host.timers, authority.ensure(pair, { commonName: 'webhooks', names: [address] }));
@@ -26,7 +30,7 @@ export async function serveOwnWebhooks(
   };
   const server = await holdTime(
     host.timers,
-    serveReviews(startup, operator, cluster, { address, port: 0, certificate }),
+    serveReviews(startup, operator, cluster, { address, port: shared?.port ?? 0, certificate }),
   );
   const url = `https://${address}:${(server.address() as AddressInfo).port}`;
   const caBundle = btoa(authority.keyPair.certificate);

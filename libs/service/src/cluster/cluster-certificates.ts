@@ -22,6 +22,8 @@ export interface ClusterCertificates {
   readonly metricsServer?: KeyPair;
   /** Of storage's etcd API, where it was asked for: an authority of its own, because whoever it signs may read and write everything. */
   readonly etcd?: ServerCertificates;
+  /** Signs only the webhooks of users' services, in a cluster with several servers. */
+  readonly webhookAuthority?: KeyPair;
   /** Of the broker and all services, where they speak over a NATS server. */
   readonly broker?: ServerCertificates;
 }
