@@ -36,6 +36,6 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
 /** Makes this process that of a joined machine. */
 export async function runJoined({ values }: Call<typeof nodeFlags>): Promise<void> {
   process.umask(containerUmask);
-  const helper = new HelperProcesses();
+  const helper = values.processes ? undefined : new HelperProcesses();
   await (await import('./run-node.ts')).runNode(chosenCluster(values).root, specOfFlags(values), helper);
 }

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { BusApiClient } from '@orrery/client';
 import type { CertificateNames, ClusterCertificates, Predecessor } from '@orrery/cluster';
 import {
@@ -9,7 +8,6 @@ import {
   completeNodes,
   etcdServerNames,
   machineNames,
-  nameServersOf,
   networkOf,
   nodeAddress,
   type ProcessRecords,
@@ -18,11 +16,10 @@ import {
   type ServicePlan,
   shapeOf,
 } from '@orrery/cluster';
-import { selfContained, withContents } from '@orrery/cluster/user-files';
+import { withContents } from '@orrery/cluster/user-files';
 import { defaultDashboardPort } from '@orrery/dashboard';
 import { type Disk, type HelperProcesses, type Logger, releaseMemoryWhenIdle } from '@orrery/runtime';
 import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
-import { askAdmin } from '../admin/admin-socket.driver.ts';
 import type { Mode } from '../cluster-options/mode-choice.ts';
 import { specOf } from '../cluster-options/up-options.ts';
 import { readKindNote } from '../clusters/kind-note.driver.ts';
@@ -48,6 +45,7 @@ import { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
 import { LocalBinaries } from './local-binaries.ts';
 import { prepareMachineNetwork } from './machine-network/machine-network.driver.ts';
+import { isInRange } from './node-bootstrap/node-address-rules.ts';
 import { checkNodeAddresses } from './node-bootstrap/node-addresses.driver.ts';
 import { serveUntilStopped } from './serve-until-stopped.driver.ts';
 import { placementOf } from './servers/server-placement.ts';
@@ -177,44 +175,25 @@ export async function runCluster(
       : new ServicePods(launcher, host, { plans, processes: options.processes, kind });
   const servers =
     options.nodeIps &&
-    new (await import('./servers/server-role.ts')).ServerRole(
-      {
-        root,
-        launcher,
-        host,
-        network,
-        processes,
-        node: nodes[0] ?? '',
-        certificates: () => made,
-        spec: () => selfContained(spec, '.'),
-        onGrowth: () => {
-          serverNumber = 1;
-          const isRunning = (plan: ServicePlan) =>
-            launcher.allPlans.some(
-              ({ unit, settings }) => unit === plan.unit && isDeepStrictEqual(settings, plan.settings),
-            );
-          return launcher.restart(currentPlans().filter((plan) => !isRunning(plan)));
-        },
-        onRemoved: () => {
-          host.logger.error('this server was removed from its cluster, and stops');
-          askAdmin(layout.adminSocket, '/leave').catch(() => process.kill(process.pid, 'SIGTERM'));
-        },
-      },
+    new (await import('./servers/server-role.ts')).ServerRole({
+      root,
+      launcher,
+      host,
+      network,
+      processes,
+      spec,
       note,
-    );
+      certificates: () => made,
+      apiNames: () => names().apiserver,
+      onGrowth: () => {
+        serverNumber = 1;
+        return launcher.replan(currentPlans());
+      },
+    });
   servers?.start();
   const afterStart = async (): Promise<void> => {
     if (flags) await rememberFlags(root, flags);
-    if (!servers) return;
-    await servers.launched();
-    const { admitMachines, nodeFactsOf } = await import('./node-bootstrap/admit-machines.ts');
-    const cluster = {
-      facts: nodeFactsOf(spec, { ...network, ...nameServersOf(options) }, host.logger),
-      apiPort: options.port,
-      authority: made.authority.certificate,
-      apiNames: () => [...names().apiserver, ...servers.addresses],
-    };
-    await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
+    await servers?.launched();
   };
   const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
   await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, {
@@ -296,22 +275,25 @@ function certificateNames(
   nodes: readonly string[],
   { hosts, gatewayIp, spansMachines }: ClusterNetwork,
 ): CertificateNames {
+  const { loadBalancerCidr: pool } = options;
+  const ownNames = machineNames().filter((name) => !(pool && isInRange(name, pool)));
   const address = hosts || spansMachines ? gatewayIp : nodeAddress(options);
   return {
     apiserver: [
       ...new Set([
         ...apiServerNames(),
         gatewayIp,
-        ...machineNames(),
+        ...ownNames,
         ...podApiOf(options).addresses,
         ...(options.tlsSans ?? []),
       ]),
     ],
     ...(Object.keys(monitoringPorts(options)).length > 0 && {
-      monitoring: [...new Set(['localhost', '127.0.0.1', address, ...machineNames()])],
+      monitoring: [...new Set(['localhost', '127.0.0.1', address, ...ownNames])],
     }),
     nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1', hosts?.[node]?.address ?? address]])),
     ...(options.containers === 'runc' && { hasMetricsServer: true }),
+    ...(spansMachines && { hasWebhookAuthority: true }),
     ...(options.etcdPort !== undefined && { etcd: etcdServerNames }),
     ...(options.bus === 'nats' && { broker: ['localhost', '127.0.0.1', ...(spansMachines ? [gatewayIp] : [])] }),
   };

@@ -1,14 +1,16 @@
 import { Secret } from '@orrery/api/objects';
 import { leafLifetime } from '@orrery/certificates';
 import { readKubeconfigFile } from '@orrery/client';
-import { fitToMode, UsageError } from '@orrery/cluster/basics';
+import { fitToMode, type SpecField, UsageError, withoutFields } from '@orrery/cluster/basics';
 import { parseDurationWithDays, SystemClock, SystemTimers, systemIds } from '@orrery/runtime';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
+import { readServerNote } from '../hosts/server-note.driver.ts';
 import { joiningGroup, newBootstrapToken, serverGroup } from '../launcher/node-bootstrap/bootstrap-token.ts';
 import { authorityHash, withApi } from '../launcher/node-bootstrap/cluster-discovery.ts';
 import type { tokenFlags } from '../launcher/node-bootstrap/join-flags.ts';
+import { inheritableLogs } from '../launcher/node-bootstrap/join-objects.ts';
 
 const serverTtl = '15m';
 const serverLifeMaxMs = 2 * 3_600_000;
@@ -26,7 +28,8 @@ export async function createToken({ values, given, terminal }: Call<typeof token
   const options = lastOptions(cluster);
   if (!options?.nodeIps || 'joined' in options)
     throw new UsageError('only a cluster that was started here with --node-ip accepts joining nodes');
-  for (const warning of fitToMode(isForServers ? 'server' : 'join', options).warnings)
+  const inherited = readServerNote(cluster.root) ? (Object.keys(inheritableLogs(options)) as SpecField[]) : [];
+  for (const warning of fitToMode(isForServers ? 'server' : 'join', withoutFields(options, inherited)).warnings)
     terminal.warn(`joined hosts: ${warning}`);
   const access = readKubeconfigFile(cluster.kubeconfig);
   const { token, secret } = newBootstrapToken(

@@ -270,6 +270,8 @@ export class NatsServer {
     let child: ChildProcess;
     try {
       child = await processes.spawn(command, ['-c', `${folder}/nats-server.conf`], {
+        // It may write the files of a consumer that has just stopped into its working directory.
+        cwd: folder,
         stderr: (line) => this.readLine(line, ready),
       });
     } catch (error) {

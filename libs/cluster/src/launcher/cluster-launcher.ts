@@ -295,6 +295,18 @@ export class ClusterLauncher {
     return work(bus).finally(() => bus.close());
   }
 
+  /** Restarts the instances whose settings differ, one at a time, and drops those that the plans lack. */
+  async replan(plans: readonly ServicePlan[]): Promise<void> {
+    for (const { unit: name, settings } of this.allPlans) {
+      const plan = plans.find(({ unit }) => unit === name);
+      if (plan && !isDeepStrictEqual(plan.settings, settings)) await this.restart([plan]);
+      if (plan) continue;
+      await this.unit(name).stop();
+      this.units.splice(this.units.indexOf(this.unit(name)), 1);
+      this.plans.delete(name);
+    }
+  }
+
   /** Starts services again, with new plans. */
   async restart(plans: readonly ServicePlan[]): Promise<void> {
     await Promise.all(

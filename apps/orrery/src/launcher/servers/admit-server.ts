@@ -1,6 +1,7 @@
 import { isConflict } from '@orrery/api';
 import { Node, TokenReview } from '@orrery/api/objects';
 import { type ClusterSpec, fitToMode, services, sharedKeysOf } from '@orrery/cluster';
+import { selfContained } from '@orrery/cluster/user-files';
 import { errorMessage, type Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
 import type { ServerList } from '../../hosts/server-list.ts';
@@ -18,8 +19,7 @@ import type { ServerRoster } from './server-roster.ts';
 export interface AdmittingServer {
   readonly network: ClusterNetwork;
   readonly processes: Processes;
-  /** With the current contents of its files. */
-  spec(): ClusterSpec;
+  readonly spec: ClusterSpec;
 }
 
 /** Lists a host as a joining server, and gives it the cluster's keys and specification. Throws why it does not. */
@@ -33,7 +33,7 @@ export async function admitServer(
   await checkToken(roster, String(request.token));
   checkNodeName(request.node);
   rejectIf(nodeAddressProblem([request.address], { ...server.network, ipv6: undefined }));
-  const offer = offerOf(server.spec());
+  const offer = offerOf(selfContained(server.spec, '.'));
   const ownName = ownServer(roster.note)?.node ?? '';
   rejectIf(natsProblem((await server.processes.run('nats-server', ['--version'])).stdout, ownName));
   const { items } = await roster.api.list(Node);

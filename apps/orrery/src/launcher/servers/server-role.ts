@@ -1,32 +1,37 @@
+import { clusterLayout, nameServersOf, nodeNames } from '@orrery/cluster';
+import { askAdmin } from '../../admin/admin-socket.driver.ts';
 import { AdminStream } from '../../admin/admin-stream.driver.ts';
 import { deny, type HostApiOptions } from '../../hosts/host-api.driver.ts';
-import type { ServerNote } from '../../hosts/server-note.driver.ts';
+import { ownServer, type ServerNote } from '../../hosts/server-note.driver.ts';
 import { tellParent } from '../launcher-messages.ts';
+import { admitMachines, nodeFactsOf } from '../node-bootstrap/admit-machines.ts';
 import { type AdmittingServer, admitServer } from './admit-server.ts';
 import { MemberChange } from './member-change.ts';
 import type { ServerRequest } from './server-requests.ts';
 import { type RosterParts, ServerRoster } from './server-roster.ts';
+
+interface ServerParts extends Omit<RosterParts, 'onChange'>, AdmittingServer {
+  /** `undefined` while this has always been the only server. */
+  readonly note: ServerNote | undefined;
+  /** Those for which its API server's certificate holds. */
+  apiNames(): readonly string[];
+}
 
 /** What the launcher of a cluster with `--node-ip` does as one of its servers. See docs/adr/0100. */
 export class ServerRole {
   private readonly roster: ServerRoster;
   private readonly stopping = new AbortController();
   private hasStarted = false;
+  private republish: (() => void) | undefined;
 
-  /** Without a note, `node` has always been the only server. */
-  constructor(
-    private readonly parts: RosterParts & AdmittingServer & { readonly node: string },
-    note: ServerNote | undefined,
-  ) {
-    const first = { number: 1, node: parts.node, address: parts.network.gatewayIp, state: 'member' } as const;
+  constructor(private readonly parts: ServerParts) {
+    const [node = ''] = nodeNames(1, parts.spec.nodeNames);
+    const first = { number: 1, node, address: parts.network.gatewayIp, state: 'member' } as const;
+    const { note = { number: 1, list: { generation: 1, lastNumber: 1, servers: [first] } } } = parts;
     this.roster = new ServerRoster(
-      parts,
-      note ?? { number: 1, list: { generation: 1, lastNumber: 1, servers: [first] } },
+      { ...parts, onChange: (now) => (ownServer(now) ? this.republish?.() : this.leave()) },
+      note,
     );
-  }
-
-  get addresses(): string[] {
-    return this.roster.note.list.servers.map(({ address }) => address);
   }
 
   get hostApi(): HostApiOptions {
@@ -53,6 +58,7 @@ export class ServerRole {
   /** Once the services run. On a new server, resolves when it is a full member. */
   async launched(): Promise<void> {
     await this.roster.launched();
+    await this.admitWorkers();
     this.hasStarted = true;
     const report = (step: string): void => {
       this.parts.host.logger.info('joining the servers', { step });
@@ -76,5 +82,28 @@ export class ServerRole {
       });
     if (request.kind === 'adopt') await roster.adopt(request.list);
     return roster.report();
+  }
+
+  private async admitWorkers(): Promise<void> {
+    const { launcher, host, spec, network, certificates, apiNames } = this.parts;
+    const facts = nodeFactsOf(spec, { ...network, ...nameServersOf({ ...spec, containers: 'runc' }) }, host.logger);
+    this.republish = await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, () => {
+      const { list } = this.roster.note;
+      return {
+        facts,
+        apiPort: spec.port ?? 6443,
+        authority: certificates().authority.certificate,
+        servers: list,
+        apiNames: [...apiNames(), ...list.servers.map(({ address }) => address)],
+      };
+    });
+  }
+
+  private leave(): void {
+    const { root, host } = this.parts;
+    host.logger.error('this server was removed from its cluster, and stops');
+    askAdmin(clusterLayout(root).adminSocket, '/leave').catch((error: unknown) =>
+      host.logger.error('not stopped', { error }),
+    );
   }
 }

@@ -18,7 +18,8 @@ export interface RosterParts {
   certificates(): ClusterCertificates;
   /** Called once, before a cluster that has only ever had this server gets a second. */
   onGrowth(): Promise<void>;
-  onRemoved(): void;
+  /** Called with each list that this server has adapted to, or that lacks it. */
+  onChange(note: ServerNote): void;
 }
 
 /** Keeps this server, its data directory and the ConfigMap at the newest list of servers. */
@@ -116,7 +117,7 @@ export class ServerRoster {
   }
 
   private async apply(list: ServerList): Promise<void> {
-    const { root, launcher, host, certificates, onGrowth, onRemoved } = this.parts;
+    const { root, launcher, host, certificates, onGrowth, onChange } = this.parts;
     if (list.generation > this.note.list.generation) {
       if (list.lastNumber > 1) await writeServerNote(root, { ...this.note, list });
       this.note = { ...this.note, list };
@@ -127,8 +128,9 @@ export class ServerRoster {
     if (ownServer(note)) {
       if (applied.lastNumber === 1) await onGrowth();
       await launcher.place(placementOf(note, certificates()));
-    } else onRemoved();
+    }
     this.applied = note.list;
+    onChange(note);
   }
 }
 
