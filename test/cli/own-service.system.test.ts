@@ -174,7 +174,7 @@ it.each([
     'export default { name: "mine", module() { throw new Error("no database"); } };',
     /mine-1 did not start: no database/,
   ],
-])('explains why %s does not run [2 of mistakes]', async (file, source, message) => {
+])('explains why %s does not run [1 of mistakes]', async (file, source, message) => {
   write('older/node_modules/orrery/package.json', '{ "version": "0.1.0" }');
   write(file, source);
   await expect(up('--data=failing', '--bus=memory', `--service=${file}`)).rejects.toThrow(message);

@@ -4,7 +4,7 @@ import { failOn, knownBugs } from './known-bugs.ts';
 
 jest.setTimeout(180_000);
 
-describe.each(Object.entries(knownBugs))('an operator that %s [4 of bugs]', (_, { fault, reconciler, test }) => {
+describe.each(Object.entries(knownBugs))('an operator that %s [2 of bugs]', (_, { fault, reconciler, test }) => {
   it(`is found out by ${fault}`, async () => {
     await expect(testReconciler(reconciler(true), { ...test, failOn })).rejects.toMatchObject({ faults: [fault] });
   });

@@ -1,14 +1,16 @@
 /**
  * A costly file has `@rotates SUBJECT, 90 CPU-seconds` in the comment at its very top. The figure is an estimate for a host with empty caches.
- * Each subject offers one file, and a run takes the offers that fit into its budget, beginning with the subjects that the change touches.
+ * Each subject offers one file, and a run takes the first offer and those that still fit into its budget, beginning with the subjects that the change touches.
  */
 import { hash } from 'node:crypto';
 import { topComment } from './needs.ts';
 import { type Environment, isWhole, share } from './rotation.ts';
 import { subjects } from './subjects.ts';
 
-/** What `.ci/run` can spend on these files. */
-export const cpuSecondsMax = 400;
+/** What `.ci/run` spends on these files, unless the first offer alone costs more. */
+export const cpuSecondsBudget = 120;
+/** Of one file. */
+const cpuSecondsMax = 400;
 
 export interface RotatingFile {
   readonly path: string;
@@ -44,11 +46,11 @@ export function rotatedFiles(
     return share(edited.length > 0 ? edited : own, 1, subject, env).map((file) => ({ ...file, rank }));
   });
   const left = new Set(files.map(({ path }) => path));
-  let budget = cpuSecondsMax;
+  let spent = 0;
   for (const { path, subject, cpuSeconds } of offers.sort((one, other) => other.rank - one.rank)) {
     const cost = subjects[subject]?.isRequired ? 0 : cpuSeconds;
-    if (cost > budget) continue;
-    budget -= cost;
+    if (cost > 0 && spent > 0 && spent + cost > cpuSecondsBudget) continue;
+    spent += cost;
     left.delete(path);
   }
   return [...left];

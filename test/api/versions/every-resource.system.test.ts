@@ -16,7 +16,7 @@ import { ResourceRequests } from '../../support/resource-requests.ts';
 import { sampleOf } from '../contract/samples.ts';
 import { allApis, asTable, startApiServer } from './api-server.ts';
 
-describe.each([...kubernetesVersions])('Kubernetes %s with all APIs [2 of versions]', (version) => {
+describe.each([...kubernetesVersions])('Kubernetes %s with all APIs [1 of versions]', (version) => {
   const table = ResourceTable.builtIn(KubernetesRelease.of({ kubernetesVersion: version }));
   const rows = servedRows(table, ['api/all=true']).filter(({ verbs }) => verbs.includes('patch'));
   let cluster: TestCluster;

@@ -46,7 +46,7 @@ async function send(cluster: TestCluster, path: string, body: object, method = '
   return response.status < 300 ? ['accepted', ...response.warnings].join(': ') : response.body.message;
 }
 
-describe.each([...kubernetesVersions])('Kubernetes %s [2 of versions]', (version) => {
+describe.each([...kubernetesVersions])('Kubernetes %s [1 of versions]', (version) => {
   let cluster: TestCluster;
   const dryRun = (path: string, body: object) => send(cluster, `${path}?dryRun=All`, body);
   const accepted = /^accepted$/;

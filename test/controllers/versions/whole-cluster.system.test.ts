@@ -51,7 +51,7 @@ function statusRequests(): string[] {
 }
 
 it.each(kubernetesVersions)(
-  '%s runs and deletes workloads without warnings or needless writes [2 of versions]',
+  '%s runs and deletes workloads without warnings or needless writes [1 of versions]',
   async (version) => {
     const warnings = recordWarnings();
     await startShop(version);

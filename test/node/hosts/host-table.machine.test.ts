@@ -29,7 +29,6 @@ interface Row {
   readonly fails?: { readonly step: StepName; readonly detail: RegExp; readonly fix: RegExp };
 }
 
-/** A run takes rows that are three or four apart, so one of its two always passes all steps. */
 const rows: readonly Row[] = [
   { conditions: [node(20), oldRunc, oldCni, lockedFlags] },
   { conditions: [node(22), oldRunc, defaultAcl] },
@@ -52,9 +51,9 @@ afterEach(async () => {
 });
 
 for (const { conditions, fails } of rows) {
-  const outcome = fails ? `fails at the step ${fails.step}` : 'passes';
+  const outcome = fails ? `fails at the step ${fails.step} [1 in 9]` : 'passes [1 of hosts]';
 
-  it(`with ${conditions.map(({ name }) => name).join(', ')}, the probe ${outcome} [2 of hosts]`, async () => {
+  it(`with ${conditions.map(({ name }) => name).join(', ')}, the probe ${outcome}`, async () => {
     host = new ProbedHost(new RootlessMachine());
     await host.start();
     for (const condition of conditions) await condition.make(host);

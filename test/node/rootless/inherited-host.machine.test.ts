@@ -1,5 +1,6 @@
 /**
  * @needs kubectl, slirp4netns, newuidmap, setpriv, setfattr
+ * @rotates unusual hosts, 40 CPU-seconds
  * @ordered
  */
 import { existsSync, writeFileSync } from 'node:fs';

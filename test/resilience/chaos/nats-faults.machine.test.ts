@@ -42,13 +42,13 @@ afterAll(async () => {
 });
 
 describe('a fault of a NATS server', () => {
-  it('pause freezes its process [2 of kinds]', async () => {
+  it('pause freezes its process [1 of kinds]', async () => {
     await during('pause', async () =>
       /^State:\s+T/m.test(readFileSync(`/proc/${(await nats()).processId}/status`, 'utf8')),
     );
   });
 
-  it('cut closes its routes [2 of kinds]', async () => {
+  it('cut closes its routes [1 of kinds]', async () => {
     const monitor = async () => {
       const sockets = await user.run('ss', '-Hltnp');
       const own = sockets.split('\n').filter((line) => line.includes(`pid=${pid},`));
@@ -61,7 +61,7 @@ describe('a fault of a NATS server', () => {
     });
   });
 
-  it('disk-full fails its writes [2 of kinds]', async () => {
+  it('disk-full fails its writes [1 of kinds]', async () => {
     await during('disk-full', async () => {
       await write();
       return (await nats()).message.includes('disk is full');
@@ -69,7 +69,7 @@ describe('a fault of a NATS server', () => {
     expect(readFileSync(join(cluster.data, 'logs/orrery.log'), 'utf8')).toContain('file too large');
   });
 
-  it('kill is followed by a restart [2 of kinds]', async () => {
+  it('kill is followed by a restart [1 of kinds]', async () => {
     const { processId } = await nats();
     expect((await inject('kill', 'instance=nats-2').ended).stdout).toContain('kill is over: 1 struck');
     await cluster.allHealthy();

@@ -86,7 +86,7 @@ describe('the ready experiments', () => {
     expect(await run(2)).not.toEqual(first);
   });
 
-  describe.each(Object.entries(cases))('%s [2 of experiments]', (name, { cluster: options, defect, broken, told }) => {
+  describe.each(Object.entries(cases))('%s [1 of experiments]', (name, { cluster: options, defect, broken, told }) => {
     it('passes', async () => {
       cluster = await startCluster(options);
       const { verdict, reason, rounds } = await cluster.chaos.run(name);

@@ -56,7 +56,7 @@ describe('a cluster in virtual time', () => {
   );
 
   it.each(units)(
-    'heals where %s crashes with the broker, and starts before the broker is back [2 of services]',
+    'heals where %s crashes with the broker, and starts before the broker is back [1 of services]',
     async (unit) => {
       const { api, time } = cluster;
       await becomesReady('before');

@@ -3,5 +3,5 @@ import { inTestClusters } from './random-sequences.ts';
 import { restoresAsForks } from './restore-as-fork.ts';
 import { seeds } from './steps.ts';
 
-inTestClusters(seeds(repetitions(2, 5)));
+inTestClusters(seeds(repetitions(1, 5)));
 restoresAsForks(seeds(repetitions(1, 2)));

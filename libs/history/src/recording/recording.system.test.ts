@@ -146,7 +146,7 @@ async function recorded(writes: number, retention: Retention, model = new Model(
 }
 
 it.each([1, 2, 3, 4, 5, 6])(
-  'equals the log through rotation, retention, gaps, crashes and a full disk: seed %d [2 of seeds]',
+  'equals the log through rotation, retention, gaps, crashes and a full disk: seed %d [1 of seeds]',
   async (seed) => {
     const random = new SeededRandom(seed);
     const model = new Model(random);

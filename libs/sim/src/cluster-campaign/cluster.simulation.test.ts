@@ -30,7 +30,7 @@ describe('the cluster simulator', () => {
   it(
     'finds each planted bug with the check that is meant for it',
     async () => {
-      const planted = share(clusterMutations, 3);
+      const planted = share(clusterMutations, 1);
       const { passed, text } = await outputOf((campaign) => findPlantedBugs(campaign, planted), {
         from: 1,
         count: 200,
