@@ -114,7 +114,7 @@ export class Cni {
   private async remember(sandbox: SandboxRecord, attachment: Attachment): Promise<void> {
     const path = this.pathOf(sandbox);
     await mkdir(this.options.stateFolder, { recursive: true });
-    await writeFile(`${path}.new`, JSON.stringify(attachment));
+    await writeFile(`${path}.new`, JSON.stringify(attachment), { flush: true });
     await rename(`${path}.new`, path);
   }
 

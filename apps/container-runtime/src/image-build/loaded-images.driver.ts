@@ -4,6 +4,7 @@ import { copyFile, link, mkdir, readdir, readFile, rename, rm, writeFile } from 
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { syncFolder } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 import { readArchive } from '../images/archive-contents.driver.ts';
 import { ArchiveSource } from '../images/archive-source.driver.ts';
@@ -91,10 +92,10 @@ export class LoadedImages {
   ): Promise<string[]> {
     return this.withDraft(async (draft) => {
       const { references, documents } = await readArchive(tar, async (content, digest) => {
-        await pipeline(content, createWriteStream(join(draft, 'member')));
+        await pipeline(content, createWriteStream(join(draft, 'member'), { flush: true }));
         await rename(join(draft, 'member'), blobFile(draft, digest()));
       });
-      for (const [digest, bytes] of documents) await writeFile(blobFile(draft, digest), bytes);
+      for (const [digest, bytes] of documents) await writeFile(blobFile(draft, digest), bytes, { flush: true });
       const loads = await this.loads();
       // The clock may have been set back since the last load.
       const time = loadedAt ?? Math.max(Date.now(), ...loads.map((load) => Math.floor(load.loadedAt) + 1));
@@ -114,8 +115,10 @@ export class LoadedImages {
       // The nodes report a blob that the archive lacks.
       if (!(await linkFirst(candidates, target)) && (await exists(own))) await copyFile(own, target);
     }
-    await writeFile(join(image, recordFile), JSON.stringify(record));
+    await writeFile(join(image, recordFile), JSON.stringify(record), { flush: true });
+    await syncFolder(image);
     await rename(image, join(this.folder, `${fileNameOf(record.reference)}-${randomUUID()}${loadedSuffix}`));
+    await syncFolder(this.folder);
   }
 
   private delete({ path }: Load): Promise<void> {

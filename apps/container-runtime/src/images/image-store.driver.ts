@@ -299,7 +299,7 @@ export class ImageStore implements Images {
       const kept = [...this.images.values(), ...this.retired.values()];
       // A running pull builds on files that no image names yet; later ones wait for this.
       const isQuiet = this.pulls.size === 0;
-      await writeFile(`${this.listPath}.new`, JSON.stringify(kept, null, 1));
+      await writeFile(`${this.listPath}.new`, JSON.stringify(kept, null, 1), { flush: true });
       await rename(`${this.listPath}.new`, this.listPath);
       if (!isQuiet) return;
       await this.blobs.removeExcept(new Set(kept.flatMap(({ id, manifestDigest }) => [id, manifestDigest])));

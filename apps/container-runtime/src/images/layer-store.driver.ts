@@ -91,6 +91,7 @@ export class LayerStore {
               ...args,
               blob,
               merged,
+              upper,
             ]);
       const problem = exitCode === 0 ? differenceOf(stdout, diffId) : stderr.trim() || `exit code ${exitCode}`;
       if (problem !== undefined) throw new CriError('unknown', `failed to extract layer ${diffId}: ${problem}`);
