@@ -8,7 +8,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
+import { inspect, parseArgs } from 'node:util';
 import { apiCreates } from './api-creates.bench.ts';
 import { apiMemory } from './api-memory.bench.ts';
 import { apiReads } from './api-reads.bench.ts';
@@ -22,6 +22,7 @@ import { dashboard } from './dashboard.bench.ts';
 import { database } from './database.bench.ts';
 import { explore } from './explore.bench.ts';
 import { historyCost, historyLookups, historyProblems } from './history.bench.ts';
+import { hosts } from './hosts.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
 import { kwokBenchmarks } from './kwok.bench.ts';
@@ -80,6 +81,7 @@ const benchmarks: readonly Benchmark[] = [
   historyCost,
   observabilityCost,
   ingress,
+  hosts,
   dashboard,
   logCollector,
   ...serviceBenchmarks,
@@ -149,7 +151,7 @@ for (const benchmark of chosen(names)) {
     say(`\n${plainTable([result])}`);
   } catch (error) {
     failures++;
-    say(`  failed: ${error instanceof Error ? error.stack : String(error)}`);
+    say(`  failed: ${inspect(error)}`);
   }
 }
 const [processor] = cpus();

@@ -107,6 +107,10 @@ export class Host extends TestMachine {
     await eventually(`the disk of ${this.name} is unmounted`, isReleased);
   }
 
+  bootId(): Promise<string> {
+    return this.shell('cat /proc/sys/kernel/random/boot_id');
+  }
+
   /** An empty host takes the name and the address. */
   async replace(): Promise<void> {
     if (this.isRunning) await this.cutPower();

@@ -30,12 +30,31 @@ export class Guest {
   private qemu: ChildProcessWithoutNullStreams | undefined;
   private lines: AsyncIterator<string> | undefined;
   private qemuErrors = '';
+  private qemuArgs: string[] = [];
 
   /** Resolves when the guest runs scripts. */
   async boot(): Promise<void> {
     const files = await writeBootFiles(this.folder);
-    const args = [...((await hasKvm(files)) ? kvm : emulation), ...machineOptions(files, this.consolePath)];
-    this.qemu = spawn('qemu-system-x86_64', args);
+    this.qemuArgs = [...((await hasKvm(files)) ? kvm : emulation), ...machineOptions(files, this.consolePath)];
+    await this.powerOn();
+  }
+
+  /** Has systemd stop its units, and boots from the same disk. */
+  async reboot(): Promise<void> {
+    const exited = this.qemu && once(this.qemu, 'exit');
+    await this.run('systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl --no-block start reboot.target');
+    await exited;
+    await this.powerOn();
+  }
+
+  /** Loses what the guest's kernel has not written, and boots from the same disk. */
+  async powerCycle(): Promise<void> {
+    if (this.qemu?.kill('SIGKILL')) await once(this.qemu, 'exit');
+    await this.powerOn();
+  }
+
+  private async powerOn(): Promise<void> {
+    this.qemu = spawn('qemu-system-x86_64', this.qemuArgs);
     this.qemu.stderr.on('data', (chunk) => {
       this.qemuErrors += chunk;
     });

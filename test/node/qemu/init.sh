@@ -7,7 +7,7 @@ mount -t devtmpfs dev /dev
 for module in /modules/*; do insmod "$module"; done
 mount -t 9p -o ro,trans=virtio,version=9p2000.L,cache=loose,msize=512000 host /host
 mount -t ext4 /dev/vda /disk
-mkdir /disk/upper /disk/work /disk/data
+mkdir -p /disk/upper /disk/work /disk/data /disk/units
 mount -t overlay -o lowerdir=/host,upperdir=/disk/upper,workdir=/disk/work root /guest
 
 # Containers need a file system that is not an overlay itself.
@@ -16,7 +16,7 @@ mount --bind /disk/data /guest/var/lib/guest
 mount --bind "/host$(cat /kernel-folder)/lib/modules" /guest/usr/lib/modules
 
 # None of the host's services, disks or names; nor the marks by which systemd would take itself for a container's init.
-mount -t tmpfs units /guest/etc/systemd/system
+mount --bind /disk/units /guest/etc/systemd/system
 cp /guest-agent.service /guest/etc/systemd/system
 cd /guest
 rm -f .dockerenv etc/fstab etc/machine-id etc/hostname etc/hosts etc/resolv.conf

@@ -20,6 +20,9 @@ export const standingTargets = {
     unit: 'min',
     target: 5,
   },
+  hostLoss: { name: 'the stop of writes, DNS and Ingress when one of five hosts loses power', unit: 's', target: 5 },
+  serverMemory: { name: 'idle memory of a server', unit: 'MB', target: 400 },
+  workerMemory: { name: 'idle memory of a worker', unit: 'MB', target: 150 },
   npmTest: { name: 'npm test in a fresh clone', unit: 'min', target: 5 },
   ci: { name: 'all of CI', unit: 'min', target: 30 },
 } satisfies Record<string, Omit<Figure, 'value'>>;

@@ -1,0 +1,145 @@
+/**
+ * @needs go, haproxy, curl, mkfs.ext4, losetup, perl
+ * @ordered
+ */
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { eventually } from '../support/eventually.ts';
+import type { Outcome } from '../support/orrery-command.ts';
+import { webPod } from '../support/web.fixture.ts';
+import { commandCases } from './cases/command.cases.ts';
+import { networkCases } from './cases/network.cases.ts';
+import { workerCases } from './cases/worker.cases.ts';
+import type { Host } from './harness/host.ts';
+import { HostCluster } from './harness/host-cluster.ts';
+import { HostNetwork } from './harness/host-network.ts';
+import { Load } from './load/load.ts';
+
+jest.setTimeout(240_000);
+/** With empty caches, Go first compiles nats-server. */
+const startTimeoutMs = 900_000;
+
+const network = new HostNetwork(3);
+const [first, second, third] = [network.host(1), network.host(2), network.host(3)];
+const { client } = network;
+const cluster = new HostCluster(network);
+const load = new Load(cluster);
+
+function errorOf({ exitCode, stdout, stderr }: Outcome): string {
+  if (exitCode === 0) throw new Error(`the command succeeded: ${stdout}`);
+  return stderr;
+}
+
+const untilShutDown = (host: Host) =>
+  eventually(
+    `${host.name} has shut down`,
+    async () => !/node|nats-server|runc|httpd/.test(await host.shell('ps -eo exe')),
+  );
+
+beforeAll(async () => {
+  await network.start();
+  await cluster.up(load.prepare());
+  await load.startWritesAndEvents();
+}, startTimeoutMs);
+afterAll(() => cluster.remove());
+
+describe('orrery join --control-plane explains', () => {
+  let invitation: string[];
+  let expired: string[];
+  const attempt = async (...args: string[]) => errorOf(await second.orrery(...args));
+
+  beforeAll(async () => {
+    [invitation, expired] = await Promise.all([cluster.invitation('server'), cluster.invitation('server', '--ttl=1s')]);
+  });
+
+  it("a worker's token, which gets no keys", async () => {
+    expect(await attempt(...(await cluster.invitation('worker')), '--control-plane')).toContain(
+      'token create --control-plane',
+    );
+    expect(await second.shell('find . -name certificates.json')).toBe('');
+  });
+
+  it('a wrong token', async () => {
+    expect(await attempt(...invitation, '--token=abcdef.0123456789abcdef')).toMatch(
+      /unknown or has expired.*token create/s,
+    );
+  });
+
+  it('a duplicate name', async () => {
+    expect(await attempt(...invitation, `--node-name=${first.nodeName}`)).toMatch(/node-1 already.*--node-name/s);
+  });
+
+  it('a closed port', async () => {
+    const rule = 'INPUT -i eth0 -p tcp --dport 6451 -j REJECT';
+    await first.shell(`iptables -I ${rule}`);
+    expect(await attempt(...invitation).finally(() => first.shell(`iptables -D ${rule}`))).toMatch(/6451.*firewall/s);
+  });
+
+  it('an expired token', async () => {
+    expect(await attempt(...expired)).toMatch(/has expired.*token create/s);
+  });
+
+  // The distribution's own may be recent enough.
+  it("a nats-server with Debian 12's version", async () => {
+    await second.shell(
+      'mkdir old; printf "#!/bin/sh\\necho nats-server: v2.9.10\\n" > old/nats-server; chmod +x old/*',
+    );
+    const outcome = await second.run(['sh', '-c', 'PATH=$HOME/old:$PATH orrery "$@"', 'sh', ...invitation]);
+    expect(errorOf(outcome)).toMatch(/2\.9\.10.*2\.10/s);
+  });
+});
+
+it('grows to two servers and a worker, under writes through HAProxy and events', async () => {
+  await cluster.join(second, 'server');
+  await cluster.join(third, 'worker');
+  await Promise.all([cluster.untilHealthy(), load.untilSteady()]);
+});
+
+describe('with two servers and a worker', () => {
+  const hosts = { first, second, worker: third, client };
+  describe('commands', () => commandCases(hosts));
+  describe('the worker', () => workerCases(hosts));
+  describe('the network', () => networkCases(hosts));
+});
+
+it('a worker that lost power runs its new pod again, with --foreground until it is removed', async () => {
+  const isServing = async () => (await client.inPod('survivor', 'wget -qO- 127.0.0.1:8080')) === 'survivor';
+  // No other pod has this image, so its layers are unpacked just before the power cut.
+  await client.apply(webPod('survivor', third.nodeName, {}, { image: 'orrery.local/hello:2' }));
+  await eventually('the pod serves', isServing);
+  await third.cutPower();
+  await third.boot();
+  const foreground = third.orrery('join', `${first.address}:6443`, '--foreground');
+  const served = eventually('the pod serves again', isServing);
+  expect(await Promise.race([foreground, served])).toBeUndefined();
+
+  await cluster.removeHost(third);
+
+  expect(await foreground).toMatchObject({ exitCode: 0 });
+  await untilShutDown(third);
+});
+
+it('grows to three servers', async () => {
+  await third.replace();
+  await cluster.join(third, 'server');
+  await cluster.untilHealthy();
+});
+
+it('takes writes and events after the first server has lost power', async () => {
+  await first.cutPower();
+  await load.untilSteady(first);
+});
+
+it('refuses to remove a server that the quorum needs', async () => {
+  expect(errorOf(await second.orrery('host', 'remove', third.nodeName))).toContain('quorum');
+});
+
+it('shrinks to one server, by removing a dead one and a live one', async () => {
+  await cluster.removeHost(first);
+  await cluster.removeHost(second);
+  await Promise.all([untilShutDown(second), cluster.untilHealthy(), load.untilSteady()]);
+});
+
+it('has every acknowledged write and event on the server that joined last', async () => {
+  expect(cluster.servers.map(({ name }) => name)).toEqual([third.name]);
+  await load.verify();
+});
