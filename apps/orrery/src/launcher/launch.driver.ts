@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
-import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
+import { type ClusterLayout, heapEnvironment, type UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../admin/wait-timeout.ts';
 import { argumentsOf } from '../cluster-options/up-options.ts';
@@ -56,6 +56,7 @@ export async function launchCommand(
   const output = layout.logFile('launcher');
   const file = openSync(output, 'w', 0o600);
   const child = spawn(process.execPath, [ownProgram, ...args, '--data', layout.root], {
+    ...(args[0] === 'run-node' && { env: heapEnvironment('kubelet', process.env as Record<string, string>) }),
     detached: true,
     windowsHide: true,
     stdio: ['ignore', file, file, 'ipc'],

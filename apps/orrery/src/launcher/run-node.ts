@@ -77,7 +77,8 @@ export async function runNode(root: string, own: ClusterSpec, helper: HelperProc
   await prepareMachineNetwork(childProcesses, root, facts.network);
 
   const { processes = false } = own;
-  const launcher = new ClusterLauncher({ ...parts, plans, bus: processes ? 'nats' : 'memory', processes });
+  const bus = processes ? 'nats' : 'memory';
+  const launcher = new ClusterLauncher({ ...parts, plans, bus, processes, isWorker: true });
   const follow = async (): Promise<void> => {
     const next = await identify(current.credentials, facts);
     if (isDeepStrictEqual(next, current)) return;

@@ -71,6 +71,8 @@ export interface LauncherParts {
   readonly brokerCertificates?: BrokerCertificates | undefined;
   /** In the place of NATS servers of our own. It is closed with the cluster. */
   readonly externalBroker?: ExternalBroker | undefined;
+  /** It runs only the services of a node, whose control plane is on other hosts. */
+  readonly isWorker?: boolean;
   /** Every service a process of its own. */
   readonly processes: boolean;
   /** With `processes`: the services of all simulated nodes share one further process. */
@@ -337,7 +339,9 @@ export class ClusterLauncher {
   async status(): Promise<UnitStatus[]> {
     const units = await Promise.all(this.units.map((unit) => unit.status()));
     const lagged = withLag(units, this.revisions);
-    return (this.natsPeers ? lagged : withLeaderCheck(lagged)).map((unit) => {
+    // A worker's NATS has no registry log to lead.
+    const hasLeaders = !this.natsPeers && !this.parts.isWorker;
+    return (hasLeaders ? withLeaderCheck(lagged) : lagged).map((unit) => {
       const definition = this.plans.get(unit.instance)?.definition;
       return definition ? { ...unit, serves: servedSubjects(definition) } : unit;
     });
