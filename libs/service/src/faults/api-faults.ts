@@ -21,13 +21,10 @@ export async function* withApiFaults(
 ): AsyncGenerator<Uint8Array> {
   const { method, path } = apiv1.Request.decode(data);
   const request = requestOf(method, path);
-  const { group, resource, name } = request;
+  const { resource } = request;
   const meant = (fault: ActiveFault): boolean => selectsRequest(fault, request);
-  const strikes = (kind: 'api-error' | 'api-throttle' | 'api-conflict') => faults.striking(kind, meant).length > 0;
-  if (strikes('api-error')) return yield refusal(internal('a fault lets this request fail'));
-  if (strikes('api-throttle')) return yield refusal(tooManyRequests('Too many requests, please try again later.', 1));
-  const isUpdate = method === 'PUT' || method === 'PATCH';
-  if (isUpdate && strikes('api-conflict')) return yield refusal(conflict({ group, resource }, name));
+  const error = injectedError(faults, request);
+  if (error) return yield refusal(error);
 
   // Candidates that do not lead write these too.
   const isAct = method !== 'GET' && resource !== 'leases' && resource !== 'events' && !resource.endsWith('reviews');
@@ -40,7 +37,18 @@ export async function* withApiFaults(
   }
 }
 
-function requestOf(method: string, url: string): FaultedRequest & { readonly name: string } {
+/** What a request gets in place of being carried out. */
+export function injectedError(faults: ActiveFaults, request: ReturnType<typeof requestOf>): ApiError | undefined {
+  const { verb, group, resource, name } = request;
+  const strikes = (kind: 'api-error' | 'api-throttle' | 'api-conflict') =>
+    faults.striking(kind, (fault) => selectsRequest(fault, request)).length > 0;
+  if (strikes('api-error')) return internal('a fault lets this request fail');
+  if (strikes('api-throttle')) return tooManyRequests('Too many requests, please try again later.', 1);
+  const isUpdate = verb === 'update' || verb === 'patch';
+  return isUpdate && strikes('api-conflict') ? conflict({ group, resource }, name) : undefined;
+}
+
+export function requestOf(method: string, url: string): FaultedRequest & { readonly name: string } {
   const [path = '', query] = url.split('?');
   const [, group = '', namespace = '', resource = '', name = '', subresource = ''] = resourcePath.exec(path) ?? [];
   const listVerb = booleanParameter(new URLSearchParams(query), 'watch') ? 'watch' : 'list';

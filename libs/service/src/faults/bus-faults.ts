@@ -60,6 +60,11 @@ export class BusFaults {
     }
   }
 
+  /** One way of a call that takes another path than the bus. Resolves with the copies that arrive; rejects as the bus would for none. */
+  pass(way: Way, subject: string, options?: RequestOptions): Promise<number> {
+    return this.inTime(this.cross(way, subject), subject, options);
+  }
+
   /** A call to the broker itself, about a log. */
   async askBroker<T>(log: string, work: () => Promise<T>): Promise<T> {
     await this.inTime(this.cross('outbound'), log);

@@ -5,17 +5,20 @@ import type { ActiveFaults } from './active-faults.ts';
 import { BusFaults } from './bus-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { FaultyFollower } from './faulty-follower.ts';
+import { HttpsFaults } from './https-faults.ts';
 
 /** What the seams of a service call while a fault is active. */
 export class FaultHooks {
   readonly bus: BusFaults;
   readonly disk: DiskFaults;
+  readonly https: HttpsFaults;
 
   constructor(
     readonly faults: ActiveFaults,
     private readonly plain: ServiceContext,
   ) {
     this.bus = new BusFaults(faults, plain);
+    this.https = new HttpsFaults(faults, this.bus, plain);
     this.disk = new DiskFaults(faults);
   }
 

@@ -1,4 +1,5 @@
 import { type Bus, type Log, type LogEntry, streamsThrough } from '@orrery/bus';
+import type { ApiTransport } from '@orrery/client';
 import { type Disk, type DiskFile, eagerIterator, holdTime, isPending, pull } from '@orrery/runtime';
 import { BusMetrics } from '../metrics/bus-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
@@ -9,6 +10,7 @@ import type { Injector } from './fault-effects.ts';
 import type { FaultHooks } from './fault-hooks.ts';
 import type { FaultOrders } from './fault-orders.ts';
 import type { FaultyFollower } from './faulty-follower.ts';
+import { httpsSeam } from './https-seam.ts';
 
 /**
  * The places where faults enter a service: its bus, disk and clock. Each asks whether `hooks` is set, and otherwise passes the call on. The code of the faults
@@ -46,8 +48,11 @@ export class FaultSeams {
     this.busMetrics = new BusMetrics(this.metrics, clock);
     this.logMetrics = new RegistryLogMetrics(this.metrics, clock, bus, this.traffic);
     this.forgetReconnects = bus.onReconnect(() => this.busMetrics.reconnects.add());
+    // The kubeconfig of any other service may be of another cluster.
+    const isOfNode = (config as { nodeName?: unknown } | undefined)?.nodeName === plain.instance;
     this.context = {
       ...plain,
+      ...(isOfNode && { httpsSeam: (https: Required<ApiTransport>) => httpsSeam(https, () => this.hooks?.https) }),
       metrics: this.metrics,
       faults: () => this.hooks?.faults,
       injectsPodFaults: (injector) => {
