@@ -26,9 +26,13 @@ export class RequestRecorder {
 
   /** Never rejects. */
   record(isFinal = false): Promise<void> {
-    const { bus, subjects, host } = this.context;
+    const { bus, subjects, host, instance } = this.context;
     return this.turns
-      .take('', async () => this.recording.requestFile.update(await fetchRequestLogs(bus, subjects), isFinal))
+      .take('', async () => {
+        const { requestFile } = this.recording;
+        const known = [instance, ...(await requestFile.list()).map((log) => log.instance)];
+        await requestFile.update(await fetchRequestLogs(bus, subjects, known), isFinal);
+      })
       .catch((error: unknown) => host.logger.debug('rejected requests are not recorded yet', { error }));
   }
 }

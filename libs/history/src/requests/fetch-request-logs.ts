@@ -9,12 +9,18 @@ import { requestLogsOf } from './request-log.ts';
 const serversMin = 3;
 const timeoutMs: Milliseconds = 1_000;
 
-/** Of the API servers that run now. If one is silent or of an older release, no log has watches, since that one's are unknown. */
-export async function fetchRequestLogs(bus: Pick<Bus, 'request'>, subjects: Subjects): Promise<RequestLog[]> {
+/** Of the API servers that run now. If one is silent or of an older release, no log has watches, since that one's are unknown. `known` are instances that the cluster has had. */
+export async function fetchRequestLogs(
+  bus: Pick<Bus, 'request'>,
+  subjects: Subjects,
+  known: readonly string[] = [],
+): Promise<RequestLog[]> {
   const request = encodeMessage(statusv1.StatusRequest, { metricsPath: requestLogPage });
   const logs: RequestLog[] = [];
   let isComplete = true;
-  for (let number = 1, last = serversMin; number <= last; number++) {
+  // Servers that were removed leave gaps in the numbers.
+  const highest = Math.max(1, ...known.map((instance) => Number(/-(\d{1,3})$/.exec(instance)?.[1] ?? 1)));
+  for (let number = 1, last = highest - 1 + serversMin; number <= last; number++) {
     try {
       const response = await bus.request(subjects.status('apiserver', `apiserver-${number}`), request, { timeoutMs });
       const found = requestLogsOf(jsonOf(statusv1.StatusResponse.decode(response).metrics ?? ''));
