@@ -21,6 +21,16 @@ export interface ServiceInstance {
   readonly instance: string;
   /** No other service lives in its process. */
   readonly ownProcess: boolean;
+  /** Left out: it is on this host. */
+  readonly host?: ChaosHost;
+  /** It was unhealthy beforehand, on a worker of a single server: that fails no fault and no probe. */
+  readonly isExcused?: boolean;
+}
+
+/** Another host of the cluster. */
+interface ChaosHost {
+  readonly node: string;
+  readonly isServer: boolean;
 }
 
 /** What came of a question to an instance: its answer, its refusal, or silence. */
@@ -32,6 +42,10 @@ export interface ChaosCluster {
   /** Tries each request once: a probe has to see what fails. */
   readonly api: DynamicClient & ApiWatcher;
   readonly instances: readonly ServiceInstance[];
+  /** The hosts whose services are missing from `instances`. */
+  readonly unreachable?: readonly (ChaosHost & { readonly problem: string })[];
+  /** Both as they are now, for a caller that outlives changes of the hosts. */
+  survey?(): Promise<Pick<ChaosCluster, 'instances' | 'unreachable'>>;
   /** The path that command probes get as `KUBECONFIG`. */
   readonly kubeconfig?: string;
   /** Gets an entry for each experiment and each round of a fault. */
@@ -81,7 +95,7 @@ export function clusterOnBus(
   };
 }
 
-export async function askOnBus(bus: Bus, subject: string, data: Uint8Array): Promise<Reply> {
+export async function askOnBus(bus: Pick<Bus, 'request'>, subject: string, data: Uint8Array): Promise<Reply> {
   try {
     return { data: await bus.request(subject, data, { timeoutMs: answerTimeout }) };
   } catch (error) {

@@ -120,7 +120,8 @@ export class ExperimentController {
     this.current = { experiment, outdated };
     this.onChange();
     const signal = AbortSignal.any([this.stopping.signal, outdated.signal]);
-    const result = await new ExperimentRun(this.cluster, experiment, {
+    const cluster = this.cluster.survey ? { ...this.cluster, ...(await this.cluster.survey()) } : this.cluster;
+    const result = await new ExperimentRun(cluster, experiment, {
       signal,
       id: runIdOf(experiment),
       rejectsCommands: !this.allowsCommands,

@@ -25,7 +25,7 @@ export function hookRules(cluster: ChaosCluster, fault: Fault, targets: readonly
   const outbound = direction !== 'in';
   if (peer === undefined || targets.length === 0) return targets.map((on) => ({ on, inbound, outbound, subjects: [] }));
   if (targets[0]?.service.name === 'nats') throw new ChaosError('a fault of NATS takes no peer');
-  const peers = instancesNamed(cluster, peer, 'peer').filter((one) => !targets.includes(one));
+  const peers = instancesNamed(cluster, peer, 'peer').filter((one) => !targets.includes(one) && !one.isExcused);
   if (peers.length === 0) throw new ChaosError(`the peer ${peer} has no instance beside the targets`);
   const [toPeers, toTargets] = [subjectsOf(cluster, peers), subjectsOf(cluster, targets)];
   const rules = [

@@ -32,8 +32,10 @@ export function podRules(
 }
 
 /** Throws `ChaosError`. */
-export function runtimeOf({ instances }: ChaosCluster, node: string): ServiceInstance {
+export function runtimeOf({ instances, unreachable }: ChaosCluster, node: string): ServiceInstance {
   const runtime = instances.find((one) => one.service.name === 'container-runtime' && one.instance === node);
+  const missing = unreachable?.find((host) => host.node === node);
+  if (missing) throw new ChaosError(`the pods of ${node} cannot be struck: ${missing.problem}`);
   if (runtime === undefined) throw new ChaosError(`the container runtime of ${node} is not on this cluster's bus`);
   return runtime;
 }

@@ -20,6 +20,7 @@ import { type HookRule, hookRules } from './hook-rules.ts';
 import { podRules, runtimeOf } from './pod-rules.ts';
 import { requestFilter } from './request-filter.ts';
 import { instancesOf, peersOf, podsOf } from './targets.ts';
+import { warnOfMissed } from './within-reach.ts';
 
 /** One round of a fault that is to begin. */
 export interface Round {
@@ -51,6 +52,15 @@ export async function strike(cluster: ChaosCluster, round: Round): Promise<Strik
   if (isForPods(fault)) {
     const pods = await patiently(cluster, signal, () => podsOf(cluster, fault, namespace, new SeededRandom(seed)));
     const targets = pods.map((pod) => keyText(keyOf(pod)));
+    const needsNode = kind !== 'evict' && (kind !== 'kill' || fault.container !== undefined);
+    const unscheduled = pods.filter(({ spec }) => needsNode && !spec.nodeName);
+    // A fault that strikes none has a warning of its own.
+    if (unscheduled.length < pods.length)
+      warnOfMissed(
+        fault,
+        unscheduled.map(({ metadata }) => `${metadata.name} has no node`),
+        round.warn,
+      );
     if (!['kill', 'crash-loop', 'evict'].includes(kind)) {
       const peers = await patiently(cluster, signal, () => peersOf(cluster, fault, pods));
       return { targets, ...(await hooking(cluster, round, podRules(cluster, fault, pods, peers))) };
@@ -61,7 +71,9 @@ export async function strike(cluster: ChaosCluster, round: Round): Promise<Strik
     };
   }
   const aim = isForClients(fault) ? { kind, service: 'apiserver' } : fault;
-  const instances = await patiently(cluster, signal, () => instancesOf(cluster, aim, new SeededRandom(seed)));
+  const instances = await patiently(cluster, signal, () =>
+    instancesOf(cluster, aim, new SeededRandom(seed), round.warn),
+  );
   const targets = instances.map(({ unit }) => unit);
   if (kind !== 'kill' && kind !== 'crash-loop')
     return { targets, ...(await hooking(cluster, round, hookRules(cluster, fault, instances))) };

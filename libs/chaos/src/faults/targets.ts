@@ -5,6 +5,7 @@ import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts'
 import { leaderOf } from '../cluster/instance-orders.ts';
 import { ChaosError } from '../description/chaos-error.ts';
 import { countsStrikes, type Fault, isForPods } from '../description/fault.ts';
+import { withinReach } from './within-reach.ts';
 
 /** An error lists so many, and counts the others. */
 const candidatesMax = 40;
@@ -19,25 +20,32 @@ export function checkTargets(cluster: ChaosCluster, fault: Fault): void {
 }
 
 /** The instances that a round of a fault strikes. A node counts as one, with all its services. Throws `ChaosError` where it aims at none. */
-export async function instancesOf(cluster: ChaosCluster, fault: Fault, random: Random): Promise<ServiceInstance[]> {
+export async function instancesOf(
+  cluster: ChaosCluster,
+  fault: Fault,
+  random: Random,
+  warn: (warning: string) => void,
+): Promise<ServiceInstance[]> {
   const { service, instance: unit, leader } = fault;
   const nodes = await nodesOf(cluster, fault);
   const holder = leader && service !== undefined ? await leaderOf(cluster, service) : undefined;
   if (holder === '') throw new ChaosError(`no instance holds the Lease kube-system/kube-${service}`);
-  const aimed = cluster.instances.filter(
+  const selected = cluster.instances.filter(
     (one) =>
       (service === undefined || one.service.name === service) &&
       (unit === undefined || one.unit === unit) &&
       (holder === undefined || one.instance === holder) &&
       (nodes === undefined || (one.service.perNode === true && nodes.includes(one.instance))),
   );
-  if (aimed.length === 0)
+  if (selected.length === 0)
     throw new ChaosError(
       `no instance of a service fits the aim; ${candidates(cluster.instances.map((one) => one.unit))}`,
     );
+  const aimed = withinReach(cluster, fault, selected, nodes, warn);
   if (fault.count !== undefined && countsStrikes(fault)) return aimed;
-  const struck = chosen([...new Set(aimed.map((one) => one.instance))], fault, random);
-  return aimed.filter((one) => struck.includes(one.instance));
+  const groupOf = (one: ServiceInstance) => (one.service.perNode ? one.instance : one.unit);
+  const struck = chosen([...new Set(aimed.map(groupOf))], fault, random);
+  return aimed.filter((one) => struck.includes(groupOf(one)));
 }
 
 /** The pods that a round of a fault strikes. Throws `ChaosError` where it aims at none. */

@@ -102,10 +102,14 @@ async function askNodes({ api }: ChaosCluster): Promise<ProbeAnswer> {
 
 async function askServices(cluster: ChaosCluster): Promise<ProbeAnswer> {
   const problems = await Promise.all(
-    cluster.instances.map(async (instance) => {
-      const problem = await problemOfInstance(cluster, instance);
-      return problem === undefined ? [] : [`${instance.unit}: ${problem}`];
-    }),
+    cluster.instances
+      .filter(({ isExcused }) => !isExcused)
+      .map(async (instance) => {
+        const problem = await problemOfInstance(cluster, instance);
+        return problem === undefined ? [] : [`${instance.unit}: ${problem}`];
+      }),
   );
+  for (const { node, isServer } of cluster.unreachable ?? [])
+    if (isServer) problems.push([`${node} was unreachable at the start`]);
   return problems.flat().length === 0 ? ok() : failing(problems.flat().join('; '));
 }

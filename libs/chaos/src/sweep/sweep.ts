@@ -5,6 +5,7 @@ import { ChaosError } from '../description/chaos-error.ts';
 import { checkDurations } from '../description/check-value.ts';
 import type { NamedExperiment } from '../description/experiment.ts';
 import { instancesNamed } from '../faults/targets.ts';
+import { obstacleTo } from '../faults/within-reach.ts';
 import { web } from '../library/ready-experiments.ts';
 import { replacementTime } from '../probes/replacement-question.ts';
 import { hasLostWrite, type SweepRow } from './sweep-table.ts';
@@ -15,25 +16,35 @@ export interface SweepOptions {
   /** Of each freeze and partition. */
   readonly duration: string;
   readonly signal?: AbortSignal;
+  /** Gets the instances of other hosts that are left out. */
+  warned?(warning: string): void;
 }
 
-/** Kills, freezes and partitions one instance of each service in turn, under writes and pod starts. Throws `ChaosError`. */
+/** Kills, freezes and partitions one instance of each service on each host in turn, under writes and pod starts. Throws `ChaosError`. */
 export async function* sweep(
   chaos: Chaos,
-  { services = [], duration, signal }: SweepOptions,
+  { services = [], duration, signal, warned }: SweepOptions,
 ): AsyncGenerator<SweepRow> {
   const { cluster } = chaos;
   checkDurations({ duration }, 1_000);
-  const chosen =
+  const selected =
     services.length > 0
       ? [...new Set(services)].flatMap((name) => instancesNamed(cluster, name, 'service'))
       : cluster.instances;
-  if (chosen.some(({ ownProcess }) => !ownProcess))
+  const chosen = selected.filter((one) => !obstacleTo('kill', one));
+  if (chosen.some(({ ownProcess }) => !ownProcess) || (chosen.length === 0 && selected.length > 0))
     throw new ChaosError('a sweep kills processes: start the cluster with --processes or --topology ha');
-  for (const [service, instances] of Map.groupBy(chosen, (one) => one.service.name)) {
+  for (const one of selected)
+    if (!chosen.includes(one)) warned?.(`the sweep leaves out ${one.unit}, which ${obstacleTo('kill', one)}`);
+  const clustered = cluster.instances.filter(
+    ({ service, host }) => service.name === 'nats' && host?.isServer !== false,
+  );
+  const isLoneBroker = (one: ServiceInstance) =>
+    one.service.name === 'nats' && !(clustered.length > 1 && clustered.includes(one));
+  for (const instances of Map.groupBy(chosen, ({ service, host }) => `${service.name} ${host?.node}`).values()) {
     for (const fault of ['kill', 'freeze', 'partition'] as const) {
       // A single NATS server has no others to be cut off from.
-      if (fault === 'partition' && service === 'nats' && instances.length === 1) continue;
+      if (fault === 'partition' && instances.some(isLoneBroker)) continue;
       const instance = await leaderOrFirst(cluster, instances);
       const result = await chaos.run(experimentOf(instance, fault, duration), {
         signal,
