@@ -19,7 +19,12 @@ export {
   sharedLayersFolder,
 } from './container-runtime-settings.ts';
 export * from './image-build/build-image.ts';
-export { type ArchivedImages, archivedImages, storeWholeArchive } from './image-build/export-archive.driver.ts';
+export {
+  type ArchivedImages,
+  archivedImages,
+  archiveOfImage,
+  storeWholeArchive,
+} from './image-build/export-archive.driver.ts';
 export {
   type ArchiveInput,
   archiveReferences,

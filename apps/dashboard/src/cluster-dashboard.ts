@@ -7,6 +7,7 @@ import type { Credentials } from './access/sessions.ts';
 import { httpsUserApi } from './access/user-api.ts';
 import type { DashboardConfig } from './dashboard-config.ts';
 import type { DashboardServer } from './dashboard-server.driver.ts';
+import { OtherHosts } from './hosts/other-hosts.ts';
 import type { SiteParts } from './http/dashboard-site.driver.ts';
 
 /** The dashboard as a service. Without a port it still starts: a cluster works without its dashboard. */
@@ -61,18 +62,33 @@ export class ClusterDashboard {
   }
 }
 
-export function siteOf(config: DashboardConfig, { bus, subjects, host }: ServiceContext): SiteParts {
+export function siteOf(config: DashboardConfig, context: ServiceContext): SiteParts {
+  const { bus, subjects, host } = context;
+  // A deployed dashboard has neither log files nor a launcher.
+  const otherHosts = config.logDirectory === undefined ? undefined : new OtherHosts(context);
   const { clusterName = subjects.cluster, allowedHosts, units, logDirectory } = config;
   const readLog =
     logDirectory === undefined
       ? undefined
-      : async (unit: string) => (await import('./orrery/service-logs.driver.ts')).readServiceLog(logDirectory, unit);
+      : async (unit: string) =>
+          otherHosts?.readLog(unit) ??
+          (await import('./orrery/service-logs.driver.ts')).readServiceLog(logDirectory, unit);
   return {
     name: clusterName,
     host,
     allowedHosts,
     history: config.hasHistory ? new RemoteHistory(bus, subjects) : undefined,
-    cluster: { bus, subjects, host, units, readLog, canFork: true },
+    cluster: {
+      bus,
+      subjects,
+      host,
+      readLog,
+      canFork: true,
+      otherHosts,
+      get units() {
+        return otherHosts ? [...(units ?? []), ...otherHosts.units] : units;
+      },
+    },
     bearerCredentials: config.acceptsBearerTokens
       ? (bearerToken) => credentialsOf(config, { bearerToken }, host.timers)
       : undefined,

@@ -27,6 +27,7 @@ import { isSearch, searchFlags } from './logs/search-flags.ts';
 import { monitoringCommands } from './monitoring/monitoring-commands.ts';
 import { statusCommand } from './status/status-command.ts';
 import { restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
+import { upgradeFlags } from './upgrade/upgrade-flags.ts';
 
 const images = () => import('./image/image-command.driver.ts');
 const imageList = () => import('./image/image-list.driver.ts');
@@ -68,25 +69,13 @@ export const commands: readonly Command[] = [
     name: 'upgrade',
     operands: ['[CLUSTER]'],
     summary: 'upgrade a running cluster to this version, without stopping its containers',
-    examples: ['orrery upgrade dev --kubernetes-version 1.37'],
-    flags: {
-      'kubernetes-version': {
-        value: 'VERSION',
-        about: 'also move to this later Kubernetes version; the cluster may be stopped',
-      },
-      ...timeoutFlag('15m'),
-    },
-    run: async ({ values, operands, terminal }) => {
-      const [cluster, timeoutMs, version] = [
-        chosenCluster(values, operands[0]),
-        timeoutOf(values),
-        values['kubernetes-version'],
-      ];
-      if (version === undefined)
-        return (await import('./upgrade/upgrade-command.driver.ts')).upgrade(cluster, timeoutMs, terminal);
-      const { upgradeKubernetes } = await import('./upgrade/upgrade-kubernetes.driver.ts');
-      await upgradeKubernetes(cluster, version, timeoutMs, terminal);
-    },
+    examples: [
+      'orrery upgrade dev --kubernetes-version 1.37',
+      'orrery upgrade --all-hosts',
+      'orrery upgrade --instance scheduler-1',
+    ],
+    flags: upgradeFlags,
+    run: async (call) => (await import('./upgrade/run-upgrade.ts')).runUpgrade(call),
   }),
   command({
     name: 'list',

@@ -5,6 +5,7 @@ import { chaosCommands } from './chaos/chaos-commands.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
+import { findElsewhere } from './hosts/find-instance.ts';
 
 /** The commands that act on instances of services in a running cluster. */
 export const instanceCommands: readonly Command[] = [
@@ -24,13 +25,17 @@ function order(name: string, summary: string, ...more: string[]): Command {
     summary,
     flags: timeoutFlag('2m'),
     run: async ({ values, operands, terminal }) => {
-      const { adminSocket } = chosenCluster(values);
+      const cluster = chosenCluster(values);
+      const { adminSocket } = cluster;
       const timeoutMs = timeoutOf(values);
       if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
+      const [instance = '', ...rest] = operands;
+      const other = await findElsewhere(cluster, instance);
+      const path = `/${[name, other?.instance ?? instance, ...rest].map(encodeURIComponent).join('/')}`;
       try {
-        await askAdmin(adminSocket, `/${[name, ...operands].map(encodeURIComponent).join('/')}`, timeoutMs);
+        await (other ? other.host.ask(path, timeoutMs) : askAdmin(adminSocket, path, timeoutMs));
       } catch (error) {
-        if (!(error instanceof AdminTimeoutError)) throw error;
+        if (other || !(error instanceof AdminTimeoutError)) throw error;
         throw await timedOut(`"${name} ${operands[0]}" to complete; the launcher keeps trying`, timeoutMs, adminSocket);
       }
       terminal.result({ instance: operands[0], done: name });

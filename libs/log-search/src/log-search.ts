@@ -1,7 +1,15 @@
 import { type ApiObject, Node, type ResourceType } from '@orrery/api/objects';
 import { type Bus, isUnanswered, NoResponderError, RemoteError, type Subjects } from '@orrery/bus';
 import { encodeMessage, logsv1 } from '@orrery/proto';
-import { backoffDelay, forEachBounded, type Host, type Milliseconds, sleepOrStop, type Timers } from '@orrery/runtime';
+import {
+  backoffDelay,
+  errorMessage,
+  forEachBounded,
+  type Host,
+  type Milliseconds,
+  sleepOrStop,
+  type Timers,
+} from '@orrery/runtime';
 import { inOrder, type LogLine, type LogPage, lineOf } from './log-page.ts';
 import { type LogQuery, LogQueryError, requestOf } from './log-query.ts';
 
@@ -32,7 +40,12 @@ export interface LogSearchParts {
   readonly subjects: Subjects;
   readonly host: Pick<Host, 'clock' | 'timers'>;
   nodes(): Promise<readonly string[]>;
+  /** The batches of a node on another host, whose failures say why; `undefined` for a node on the bus. */
+  elsewhere?(node: string, query: Uint8Array, signal: AbortSignal): AsyncIterable<Uint8Array> | undefined;
 }
+
+/** The way to another host has failed. */
+class RelayError extends Error {}
 
 /** What is known of the nodes during one search. */
 interface Progress {
@@ -102,7 +115,7 @@ export class LogSearch {
           progress.positions.set(node, batch.position);
         }
       } catch (error) {
-        if (!signal.aborted) progress.problems.set(node, reasonOf(error));
+        if (!signal.aborted) progress.problems.set(node, searchFailureOf(error));
       }
     });
     return pageOf(lines, hasMore, progress);
@@ -129,7 +142,7 @@ export class LogSearch {
       } catch (error) {
         if (signal.aborted) return;
         const isNew = !progress.problems.has(node);
-        progress.problems.set(node, reasonOf(error));
+        progress.problems.set(node, searchFailureOf(error));
         if (isNew) await onPage(pageOf([], false, progress));
       }
       await sleepOrStop(this.parts.host.timers, backoffDelay(retries, failures), signal);
@@ -139,10 +152,17 @@ export class LogSearch {
   private async *batchesOf(node: string, request: logsv1.Query, signal: AbortSignal): AsyncGenerator<logsv1.Batch> {
     const { bus, subjects } = this.parts;
     const options = { signal, timeoutMs: silenceMaxMs };
-    for await (const data of bus.requestMany(subjects.logs(node), encodeMessage(logsv1.Query, request), options)) {
-      const batch = logsv1.Batch.decode(data);
-      if (batch.invalid) throw new LogQueryError(batch.invalid);
-      yield batch;
+    const query = encodeMessage(logsv1.Query, request);
+    const relayed = this.parts.elsewhere?.(node, query, signal);
+    try {
+      for await (const data of relayed ?? bus.requestMany(subjects.logs(node), query, options)) {
+        const batch = logsv1.Batch.decode(data);
+        if (batch.invalid) throw new LogQueryError(batch.invalid);
+        yield batch;
+      }
+    } catch (cause) {
+      if (!relayed || cause instanceof LogQueryError) throw cause;
+      throw new RelayError(cause instanceof RemoteError ? cause.remoteMessage : errorMessage(cause), { cause });
     }
   }
 }
@@ -157,7 +177,8 @@ function pageOf(lines: LogLine[], hasMore: boolean, { problems }: Progress): Log
 }
 
 /** Throws what is no failure of a node. */
-function reasonOf(error: unknown): string {
+export function searchFailureOf(error: unknown): string {
+  if (error instanceof RelayError) return error.message;
   if (error instanceof NoResponderError) return 'no log collector serves searches there';
   if (error instanceof RemoteError) return `the log collector failed: ${error.remoteMessage}`;
   if (isUnanswered(error)) return 'the log collector did not respond';

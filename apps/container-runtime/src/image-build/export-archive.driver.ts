@@ -11,6 +11,8 @@ import { fileNameOf, LoadedImages } from './loaded-images.driver.ts';
 
 export interface ArchivedImages {
   readonly references: readonly string[];
+  /** Milliseconds since the epoch. */
+  readonly loadedAt: number;
   /** Gives `work` the path of an archive with them, which may be temporary. */
   withArchive<T>(work: (path: string) => Promise<T>): Promise<T>;
 }
@@ -19,6 +21,7 @@ export interface ArchivedImages {
 export async function archivedImages(archivesFolder: string): Promise<ArchivedImages[]> {
   return (await new ArchiveSource(archivesFolder).list()).map((load) => ({
     references: [...load.references.keys()],
+    loadedAt: load.loadedAt,
     withArchive: (work) =>
       load.fileOf === undefined
         ? work(load.path)
@@ -33,6 +36,13 @@ export async function archivedImages(archivesFolder: string): Promise<ArchivedIm
 export async function storeWholeArchive(reference: string, archivesFolder: string): Promise<void> {
   const newest = (await archivedImages(archivesFolder)).findLast(({ references }) => references.includes(reference));
   await newest?.withArchive((path) => rename(path, join(archivesFolder, `${fileNameOf(reference)}.tar`)));
+}
+
+/** The newest load of one name, as an archive that is made while it is read. */
+export async function* archiveOfImage(reference: string, archivesFolder: string): AsyncGenerator<Uint8Array> {
+  const load = (await new ArchiveSource(archivesFolder).list()).findLast(({ references }) => references.has(reference));
+  if (!load) throw new Error(`${reference} is not loaded`);
+  yield* archiveOf({ ...load, references: new Map([...load.references].filter(([name]) => name === reference)) });
 }
 
 /** A loaded image as an OCI layout that Docker reads too. */

@@ -73,14 +73,18 @@ export const logEndpoints = {
 function searchOf(context: Context): LogSearch {
   if (!context.session.isAdmin)
     throw new RequestError('forbidden', "Searching logs is for administrators. A pod's Logs tab shows its own.");
-  const { bus, subjects, units = [] } = clusterOf(context);
+  const { bus, subjects, units = [], otherHosts } = clusterOf(context);
   const { host } = context;
   const planned = units.filter(({ service }) => service === 'log-collector').map(({ instance }) => instance);
   return new LogSearch({
     bus,
     subjects,
     host,
-    nodes: () => nodesToSearch(apiOf(context).client, planned, host.timers),
+    nodes: async () => {
+      await otherHosts?.refresh();
+      return nodesToSearch(apiOf(context).client, planned, host.timers);
+    },
+    elsewhere: (...request) => otherHosts?.search(...request),
   });
 }
 

@@ -123,7 +123,7 @@ export class InstanceMonitor {
     const late = new AbortController();
     const timer = this.timers.after(responseTimeout, () => late.abort());
     try {
-      return await this.cluster.bus.request(subject, data, { signal: late.signal });
+      return await (this.cluster.otherHosts ?? this.cluster.bus).request(subject, data, { signal: late.signal });
     } catch (error) {
       if (late.signal.aborted || isUnanswered(error) || error instanceof RemoteError) return undefined;
       throw error;

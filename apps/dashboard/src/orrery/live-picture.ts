@@ -7,7 +7,7 @@ import type { FaultView, InstanceView, Picture, PictureQuery, Writers } from './
 import { busiest, clientsOf, mergedFlows, nodeOfUser, writeFlows } from './recent-writes.ts';
 
 export interface LiveParts {
-  readonly planned: readonly PlannedUnit[];
+  planned(): readonly PlannedUnit[];
   readonly monitor: InstanceMonitor;
   readonly informers: Informers;
   /** A fault of this dashboard that has frozen the instance, which so cannot list it. */
@@ -18,8 +18,8 @@ export interface LiveParts {
 export class LivePicture {
   private readonly nodes: Informer<Node>;
   private readonly pods: Informer<Pod>;
-  private readonly central: readonly PlannedUnit[];
-  private readonly ofNodes: ReadonlyMap<string, PlannedUnit[]>;
+  private central: readonly PlannedUnit[] = [];
+  private ofNodes: ReadonlyMap<string, PlannedUnit[]> = new Map();
   /** `undefined` after a change. */
   private census: Census | undefined;
 
@@ -31,12 +31,18 @@ export class LivePicture {
     };
     this.nodes.onChange(outdate);
     this.pods.onChange(outdate);
-    this.central = parts.planned.filter(({ unit, instance }) => unit === instance);
-    const others = parts.planned.filter(({ unit, instance }) => unit !== instance);
+    this.plan();
+  }
+
+  private plan(): void {
+    const planned = this.parts.planned();
+    this.central = planned.filter(({ unit, instance }) => unit === instance);
+    const others = planned.filter(({ unit, instance }) => unit !== instance);
     this.ofNodes = Map.groupBy(others, ({ instance }) => instance);
   }
 
   poll(query: PictureQuery): Promise<void> {
+    this.plan();
     const { drawn } = foldNodes(this.counted(), query);
     return this.parts.monitor.poll([...this.central, ...drawn.flatMap(({ name }) => this.unitsOn(name))]);
   }

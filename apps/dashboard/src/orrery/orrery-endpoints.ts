@@ -63,11 +63,11 @@ export const orreryEndpoints = {
 
   /** The service decodes them, since only it has its messages. */
   'orrery.events': call({ unit: text }, async ({ unit }, context): Promise<string[]> => {
-    const { units, bus, subjects } = clusterOf(context);
+    const { units, bus, subjects, otherHosts } = clusterOf(context);
     const found = units?.find((one) => one.unit === unit);
     if (!found) throw new RequestError('not-found', `There is no instance ${unit}.`);
     const request = statusv1.StatusRequest.encode({ metricsPath: recentEventsPage }).finish();
-    const { data } = await askOnBus(bus, subjects.status(found.service, found.instance), request);
+    const { data } = await askOnBus(otherHosts ?? bus, subjects.status(found.service, found.instance), request);
     if (!data) throw new RequestError('not-found', `${unit} does not respond with its events.`);
     const events: ShownEvent[] = JSON.parse(statusv1.StatusResponse.decode(data).metrics ?? '[]');
     return events.map((event) => plain(shownEventText(event)).slice(0, logLineLengthMax));
@@ -85,6 +85,7 @@ export const orreryEndpoints = {
 
   'orrery.failPod': call({ namespace: text, pod: text, container: text }, async (aim, context) => {
     const caller = { user: context.session.user, api: apiOf(context).client };
+    await clusterOf(context).otherHosts?.refresh();
     await asRequest(sharedOf(context).faults.failPod(aim, caller, context.signal));
   }),
 
@@ -105,18 +106,28 @@ function sharedOf(context: Context): Shared {
   const cluster = clusterOf(context);
   const known = shared.get(cluster);
   if (known) return known;
-  const targets = (cluster.units ?? [])
-    .filter(({ service }) => service !== 'dashboard')
-    .map(({ unit, service, instance }) => ({
-      ...{ unit, instance },
-      service: { name: service, perNode: unit !== instance },
-      get ownProcess() {
-        return monitor.viewOf({ unit, service, instance }).status?.ownProcess ?? false;
-      },
-    }));
+  const targets = () =>
+    (cluster.units ?? [])
+      .filter(({ service }) => service !== 'dashboard')
+      .map(({ unit, service, instance }) => ({
+        ...{ unit, instance },
+        service: { name: service, perNode: unit !== instance },
+        get ownProcess() {
+          return monitor.viewOf({ unit, service, instance }).status?.ownProcess ?? false;
+        },
+      }));
   const monitor = new InstanceMonitor(cluster, new SystemClock(), context.host.timers);
   const operations = context.history && new RemoteOperationLog(cluster.bus, cluster.subjects, context.host.logger);
-  const created = { monitor, faults: new FaultDesk({ ...clusterOnBus(cluster, targets), operations }) };
+  const faults = new FaultDesk({
+    ...clusterOnBus(cluster, []),
+    operations,
+    get instances() {
+      return targets();
+    },
+    ask: (topic, { service, instance }, data) =>
+      askOnBus(cluster.otherHosts ?? cluster.bus, cluster.subjects[topic](service.name, instance), data),
+  });
+  const created = { monitor, faults };
   shared.set(cluster, created);
   return created;
 }
@@ -127,7 +138,7 @@ async function sendPictures(context: FeedContext<Picture>): Promise<void> {
   const { monitor, faults } = sharedOf(context);
   const informers = createInformers({ api: apiOf(context).client, host: { ...cluster.host, timers: host.timers } });
   const pauseOf = (unit: string) => faults.pauseOf(unit);
-  const live = new LivePicture({ planned: cluster.units ?? [], monitor, informers, pauseOf });
+  const live = new LivePicture({ planned: () => cluster.units ?? [], monitor, informers, pauseOf });
   const frames = new Frames(context, frameInterval);
   const counter = context.history && new LiveWriters(context.history, host.clock, new SystemClock());
   let chosen: PictureQuery = {};
@@ -148,7 +159,7 @@ async function sendPictures(context: FeedContext<Picture>): Promise<void> {
   const unlessEnded = (error: unknown): void => {
     if (!signal.aborted) host.logger.warn('the orrery is incomplete', { error });
   };
-  const poll = () => briefly(live.poll(chosen).catch(unlessEnded));
+  const poll = () => briefly(Promise.all([cluster.otherHosts?.refresh(), live.poll(chosen)]).catch(unlessEnded));
   try {
     await briefly(informers.start().then(frames.changed, unlessEnded));
     await poll();

@@ -56,11 +56,11 @@ function Body({ id, place, isSelected, select, kind, name, condition, detail, ch
       <circle class="body-globe" r={place.radius} />
       <circle r={place.radius} fill="url(#orrery-shade)" />
       {children}
-      <text class="body-name" y={top}>
+      <text class={place.inRow ? 'body-unseen' : 'body-name'} y={top}>
         {shortened(name)}
       </text>
       {!isTroubled && <text class="body-unseen">{condition.text}</text>}
-      <text class="body-detail" y={top + 15}>
+      <text class={place.inRow ? 'body-unseen' : 'body-detail'} y={top + 15}>
         {second}
       </text>
     </g>
@@ -70,6 +70,7 @@ function Body({ id, place, isSelected, select, kind, name, condition, detail, ch
 export function InstanceBody({ instance, rate, ...choice }: Choice & { instance: InstanceView; rate: string }) {
   const { unit, service, leader } = instance;
   const kind = service === 'storage' || service === 'apiserver' ? service : 'service';
+  const { inRow } = choice.place;
   const role = leader === undefined ? '' : leader ? 'leader' : service === 'storage' ? 'follower' : 'standby';
   return (
     <Body
@@ -80,6 +81,16 @@ export function InstanceBody({ instance, rate, ...choice }: Choice & { instance:
       detail={[role, kind !== 'storage' && rate].filter(Boolean).join(' · ')}
       isLabelAbove={kind === 'storage' && choice.place.y < -30}
     >
+      {inRow && (
+        <text class="body-detail" y={-16}>
+          {unit.slice(service.length + 1)}
+        </text>
+      )}
+      {inRow?.index === 0 && (
+        <text class="body-name" x={-inRow.offset} y={29}>
+          {shortened(service)}
+        </text>
+      )}
       {leader && (
         <path
           class="body-star"

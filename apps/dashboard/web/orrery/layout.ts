@@ -1,3 +1,4 @@
+import { byName } from '../../src/names/by-name.ts';
 import type { Flow, Picture } from '../../src/orrery/picture.ts';
 
 /** In the coordinates of the drawing, whose centre is 0, 0. */
@@ -15,12 +16,18 @@ export interface Curve {
 
 export interface Place extends Point {
   readonly radius: number;
+  /** Of a replica that shares its place with the others of its service: its position among them, and its distance from their middle. */
+  readonly inRow?: { readonly index: number; readonly offset: number };
 }
 
 export const drawing = { width: 920, height: 740 } as const;
 /** The orbits are circles that are seen from above at an angle. */
 export const tilt = 0.79;
 export const orbits = { raft: 66, api: 152, services: 268, nodes: 384, rim: 456 } as const;
+
+/** With more instances, as on several servers, their names would overlap: the replicas of each service then form a row. */
+const servicesSpreadMax = 16;
+const rowPitch = 24;
 
 const turn = 2 * Math.PI;
 /** Where clients are. */
@@ -57,13 +64,24 @@ export function placeBodies({ instances, nodes, belt, clients }: Picture): Map<s
     17,
     turn / 4,
   );
-  const services = idsOf((service) => service !== 'storage' && service !== 'apiserver');
+  const replicas = instances.filter(({ service }) => service !== 'storage' && service !== 'apiserver');
+  const rows = [
+    ...Map.groupBy(replicas, (one) => (replicas.length > servicesSpreadMax ? one.service : one.unit)).values(),
+  ].map((row) => row.map(({ unit }) => `instance/${unit}`).sort(byName));
+  const services = rows.map(([first = '']) => first);
   const serviceAngles = spread(
     services,
     orbits.services,
     13,
     clearestStart(services.length, [...apiAngles, ...clientAngles], -turn * 0.45),
   );
+  for (const row of rows.filter(({ length }) => length > 1)) {
+    const { x = 0, y = 0 } = places.get(row[0] ?? '') ?? {};
+    for (const [index, id] of row.entries()) {
+      const offset = (index - (row.length - 1) / 2) * rowPitch;
+      places.set(id, { x: x + offset, y, radius: 9, inRow: { index, offset } });
+    }
+  }
   const outer = [...nodes.map(({ name }) => `node/${name}`), ...(belt ? ['belt'] : [])];
   spread(outer, orbits.nodes, 18, clearestStart(outer.length, [...apiAngles, ...serviceAngles], -turn * 0.08));
   for (const [index, corner] of corners.entries()) {

@@ -9,7 +9,7 @@ import { AdminStream } from './admin-stream.driver.ts';
 export const requestBytesMax = 4 * 2 ** 20;
 
 /** What the launcher answers on its unix socket. Bodies are JSON, or the lines of an `AdminStream`. */
-export type AdminHandler = (path: string) => Promise<unknown>;
+export type AdminHandler = (path: string, body?: AsyncIterable<Uint8Array>) => Promise<unknown>;
 
 /** The launcher of another host. */
 export interface RemoteLauncher {
@@ -53,7 +53,7 @@ export async function serveAdmin(socketPath: string, handler: AdminHandler): Pro
 
 export function adminListener(handler: AdminHandler): RequestListener {
   return (incoming, outgoing) => {
-    handler(incoming.url ?? '/').then(
+    handler(incoming.url ?? '/', incoming.iterator({ destroyOnReturn: false })).then(
       (answer) =>
         answer instanceof AdminStream
           ? answer.writeTo(outgoing)
@@ -70,20 +70,26 @@ export async function askAdmin<T>(target: AdminTarget, path: string, timeoutMs?:
 
 /** The lines of an `AdminStream`, until it ends or the cluster stops. Throws `NotRunningError` and `AdminError`. */
 export async function* followAdmin<T>(target: AdminTarget, path: string): AsyncGenerator<T> {
-  const incoming = (await send(target, path)).setEncoding('utf8');
-  let rest = '';
+  const incoming = await send(target, path);
   try {
-    for await (const piece of incoming) {
-      const texts = (rest + piece).split('\n');
-      rest = texts.pop() ?? '';
-      for (const text of texts) {
-        const { line, error } = JSON.parse(text) as { line: T; error?: string };
-        if (error !== undefined) throw new AdminError(error);
-        yield line;
-      }
-    }
+    yield* linesOf<T>(incoming);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ECONNRESET') throw error;
+  }
+}
+
+/** Of the response that an `AdminStream` writes. */
+export async function* linesOf<T>(incoming: IncomingMessage, lengthMax = Infinity): AsyncGenerator<T> {
+  let rest = '';
+  for await (const piece of incoming.setEncoding('utf8')) {
+    const texts = (rest + piece).split('\n');
+    rest = texts.pop() ?? '';
+    if (rest.length > lengthMax) throw new AdminError('a line of the response is too long');
+    for (const text of texts) {
+      const { line, error } = JSON.parse(text) as { line: T; error?: string };
+      if (error !== undefined) throw new AdminError(error);
+      yield line;
+    }
   }
 }
 

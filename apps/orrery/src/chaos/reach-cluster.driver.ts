@@ -1,5 +1,5 @@
-import { type BusService, NatsBus, Subjects, subjectToken } from '@orrery/bus';
-import { brokerInstance, Chaos, type ChaosCluster, clusterOnBus, serviceInstance } from '@orrery/chaos';
+import { NatsBus, Subjects } from '@orrery/bus';
+import { Chaos, type ChaosCluster, clusterOnBus, serviceInstance } from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
 import type { UnitStatus } from '@orrery/cluster/basics';
@@ -12,8 +12,10 @@ import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clus
 import type { Call } from '../command-line/command.ts';
 import { historyThroughLauncher, operationsThroughLauncher } from '../history/open-history.driver.ts';
 import { clusterNow } from '../history/with-history.ts';
+import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
 import type { RelayedReply } from '../launcher/verbs/relay-chaos.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { acrossHosts, instancesOfUnit, relayPath, replyOf, serviceNamed } from './across-hosts.ts';
 import type { reachFlags } from './chaos-flags.ts';
 
 /** `--bus-file`: `cluster` and `bus` as in a service's file, and the names of the instances by service. */
@@ -39,6 +41,8 @@ export async function withChaos<T>(
   const { cluster, history, close } = await (file === undefined
     ? throughLauncher(chosenCluster(values), host)
     : overBus(file, host));
+  for (const { node, problem } of cluster.unreachable ?? [])
+    terminal.warn(plain(`the services of ${node} are left out: ${problem}`));
   const diagnose = async () => {
     const { liveProblems } = await import('../history/live-diagnosis.ts');
     const nowMs = (await cluster.clusterNow?.()) ?? host.clock.now();
@@ -61,30 +65,23 @@ export async function withChaos<T>(
 async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
   const { adminSocket, kubeconfig } = place;
   const units = await askAdmin<UnitStatus[]>(adminSocket, '/status');
-  const instances = units.flatMap(({ service: name, instance, serves }) => {
-    if (name === 'nats') return [brokerInstance(instance)];
-    const service = serviceNamed(name, serves);
-    return service ? [serviceInstance(service, instance, lastOptions(place)?.processes === true)] : [];
-  });
+  const instances = units.flatMap((unit) => instancesOfUnit(unit, lastOptions(place)?.processes === true));
   const api = new HttpApiClient(readKubeconfigFile(kubeconfig), host.timers, { attemptsMax: 1 });
-  const ask: ChaosCluster['ask'] = async (topic, { service, instance }, data) => {
-    const subject = `${topic}.${subjectToken(service.name)}.${subjectToken(instance)}`;
-    const path = `/chaos/${encodeURIComponent(subject)}/${Buffer.from(data).toString('base64url')}`;
-    const { base64, refusal } = await askAdmin<RelayedReply>(adminSocket, path);
-    return { data: base64 === undefined ? undefined : Buffer.from(base64, 'base64url'), refusal };
+  const ask: ChaosCluster['ask'] = async (topic, to, data) =>
+    replyOf(await askAdmin<RelayedReply>(adminSocket, relayPath(topic, to, data)));
+  const own: ChaosCluster = {
+    host,
+    api,
+    instances,
+    kubeconfig,
+    ask,
+    events: units.some(({ serves }) => serves) ? () => askAdmin(adminSocket, '/event-survey/identified') : undefined,
+    operations: operationsThroughLauncher(place, host.logger),
+    user: 'kubernetes-admin',
+    clusterNow: () => clusterNow(place, host),
   };
   return {
-    cluster: {
-      host,
-      api,
-      instances,
-      kubeconfig,
-      ask,
-      events: units.some(({ serves }) => serves) ? () => askAdmin(adminSocket, '/event-survey/identified') : undefined,
-      operations: operationsThroughLauncher(place, host.logger),
-      user: 'kubernetes-admin',
-      clusterNow: () => clusterNow(place, host),
-    },
+    cluster: await acrossHosts(own, new ClusterHosts(place.root)),
     history: historyThroughLauncher(place),
     close: () => api.close(),
   };
@@ -120,17 +117,6 @@ async function overBus(path: string, host: Host): Promise<Reached> {
     history: new RemoteHistory(bus, subjects),
     close: () => bus.close(),
   };
-}
-
-/** Of a user's service, faults need only the subjects that it `serves`: its code is not loaded. */
-function serviceNamed(name: string, serves: unknown): BusService | undefined {
-  if (Array.isArray(serves))
-    return {
-      name,
-      streams: [],
-      rights: ({ cluster }) => ({ publish: [], subscribe: serves.map((one) => `${cluster}.${one}`) }),
-    };
-  return Object.values<BusService>(services).find((service) => service.name === name);
 }
 
 /** Standard output is for results. */

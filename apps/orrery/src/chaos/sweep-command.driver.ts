@@ -19,7 +19,12 @@ export async function sweepCommand(call: Call<typeof sweepFlags>): Promise<void>
   const hasPassed = (row: SweepRow | undefined) => row?.result.verdict === 'Passed';
   try {
     await withChaos(call, async (chaos, signal) => {
-      for await (const row of sweep(chaos, { services, duration, signal })) {
+      for await (const row of sweep(chaos, {
+        services,
+        duration,
+        signal,
+        warned: (text) => terminal.warn(plain(text)),
+      })) {
         const { name, verdict, reason } = row.result;
         rows.push(row);
         terminal.note(plain(`${name}: ${verdict}${hasPassed(row) ? '' : `: ${reason}`}`));

@@ -16,6 +16,7 @@ import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
+import { readServerNote } from '../hosts/server-note.driver.ts';
 import { queryTimeoutMs, type RelayedResponse } from '../launcher/verbs/relay-query.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { sourceFlags } from './history-flags.ts';
@@ -30,7 +31,6 @@ export interface HistorySource {
   readonly encryptionPath?: string | undefined;
 }
 
-const recorder = 'recorder-1';
 /** Longer than the launcher waits for the recorder. */
 const launcherTimeoutMs = queryTimeoutMs + 5_000;
 
@@ -52,7 +52,13 @@ export async function openHistory({ values, terminal }: Call<typeof sourceFlags>
   return { history, isLive, api: { runtimeConfig, kubernetesVersion, featureGates }, encryptionPath };
 }
 
+/** Each server records its own history. */
+function recorderOf({ root }: Cluster): string {
+  return `recorder-${readServerNote(root)?.number ?? 1}`;
+}
+
 function ofStopped(cluster: Cluster): Promise<History> {
+  const recorder = recorderOf(cluster);
   if (existsSync(cluster.service(recorder))) return openRecording(cluster.service(recorder));
   const problem = lastOptions(cluster)
     ? `the cluster in ${cluster.root} has no history: it ran without the recorder`
@@ -83,6 +89,7 @@ function launcherRelay(cluster: Cluster) {
 /** What is on disk is not read unasked: its end would pass for the present. */
 async function explanation(cluster: Cluster, problem: string): Promise<string> {
   const units = await askAdmin<UnitStatus[]>(cluster.adminSocket, '/status', launcherTimeoutMs);
+  const recorder = recorderOf(cluster);
   const state = units.some(({ service }) => service === 'recorder')
     ? `the recorder ${problem}; see orrery status, or start it with orrery start ${recorder}`
     : 'the cluster runs without the recorder; restart it without "--without recorder" to record its history';

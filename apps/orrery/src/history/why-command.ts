@@ -14,6 +14,9 @@ import { type Cluster, chosenCluster } from '../clusters/known-clusters.driver.t
 import type { Call } from '../command-line/command.ts';
 import { listed, oneOf } from '../command-line/option-values.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
+import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
+import { surveyHosts } from '../hosts/host-survey.ts';
+import { clusterStatus } from '../status/cluster-status.ts';
 import { fullDisks } from '../status/full-disks.ts';
 import { unhealthySentence } from '../status/status-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -36,8 +39,8 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
   return withHistory(call, async ({ history, nowMs, revisionOf }) => {
     const isPresent = nowMs !== undefined && values.at === 'now';
     const units = isPresent ? await unitsOf(chosenCluster(values), terminal) : undefined;
-    const present = isPresent && { nowMs, ...(await liveEvidence(chosenCluster(values), units)) };
-    const unhealthy = units && [...units, ...fullDisks(chosenCluster(values).root)].filter(({ healthy }) => !healthy);
+    const present = isPresent && { nowMs, ...(await liveEvidence(chosenCluster(values), units?.judged)) };
+    const unhealthy = units?.all.filter(({ healthy }) => !healthy);
     const sentences = unhealthy?.map(unhealthySentence) ?? [];
     const source = { history, at: await revisionOf(values.at), ...present };
     if (object === undefined) {
@@ -81,10 +84,12 @@ function notFound({ ref: { resource, namespace, name }, suggestion }: UnknownObj
   );
 }
 
-async function unitsOf({ adminSocket }: Cluster, terminal: Terminal): Promise<UnitStatus[] | undefined> {
+async function unitsOf({ adminSocket, root }: Cluster, terminal: Terminal) {
+  const hosts = new ClusterHosts(root);
+  const surveyed = surveyHosts(hosts.others());
   const units = await askAdmin<UnitStatus[]>(adminSocket, '/status', statusTimeoutMs).catch(() => undefined);
   if (!units) terminal.warn("the launcher did not respond, so the services' health was not checked; try orrery status");
-  return units;
+  return units && clusterStatus(hosts, [...units, ...fullDisks(root)], await surveyed);
 }
 
 /** The services' mirror pods lag, and ephemeral clusters have none. They are used if the launcher is slow. */
@@ -92,7 +97,8 @@ async function liveEvidence({ kubeconfig }: Cluster, all: readonly UnitStatus[] 
   const logs = logReader(kubeconfig);
   if (!all) return { logs };
   const stopped = new Set(all.filter(({ state }) => state === 'stopped').map(({ instance }) => instance));
-  const units = () => all.map(({ instance, service }) => ({ unit: instance, service }));
+  const units = () =>
+    all.filter(({ service }) => service !== 'host').map(({ instance, service }) => ({ unit: instance, service }));
   return {
     logs,
     stoppedServices: await stoppedUnits({ units, isRunning: (unit) => !stopped.has(unit) }, { isTest: false }),

@@ -6,7 +6,9 @@ import type { KeyPair } from '@orrery/certificates';
 import { type AdminHandler, adminListener, closeAdmin, requestBytesMax } from '../admin/admin-socket.driver.ts';
 import { hostApiPort } from './host-ports.ts';
 
-const connectionsMax = 128;
+const connectionsMax = 256;
+/** The body of a request may be an image. */
+const requestTimeoutMs = 3_600_000;
 const handshakeTimeoutMs = 10_000;
 
 export interface HostApiOptions {
@@ -30,6 +32,7 @@ export async function serveHostApi(options: HostApiOptions, handler: AdminHandle
       rejectUnauthorized: false,
       maxHeaderSize: requestBytesMax,
       handshakeTimeout: handshakeTimeoutMs,
+      requestTimeout: requestTimeoutMs,
       keepAlive: true,
       keepAliveInitialDelay: handshakeTimeoutMs,
     },

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { checkServerIdentity, connect } from 'node:tls';
+import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import type { KeyPair } from '@orrery/certificates';
 import { errorMessage } from '@orrery/runtime';
 import { NotRunningError, type RemoteLauncher } from '../admin/admin-socket.driver.ts';
@@ -30,7 +30,8 @@ export function remoteLauncher(
         cert: admin?.certificate,
         key: admin?.key,
         // Workers get certificates for addresses only, so none can pass for a server.
-        checkServerIdentity: (_, certificate) => checkServerIdentity(isServer ? 'kubernetes' : address, certificate),
+        checkServerIdentity: (_, certificate) =>
+          isServer ? checkServerIdentity('kubernetes', certificate) : checkWorker(node, certificate),
       }).setKeepAlive(true, connectTimeoutMs);
       const signal = AbortSignal.timeout(connectTimeoutMs);
       try {
@@ -44,4 +45,9 @@ export function remoteLauncher(
       }
     },
   };
+}
+
+/** By name, because a worker may write any address into its Node, also that of another host. */
+function checkWorker(node: string, { subject }: PeerCertificate): Error | undefined {
+  return subject?.CN === `system:node:${node}` ? undefined : new Error('another host has its address');
 }

@@ -21,6 +21,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { archiveInput } from './archive-input.driver.ts';
 import { type Engine, engines, withSavedImage } from './local-engines.driver.ts';
 import { requestOfNode, runningNodes } from './node-images.ts';
+import { noteChanges, shareChanges } from './share-images.ts';
 
 /** Makes an image from one static binary and hands it to the cluster's nodes. A busybox gets all its names and a shell as entrypoint. */
 export async function imageBuild(root: string, reference: string, binary: string, terminal: Terminal): Promise<void> {
@@ -78,8 +79,14 @@ function isArchive(source: string): boolean {
 
 /** Resolves when the running nodes have the images. Others unpack them when a pod needs them. */
 async function passOn(root: string, references: readonly string[], terminal: Terminal): Promise<void> {
-  const { archives, adminSocket } = clusterLayout(root);
+  await noteChanges(root, references, false);
   handOver(root);
+  await passToOwnNodes(root, references, terminal);
+  await shareChanges(root, references, terminal);
+}
+
+async function passToOwnNodes(root: string, references: readonly string[], terminal: Terminal): Promise<void> {
+  const { archives, adminSocket } = clusterLayout(root);
   const { runtimeSocket } = lastStart(root) ?? {};
   // An external runtime does not read the cluster's archives.
   if (runtimeSocket) return loadImages(runtimeSocket, archives, references);

@@ -5,9 +5,12 @@ import { normalizeImageReference } from '@orrery/cri';
 import { errorMessage, plain } from '@orrery/runtime';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
+import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
+import type { OtherHost } from '../hosts/other-host.driver.ts';
 import { table } from '../terminal/table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { imagesOfNode, requestOfNode, runningNodes } from './node-images.ts';
+import { noteChanges, shareChanges } from './share-images.ts';
 
 /** One image under one name. */
 interface ListedImage {
@@ -44,6 +47,9 @@ export async function imageRemove(root: string, operands: readonly string[], ter
   const chosen = operands.flatMap((operand) => matching(operand, images));
   const names = [...new Set(chosen.map(({ reference, id = '' }) => reference ?? id))];
   const failures: string[] = [];
+  const hosts = new ClusterHosts(root);
+  const loaded = chosen.flatMap(({ reference, isLoaded }) => (isLoaded && reference) || []);
+  await noteChanges(root, loaded, true);
   for (const image of names) {
     const rows = chosen.filter(({ reference, id }) => (reference ?? id) === image);
     const isLoaded = rows.some((row) => row.isLoaded);
@@ -51,11 +57,12 @@ export async function imageRemove(root: string, operands: readonly string[], ter
     if (isLoaded) await new LoadedImages(archives).remove(image);
     // Any node may have earlier builds of a loaded image.
     for (const node of isLoaded ? nodes : rows.flatMap((row) => row.nodes))
-      await requestOfNode(adminSocket, { kind: 'remove', node, image }).catch((error: unknown) =>
+      await requestOfNode(hosts.other(node) ?? adminSocket, { kind: 'remove', node, image }).catch((error: unknown) =>
         failures.push(`${image} is still on ${node}: ${errorMessage(error)}`),
       );
   }
   handOver(root);
+  await shareChanges(root, loaded, terminal);
   if (failures.length > 0) throw new ImageNotRemovedError(failures.join('\n  '));
   terminal.result({ removed: names }, ...names.map((name) => `removed ${plain(name)}`));
 }
@@ -77,11 +84,16 @@ async function survey(root: string, terminal: Terminal): Promise<{ images: Liste
   const loaded = await new LoadedImages(archives).list();
   const images = loaded.map((image): ListedImage => ({ ...image, isLoaded: true, nodes: [] }));
   const nodes = await reachableNodes(root, terminal);
-  for (const node of nodes) {
-    const ofNode = await imagesOfNode(adminSocket, node).catch((error: unknown) => {
+  const others = nodes.length > 0 ? new ClusterHosts(root).others() : [];
+  const listOf = async (node: string, launcher: string | OtherHost) => ({
+    node,
+    ofNode: await imagesOfNode(launcher, node).catch((error: unknown) => {
       terminal.warn(`the images of ${node} are unknown: ${errorMessage(error)}`);
       return [];
-    });
+    }),
+  });
+  const lists = [...nodes.map((node) => listOf(node, adminSocket)), ...others.map((host) => listOf(host.node, host))];
+  for (const { node, ofNode } of await Promise.all(lists)) {
     for (const { id, references, sizeBytes } of ofNode)
       for (const reference of references.length > 0 ? references : [undefined]) {
         const known = images.find((image) => image.id === id && image.reference === reference);

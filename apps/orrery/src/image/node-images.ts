@@ -6,6 +6,7 @@ import {
   NotRunningError,
 } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
+import type { OtherHost } from '../hosts/other-host.driver.ts';
 
 type NodeChange = { readonly kind: 'unpack' | 'remove'; readonly node: string; readonly image: string };
 
@@ -32,13 +33,18 @@ export function runningNodes(adminSocket: string): Promise<string[] | 'earlierRe
 }
 
 /** Throws as `askAdmin` does. */
-export function imagesOfNode(adminSocket: string, node: string): Promise<NodeImage[]> {
-  return askAdmin(adminSocket, pathOf({ kind: 'list', node }), responseTimeoutMs);
+export function imagesOfNode(launcher: string | OtherHost, node: string): Promise<NodeImage[]> {
+  return ask(launcher, { kind: 'list', node }, responseTimeoutMs);
 }
 
 /** Has no timeout, since an image may be of any size. Throws as `askAdmin` does. */
-export async function requestOfNode(adminSocket: string, change: NodeChange): Promise<void> {
-  await askAdmin(adminSocket, pathOf(change));
+export async function requestOfNode(launcher: string | OtherHost, change: NodeChange): Promise<void> {
+  await ask(launcher, change);
+}
+
+function ask<T>(launcher: string | OtherHost, request: NodeImageRequest, timeoutMs?: number): Promise<T> {
+  const path = pathOf(request);
+  return typeof launcher === 'string' ? askAdmin(launcher, path, timeoutMs) : launcher.ask(path, timeoutMs);
 }
 
 function pathOf(request: NodeImageRequest): string {

@@ -1,4 +1,4 @@
-import { fileURLToPath } from 'node:url';
+import { dirname, join } from 'node:path';
 import {
   CrashScope,
   clusterLayout,
@@ -18,10 +18,10 @@ import {
   systemProcesses,
 } from '@orrery/runtime';
 import { onUncaughtError } from '@orrery/service';
-import { ownProgram } from '../clusters/own-program.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
 import { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { installationFor, ownInstallation } from './instance-builds.ts';
 import { tellParent } from './launcher-messages.ts';
 
 /** Short buffers share a piece of memory of so many bytes. Node's 8 KiB are full after two objects of the API, and a new piece costs more than filling it. */
@@ -74,10 +74,10 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
 
 /** A user's service keeps Node's defaults: its needs are unknown. */
 function serviceCommand(plan: ServicePlan | typeof sharedProcessName): ReturnType<LauncherParts['serviceCommand']> {
-  const program = process.execPath;
+  const { node: program, program: bundle } = plan === sharedProcessName ? ownInstallation : installationFor(plan.unit);
   const envOf = (service: string) => heapEnvironment(service, process.env as Record<string, string>);
-  if (plan === sharedProcessName) return { program, args: [ownProgram, 'run-simulated-nodes'], env: envOf(plan) };
+  if (plan === sharedProcessName) return { program, args: [bundle, 'run-simulated-nodes'], env: envOf(plan) };
   const { service, definition } = plan;
-  if (definition && 'file' in definition) return { program, args: [ownProgram, 'run-service', definition.file] };
-  return { program, args: [fileURLToPath(new URL(`../programs/${service}.js`, import.meta.url))], env: envOf(service) };
+  if (definition && 'file' in definition) return { program, args: [bundle, 'run-service', definition.file] };
+  return { program, args: [join(dirname(bundle), `${service}.js`)], env: envOf(service) };
 }

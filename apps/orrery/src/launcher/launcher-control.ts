@@ -1,3 +1,4 @@
+import type { ChaosCluster } from '@orrery/chaos';
 import { BusApiClient } from '@orrery/client';
 import { type ClusterLauncher, type ClusterLayout, obstacleTo, services, UsageError } from '@orrery/cluster';
 import {
@@ -22,6 +23,7 @@ import {
 } from '@orrery/runtime';
 import type { UpOptions } from '../cluster-options/up-options.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
+import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
 import { localPodsDirectory } from '../local-binaries/run-choice-file.driver.ts';
 import { initialSnapshotFile } from './initial-snapshot.ts';
 import { readClock, writeClock } from './stored-clock.ts';
@@ -125,12 +127,15 @@ export class LauncherControl {
         );
         const brokers = [...launcher.brokerFaults.keys()].map(brokerInstance);
         const onBus = clusterOnBus({ host, bus, subjects }, [...brokers, ...instances]);
-        return new Chaos({
+        const own: ChaosCluster = {
           ...onBus,
           operations: launcher.operations,
           ask: (topic, to, data) =>
             brokers.includes(to) ? askBroker(launcher, topic, to.unit, data) : onBus.ask(topic, to, data),
-        });
+        };
+        if (!nodeIps) return new Chaos(own);
+        const { acrossHosts } = await import('../chaos/across-hosts.ts');
+        return new Chaos(await acrossHosts(own, new ClusterHosts(layout.root)));
       },
     });
     this.control = control;

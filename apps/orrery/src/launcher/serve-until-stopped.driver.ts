@@ -3,10 +3,13 @@ import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import type { ClusterLauncher, ClusterLayout, Readiness } from '@orrery/cluster';
 import { collectByHeapGrowth, errorMessage, type Host, type Milliseconds, useCompilerTiers } from '@orrery/runtime';
+import { Startup } from '@orrery/service';
 import { type AdminHandler, serveAdmin } from '../admin/admin-socket.driver.ts';
 import { pausedClockNotice } from '../admin/paused-clock.ts';
 import type { FolderLock } from '../data-folder/folder-lock.driver.ts';
+import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
 import { type HostApiOptions, serveHostApi } from '../hosts/host-api.driver.ts';
+import type { ImageReceiver } from '../image/image-receiver.ts';
 import type { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
 import type { LocalBinaries } from './local-binaries.ts';
@@ -31,12 +34,13 @@ interface OptionalParts {
 export async function serveUntilStopped(
   launcher: ClusterLauncher,
   readiness: Readiness,
-  { root, adminSocket, kubeconfig }: ClusterLayout,
+  layout: ClusterLayout,
   lock: FolderLock | undefined,
   host: Host,
   afterStart: () => Promise<void>,
   { servicePods, control, binaries, hostApi, servers }: OptionalParts = {},
 ): Promise<void> {
+  const { root, adminSocket, kubeconfig } = layout;
   const time = control?.time;
   const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
   process.once('SIGTERM', () => stop());
@@ -45,13 +49,34 @@ export async function serveUntilStopped(
   // A named pipe goes with its process.
   if (process.platform !== 'win32') rmSync(adminSocket, { force: true });
 
-  const launched = launcher.start().then(afterStart);
-  const ready = launched.then(() => readiness.reached());
+  const hosts = new ClusterHosts(root);
+  const attending = new Startup();
+  let isStarted = false;
+  const launched = launcher.start().then(async () => {
+    await afterStart();
+    isStarted = true;
+  });
+  const attend = async (): Promise<void> => {
+    if (!hostApi || !hosts.own().isServer) return;
+    const { attendHosts } = await import('./other-hosts/attend-hosts.ts');
+    await attendHosts(launcher, root, hosts, host, attending).catch((error: unknown) =>
+      host.logger.warn('the other hosts are not watched', { error }),
+    );
+  };
+  const ready = launched.then(attend).then(() => readiness.reached());
   servicePods?.start(launched, ready);
   const scrapes = new ScrapeEndpoint(launcher, host, { root, kubeconfig });
   scrapes.start(launched);
   const clock = time ?? host.clock;
-  const parts = {
+  let receiver: Promise<ImageReceiver> | undefined;
+  const parts: RunningCluster = {
+    layout,
+    hosts,
+    isStarted: () => isStarted,
+    images: () =>
+      (receiver ??= import('./verbs/image-verb.ts').then(({ imageReceiver }) =>
+        imageReceiver(launcher, root, parts.isStarted),
+      )),
     launcher,
     host: { ...host, clock },
     readiness,
@@ -63,9 +88,9 @@ export async function serveUntilStopped(
     binaries,
     servers,
   };
-  const handler = async (path: string) => {
+  const handler: AdminHandler = async (path, body) => {
     lock?.check();
-    return respond(parts, path);
+    return respond(parts, path, body);
   };
   const admin = await serveAdmin(adminSocket, handler);
   const remote = hostApi && (await serveOtherHosts(hostApi, handler, host));
@@ -92,6 +117,7 @@ export async function serveUntilStopped(
   // Services wait for timers of their own when they stop.
   await control?.stop();
   servicePods?.stop();
+  await attending.stop();
   await scrapes.stop();
   await launcher.stop();
   await remote?.stop();

@@ -36,12 +36,14 @@ export class LogFolder {
   }
 
   /** New lines of all files as they come, until the folder is removed. */
-  async *follow(): AsyncGenerator<LogLine> {
+  async *follow(signal?: AbortSignal): AsyncGenerator<LogLine> {
     const watcher = watch(this.folder);
     try {
-      while (existsSync(this.folder)) {
+      while (existsSync(this.folder) && !signal?.aborted) {
         // Awaited from before the reading, so that no change falls between the two.
-        const changed = once(watcher, 'change');
+        const changed = once(watcher, 'change', { signal });
+        // It may reject before it is awaited.
+        changed.catch(() => undefined);
         for (const name of this.files()) yield* this.newLines(name);
         await changed;
       }

@@ -1,15 +1,18 @@
 import type { UnitStatus } from '@orrery/cluster/basics';
-import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { isClockPaused, pausedClockNotice } from '../admin/paused-clock.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { command } from '../command-line/command.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
+import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
+import { surveyHosts } from '../hosts/host-survey.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { mappingTable, mappingWarnings } from '../local-binaries/mapping-texts.ts';
 import { withHostProcessIds } from '../rootless/host-process-ids.driver.ts';
+import { clusterStatus } from './cluster-status.ts';
 import { fullDisks } from './full-disks.ts';
-import { statusTable } from './status-table.ts';
+import { hostSection, statusTable } from './status-table.ts';
 
 class UnhealthyError extends Error {
   override readonly name = 'UnhealthyError';
@@ -21,27 +24,34 @@ class UnhealthyError extends Error {
 export const statusCommand = command({
   name: 'status',
   operands: ['[CLUSTER]'],
-  summary: "show each service's process, health, version, role and lag",
+  summary: "show each service's process, health, version, role and lag, on every host",
   flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
   run: async ({ values, operands, terminal }) => {
     const cluster = chosenCluster(values, operands[0]);
     const { adminSocket, root } = cluster;
-    const [reported, { consumers, problems }] = await Promise.all([
+    const hosts = new ClusterHosts(root);
+    const [reported, { consumers, problems }, surveyed] = await Promise.all([
       askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs),
       consumerStatus(adminSocket),
+      isRunning(adminSocket).then((runs) => surveyHosts(runs ? hosts.others() : [])),
     ]);
     const units = lastOptions(cluster)?.rootless ? await withHostProcessIds(root, reported) : reported;
     units.push(...fullDisks(root));
+    const { all, judged } = clusterStatus(hosts, units, surveyed);
     const byService = Map.groupBy(consumers, ({ service }) => service);
-    const detailed = units.map((unit) => ({ ...unit, consumers: byService.get(unit.service) }));
-    terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : statusTable(units, terminal.paint));
+    const detailed = judged.map((unit) => ({ ...unit, consumers: byService.get(unit.service) }));
+    const sections = [
+      hosts.hasGrown ? hostSection(hosts.own(), all, terminal.paint) : statusTable(units, terminal.paint),
+      ...surveyed.map(({ host }) => hostSection(host, all, terminal.paint)),
+    ];
+    terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : sections.join('\n\n'));
     if (consumers.length > 0 && !values.json) terminal.print(`\n${consumerTable(consumers, terminal.paint)}`);
     for (const problem of problems) terminal.warn(problem);
     const run = (await currentMappings(adminSocket)) ?? { mappings: [] };
     if (run.mappings.length > 0 && !values.json) terminal.print(`\n${mappingTable(run, terminal.paint)}`);
     for (const warning of mappingWarnings(run)) terminal.warn(warning);
     if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
-    const unhealthy = units.filter(({ healthy }) => !healthy);
+    const unhealthy = judged.filter(({ healthy }) => !healthy);
     const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
   },

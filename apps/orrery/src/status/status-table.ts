@@ -1,4 +1,7 @@
 import type { UnitStatus } from '@orrery/cluster/basics';
+import { plain } from '@orrery/runtime';
+import type { HostedUnit } from '../hosts/host-survey.ts';
+import type { RemoteHost } from '../hosts/remote-launcher.driver.ts';
 import { table } from '../terminal/table.ts';
 import type { Paint } from '../terminal/terminal.ts';
 
@@ -19,10 +22,32 @@ export function statusTable(units: readonly UnitStatus[], paint: Paint): string 
   return table(headings, rows, paint, (row) => (units[row]?.healthy ? undefined : 'red'));
 }
 
+/** The table of one host, below a line that names it. */
+export function hostSection(
+  { node, address, isServer }: RemoteHost,
+  units: readonly HostedUnit[],
+  paint: Paint,
+): string {
+  const own = units.filter(({ host }) => host === node);
+  const services = own.filter(({ service }) => service !== 'host');
+  const trouble = own.find(({ service }) => service === 'host');
+  const title = `${isServer ? 'server' : 'worker'} ${node} (${address})`;
+  const heading = trouble ? paint('red', plain(`${title} ${hostTrouble(trouble)}`)) : paint('bold', plain(title));
+  return services.length > 0 ? `${heading}\n${statusTable(services, paint)}` : heading;
+}
+
+function hostTrouble({ state, message }: UnitStatus): string {
+  return state === 'running' ? 'is starting' : `is unreachable: ${message}`;
+}
+
 /** A row that is not healthy, for `orrery why`. */
-export function unhealthySentence({ service, instance, state, message }: UnitStatus): string {
+export function unhealthySentence(unit: UnitStatus): string {
+  const { service, instance, state, message } = unit;
+  if (service === 'host') return plain(`The host ${instance} ${hostTrouble(unit)}`);
   const reason = message.replace(/\s+/g, ' ').trim();
-  return `Orrery's ${service} (${instance}) is ${state === 'running' ? 'unhealthy' : state}${reason ? `: ${reason}` : '.'}`;
+  return plain(
+    `Orrery's ${service} (${instance}) is ${state === 'running' ? 'unhealthy' : state}${reason ? `: ${reason}` : '.'}`,
+  );
 }
 
 function healthText({ state, healthy, message }: UnitStatus): string {

@@ -20,6 +20,7 @@ import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { UpgradeError } from '../launcher/take-over/take-over.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type Build, buildText, ownBuild } from '../version/own-build.ts';
+import { guardQuorum } from './quorum-guard.ts';
 
 /** Has this version run the cluster that another one runs, with the same options. Containers run on. Throws `UpgradeError` and `VersionSkewError`. */
 export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {
@@ -53,17 +54,20 @@ export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, t
   if (launcher === undefined)
     throw new UpgradeError(`the cluster was not started from ${root} on this host; run orrery down and orrery up`);
   checkRoom(root);
+  await guardQuorum(root, terminal);
   const lock = await FolderLock.acquire(root, 'command', [launcher]);
   process.chdir(await launcherFolder(root));
 
   const begun = performance.now();
   const isJoined = lastStart(root)?.joined !== undefined;
-  // The services of a joined machine share one process.
+  // Earlier releases did not store a worker's address.
+  const nodeIps = options.nodeIps ?? / --node-ip=(\S+)/.exec(processFacts(launcher)?.command ?? '')?.[1]?.split(',');
+  // A worker's services stop with its launcher.
   if (isJoined) await records.end('launcher', 'SIGTERM');
   // An interrupted upgrade may have stored its version and nothing else.
   const kubernetesVersion = (await markedVersion(disk)) ?? options.kubernetesVersion;
   const args = isJoined
-    ? ['run-node', ...flagWords(flagsOfSpec(options)).filter(isNodeFlag)]
+    ? ['run-node', ...flagWords(flagsOfSpec({ ...options, nodeIps })).filter(isNodeFlag)]
     : takeOverArguments({ ...options, kubernetesVersion, ...changes }, launcher);
   const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal)
     .catch((cause: unknown) => {
@@ -79,7 +83,7 @@ export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, t
 }
 
 function isNodeFlag(word: string): boolean {
-  return Object.keys(nodeFlags).some((flag) => word.startsWith(`--${flag}=`));
+  return Object.keys(nodeFlags).some((flag) => word.split('=')[0] === `--${flag}`);
 }
 
 /** A cluster survives a full disk, but cannot start on one. Throws `UpgradeError`. */

@@ -10,10 +10,23 @@ import {
 import type { ClusterLauncher } from '@orrery/cluster';
 import type { Host } from '@orrery/runtime';
 import { AdminStream } from '../../admin/admin-stream.driver.ts';
+import type { Server } from '../../hosts/server-list.ts';
 
 /** The launcher's response to `/event-survey`. */
-export async function eventSurvey(launcher: ClusterLauncher, host: Host, identifies = false): Promise<EventSurvey> {
-  const { bus, subjects, allPlans: instances, streams } = launcher;
+export async function eventSurvey(
+  launcher: ClusterLauncher,
+  host: Host,
+  identifies = false,
+  servers: readonly Server[] = [],
+): Promise<EventSurvey> {
+  const { bus, subjects, allPlans, streams } = launcher;
+  const onServers = servers.flatMap(({ number }) =>
+    allPlans
+      .filter(({ unit, instance }) => unit === instance)
+      .map(({ service }) => ({ service, instance: `${service}-${number}` })),
+  );
+  const instances =
+    servers.length > 0 ? [...onServers, ...allPlans.filter(({ unit, instance }) => unit !== instance)] : allPlans;
   const survey = await surveyEvents({ bus, subjects, instances, identifies, timers: (host.real ?? host).timers });
   // A cluster without events does not mention them while NATS is away.
   return streams.length > 0 ? survey : { ...survey, unreadable: survey.unreadable.filter(({ stream }) => stream) };

@@ -1,6 +1,10 @@
 import type { ClusterLauncher } from '@orrery/cluster';
+import { clusterLayout } from '@orrery/cluster/basics';
 import { type Cri, imageAnnotations } from '@orrery/cri';
 import { ImageSpec } from '@orrery/proto/cri';
+import { lastStart } from '../../clusters/last-start.driver.ts';
+import { handOver } from '../../data-folder/folder-owner.driver.ts';
+import { ImageReceiver } from '../../image/image-receiver.ts';
 import type { NodeImage, NodeImageRequest } from '../../image/node-images.ts';
 
 /** Passes a request of `orrery image` on to a node's container runtime. */
@@ -21,6 +25,21 @@ export async function imageVerb({ realRuntimes }: ClusterLauncher, request: Node
   } finally {
     cri.close();
   }
+}
+
+/** Takes the images that servers send, and has this host's container runtime follow. One that is not started yet unpacks them when a pod needs them. */
+export function imageReceiver(launcher: ClusterLauncher, root: string, isStarted: () => boolean): ImageReceiver {
+  return new ImageReceiver(root, async ({ reference: image, isRemoved }) => {
+    handOver(root);
+    if (!isStarted()) return;
+    const { runtimeSocket } = lastStart(root) ?? {};
+    if (runtimeSocket && !isRemoved) {
+      const { loadImages } = await import('../../external-runtime/runtime-images.driver.ts');
+      await loadImages(runtimeSocket, clusterLayout(root).archives, [image]);
+    }
+    for (const node of launcher.realRuntimes.keys())
+      await imageVerb(launcher, { kind: isRemoved ? 'remove' : 'unpack', node, image });
+  });
 }
 
 async function listImages(cri: Cri): Promise<NodeImage[]> {

@@ -10,6 +10,7 @@ export async function relaySignIn(
   { bus, subjects }: { readonly bus: Bus; readonly subjects: Subjects },
   kubeconfig: string,
   user: string,
+  instance = 'dashboard-1',
 ): Promise<dashboardv1.SignInResponse> {
   const credentials: SignIn = user === '' ? readKubeconfig(await readFile(kubeconfig)) : JSON.parse(user);
   const request = encodeMessage(dashboardv1.SignInRequest, dashboardv1.SignInRequest.fromPartial(credentials));
@@ -17,7 +18,7 @@ export async function relaySignIn(
     return dashboardv1.SignInResponse.decode(await bus.request(subjects.dashboard(), request));
   } catch (cause) {
     if (!(cause instanceof NoResponderError)) throw cause;
-    const remedy = 'run orrery start dashboard-1, or restart the cluster without "--without dashboard"';
+    const remedy = `run orrery start ${instance}, or restart the cluster without "--without dashboard"`;
     throw new Error(`the dashboard is not running: ${remedy}`, { cause });
   }
 }

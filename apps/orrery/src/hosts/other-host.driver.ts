@@ -1,0 +1,88 @@
+import { Agent, type IncomingMessage, request } from 'node:http';
+import { pipeline } from 'node:stream/promises';
+import { errorMessage, plain } from '@orrery/runtime';
+import { readBody } from '@orrery/runtime/http';
+import {
+  AdminError,
+  AdminTimeoutError,
+  linesOf,
+  NotRunningError,
+  type RemoteLauncher,
+} from '../admin/admin-socket.driver.ts';
+import type { RemoteHost } from './remote-launcher.driver.ts';
+
+/** Of a response, or a line of a stream: a worker must not fill a server's memory. */
+const responseBytesMax = 16 * 2 ** 20;
+/** Below the five seconds after which the host closes an idle connection. */
+const idleMaxMs = 3_000;
+const connectionsMax = 48;
+
+type Body = AsyncIterable<Uint8Array>;
+
+/** Another host of the cluster, as a server reaches it. Connections are reused, since probes send many requests a second; idle ones keep no process alive. */
+export class OtherHost implements RemoteHost {
+  readonly node: string;
+  readonly address: string;
+  readonly isServer: boolean;
+  private readonly agent = new Agent({ keepAlive: true, timeout: idleMaxMs, maxSockets: connectionsMax });
+
+  constructor({ node, address, isServer }: RemoteHost, connect: RemoteLauncher['connect']) {
+    this.node = node;
+    this.address = address;
+    this.isServer = isServer;
+    this.agent.createConnection = (_, done) =>
+      void connect().then(
+        // An abort just after a response reaches the socket when no request listens for its errors.
+        (socket) =>
+          done?.(
+            null,
+            socket.on('error', () => undefined),
+          ),
+        (error: Error) => done?.(error, undefined as never),
+      );
+  }
+
+  /** The name of one of its instances in the whole cluster. Each worker has a `nats`, and none may claim a name of another host. */
+  nameOf(instance: string): string {
+    const isUnique = this.isServer && /-\d+$/.test(instance);
+    return isUnique || instance.endsWith(`-${this.node}`) ? instance : `${instance}-${this.node}`;
+  }
+
+  /** Throws as `askAdmin` does. Without a timeout, TCP keepalive notices a dead host. */
+  async ask<T>(path: string, timeoutMs?: number, body?: Body): Promise<T> {
+    const signal = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
+    try {
+      return JSON.parse(await readBody(await this.send(path, signal, body), responseBytesMax));
+    } catch (error) {
+      throw signal?.aborted ? new AdminTimeoutError(timeoutMs ?? 0) : this.explained(error);
+    }
+  }
+
+  /** The lines of an `AdminStream`. Throws `AdminError`, and `NotRunningError` where it breaks off. */
+  async *follow<T>(path: string, signal?: AbortSignal): AsyncGenerator<T> {
+    try {
+      yield* linesOf<T>(await this.send(path, signal), responseBytesMax);
+    } catch (error) {
+      throw this.explained(error);
+    }
+  }
+
+  private async send(path: string, signal?: AbortSignal, body?: Body): Promise<IncomingMessage> {
+    const outgoing = request({ agent: this.agent, host: this.address, path, method: 'POST', signal });
+    const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
+      outgoing.on('response', resolve).on('error', reject);
+      if (body) pipeline(body, outgoing).catch(reject);
+      else outgoing.end();
+    });
+    // The host may respond without reading the body.
+    if (body) incoming.once('end', () => outgoing.destroy());
+    if (incoming.statusCode === 200) return incoming;
+    throw new AdminError(JSON.parse(await readBody(incoming, responseBytesMax)).error);
+  }
+
+  private explained(cause: unknown): Error {
+    if (cause instanceof NotRunningError) return cause;
+    if (cause instanceof AdminError) return new AdminError(`${this.node}: ${plain(cause.message)}`);
+    return new NotRunningError(`the connection to ${this.node} failed: ${plain(errorMessage(cause))}`, { cause });
+  }
+}

@@ -1,0 +1,74 @@
+import type { ClusterLauncher, UnitStatus } from '@orrery/cluster';
+import {
+  errorMessage,
+  type Milliseconds,
+  sleepOrStop,
+  type Timers,
+  unlessAborted,
+  withDeadline,
+} from '@orrery/runtime';
+import { ownProgram } from '../clusters/own-program.ts';
+import { type Build, buildText, ownBuild } from '../version/own-build.ts';
+
+/** An installed package on this host. */
+export interface Installation {
+  /** The paths of Node, and of the package's `ownProgram`. */
+  readonly node: string;
+  readonly program: string;
+  readonly build: Build;
+}
+
+/** The launcher's verb `replace`. */
+export interface Replacement extends Installation {
+  readonly instance: string;
+  /** For the instance to be healthy. */
+  readonly timeoutMs: Milliseconds;
+}
+
+const lookInterval: Milliseconds = 100;
+
+export const ownInstallation: Installation = { node: process.execPath, program: ownProgram, build: ownBuild };
+
+/** Of the instances with a process of their own. It is state of the launcher's process, so an upgrade or a restart undoes all replacements. */
+const installations = new Map<string, Installation>();
+
+/** For each start of an instance's process. */
+export function installationFor(instance: string): Installation {
+  const installation = installations.get(instance) ?? ownInstallation;
+  installations.set(instance, installation);
+  return installation;
+}
+
+/** Restarts one instance with another build. One that does not become healthy gets its former build back. */
+export async function replaceInstance(
+  launcher: ClusterLauncher,
+  timers: Timers,
+  { instance, timeoutMs, ...wanted }: Replacement,
+): Promise<void> {
+  const [unit, former] = [launcher.unit(instance), installations.get(instance)];
+  if (!former)
+    throw new Error(`${instance} is not a service in a process of its own; --processes gives each service one`);
+  const restartWith = async (installation: Installation): Promise<void> => {
+    await unit.stop();
+    installations.set(instance, installation);
+    await unit.start();
+  };
+  const isOwn = wanted.program === ownProgram && buildText(wanted.build) === buildText(ownBuild);
+  try {
+    await withDeadline(timers, timeoutMs, async (signal) => {
+      await unlessAborted(restartWith(isOwn ? ownInstallation : wanted), signal);
+      while (!(await unlessAborted(unit.status(), signal)).healthy) await sleepOrStop(timers, lookInterval, signal);
+    });
+  } catch (cause) {
+    await restartWith(former);
+    throw new Error(
+      `${instance} runs its former build again, because the new one did not become healthy: ${errorMessage(cause)}`,
+      { cause },
+    );
+  }
+}
+
+export function withReplacement(unit: UnitStatus): UnitStatus {
+  const installation = installations.get(unit.instance) ?? ownInstallation;
+  return installation === ownInstallation ? unit : { ...unit, version: `${buildText(installation.build)}, replaced` };
+}

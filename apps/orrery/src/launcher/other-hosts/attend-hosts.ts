@@ -1,0 +1,57 @@
+import { Node, parseIpAddress } from '@orrery/api/objects';
+import { CoalescedSync, clusterSource, createInformers } from '@orrery/client';
+import type { ClusterLauncher } from '@orrery/cluster';
+import { FileDisk, type Host, type Milliseconds } from '@orrery/runtime';
+import type { Startup } from '@orrery/service';
+import { handOver } from '../../data-folder/folder-owner.driver.ts';
+import { type ClusterHosts, nodeAddressesFile } from '../../hosts/cluster-hosts.driver.ts';
+import { DashboardRelay } from './dashboard-relay.ts';
+import { ImageSync } from './image-sync.ts';
+
+const imageSyncInterval: Milliseconds = 10_000;
+
+/** What a server does for the other hosts until `startup` stops: it notes their addresses, sends them images, and connects its dashboard with them. */
+export async function attendHosts(
+  launcher: ClusterLauncher,
+  root: string,
+  hosts: ClusterHosts,
+  host: Host,
+  startup: Startup,
+): Promise<void> {
+  const { bus, subjects } = launcher;
+  const { timers, logger } = host;
+  const images = new ImageSync(root, hosts, host);
+  const syncImages = () =>
+    void images.begin().catch((error: unknown) => logger.warn('loaded images not read', { error }));
+  await startup.open(
+    async () => timers.every(imageSyncInterval, syncImages),
+    (timer) => timer.cancel(),
+  );
+  await new DashboardRelay(launcher, root, hosts, timers).serve(startup);
+
+  const informers = createInformers({ ...clusterSource({ bus, subjects, host }, 'system:admin'), sharesObjects: true });
+  const nodes = informers.for(Node);
+  await startup.run(informers);
+  let written = '';
+  const note = async (): Promise<void> => {
+    const text = JSON.stringify(Object.fromEntries(nodes.lister.list().flatMap(addressEntry).sort()));
+    if (text === written) return;
+    await new FileDisk(root).writeFile(nodeAddressesFile, Buffer.from(text));
+    handOver(root);
+    written = text;
+    syncImages();
+  };
+  const sync = new CoalescedSync(note, timers, logger);
+  await startup.run({ stop: () => sync.stop() });
+  nodes.onChange(() => sync.request());
+  sync.request();
+  await sync.settled();
+}
+
+/** Other kubelets, and fake nodes, have no launcher. */
+function addressEntry({ metadata, status }: Node): [string, string][] {
+  const address = status.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
+  return status.nodeInfo?.kubeletVersion?.endsWith('-orrery') && parseIpAddress(address)
+    ? [[metadata.name, address]]
+    : [];
+}

@@ -1,0 +1,18 @@
+import { type UnitStatus, withLeaderCheck } from '@orrery/cluster/basics';
+import type { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
+import { type HostedUnit, type SurveyedHost, unitsOfHost } from '../hosts/host-survey.ts';
+
+/** The instances of `all` hosts, and those that exit codes and JSON cover: with a single server, only its own. */
+export function clusterStatus(
+  hosts: ClusterHosts,
+  own: readonly UnitStatus[],
+  surveyed: readonly SurveyedHost[],
+): Record<'all' | 'judged', readonly HostedUnit[]> {
+  const { hasGrown } = hosts;
+  if (!hasGrown && surveyed.length === 0) return { all: own, judged: own };
+  const { node } = hosts.own();
+  const unitsOf = (isServer: boolean) => surveyed.filter(({ host }) => host.isServer === isServer).flatMap(unitsOfHost);
+  const ofServers = [...own.map((unit) => ({ ...unit, host: node })), ...unitsOf(true)];
+  const all = [...withLeaderCheck(ofServers), ...unitsOf(false)];
+  return { all, judged: hasGrown ? all : own };
+}
