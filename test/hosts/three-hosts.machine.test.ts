@@ -35,6 +35,18 @@ const untilShutDown = (host: Host) =>
     async () => !/node|nats-server|runc|httpd/.test(await host.shell('ps -eo exe')),
   );
 
+let failedStep: string | undefined;
+
+/** After a step has failed, the later ones fail at once instead of waiting for a cluster that is not there. */
+function step(title: string, take: () => Promise<void>): void {
+  it(title, async () => {
+    if (failedStep !== undefined) throw new Error(`not run, because this failed: ${failedStep}`);
+    failedStep = title;
+    await take();
+    failedStep = undefined;
+  });
+}
+
 beforeAll(async () => {
   await network.start();
   await cluster.up(load.prepare());
@@ -88,27 +100,28 @@ describe('orrery join --control-plane explains', () => {
   });
 });
 
-it('grows to two servers and a worker, under writes through HAProxy and events', async () => {
+step('grows to two servers and a worker, under writes through HAProxy and events', async () => {
   await cluster.join(second, 'server');
   await cluster.join(third, 'worker');
   await Promise.all([cluster.untilHealthy(), load.untilSteady()]);
 });
 
 describe('with two servers and a worker', () => {
+  beforeAll(() => expect(failedStep).toBeUndefined());
   const hosts = { first, second, worker: third, client };
   describe('commands', () => commandCases(hosts));
   describe('the worker', () => workerCases(hosts));
   describe('the network', () => networkCases(hosts));
 });
 
-it('a worker that lost power runs its new pod again, with --foreground until it is removed', async () => {
+step('a worker that lost power runs its new pod again, with --foreground until it is removed', async () => {
   const isServing = async () => (await client.inPod('survivor', 'wget -qO- 127.0.0.1:8080')) === 'survivor';
   // No other pod has this image, so its layers are unpacked just before the power cut.
   await client.apply(webPod('survivor', third.nodeName, {}, { image: 'orrery.local/hello:2' }));
   await eventually('the pod serves', isServing);
   await third.cutPower();
   await third.boot();
-  const foreground = third.orrery('join', `${first.address}:6443`, '--foreground');
+  const foreground = third.run(['orrery', 'join', `${first.address}:6443`, '--foreground'], '', 200_000);
   const served = eventually('the pod serves again', isServing);
   expect(await Promise.race([foreground, served])).toBeUndefined();
 
@@ -118,28 +131,28 @@ it('a worker that lost power runs its new pod again, with --foreground until it 
   await untilShutDown(third);
 });
 
-it('grows to three servers', async () => {
+step('grows to three servers', async () => {
   await third.replace();
   await cluster.join(third, 'server');
   await cluster.untilHealthy();
 });
 
-it('takes writes and events after the first server has lost power', async () => {
+step('takes writes and events after the first server has lost power', async () => {
   await first.cutPower();
   await load.untilSteady(first);
 });
 
-it('refuses to remove a server that the quorum needs', async () => {
+step('refuses to remove a server that the quorum needs', async () => {
   expect(errorOf(await second.orrery('host', 'remove', third.nodeName))).toContain('quorum');
 });
 
-it('shrinks to one server, by removing a dead one and a live one', async () => {
+step('shrinks to one server, by removing a dead one and a live one', async () => {
   await cluster.removeHost(first);
   await cluster.removeHost(second);
   await Promise.all([untilShutDown(second), cluster.untilHealthy(), load.untilSteady()]);
 });
 
-it('has every acknowledged write and event on the server that joined last', async () => {
+step('has every acknowledged write and event on the server that joined last', async () => {
   expect(cluster.servers.map(({ name }) => name)).toEqual([third.name]);
   await load.verify();
 });
