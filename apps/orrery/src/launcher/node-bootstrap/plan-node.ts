@@ -55,7 +55,7 @@ export function planNode(
 }
 
 /** By the host's own log flags, or without any by its cluster's. A collector without a destination still serves searches. Throws `UsageError`. */
-export function logShippingOf(own: ClusterSpec, { logs }: NodeFacts): PlannedCluster['logCollector'] {
+export function logShippingOf(own: ClusterSpec, { logs }: NodeFacts): ReturnType<typeof logChoice> | undefined {
   const chosen = logFields.some((field) => field in own) ? own : logs;
   return chosen && logChoice(chosen);
 }
