@@ -164,10 +164,10 @@ export class BusFaults {
 }
 
 /** The requester has one reply already: that to a repeated request goes nowhere, whatever it is. */
-function unheard(reply: Promise<unknown>): void {
+export function unheard(reply: Promise<unknown>): void {
   reply.catch(() => undefined);
 }
 
-async function firstOf(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+export async function firstOf(chunks: AsyncIterable<Uint8Array>): Promise<void> {
   for await (const _ of chunks) return;
 }

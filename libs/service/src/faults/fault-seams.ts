@@ -52,7 +52,14 @@ export class FaultSeams {
     const isOfNode = (config as { nodeName?: unknown } | undefined)?.nodeName === plain.instance;
     this.context = {
       ...plain,
-      ...(isOfNode && { httpsSeam: (https: Required<ApiTransport>) => httpsSeam(https, () => this.hooks?.https) }),
+      ...(isOfNode && {
+        httpsSeam: (https: Required<ApiTransport>) =>
+          httpsSeam(
+            https,
+            () => this.hooks?.https,
+            () => this.traffic.countSent(plain.subjects.api('https')),
+          ),
+      }),
       metrics: this.metrics,
       faults: () => this.hooks?.faults,
       injectsPodFaults: (injector) => {

@@ -10,7 +10,7 @@ import {
 import type { ServiceContext } from '../service.ts';
 import { type ActiveFaults, delayOf } from './active-faults.ts';
 import { injectedError, requestOf } from './api-faults.ts';
-import type { BusFaults } from './bus-faults.ts';
+import { type BusFaults, firstOf, unheard } from './bus-faults.ts';
 import { FaultyFollower } from './faulty-follower.ts';
 import { selectsRequest } from './request-filter.ts';
 
@@ -29,23 +29,21 @@ export class HttpsFaults {
   ): Promise<ApiTransportStream> {
     const { faults } = this;
     const request = requestOf(method, path);
-    const lost = new AbortController();
-    const signal = options.signal ? AbortSignal.any([options.signal, lost.signal]) : lost.signal;
+    const { signal } = options;
     const pass = (way: 'inbound' | 'outbound') =>
       this.bus.pass(way, this.plain.subjects.api('https'), { signal }).catch((cause: unknown) => {
-        lost.abort();
         throw new ApiUnreachableError(path, 'unknown', { cause });
       });
     const copies = await pass('outbound');
     const status = injectedError(faults, request)?.status;
     if (status) return { status: status.code ?? 500, body: lineOf(status) };
-    const response = await send({ ...options, signal });
-    if (copies > 1 && method !== 'GET')
-      send({})
-        .then(wholeAnswer)
-        .catch(() => undefined);
+    const response = await send(options);
+    if (copies > 1 && method !== 'GET') unheard(send({}).then(wholeAnswer));
     await faults.wait(delayOf(faults.striking('api-late', (fault) => selectsRequest(fault, request))));
-    await pass('inbound');
+    await pass('inbound').catch((error: unknown) => {
+      unheard(firstOf(response.body));
+      throw error;
+    });
     return response;
   }
 
