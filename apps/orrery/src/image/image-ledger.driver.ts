@@ -39,7 +39,7 @@ export class ImageLedger {
 
   /** Records what a command does on this host, as later than all that is known of the name. */
   async note(reference: string, isRemoved: boolean): Promise<void> {
-    const before = (await this.changes()).get(reference)?.at ?? 0;
+    const before = (await this.entries()).find((entry) => entry.reference === reference)?.at ?? 0;
     await this.write({ reference, isRemoved, at: Math.max(Date.now(), before + 1) });
   }
 
@@ -52,7 +52,8 @@ export class ImageLedger {
     for (const old of removals.slice(removalsMax)) await this.disk.remove(fileOf(old));
   }
 
-  private async entries(): Promise<ImageChange[]> {
+  /** Reads no archive, of which one may be damaged. */
+  async entries(): Promise<ImageChange[]> {
     const entries: ImageChange[] = [];
     for (const name of await this.disk.list('.')) {
       const content = /^[\da-f]{64}$/.test(name) && (await this.disk.readFile(name));

@@ -55,8 +55,7 @@ export async function shareChanges(root: string, references: readonly string[], 
   const nodes = hosts.map(({ node }) => node).join(', ');
   if (!(await isRunning(clusterLayout(root).adminSocket).catch(() => false)))
     return terminal.warn(`${nodes} will get this change when this server runs`);
-  const known = await new ImageLedger(root).changes();
-  const changes = references.flatMap((reference) => known.get(reference) ?? []);
+  const changes = (await new ImageLedger(root).entries()).filter(({ reference }) => references.includes(reference));
   terminal.progress(`updating ${nodes}`);
   await forEachBounded(hosts, hostsAtOnceMax, async (host) => {
     const problems = await sendChanges(root, host, changes).catch((error: unknown) => [

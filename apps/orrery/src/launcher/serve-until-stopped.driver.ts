@@ -73,10 +73,7 @@ export async function serveUntilStopped(
     layout,
     hosts,
     isStarted: () => isStarted,
-    images: () =>
-      (receiver ??= import('./verbs/image-verb.ts').then(({ imageReceiver }) =>
-        imageReceiver(launcher, root, parts.isStarted),
-      )),
+    images: () => (receiver ??= import('./verbs/image-verb.ts').then(({ imageReceiver }) => imageReceiver(parts))),
     launcher,
     host: { ...host, clock },
     readiness,

@@ -1,4 +1,4 @@
-import { errorMessage, SystemTimers, sleepOrStop } from '@orrery/runtime';
+import { errorMessage, parseTime, SystemClock, SystemTimers, sleepOrStop } from '@orrery/runtime';
 import type { OtherHost } from '../hosts/other-host.driver.ts';
 import { lastOf } from '../terminal/last-of.ts';
 import type { LogLine } from './log-line.ts';
@@ -11,7 +11,8 @@ const missedLinesMax = 1_000;
 /** The logs of the services of another host. Nothing here rejects: `warn` gets each outage once. */
 export class HostLog {
   private lines: AsyncGenerator<FedLine> | undefined;
-  private newestTime = '';
+  /** Lines up to this time are not shown after an outage. */
+  private newestTime = new SystemClock().now();
   private isMissing = false;
 
   constructor(
@@ -34,7 +35,7 @@ export class HostLog {
       for await (const line of this.read()) show(line);
       await sleepOrStop(new SystemTimers(), retryDelayMs, this.signal);
       const shown = this.newestTime;
-      for (const line of await this.last(missedLinesMax)) if ((line.time ?? '') > shown) show(line);
+      for (const line of await this.last(missedLinesMax)) if (timeOf(line) > shown) show(line);
     }
   }
 
@@ -44,8 +45,8 @@ export class HostLog {
       for (let next = await this.lines?.next(); next && !next.done; next = await this.lines?.next()) {
         this.isMissing = false;
         if (next.value === 'caught-up') return;
-        const { unit, message, time = '' } = next.value;
-        if (time > this.newestTime) this.newestTime = time;
+        const { unit, message } = next.value;
+        this.newestTime = Math.max(this.newestTime, timeOf(next.value));
         yield { ...next.value, unit: host.nameOf(unit), message: String(message) };
       }
     } catch (error) {
@@ -54,4 +55,8 @@ export class HostLog {
       this.isMissing = true;
     }
   }
+}
+
+function timeOf({ time = '' }: LogLine): number {
+  return parseTime(time) ?? 0;
 }

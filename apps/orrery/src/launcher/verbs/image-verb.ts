@@ -1,9 +1,10 @@
-import type { ClusterLauncher } from '@orrery/cluster';
-import { clusterLayout } from '@orrery/cluster/basics';
+import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
 import { type Cri, imageAnnotations } from '@orrery/cri';
 import { ImageSpec } from '@orrery/proto/cri';
+import type { Host } from '@orrery/runtime';
 import { lastStart } from '../../clusters/last-start.driver.ts';
 import { handOver } from '../../data-folder/folder-owner.driver.ts';
+import type { ImageChange } from '../../image/image-ledger.driver.ts';
 import { ImageReceiver } from '../../image/image-receiver.ts';
 import type { NodeImage, NodeImageRequest } from '../../image/node-images.ts';
 
@@ -27,18 +28,36 @@ export async function imageVerb({ realRuntimes }: ClusterLauncher, request: Node
   }
 }
 
-/** Takes the images that servers send, and has this host's container runtime follow. One that is not started yet unpacks them when a pod needs them. */
-export function imageReceiver(launcher: ClusterLauncher, root: string, isStarted: () => boolean): ImageReceiver {
-  return new ImageReceiver(root, async ({ reference: image, isRemoved }) => {
-    handOver(root);
-    if (!isStarted()) return;
+interface ReceivingHost {
+  readonly launcher: ClusterLauncher;
+  readonly layout: ClusterLayout;
+  readonly host: Host;
+  readonly ready: Promise<void>;
+  isStarted(): boolean;
+}
+
+/** Takes the images that servers send, and has this host's container runtime follow. */
+export function imageReceiver({ launcher, layout, host, ready, isStarted }: ReceivingHost): ImageReceiver {
+  const { root, archives } = layout;
+  const follow = async ({ reference: image, isRemoved }: ImageChange): Promise<void> => {
     const { runtimeSocket } = lastStart(root) ?? {};
     if (runtimeSocket && !isRemoved) {
       const { loadImages } = await import('../../external-runtime/runtime-images.driver.ts');
-      await loadImages(runtimeSocket, clusterLayout(root).archives, [image]);
+      await loadImages(runtimeSocket, archives, [image]);
     }
     for (const node of launcher.realRuntimes.keys())
       await imageVerb(launcher, { kind: isRemoved ? 'remove' : 'unpack', node, image });
+  };
+  let deferred = ready;
+  return new ImageReceiver(root, async (change) => {
+    handOver(root);
+    if (isStarted()) return follow(change);
+    // The sender does not wait for a host that is starting.
+    deferred = deferred
+      .then(() => follow(change))
+      .catch((error: unknown) =>
+        host.logger.warn('image not passed to the runtime', { image: change.reference, error }),
+      );
   });
 }
 
