@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { invariant, VirtualTime } from '@orrery/runtime';
+import { invariant, MemoryLogger, VirtualTime } from '@orrery/runtime';
 import { describeBus } from '../bus.contract.ts';
 import { bytes, failure, fill, follow, openLog, text } from '../bus-world.contract.ts';
 import { MemoryBroker } from '../memory/memory-broker.ts';
@@ -70,6 +70,29 @@ describe('services of one process', () => {
     await time.settle();
     await fill(log, 'large', 1, 1);
     expect(await log.lastPosition()).toBe(1);
+  });
+
+  it('consume a log through a mirror while its writer moves between processes', async () => {
+    const near = new ProcessBroker({ timers: time });
+    const [here, there] = await Promise.all([
+      openLog(new NearFirstBus(near, far.connect(), 'tester'), 'moving'),
+      openLog(far.connect(), 'moving'),
+    ]);
+    await here.lastPosition();
+    const reader = follow(here, { after: 0 });
+    await fill(here, 'moving', 1, 2);
+    await fill(there, 'moving', 3, 4);
+
+    const ended = new AbortController();
+    const end = near.logEnd('moving-log', { subjects: [], bytesMax: 0 });
+    const mirroring = end.mirror(there, { timers: time, logger: new MemoryLogger() }, ended.signal);
+    await fill(here, 'moving', 5, 5);
+    await fill(there, 'moving', 6, 6);
+    await time.settle();
+
+    expect(reader).toMatchObject({ positions: [1, 2, 3, 4, 5, 6], error: undefined });
+    ended.abort();
+    await Promise.all([reader.stop(), mirroring]);
   });
 
   it('follow what one of them writes without the broker, also from where it had ended before', async () => {

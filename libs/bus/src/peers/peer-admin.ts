@@ -1,8 +1,10 @@
-import type { Host } from '@orrery/runtime';
 import type { Bus } from '../bus.ts';
 import { JetStreamApi, type StreamConfig } from '../nats/jet-stream-api.ts';
+import type { DialOptions } from '../nats/nats-dial.ts';
 import { isEventStream } from '../streams/stream-subjects.ts';
 import type { PeerChange } from './plan-peers.ts';
+
+const removalTimeoutMs = 3_000;
 
 interface PlacedStream {
   readonly config: StreamConfig;
@@ -15,12 +17,13 @@ interface PlacedStream {
 /** Reads and changes which servers of a NATS cluster have which stream. */
 export class PeerAdmin {
   private readonly api: JetStreamApi;
-  private readonly systemApi: JetStreamApi;
 
-  /** `system` is a connection to the system account. */
-  constructor(bus: Bus, system: Bus, { timers, random }: Pick<Host, 'timers' | 'random'>) {
-    this.api = new JetStreamApi(bus, timers, random, { isClustered: true });
-    this.systemApi = new JetStreamApi(system, timers, random, { isClustered: true });
+  /** `system` has the credentials of the system account. */
+  constructor(
+    bus: Bus,
+    private readonly system: DialOptions,
+  ) {
+    this.api = new JetStreamApi(bus, system.timers, system.random, { isClustered: true });
   }
 
   /** Throws while one of them has no leader. */
@@ -30,7 +33,7 @@ export class PeerAdmin {
   }
 
   async apply(change: PeerChange): Promise<void> {
-    if (change.kind === 'remove') await this.systemApi.call('$JS.API.SERVER.REMOVE', { peer_id: change.peer });
+    if (change.kind === 'remove') await this.remove(change.peer);
     else if (change.kind === 'create') await this.api.createStream(change.config);
     else await this.api.updateStream(change.config);
   }
@@ -57,5 +60,19 @@ export class PeerAdmin {
       else await this.api.call(`$JS.API.STREAM.LEADER.STEPDOWN.${config.name}`);
     }
     return spread.map(({ config }) => config.name);
+  }
+
+  /** Not on a `Bus`, whose messages have a header: nats-server then drops this request. */
+  private async remove(peer: string): Promise<void> {
+    const { system } = this;
+    const connection = await (await import('../nats/nats-dial.ts')).dial({
+      ...system,
+      connectTimeoutMs: removalTimeoutMs,
+    });
+    const request = async (subject: string, data: Uint8Array) =>
+      (await connection.request(subject, data, { timeout: removalTimeoutMs })).data;
+    await new JetStreamApi({ request }, system.timers, system.random)
+      .call('$JS.API.SERVER.REMOVE', { peer_id: peer })
+      .finally(() => connection.close());
   }
 }

@@ -94,7 +94,7 @@ export async function ensureClusterCertificates(
     : known.monitoring;
   const metricsServer =
     names.hasMetricsServer && (await authority.ensure(known.metricsServer, { commonName: metricsServerUser }));
-  const webhooks = names.hasWebhookAuthority && (await authorityOf(known.webhookAuthority, 'webhooks', clock));
+  const webhooks = names.hasWebhookAuthority && (await authorityOf(known.webhookAuthority, 'webhook-ca', clock));
   const all: ClusterCertificates = {
     authority: authority.keyPair,
     apiserver,

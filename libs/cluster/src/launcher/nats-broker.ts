@@ -6,7 +6,6 @@ import {
   type BusUser,
   busUserName,
   mergedRights,
-  NatsBus,
   NatsServer,
   type StreamKey,
 } from '@orrery/bus';
@@ -148,9 +147,12 @@ export class NatsBroker {
     const shared = { ...parts, processes: privately(childProcesses) };
     if (!placement || !isClustered || !units[0]) return new LocalCare({ ...shared, units, places });
     const system = { user: this.systemUser.name, password: this.systemUser.password };
-    const connect = (account: 'cluster' | 'system') =>
-      NatsBus.connect({ ...host, ...this.credentials(streamKeeper.name), ...(account === 'system' && system) });
-    return new PeerCare({ ...shared, unit: units[0], connect }, placement);
+    const access = (account: 'cluster' | 'system') => ({
+      ...host,
+      ...this.credentials(streamKeeper.name),
+      ...(account === 'system' && system),
+    });
+    return new PeerCare({ ...shared, unit: units[0], access }, placement);
   }
 
   private members(): (BrokerMember | undefined)[] {

@@ -1,5 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Bus, type JetStreamReport, PeerAdmin, planPeers, type StreamKey, streamKeyOf } from '@orrery/bus';
+import {
+  type Bus,
+  type JetStreamReport,
+  NatsBus,
+  type NatsBusOptions,
+  PeerAdmin,
+  planPeers,
+  type StreamKey,
+  streamKeyOf,
+} from '@orrery/bus';
 import { type Milliseconds, WorkLoop } from '@orrery/runtime';
 import type { BrokerCare } from '../broker-health/broker-care.ts';
 import { BrokerDiagnoser, type Diagnosis } from '../broker-health/broker-diagnoser.ts';
@@ -15,7 +24,7 @@ const probeInterval: Milliseconds = 1_000;
 interface PeerCareParts extends MigrationParts, Pick<BrokerSupervisorParts, 'revisions' | 'storageRevision'> {
   readonly unit: BrokerUnit;
   readonly declared?: readonly StreamKey[];
-  connect(account: 'cluster' | 'system'): Promise<Bus>;
+  access(account: 'cluster' | 'system'): NatsBusOptions;
 }
 
 /** For a NATS server whose peers are on other hosts. Their copies cannot be checked from here, so its data is never discarded. See docs/adr/0100. */
@@ -24,7 +33,7 @@ export class PeerCare implements BrokerCare {
   private readonly repairs: BrokerRepairs;
   private readonly loop: WorkLoop;
   private readonly stopping = new AbortController();
-  private readonly connections: Bus[] = [];
+  private bus: Bus | undefined;
   private starting: Promise<PeerAdmin> | undefined;
 
   constructor(
@@ -47,7 +56,7 @@ export class PeerCare implements BrokerCare {
     this.stopping.abort();
     const stopped = this.loop.stop();
     await Promise.allSettled([this.starting]);
-    await Promise.all(this.connections.splice(0).map((bus) => bus.close()));
+    await this.bus?.close();
     await stopped;
     await this.parts.unit.stop();
   }
@@ -102,14 +111,11 @@ export class PeerCare implements BrokerCare {
   }
 
   private async launch(): Promise<PeerAdmin> {
-    const { parts, connections } = this;
+    const { parts } = this;
     await enterCluster(parts, this.placement, this.stopping.signal);
     await parts.unit.start();
-    const bus = await parts.connect('cluster');
-    connections.push(bus);
-    const system = await parts.connect('system');
-    connections.push(system);
-    return new PeerAdmin(bus, system, parts.host);
+    this.bus = await NatsBus.connect(parts.access('cluster'));
+    return new PeerAdmin(this.bus, parts.access('system'));
   }
 
   private async check(): Promise<boolean> {
