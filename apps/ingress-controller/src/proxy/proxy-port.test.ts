@@ -10,6 +10,7 @@ import { VirtualTime, virtualHost } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
 import type { Certificate, Route } from '../routing/route.ts';
 import { BackendConnections } from './backend-connections.driver.ts';
+import { Outliers } from './outliers.ts';
 import { ProxyMetrics } from './proxy-metrics.ts';
 import { ProxyPort } from './proxy-port.driver.ts';
 
@@ -43,12 +44,12 @@ const serving = (listener: http.RequestListener) => listening(http.createServer(
 const echo = () => serving(async (request, response) => response.end(`${request.method} ${await text(request)}`));
 
 /** Each request tries `ports` from the first on. */
-async function proxyTo(ports: number[], scheme: 'http' | 'https' = 'http'): Promise<ProxyPort> {
+async function proxyTo(ports: number[], scheme: 'http' | 'https' = 'http', outliers?: Outliers): Promise<ProxyPort> {
   const connections = new BackendConnections(host.timers);
   const of = () => ({ endpoints: ports.map((port) => ({ host: loopback, port })), speaksHttp2: false, turn: 0 });
   const proxy = new ProxyPort(
     { scheme, port: 80 },
-    { host, connections, pools: { of }, metrics: new ProxyMetrics(registry, host.clock) },
+    { host, outliers, connections, pools: { of }, metrics: new ProxyMetrics(registry, host.clock) },
   );
   opened.push(proxy, connections);
   proxy.route([{ port: 80, hostname: '', routes }]);
@@ -98,6 +99,24 @@ async function through(head: string, response: string, body = ''): Promise<{ see
   const got = await buffer(sending(await proxyTo([port]), `${head}host: a\r\nconnection: close\r\n\r\n${body}`));
   return { seen: seen(), got: got.toString() };
 }
+
+it.each([
+  ['GET', 'unreachable', '200 GET ', '200 GET '],
+  ['POST', 'unreachable', '200 late', '200 GET '],
+  ['GET', 'open', '200 late', '200 first'],
+] as const)(
+  'a %s to a silent endpoint that is %s gets "%s", and the next request "%s"',
+  async (method, state, ...expected) => {
+    const silent = http.createServer();
+    const proxy = await proxyTo([await listening(silent), await echo()], 'http', new Outliers(host, async () => state));
+    const waiting = overHttp1(proxy, method);
+    const [, held] = await once(silent, 'request');
+    await time.advance('600ms');
+    held.end('late');
+    silent.on('request', (_, response) => response.end('first'));
+    expect([await waiting, await overHttp1(proxy)]).toEqual(expected);
+  },
+);
 
 describe.each([
   ['HTTP/1.1', overHttp1],

@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { EndpointSlice, Namespace, NetworkPolicy, Node, Pod } from '@orrery/api/objects';
 import { planIsolation, rangeText } from '@orrery/api/routing';
+import { serverSliceLabels } from '@orrery/service';
 import { builtInPorts } from './built-in-ports.ts';
 
 const machine = '192.0.2.1';
@@ -62,6 +63,15 @@ it.each<[string, object[], string]>([
 ])('egress to %s leaves built-in ports closed', (_, egress, closed) => {
   const { refused = [] } = isolationBy({ policyTypes: ['Egress'], egress }) ?? {};
   expect(refused.map(({ target }) => `${target.protocol} ${target.port}`).join(', ')).toBe(closed);
+});
+
+it("with several servers, a Gateway's slice counts at the address of any of them, and no longer at a removed one", () => {
+  const dns = slice('kube-system', 'orrery-dns', '192.0.2.2');
+  Object.assign(dns.metadata.labels ?? {}, serverSliceLabels);
+  const gateways = [machine, '192.0.2.2'].map((address) =>
+    slice('shop', 'orrery-ingress-controller', address, { name: 'port-80', port: 40_003 }),
+  );
+  expect(builtInPorts([dns, ...gateways], [], machine).map(({ address }) => address)).toEqual(['192.0.2.2']);
 });
 
 it('ingress from the controller opens a joined node to its machine, directly and through the tunnel', () => {
