@@ -40,12 +40,13 @@ export const ingressControllerService: Service<IngressConfig> = {
   ],
   settings: (cluster) => {
     const { containers, addOns } = cluster;
-    const { gatewayIp, cni } = cluster.network;
+    const { gatewayIp, cni, announcesLoadBalancers } = cluster.network;
     if (containers === 'runc')
       return {
         bindAddress: gatewayIp,
         advertiseAddress: gatewayIp,
         ...plannedServerNode(cluster),
+        ...((cluster.serverNumber !== undefined || announcesLoadBalancers) && { ejectsEndpoints: true }),
         ...(cni === 'none' && { ignoresNetworkPolicies: true }),
       };
     return addOns ? { advertiseAddress: gatewayIp } : undefined;

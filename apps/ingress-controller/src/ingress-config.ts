@@ -15,6 +15,8 @@ export interface IngressConfig {
   readonly ignoresNetworkPolicies?: boolean;
   /** The node of this server, where each of several servers runs an instance with its own EndpointSlice. Default: this is the only instance. */
   readonly serverNode?: string;
+  /** Probes an endpoint that is slow to respond, and avoids it while it is unreachable. Default no. */
+  readonly ejectsEndpoints?: boolean;
   /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
   readonly kubeconfig?: string;
 }

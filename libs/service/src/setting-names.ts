@@ -100,7 +100,14 @@ export const settingNames = {
     'leaderElect',
     'kubeconfig',
   ],
-  'ingress-controller': ['bindAddress', 'advertiseAddress', 'ignoresNetworkPolicies', 'serverNode', 'kubeconfig'],
+  'ingress-controller': [
+    'bindAddress',
+    'advertiseAddress',
+    'ignoresNetworkPolicies',
+    'ejectsEndpoints',
+    'serverNode',
+    'kubeconfig',
+  ],
   'metrics-server': [
     'kubernetesVersion',
     'featureGates',

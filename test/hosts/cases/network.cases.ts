@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { retried } from '../../support/test-machine.ts';
 import { webPod, webService } from '../../support/web.fixture.ts';
 import type { Host } from '../harness/host.ts';
@@ -22,56 +22,54 @@ export function networkCases(hosts: ThreeHosts): void {
     return hosts.first.kubectl('get', kind, name, '-o', path);
   };
 
-  describe('the network', () => {
-    beforeAll(async () => {
-      const { first, worker } = hosts;
-      const paths = [{ path: '/', pathType: 'Prefix', backend: { service: { name, port: { number: 80 } } } }];
-      await first.apply(
-        webPod(name, worker.nodeName),
-        webService(name, name, 103, { type: 'LoadBalancer', externalTrafficPolicy: 'Local' }),
-        {
-          apiVersion: 'networking.k8s.io/v1',
-          kind: 'Ingress',
-          metadata: { name },
-          spec: { rules: [{ host: name, http: { paths } }] },
-        },
-      );
-      await first.kubectl('wait', '--for=condition=Ready', '--timeout=90s', 'pod', name);
-    });
-    afterAll(() => hosts.first.kubectl('delete', 'ingress,service,pod', name));
+  beforeAll(async () => {
+    const { first, worker } = hosts;
+    const paths = [{ path: '/', pathType: 'Prefix', backend: { service: { name, port: { number: 80 } } } }];
+    await first.apply(
+      webPod(name, worker.nodeName),
+      webService(name, name, 103, { type: 'LoadBalancer', externalTrafficPolicy: 'Local' }),
+      {
+        apiVersion: 'networking.k8s.io/v1',
+        kind: 'Ingress',
+        metadata: { name },
+        spec: { rules: [{ host: name, http: { paths } }] },
+      },
+    );
+    await first.kubectl('wait', '--for=condition=Ready', '--timeout=90s', 'pod', name);
+  });
+  afterAll(() => hosts.first.kubectl('delete', 'ingress,service,pod', name));
 
-    it("a load balancer with the policy Local is on its pod's host, and keeps the client's address", async () => {
-      const { client } = hosts;
-      expect(await client.fetch(`${await addressOf('service')}/cgi-bin/client`)).toBe(client.address);
-    });
+  it("a load balancer with the policy Local is on its pod's host, and keeps the client's address", async () => {
+    const { client } = hosts;
+    expect(await client.fetch(`${await addressOf('service')}/cgi-bin/client`)).toBe(client.address);
+  });
 
-    it("the other server takes the Ingress's address over, and tells clients with a gratuitous ARP", async () => {
-      const { first, second, client } = hosts;
-      const ip = await addressOf('ingress');
-      const request = retried(`curl -fs --max-time 1 -H 'Host: ${name}' ${ip} | grep -x ${name}`);
+  it("the other server takes the Ingress's address over, and tells clients with a gratuitous ARP", async () => {
+    const { first, second, client } = hosts;
+    const ip = await addressOf('ingress');
+    const request = retried(`curl -fs --max-time 1 -H 'Host: ${name}' ${ip} | grep -x ${name}`);
+    await client.shell(request);
+    const isOnFirst = (await first.run(['sh', '-c', holds(ip)])).exitCode === 0;
+    const [holder, other] = isOnFirst ? [first, second] : [second, first];
+    const [{ address: mac }] = JSON.parse(await other.shell('ip -json link show eth0'));
+    await whileDropping(other, `-d ${holder.address} -p tcp --dport 6453`, async () => {
+      await client.shell(retried(`ip neighbour show ${ip} | grep -q ${mac}`));
       await client.shell(request);
-      const isOnFirst = (await first.run(['sh', '-c', holds(ip)])).exitCode === 0;
-      const [holder, other] = isOnFirst ? [first, second] : [second, first];
-      const [{ address: mac }] = JSON.parse(await other.shell('ip -json link show eth0'));
-      await whileDropping(other, `-d ${holder.address} -p tcp --dport 6453`, async () => {
-        await client.shell(retried(`ip neighbour show ${ip} | grep -q ${mac}`));
-        await client.shell(request);
-      });
-      await other.shell(retried(`! ${holds(ip)}`));
     });
+    await other.shell(retried(`! ${holds(ip)}`));
+  });
 
-    it('a pod that loses the first server gets DNS and the API from the second', async () => {
-      const { first, second, worker } = hosts;
-      const always = `(for i in $(seq 20); do ${lookUp} && ${connectToApi} || exit 1; done)`;
-      // Responses pass, since the first server may relay the command.
-      await whileDropping(worker, `-d ${first.address} -m conntrack --ctstate NEW`, () =>
-        second.inPod(name, retried(always)),
-      );
-    });
+  it('a pod that loses the first server gets DNS and the API from the second', async () => {
+    const { first, second, worker } = hosts;
+    const always = `(for i in $(seq 20); do ${lookUp} && ${connectToApi} || exit 1; done)`;
+    // Responses pass, since the first server may relay the command.
+    await whileDropping(worker, `-d ${first.address} -m conntrack --ctstate NEW`, () =>
+      second.inPod(name, retried(always)),
+    );
+  });
 
-    it('each server serves the metrics API', async () => {
-      for (const server of [hosts.first, hosts.second])
-        expect(await server.kubectl('get', '--raw', '/apis/metrics.k8s.io/v1beta1')).toContain('NodeMetrics');
-    });
+  it('each server serves the metrics API', async () => {
+    for (const server of [hosts.first, hosts.second])
+      expect(await server.kubectl('get', '--raw', '/apis/metrics.k8s.io/v1beta1')).toContain('NodeMetrics');
   });
 }

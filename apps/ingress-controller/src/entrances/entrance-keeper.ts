@@ -102,7 +102,7 @@ export class EntranceKeeper {
       pools: this.pools,
       connections: new BackendConnections(host.timers),
       metrics: context.metrics,
-      ...(config.serverNode && { outliers: new Outliers(host, probeTcp) }),
+      ...(config.ejectsEndpoints && { outliers: new Outliers(host, probeTcp) }),
     });
     this.writer = new PlanWriter(this.source.kind, {
       events,

@@ -26,7 +26,7 @@ export interface ProxyContext {
   readonly pools: Pick<EndpointPools, 'of'>;
   readonly connections: BackendConnections;
   readonly metrics: ProxyMetrics;
-  /** In a cluster of several servers. */
+  /** With `ejectsEndpoints`. */
   readonly outliers?: Outliers;
 }
 
