@@ -17,8 +17,11 @@ let cluster: TestCluster;
 
 /** Nothing connects to these addresses. */
 const placeOf = (number: number) => ({ advertiseAddress: `192.0.2.${number}`, serverNode: `server-${number}` });
-const onTwoServers = (service: { readonly name: string }, settings: (number: number) => object) =>
-  ({ ...service, replicas: () => 2, settings: (_, { index }) => settings(index + 1) }) as AnyService;
+const onTwoServers = (service: AnyService, settings: (number: number) => object): AnyService => ({
+  ...service,
+  replicas: () => 2,
+  settings: (_, { index }) => settings(index + 1),
+});
 const slices = async () => (await cluster.api.list(EndpointSlice, { namespace })).items;
 const sliceNames = async () => (await slices()).map(({ metadata }) => metadata.name);
 
