@@ -33,6 +33,8 @@ it('orrery host unit prints a unit that systemd accepts', async () => {
   await guest.run(`${orrery} host unit > /etc/systemd/system/orrery.service; systemctl enable orrery`);
 
   expect(await guest.run('systemd-analyze verify /etc/systemd/system/orrery.service 2>&1')).not.toContain('orrery');
+  // These would empty /tmp, where the checkout may be, or scan the host's files.
+  await guest.run('systemctl mask --no-reload systemd-tmpfiles-setup tmp.mount ldconfig timers.target');
   // The guest boots only its agent otherwise.
   await guest.run('systemctl add-wants guest-agent.service multi-user.target; sync');
 });
