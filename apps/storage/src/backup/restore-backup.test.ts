@@ -3,6 +3,7 @@ import { storagev1 } from '@orrery/proto';
 import { MemoryDisk, MemoryLogger, SeededRandom } from '@orrery/runtime';
 import { putOperation, StorageCluster } from '../testing/storage-cluster.ts';
 import { DamagedBackupError } from './backup-errors.ts';
+import { offlineBackup } from './offline-backup.ts';
 import { type RestoreOptions, restoreBackup } from './restore-backup.ts';
 import { memoryFile, storeFrom } from './testing/backups.ts';
 
@@ -70,6 +71,17 @@ async function beginAnew(backup: Uint8Array, options: RestoreOptions = {}) {
 }
 
 describe('a cluster begun from a backup', () => {
+  it('of a follower that has lost power has the write that was acknowledged just before', async () => {
+    const [lost = '', member = ''] = members.filter((one) => one !== cluster.leader);
+    await cluster.kill(lost);
+    await cluster.put(key(1), value(1));
+    await cluster.kill(member);
+    const chunks = await Array.fromAsync(offlineBackup(cluster.host(member), { cluster: 'test', member, folder: '' }));
+
+    await beginAnew(new Uint8Array(Buffer.concat(chunks)));
+    expect(await cluster.read('/registry/')).toEqual({ [key(1)]: value(1) });
+  });
+
   it('has every write that was acknowledged before the backup was asked for, and goes on', async () => {
     const writer = writeOn();
     await cluster.time.runUntil(() => writer.acknowledged.length >= 50, { limit: '1m' });

@@ -14,6 +14,8 @@ const retryDelay: Milliseconds = 300;
 const reportAfter: Milliseconds = 10_000;
 const resizeTimeout: Milliseconds = 3_000;
 
+type OtherHost = Server | Pick<Server, 'node' | 'address'>;
+
 /** One addition or removal of a host. Each step can be repeated, so an interrupted change is simply run again. */
 export class MemberChange {
   constructor(
@@ -66,7 +68,7 @@ export class MemberChange {
     const found = await this.until(() => this.roster.api.get(Node, { namespace: '', name: node }));
     if (!found) throw new Error(`the cluster has no host ${node}; orrery status lists the hosts`);
     const address = found.status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
-    if (address) await this.shutDown({ node, address }, false);
+    if (address) await this.shutDown({ node, address });
     await this.deleteNode(node);
   }
 
@@ -84,8 +86,10 @@ export class MemberChange {
     if (servers.length === 2) {
       if (healthy.includes(number)) await this.until(async () => roster.parts.launcher.natsPeers?.gather());
       await leaveStorage();
+      // Its services would wait for that member while they stop.
+      await this.ask(server, `/stop/storage-${number}`);
     }
-    await this.shutDown(server, true);
+    await this.shutDown(server);
     await leaveStorage();
     await this.deleteNode(node);
     await this.until(() => roster.change((list) => withState(list, number, 'removed')));
@@ -93,19 +97,22 @@ export class MemberChange {
   }
 
   /** Before its Node is deleted, which a running kubelet would register again. */
-  private async shutDown(host: Pick<Server, 'node' | 'address'>, isServer: boolean): Promise<void> {
-    const target = launcherOf(host, this.roster.parts.certificates(), isServer);
-    const ask = (path: string) =>
-      askAdmin(target, path, responseTimeoutMs).then(
-        () => true,
-        () => false,
-      );
-    if (!(await ask('/leave')))
+  private async shutDown(host: OtherHost): Promise<void> {
+    if (!(await this.ask(host, '/leave')))
       return this.report(`${host.node} does not respond; if it still runs, run orrery down on it`);
     await this.until(async () => {
-      if (await ask('/now')) throw new Error(`${host.node} is still stopping`);
+      if (await this.ask(host, '/now')) throw new Error(`${host.node} is still stopping`);
     });
     this.report(`${host.node} has stopped`);
+  }
+
+  /** Whether the host has carried the request out. */
+  private ask(host: OtherHost, path: string): Promise<boolean> {
+    const target = launcherOf(host, this.roster.parts.certificates(), 'number' in host);
+    return askAdmin(target, path, responseTimeoutMs).then(
+      () => true,
+      () => false,
+    );
   }
 
   private deleteNode(name: string): Promise<void> {
