@@ -59,6 +59,7 @@ export class HttpsTransport implements ApiTransport {
     return new Promise((resolve, reject) => {
       const outgoing = connections.request(url, { ...options, method, timeout });
       outgoing.on('error', (error) => reject(unreachable(path, error, isInHandshake(outgoing))));
+      outgoing.on('socket', (socket) => socket.off('error', ignoreLateAbort).on('error', ignoreLateAbort));
       outgoing.on('timeout', () => outgoing.destroy(new Error(`nothing came for ${timeout} ms`)));
       outgoing.on('response', (response) => {
         const { statusCode: status = 0 } = response;
@@ -75,6 +76,9 @@ export class HttpsTransport implements ApiTransport {
     this.own.close();
   }
 }
+
+/** If a complete but unread response is aborted, Node emits the error on a socket that has no listener any more. */
+function ignoreLateAbort(): void {}
 
 /** kubectl sends no credentials without TLS either; it does impersonate. */
 function withoutCredentials({ server, proxyUrl, impersonate, userAgent, compression }: ClusterAccess): ClusterAccess {
