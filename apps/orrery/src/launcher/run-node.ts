@@ -83,6 +83,7 @@ export async function runNode(root: string, own: ClusterSpec, helper: HelperProc
     const next = await identify(current.credentials, facts);
     if (isDeepStrictEqual(next, current)) return;
     host.logger.info("the node's address or certificates have changed");
+    servers.closeConnections();
     await launcher.restart((await prepare(next)).filter(({ service }) => service !== 'container-runtime'));
     current = next;
   };

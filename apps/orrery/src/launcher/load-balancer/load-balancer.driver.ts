@@ -83,6 +83,10 @@ export class LoadBalancer implements Unit {
     this.checks?.cancel();
     this.checks = undefined;
     for (const server of this.servers.splice(0)) server.close();
+    this.closeConnections();
+  }
+
+  closeConnections(): void {
     for (const backend of this.backends) backend.cutOff();
   }
 

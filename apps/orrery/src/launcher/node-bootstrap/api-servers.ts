@@ -52,6 +52,11 @@ export class ApiServers {
     return `https://127.0.0.1:${this.balancer.port}`;
   }
 
+  /** Connections from an address that this host has lost would hang until their timeout. */
+  closeConnections(): void {
+    this.balancer.closeConnections();
+  }
+
   /** From the first server that responds. It bypasses the balancer, so that a `JoinError` has each server's reason. */
   async readFacts(credentials: NodeCredentials): Promise<NodeFacts> {
     const { timers } = this.host;
