@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ConfigMap, codeOf, Pod } from '@orrery/api/objects';
+import { ConfigMap, codeOf, Node, Pod } from '@orrery/api/objects';
 import { BusApiClient } from '@orrery/client';
 import { defineKind, field } from '@orrery/operator';
 import { type ChaosFault, startCluster, type TestCluster } from '@orrery/testing';
@@ -174,4 +174,13 @@ describe('the strikes of a fault are unknown', () => {
     expect(result).toMatchObject({ warnings: [unknown], probes: [{ tolerance: 2_000 }] });
     expect(await cluster.chaos.report(result)).toContain('0 or more struck');
   });
+});
+
+it('warns of a selected node that the fault cannot strike', async () => {
+  const metadata = { name: 'foreign', labels: { 'kubernetes.io/os': 'linux' } };
+  await cluster.apply([{ apiVersion: 'v1', kind: 'Node', metadata }]);
+  const fault = await cluster.chaos.inject({ kind: 'clock-skew', nodeLabels: 'kubernetes.io/os=linux', offset: '1ms' });
+  await fault.end();
+  await cluster.settle(api.delete(Node, { namespace: '', name: metadata.name }));
+  expect(printed).toEqual([expect.stringContaining('strikes fewer targets than it selected: foreign has no')]);
 });

@@ -1,0 +1,58 @@
+/**
+ * @needs go, mkfs.ext4, losetup, perl
+ * @ordered
+ */
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { succeeded } from '../support/orrery-command.ts';
+import { HostNetwork } from './harness/host-network.ts';
+
+jest.setTimeout(240_000);
+/** With empty caches, Go first compiles nats-server. */
+const startTimeoutMs = 900_000;
+
+const network = new HostNetwork(2);
+const [server, worker] = [network.host(1), network.host(2)];
+const instance = `kube-proxy-${worker.nodeName}`;
+const replace = () => worker.run(['node', 'build/dist/programs/orrery.js', 'upgrade', '--instance', instance]);
+const statusRow = () => server.shell('orrery status | grep "$1"', instance);
+
+beforeAll(async () => {
+  await network.start();
+  await server.up('--node-ip', server.address);
+  await worker.shell(`${await server.shell('orrery token create')} --processes`);
+  await worker.shell(`package=$(dirname "$(readlink -f "$(command -v orrery)")")/..
+    mkdir -p build/dist/programs; cp "$package/package.json" build; cp "$package"/dist/programs/*.*js build/dist/programs`);
+}, startTimeoutMs);
+afterAll(() => network.remove());
+
+it('runs one instance of a worker with another build, also after a kill from the server', async () => {
+  succeeded(await replace());
+  succeeded(await server.orrery('kill', instance));
+  succeeded(await server.orrery('start', instance));
+
+  expect(await statusRow()).toContain('replaced');
+  expect(await worker.shell('ps -eo args')).toContain('build/dist/programs/kube-proxy.js');
+});
+
+it('upgrades all hosts in turn, which undoes the replacement and keeps --processes', async () => {
+  succeeded(await server.orrery('upgrade', '--all-hosts', '--kubernetes-version=1.37'));
+
+  expect(await statusRow()).not.toContain('replaced');
+  expect(await worker.shell('ps -eo args')).toMatch(/(?<!build)\/dist\/programs\/kube-proxy\.js/);
+  expect((await server.kubectl('get', 'nodes')).match(/v1\.37/g)).toHaveLength(2);
+});
+
+it('returns to the former build where the new one does not start', async () => {
+  await worker.shell('echo "process.exit(1)" > build/dist/programs/kube-proxy.js');
+
+  expect(await replace()).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('its former build again') });
+  expect(await statusRow()).toMatch(/running(?!.*replaced)/);
+});
+
+it("shows a single server's lost worker, without failing --check or changing the JSON", async () => {
+  await worker.cutPower();
+
+  const [text, json] = await Promise.all([server.shell('orrery status --check'), server.shell('orrery status --json')]);
+  expect(text).toContain(`(${worker.address}) is unreachable`);
+  expect(json).not.toContain(worker.nodeName);
+});
