@@ -45,6 +45,7 @@ export { runSharedProcess } from './launcher/run-shared-process.driver.ts';
 export { hostInTime, InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
 export { askStatus } from './launcher/service-status.ts';
 export { startStage } from './launcher/start-stage.ts';
+export { startWithRetries } from './launcher/start-with-retries.ts';
 export * from './manifests.ts';
 export { services } from './services.ts';
 export { etcdChoice } from './spec-plan/etcd-choice.driver.ts';

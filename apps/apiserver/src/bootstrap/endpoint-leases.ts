@@ -23,8 +23,11 @@ export class EndpointLeases {
     const { leases, writer, address } = this;
     const name = prefix + address;
     const spec = { holderIdentity: address, leaseDurationSeconds, renewTime: formatMicroTime(this.clock.now()) };
-    if (!(await writer.ensure(leases, { metadata: { namespace, name }, spec })))
-      await writer.modify(leases, namespace, name, '', ({ object }) => ({ ...object, spec }) as ApiObject);
+    const create = () => writer.ensure(leases, { metadata: { namespace, name }, spec });
+    const update = () => writer.modify(leases, namespace, name, '', ({ object }) => ({ ...object, spec }) as ApiObject);
+    // Another server may delete an expired Lease at this moment.
+    if (!(await create()))
+      await update().catch((error: unknown) => (isNotFound(error) ? create() : Promise.reject(error)));
     return [address, ...(await this.others())].sort();
   }
 

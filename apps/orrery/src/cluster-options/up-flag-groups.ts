@@ -14,7 +14,7 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'timeout',
   ],
   'Run your code': ['run', 'run-env', 'run-mode', 'run-strict', 'service'],
-  'Tests and CI': ['ephemeral', 'detach', 'foreground', 'owner', 'start-time', 'control-api', 'simulated-backends'],
+  'Tests and CI': ['ephemeral', 'detach', 'owner', 'start-time', 'control-api', 'simulated-backends'],
   Components: [
     'processes',
     'node-processes',
@@ -38,11 +38,9 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'cluster-dns',
     'cni',
     'proxy-mode',
-    'node-ip',
-    'tls-san',
-    'load-balancer-cidr',
     'cloud-provider',
   ],
+  'Several hosts': ['node-ip', 'tls-san', 'load-balancer-cidr', 'foreground'],
   'Storage and history': ['storage-replicas', 'storage', 'etcd-port', 'history-size', 'history-age'],
   'Logs, metrics and traces': [
     'dashboard-port',

@@ -32,7 +32,6 @@ export const joinCommands: readonly Command[] = [
   command({
     name: 'host unit',
     summary: 'print a systemd unit that starts this host at boot',
-    examples: ['orrery host unit > /etc/systemd/system/orrery.service'],
     run: async (call) => (await import('./print-unit.driver.ts')).printUnit(call),
   }),
 ];

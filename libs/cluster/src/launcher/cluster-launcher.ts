@@ -53,6 +53,8 @@ import { askStatus, awaitStatus } from './service-status.ts';
 import { SharedProcess } from './shared-process.driver.ts';
 import { type SharedProcessFile, sharedProcessName } from './shared-process-messages.ts';
 import { sharingPlans } from './sharing-plans.ts';
+import { startGroups } from './start-stage.ts';
+import { startWithRetries } from './start-with-retries.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
 import { RefusedOrderError, StillStartingError, UnknownUnitError } from './unit-errors.ts';
@@ -109,6 +111,7 @@ export class ClusterLauncher {
     connect: () => this.connect('orrery'),
   }));
   private readonly startup = new Startup();
+  private readonly stopping = new AbortController();
   private readonly children: ChildProcesses;
   private readonly units: Unit[] = [];
   private readonly revisions: RevisionHistory;
@@ -193,14 +196,17 @@ export class ClusterLauncher {
   }
 
   private async startTogether(group: readonly Unit[]): Promise<void> {
+    const start = (unit: Unit) =>
+      this.natsPeers ? startWithRetries(() => unit.start(), this.parts.host, this.stopping.signal) : unit.start();
     await this.startup.run({
-      start: async () => void (await Promise.all(group.map((unit) => unit.start()))),
+      start: async () => void (await Promise.all(group.map(start))),
       stop: async () => void (await Promise.all(group.map((unit) => unit.stop()))),
     });
   }
 
   /** Stops everything in the reverse order of its start. */
   async stop(): Promise<void> {
+    this.stopping.abort();
     await this.broker?.endFaults();
     // First, so that local binaries still reach the API while they terminate.
     await this.localPods.stop();
@@ -572,11 +578,4 @@ export class ClusterLauncher {
     };
     await new FileDisk(layout.root).writeFile(`run/${plan.unit}.json`, Buffer.from(JSON.stringify(file)));
   }
-}
-
-/** Storage, then the API server, then all others at once. */
-function startGroups(services: readonly Unit[]): Unit[][] {
-  const named = (name: string): Unit[] => services.filter((unit) => unit.service === name);
-  const others = services.filter((unit) => unit.service !== 'storage' && unit.service !== 'apiserver');
-  return [named('storage'), named('apiserver'), others].filter((group) => group.length > 0);
 }

@@ -1,4 +1,4 @@
-import { clusterLayout, nameServersOf, nodeNames } from '@orrery/cluster';
+import { clusterLayout, nameServersOf, nodeNames, startWithRetries } from '@orrery/cluster';
 import { askAdmin } from '../../admin/admin-socket.driver.ts';
 import { AdminStream } from '../../admin/admin-stream.driver.ts';
 import { deny, type HostApiOptions } from '../../hosts/host-api.driver.ts';
@@ -58,7 +58,7 @@ export class ServerRole {
   /** Once the services run. On a new server, resolves when it is a full member. */
   async launched(): Promise<void> {
     await this.roster.launched();
-    await this.admitWorkers();
+    await startWithRetries(() => this.admitWorkers(), this.parts.host, this.stopping.signal);
     this.hasStarted = true;
     const report = (step: string): void => {
       this.parts.host.logger.info('joining the servers', { step });
