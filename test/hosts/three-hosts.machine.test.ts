@@ -155,4 +155,5 @@ step('shrinks to one server, by removing a dead one and a live one', async () =>
 step('has every acknowledged write and event on the server that joined last', async () => {
   expect(cluster.servers.map(({ name }) => name)).toEqual([third.name]);
   await load.verify();
+  await load.verifyStream();
 });

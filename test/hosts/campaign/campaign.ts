@@ -52,6 +52,8 @@ export class Campaign {
       for (const { delayMs, steps: planned } of rounds) {
         if (delayMs > 0) await this.delay(delayMs);
         for (const step of planned) steps.push({ ...step, delayMs, outages: await this.take(step) });
+        await this.load.verifyStream();
+        this.log('the stream has every acknowledged event');
       }
       return { idleMegabytes, steps, acknowledged: await this.load.verify() };
     } finally {

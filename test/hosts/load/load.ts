@@ -11,6 +11,7 @@ import { podClients } from './pod-clients.ts';
 /** `api` is pods that call the `kubernetes` Service. */
 export type ClientKind = 'writes' | 'events' | 'dns' | 'api' | 'ingress';
 
+const readTimeoutMs = 600_000;
 const namespace = 'load';
 const configMaps = `/api/v1/namespaces/${namespace}/configmaps`;
 
@@ -80,20 +81,27 @@ export class Load {
     return new Map(this.kinds.map((kind) => [kind, worstOf(of(kind))]));
   }
 
-  /** Throws unless each server has every write that was acknowledged so far, and every such event is stored and gets handled. */
+  /** Throws unless each server has every write that was acknowledged so far, and every such event gets handled. */
   async verify(): Promise<{ writes: number; events: number }> {
     const [writes, events] = [this.acknowledged('writes'), this.acknowledged('events')];
     for (const server of this.cluster.servers) {
       const listed = await server.kubectl('get', '--raw', configMaps);
       requireAll(`writes on ${server.name}`, writes, listed.match(/write-\d+/g));
     }
-    const stream = succeeded(await this.cluster.server().orrery('events', 'events.orders', '--tail=1000000'));
-    requireAll('events in the stream', events, stream.match(/[\da-f-]{36}/g));
     await eventually('all events are handled', async () => {
       requireAll('handled events', events, this.acknowledged('handled'));
       return true;
     });
     return { writes: writes.length, events: events.length };
+  }
+
+  /** Throws unless the stream still has every acknowledged event, also those that were handled before a fault. */
+  async verifyStream(): Promise<void> {
+    const events = this.acknowledged('events');
+    const command = ['orrery', 'events', 'events.orders', '--tail=1000000'];
+    // Each event takes a round trip to the stream's leader, so with a delay only the leader's host finishes soon.
+    const reads = this.cluster.servers.map((server) => server.run(command, '', readTimeoutMs).then(succeeded));
+    requireAll('events in the stream', events, (await Promise.any(reads)).match(/[\da-f-]{36}/g));
   }
 
   private async startOutside(kind: ClientKind, url: string): Promise<void> {
