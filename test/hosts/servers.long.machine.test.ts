@@ -1,9 +1,7 @@
 /** @needs go, haproxy, curl, mkfs.ext4, losetup, perl */
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { eventually } from '../support/eventually.ts';
-import { repository, succeeded } from '../support/orrery-command.ts';
+import { succeeded } from '../support/orrery-command.ts';
 import type { Host } from './harness/host.ts';
 import { HostCluster } from './harness/host-cluster.ts';
 import { HostNetwork } from './harness/host-network.ts';
@@ -23,6 +21,7 @@ describe.each([
   async function expectNothingLost(): Promise<void> {
     await Promise.all([cluster.untilHealthy(), load.untilSteady()]);
     await load.verify();
+    await load.verifyStream();
   }
 
   async function bootAndStart(host: Host): Promise<void> {
@@ -30,14 +29,9 @@ describe.each([
     await cluster.restart(host);
   }
 
-  const admittedOn = (host: Host) =>
-    host.kubectl('create', 'serviceaccount', 'guest', '--dry-run=server', '-o=jsonpath={.metadata.labels.admitted-on}');
-
   beforeAll(async () => {
     await network.start(await cluster.install());
-    const doorman = join(cluster.project, 'doorman.mjs');
-    cpSync(join(repository, 'test/hosts/testdata/doorman.mjs'), doorman);
-    await cluster.up(load.prepare(), `--service=${doorman}`, ...flags);
+    await cluster.up(load.prepare(), ...flags);
     await load.startWritesAndEvents();
     await load.untilSteady();
   });
@@ -66,7 +60,7 @@ describe.each([
     const lost = [first, ...network.hosts.slice(4)];
     await Promise.all(lost.map((host) => host.cutPower()));
     await eventually('a write succeeds', async () => Boolean(await third.kubectl('create', 'namespace', 'majority')));
-    expect([await admittedOn(second), await admittedOn(third)]).toEqual([second.name, third.name]);
+    expect([await load.webhookHostOf(second), await load.webhookHostOf(third)]).toEqual([second.name, third.name]);
     succeeded(await third.orrery('backup', 'saved'));
     await Promise.all(lost.map(bootAndStart));
     await expectNothingLost();

@@ -137,9 +137,10 @@ step('grows to three servers', async () => {
   await cluster.untilHealthy();
 });
 
-step('takes writes and events after the first server has lost power', async () => {
+step('takes writes and events, and calls a webhook, after the first server has lost power', async () => {
   await first.cutPower();
   await load.untilSteady(first);
+  expect(await load.webhookHostOf(second)).toBe(second.name);
 });
 
 step('refuses to remove a server that the quorum needs', async () => {
@@ -152,7 +153,8 @@ step('shrinks to one server, by removing a dead one and a live one', async () =>
   await Promise.all([untilShutDown(second), cluster.untilHealthy(), load.untilSteady()]);
 });
 
-step('has every acknowledged write and event on the server that joined last', async () => {
+step('has every acknowledged write and event on the last server, also after a reset of the quorum', async () => {
+  await third.shell('orrery down; orrery host reset-quorum; orrery up');
   expect(cluster.servers.map(({ name }) => name)).toEqual([third.name]);
   await load.verify();
   await load.verifyStream();

@@ -38,7 +38,12 @@ export class Load {
     const service = join(this.directory, 'ledger.mjs');
     if (!existsSync(join(this.cluster.project, 'node_modules/orrery'))) {
       symlinkSync(join(repository, 'node_modules/@orrery'), join(modules, '@orrery'));
-      writeFileSync(service, readFileSync(service, 'utf8').replaceAll(/'orrery(\/controller)?/g, "'@orrery/operator"));
+      writeFileSync(
+        service,
+        readFileSync(service, 'utf8')
+          .replace("'orrery/api", "'@orrery/api")
+          .replaceAll(/'orrery(\/controller)?/g, "'@orrery/operator"),
+      );
     }
     return `--service=${service}`;
   }
@@ -102,6 +107,14 @@ export class Load {
     // Each event takes a round trip to the stream's leader, so with a delay only the leader's host finishes soon.
     const reads = this.cluster.servers.map((server) => server.run(command, '', readTimeoutMs).then(succeeded));
     requireAll('events in the stream', events, (await Promise.any(reads)).match(/[\da-f-]{36}/g));
+  }
+
+  /** The host on which a server's API server calls the service's webhook. */
+  async webhookHostOf(server: Host): Promise<string> {
+    const template = { spec: { containers: [{ name: 'main', image: 'none' }] } };
+    const object = JSON.stringify({ apiVersion: 'v1', kind: 'PodTemplate', metadata: { name: 'guest' }, template });
+    const create = ['kubectl', 'create', '--validate=false', '--dry-run=server', '-f', '-'];
+    return succeeded(await server.run([...create, '-o=jsonpath={.metadata.labels.host}'], object));
   }
 
   private async startOutside(kind: ClientKind, url: string): Promise<void> {

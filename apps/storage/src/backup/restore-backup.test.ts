@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { storagev1 } from '@orrery/proto';
 import { MemoryDisk, MemoryLogger, SeededRandom } from '@orrery/runtime';
@@ -76,9 +77,9 @@ describe('a cluster begun from a backup', () => {
     await cluster.kill(lost);
     await cluster.put(key(1), value(1));
     await cluster.kill(member);
-    const chunks = await Array.fromAsync(offlineBackup(cluster.host(member), { cluster: 'test', member, folder: '' }));
+    const backup = await buffer(offlineBackup(cluster.host(member), { cluster: 'test', member, folder: '' }));
 
-    await beginAnew(new Uint8Array(Buffer.concat(chunks)));
+    await beginAnew(new Uint8Array(backup));
     expect(await cluster.read('/registry/')).toEqual({ [key(1)]: value(1) });
   });
 

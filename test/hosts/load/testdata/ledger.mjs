@@ -1,8 +1,10 @@
 /** A user's service. Each instance emits events with unique IDs, and the instances share their handling. */
 import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
 import * as core from '@nestjs/core';
 import * as microservices from '@nestjs/microservices';
-import { defineOperator } from 'orrery/controller';
+import { PodTemplate } from 'orrery/api';
+import { defineOperator, Webhook } from 'orrery/controller';
 import { CLIENT, defineMessages, operatorService } from 'orrery/nest';
 import { record, repeat } from './journal.mjs';
 
@@ -40,7 +42,15 @@ class Ledger {
 Reflect.defineMetadata('design:paramtypes', [CLIENT], Ledger);
 microservices.EventPattern('orders.placed')(Ledger.prototype, 'placed', { value: Ledger.prototype.placed });
 
-export default operatorService(defineOperator({ name: 'ledger' }), {
+/** Names the host that was called. */
+class Doorman {
+  mutate({ metadata }) {
+    metadata.labels = { host: hostname() };
+  }
+}
+Webhook({ for: PodTemplate })(Doorman);
+
+export default operatorService(defineOperator({ name: 'ledger', webhooks: [Doorman] }), {
   nest: { core, microservices },
   controllers: [Ledger],
   emits: [Orders],
