@@ -92,6 +92,7 @@ const hostPort: Row = {
 };
 /** Where logs and traces go. */
 const destination: Row = { ...configuration, ...inNoFork(staysInside), kind: ignored, envtest: ignored };
+const logUrl: Row = { ...destination, join: dropped('workers inherit it only from several servers') };
 const historyLimit: Row = {
   ...destination,
   ...inEveryFork,
@@ -199,9 +200,9 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   historySize: historyLimit,
   historyAge: historyLimit,
-  logElasticsearch: { ...destination, join: notOnJoined },
-  logOtlp: { ...destination, join: notOnJoined },
-  logLoki: { ...destination, join: notOnJoined },
+  logElasticsearch: logUrl,
+  logOtlp: logUrl,
+  logLoki: logUrl,
   logConfig: {
     ...destination,
     deployment: dropped('deployed services cannot read its files', namesFiles),

@@ -1,6 +1,5 @@
-import { isConflict } from '@orrery/api';
 import { releaseChoiceOf } from '@orrery/api/basics';
-import { CertificateSigningRequest, Node } from '@orrery/api/objects';
+import { CertificateSigningRequest, isConflict, Node } from '@orrery/api/objects';
 import { readSigningRequest } from '@orrery/certificates';
 import { type ApiClient, CoalescedSync, clusterSource, createInformers, kindFactsOf } from '@orrery/client';
 import { type ClusterSpec, fitToMode, shapeOf } from '@orrery/cluster';

@@ -1,5 +1,4 @@
-import { isConflict } from '@orrery/api';
-import { Node, TokenReview } from '@orrery/api/objects';
+import { isConflict, Node, TokenReview } from '@orrery/api/objects';
 import { type ClusterSpec, fitToMode, services, sharedKeysOf } from '@orrery/cluster';
 import { selfContained } from '@orrery/cluster/user-files';
 import { errorMessage, type Processes } from '@orrery/runtime';
