@@ -56,7 +56,7 @@ export async function launchCommand(
   const output = layout.logFile('launcher');
   const file = openSync(output, 'w', 0o600);
   const child = spawn(process.execPath, [ownProgram, ...args, '--data', layout.root], {
-    ...(args[0] === 'run-node' && { env: heapEnvironment('kubelet', process.env as Record<string, string>) }),
+    env: environmentOf(args),
     detached: true,
     windowsHide: true,
     stdio: ['ignore', file, file, 'ipc'],
@@ -95,6 +95,14 @@ export async function launchCommand(
   child.disconnect();
   child.unref();
   return child.pid;
+}
+
+/** Workers and servers run for long, so they get the small heap of their busiest service. Separate processes would inherit a server's. */
+function environmentOf(args: readonly string[]): NodeJS.ProcessEnv {
+  const inherited = process.env as Record<string, string>;
+  if (args[0] === 'run-node') return heapEnvironment('kubelet', inherited);
+  const has = (flag: string) => args.some((word) => word.startsWith(`--${flag}`));
+  return has('node-ip') && !has('processes') && !has('topology') ? heapEnvironment('apiserver', inherited) : inherited;
 }
 
 /** Prints each thing that a launcher reports, once. */

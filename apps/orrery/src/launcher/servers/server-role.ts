@@ -10,6 +10,9 @@ import { MemberChange } from './member-change.ts';
 import type { ServerRequest } from './server-requests.ts';
 import { type RosterParts, ServerRoster } from './server-roster.ts';
 
+/** In a larger pool, each Raft entry and cached object would keep alive the messages to other hosts that were encoded beside it. */
+const bufferPoolBytes = 1024;
+
 interface ServerParts extends Omit<RosterParts, 'onChange'>, AdmittingServer {
   /** `undefined` while this has always been the only server. */
   readonly note: ServerNote | undefined;
@@ -52,6 +55,7 @@ export class ServerRole {
   }
 
   start(): void {
+    Buffer.poolSize = bufferPoolBytes;
     this.roster.start();
   }
 
