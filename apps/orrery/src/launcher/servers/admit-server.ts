@@ -35,11 +35,11 @@ export async function admitServer(
   const offer = offerOf(selfContained(server.spec, '.'));
   const ownName = ownServer(roster.note)?.node ?? '';
   rejectIf(natsProblem((await server.processes.run('nats-server', ['--version'])).stdout, ownName));
+  const checked = await roster.read();
   const { items } = await roster.api.list(Node);
   const nodes = new Map(
     items.map(({ metadata, status }) => [metadata.name, (status.addresses ?? []).map(({ address }) => address)]),
   );
-  const checked = await roster.read();
   rejectIf(admissionProblem(request, { list: checked, nodes, nowMs }));
   if (request.isDryRun) return offer;
   const closed = await closedPorts(request.address, offer.spec.port);

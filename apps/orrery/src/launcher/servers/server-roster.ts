@@ -3,6 +3,7 @@ import { ConfigMap } from '@orrery/api/objects';
 import { type ApiClient, BusApiClient, withCause } from '@orrery/client';
 import type { ClusterCertificates, ClusterLauncher } from '@orrery/cluster';
 import { type Host, type Milliseconds, Turns, WorkLoop } from '@orrery/runtime';
+import { within } from '../../admin/wait-timeout.ts';
 import { type ServerList, serverListIn, serverListKey } from '../../hosts/server-list.ts';
 import { ownServer, type ServerNote, writeServerNote } from '../../hosts/server-note.driver.ts';
 import { placementOf } from './server-placement.ts';
@@ -10,6 +11,7 @@ import { askServers, newestList, type ServerReport } from './server-requests.ts'
 
 /** A change is sent to the others at once. This is for a server that has missed it. */
 const syncInterval: Milliseconds = 3_000;
+const requestTimeout: Milliseconds = 8_000;
 
 export interface RosterParts {
   readonly root: string;
@@ -104,16 +106,21 @@ export class ServerRoster {
 
   private async store(edit: (list: ServerList) => ServerList): Promise<ServerList> {
     const { api, note } = this;
-    const map = await api.get(ConfigMap, serverListKey);
+    const map = await this.promptly(api.get(ConfigMap, serverListKey));
     const stored = serverListIn(map);
     const known = reconciled(note.list, stored);
     const edited = edit(known);
     const list = isDeepStrictEqual(edited, known) ? known : { ...edited, generation: known.generation + 1 };
     const data = { servers: JSON.stringify(list) };
-    if (!map) await api.create(ConfigMap, { metadata: serverListKey, data });
-    else if (!isDeepStrictEqual(list, stored)) await api.update(ConfigMap, { ...map, data });
+    if (!map) await this.promptly(api.create(ConfigMap, { metadata: serverListKey, data }));
+    else if (!isDeepStrictEqual(list, stored)) await this.promptly(api.update(ConfigMap, { ...map, data }));
     await this.apply(list);
     return list;
+  }
+
+  /** Without a quorum an API server holds requests, while a list from another server would wait for its turn. */
+  private promptly<T>(request: Promise<T>): Promise<T> {
+    return within(request, 'a quorum of the servers', requestTimeout, this.parts.host.timers);
   }
 
   private async apply(list: ServerList): Promise<void> {
