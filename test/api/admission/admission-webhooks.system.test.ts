@@ -175,7 +175,9 @@ describe('admission webhooks', () => {
       await configure('Validating', 'all', { rules: [rule('*/*')] });
       const removed = await cluster.raw.request('DELETE', `${registration}/validatingwebhookconfigurations/all`);
       expect(removed.status).toBe(200);
-      expect(server.at('/all')).toHaveLength(0);
+      // The API server may write its FlowSchemas meanwhile.
+      const groups = server.at('/all').map(({ review }) => review.request.kind.group);
+      expect(groups.filter((group) => group !== 'flowcontrol.apiserver.k8s.io')).toEqual([]);
     });
   });
 
