@@ -1,11 +1,11 @@
-import { clusterLayout, nameServersOf, nodeNames, startWithRetries } from '@orrery/cluster';
-import { askAdmin } from '../../admin/admin-socket.driver.ts';
+import { nameServersOf, nodeNames, startWithRetries } from '@orrery/cluster';
 import { AdminStream } from '../../admin/admin-stream.driver.ts';
 import { deny, type HostApiOptions } from '../../hosts/host-api.driver.ts';
 import { ownServer, type ServerNote } from '../../hosts/server-note.driver.ts';
 import { tellParent } from '../launcher-messages.ts';
 import { admitMachines, nodeFactsOf } from '../node-bootstrap/admit-machines.ts';
 import { type AdmittingServer, admitServer } from './admit-server.ts';
+import { leaveCluster } from './leave-cluster.ts';
 import { MemberChange } from './member-change.ts';
 import type { ServerRequest } from './server-requests.ts';
 import { type RosterParts, ServerRoster } from './server-roster.ts';
@@ -31,8 +31,9 @@ export class ServerRole {
     const [node = ''] = nodeNames(1, parts.spec.nodeNames);
     const first = { number: 1, node, address: parts.network.gatewayIp, state: 'member' } as const;
     const { note = { number: 1, list: { generation: 1, lastNumber: 1, servers: [first] } } } = parts;
+    const leave = (): void => void leaveCluster(this.roster, first, parts.spec.port ?? 6443);
     this.roster = new ServerRoster(
-      { ...parts, onChange: (now) => (ownServer(now) ? this.republish?.() : this.leave()) },
+      { ...parts, onChange: (now) => (ownServer(now) ? this.republish?.() : leave()) },
       note,
     );
   }
@@ -101,13 +102,5 @@ export class ServerRole {
         apiNames: [...apiNames(), ...list.servers.map(({ address }) => address)],
       };
     });
-  }
-
-  private leave(): void {
-    const { root, host } = this.parts;
-    host.logger.error('this server was removed from its cluster, and stops');
-    askAdmin(clusterLayout(root).adminSocket, '/leave').catch((error: unknown) =>
-      host.logger.error('not stopped', { error }),
-    );
   }
 }
