@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { parseFeatureGates, parseIpAddress, parseKubernetesVersion, ReleaseChoiceError } from '@orrery/api/basics';
+import { parseFeatureGates, parseKubernetesVersion, ReleaseChoiceError } from '@orrery/api/basics';
 import { parseStartTime } from '@orrery/runtime';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import { absoluteNatsUrl } from '../external-nats/nats-url.ts';
@@ -62,16 +62,14 @@ export const addresses = list(
 
 export const serverNames = repeated(
   mustBe('a DNS name or an IP address', (name) =>
-    /^[\d.]+$|:/.test(name)
-      ? parseIpAddress(name) !== undefined
-      : /^(?=.{1,253}$)(\*\.)?[a-z0-9]+((-+|\.)[a-z0-9]+)*$/i.test(name),
+    /^[\d.]+$|:/.test(name) ? isIpAddress(name) : /^(?=.{1,253}$)(\*\.)?[a-z0-9]+((-+|\.)[a-z0-9]+)*$/i.test(name),
   ),
 );
 
 export const addressPool = text(
   mustBe('an IPv4 CIDR from /24 to /30, such as 192.0.2.224/28', (cidr) => {
     const [, address = '', length = '0'] = /^([\d.]+)\/(2[4-9]|30)$/.exec(cidr) ?? [];
-    return parseIpAddress(address) !== undefined && Number(address.split('.')[3]) % 2 ** (32 - Number(length)) === 0;
+    return isIpAddress(address) && Number(address.split('.')[3]) % 2 ** (32 - Number(length)) === 0;
   }),
 );
 
@@ -102,6 +100,11 @@ export const namedModules: ValueKind<readonly string[]> = {
   ...repeated(mustBe('NAME=MODULE', (word) => /^[^=]+=./.test(word))),
   absolute: (word, directory) => word.replace(/(?<==).+/s, (module) => resolve(directory, module)),
 };
+
+function isIpAddress(word: string): boolean {
+  if (/^[\d.]+$/.test(word)) return URL.parse(`http://${word}`)?.hostname === word;
+  return /^[\da-f:.]+$/i.test(word) && URL.canParse(`http://[${word}]`);
+}
 
 function isHttp(url: string): boolean {
   return /^https?:$/.test(URL.parse(url)?.protocol ?? '');
