@@ -13,6 +13,7 @@ import type { TestCluster, TestClusterOptions } from '@orrery/testing';
 import { scenarios } from '../../test/controllers/controller-scenarios.ts';
 import { deployment } from '../../test/support/deployment.fixture.ts';
 import { loopbackDns, nodeNetworkServices } from '../../test/support/obedient-machine.ts';
+import { busyServer } from './busy-server.ts';
 import { busyVolumes } from './busy-volumes.ts';
 import { busyWaysIn } from './busy-ways-in.ts';
 
@@ -127,6 +128,7 @@ export function busyClusters(encryptionPath: string): BusyCluster[] {
       },
     })),
     busyWaysIn(encryptionPath),
+    busyServer(),
     busyVolumes(encryptionPath),
     { name: 'pods', options: { moreServices }, work: runEverything },
     {
