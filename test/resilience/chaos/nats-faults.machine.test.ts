@@ -64,9 +64,10 @@ describe('a fault of a NATS server', () => {
   it('disk-full fails its writes [1 of kinds]', async () => {
     await during('disk-full', async () => {
       await write();
-      return (await nats()).message.includes('disk is full');
+      // No write reaches it while its routes are still closed after a cut.
+      const hasFailed = readFileSync(join(cluster.data, 'logs/orrery.log'), 'utf8').includes('file too large');
+      return hasFailed && (await nats()).message.includes('disk is full');
     });
-    expect(readFileSync(join(cluster.data, 'logs/orrery.log'), 'utf8')).toContain('file too large');
   });
 
   it('kill is followed by a restart [1 of kinds]', async () => {
