@@ -30,12 +30,11 @@ async function work(cluster: TestCluster): Promise<void> {
   await cluster.settle(api.create(Ingress, ingress('shop')));
   const ofSystem = (all: readonly EndpointSlice[]) => all.filter(({ metadata }) => metadata.namespace === namespace);
   await cluster.waitForAll(EndpointSlice, (all) => ofSystem(all).length === 2);
-  for (const { metadata, addressType } of (await cluster.settle(api.list(EndpointSlice, { namespace }))).items) {
+  for (const { metadata, addressType, endpoints } of (await cluster.settle(api.list(EndpointSlice, { namespace })))
+    .items) {
     const { 'orrery.local/server-endpoints': _, ...labels } = metadata.labels ?? {};
     const name = labels['kubernetes.io/service-name'];
-    await cluster.settle(
-      api.create(EndpointSlice, { metadata: { namespace, name, labels }, addressType, endpoints: [] }),
-    );
+    await cluster.settle(api.create(EndpointSlice, { metadata: { namespace, name, labels }, addressType, endpoints }));
   }
   await cluster.time.advance('3s');
 }
