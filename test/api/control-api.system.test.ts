@@ -90,6 +90,7 @@ describe('the control API', () => {
       ['diagnoses', { namespace: 'absent' }, /there is no namespace "absent"/],
       ['restores', { snapshot: 'absent' }, /"absent" not found/],
       ['restores', { snapshot: '../pki/ca' }, /a snapshot's name has/],
+      ['serviceaddresses', { service: 'kubernetes' }, /simulated pods accept no connections/],
       ['faults', { kind: 'cut', user: 'ada' }, /API clients take api-error, .* not cut/],
       ['faults', { kind: 'api-lost', service: 'scheduler' }, /needs user or userAgent/],
       ['faults', { kind: 'cut', service: 'absent' }, /there is no service "absent"/],

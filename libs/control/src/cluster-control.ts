@@ -140,7 +140,11 @@ export class ClusterControl {
   }
 
   /** Also ends the faults of the control API, and returns their warnings. `name` is for the history. */
-  async restore(snapshot: Snapshot, options: OperationOptions = {}, name = ''): Promise<string[]> {
+  async restore(
+    snapshot: Snapshot,
+    options: OperationOptions & { readonly requireReady?: boolean | undefined } = {},
+    name = '',
+  ): Promise<string[]> {
     this.checkVersion(snapshot);
     const origin = { kind: 'restore', user: options.user ?? testUser, subject: name };
     const endFaults = () =>
@@ -156,7 +160,9 @@ export class ClusterControl {
         this.queue.run('the restore', { ...options, timeout: null }, (operation) =>
           operation.wait('the pods to be Ready again', volumes.awaitPods(snapshot.objects, operation.signal)),
         );
-      return [...warnings, ...(await this.withRunningClock(awaitPods))];
+      const unready = await this.withRunningClock(awaitPods);
+      if (options.requireReady && unready.length > 0) throw timedOut(unready.join('; '));
+      return [...warnings, ...unready];
     });
   }
 

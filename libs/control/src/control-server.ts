@@ -22,7 +22,10 @@ interface ControlRequest {
   readonly spec: {
     readonly duration: string;
     readonly snapshot: string;
+    readonly service: string;
+    readonly port?: string;
     readonly namespace?: string;
+    readonly requireReady?: boolean;
     readonly paused?: boolean;
     readonly replace?: boolean;
     readonly volumes?: boolean;
@@ -67,7 +70,7 @@ const handlers: Record<ControlResource, Handler> = {
     const snapshot = await control.snapshots.get(spec.snapshot);
     // Before the restore, which removes the volumes that the snapshot lacks.
     const warnings = control.cluster.snapshotWarnings?.(snapshot) ?? [];
-    warnings.push(...(await control.restore(snapshot, options, spec.snapshot)));
+    warnings.push(...(await control.restore(snapshot, { ...options, requireReady: spec.requireReady }, spec.snapshot)));
     return { name, spec, status: { ...timeOf(control), ...(warnings.length > 0 && { warnings }) } };
   },
   async snapshots(control, { verb, name, spec, options }) {
@@ -87,6 +90,11 @@ const handlers: Record<ControlResource, Handler> = {
   async diagnoses({ cluster }, { name, spec }) {
     const { problems, ...report } = await cluster.diagnose(spec.namespace);
     return { name, spec, status: { ...report, count: problems.length, problems: problems.slice(0, problemsMax) } };
+  },
+  async serviceaddresses({ cluster }, { name, spec }) {
+    if (!cluster.addressOf)
+      throw badRequest('simulated pods accept no connections from the host; start the cluster with --containers runc');
+    return { name, spec, status: { address: await cluster.addressOf(spec) } };
   },
   faults({ faults }, { verb, name, spec, options }) {
     if (verb === 'list') return faults.list();

@@ -1,5 +1,5 @@
 export { adjustableClock, type ClusterClock } from './cluster/cluster-clock.ts';
-export type { ControlledCluster } from './cluster/controlled-cluster.ts';
+export type { ControlledCluster, ServicePortName } from './cluster/controlled-cluster.ts';
 export type { CopyOperation, VolumeData } from './cluster/volume-data.ts';
 export { ClusterControl, type SettleOptions } from './cluster-control.ts';
 export { serveControl } from './control-server.ts';

@@ -83,8 +83,16 @@ export class LauncherControl {
       containers === 'runc' && !runtimeSocket && !nodeIps
         ? (await import('./launcher-volumes.ts')).launcherVolumes(launcher, layout, host, this.options)
         : undefined;
+    const addresses =
+      containers === 'runc'
+        ? new (await import('./published-ports/service-addresses.ts')).ServiceAddresses(
+            new BusApiClient(bus, subjects, 'system:admin', { timers: host.timers }),
+            host,
+          )
+        : undefined;
     const control: ClusterControl = new ClusterControl({
       volumes,
+      addressOf: addresses && ((port) => addresses.addressOf(port)),
       host,
       bus,
       subjects,

@@ -61,7 +61,14 @@ export const controlKinds = {
     kind: 'Restore',
     verbs: ['create'],
     description: 'Resets all objects and the clock to a Snapshot.',
-    spec: { snapshot: text('Its name.'), timeout },
+    spec: {
+      snapshot: text('Its name.'),
+      requireReady: {
+        type: 'boolean',
+        description: 'For a snapshot with volumes: fail instead of warning if its pods do not become Ready again.',
+      },
+      timeout,
+    },
     required: ['snapshot'],
   },
   faults: {
@@ -76,6 +83,18 @@ export const controlKinds = {
     verbs: ['create'],
     description: "Responds with the cluster's problems, grouped by root cause, as orrery why lists them.",
     spec: { namespace: text('Only the problems of objects in this namespace. Default: all.') },
+  },
+  serviceaddresses: {
+    kind: 'ServiceAddress',
+    verbs: ['create'],
+    description:
+      "Responds with status.address, a port on the host's loopback that leads to a Service's ready pods until the cluster stops.",
+    spec: {
+      service: text("The Service's name."),
+      namespace: text('Default: default.'),
+      port: text('The name or number of one of its TCP ports. Default: its only one.'),
+    },
+    required: ['service'],
   },
 } as const satisfies Record<string, ControlKind>;
 

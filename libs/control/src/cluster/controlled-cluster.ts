@@ -20,6 +20,15 @@ export interface ControlledUnit {
   readonly settings?: unknown;
 }
 
+/** A port of a Service, as a user names it. */
+export interface ServicePortName {
+  readonly service: string;
+  /** Default `default`. */
+  readonly namespace?: string | undefined;
+  /** Its name or number. Default: the Service's only TCP port. */
+  readonly port?: string | undefined;
+}
+
 /** A cluster as its launcher, or the test that owns it, can handle it. */
 export interface ControlledCluster {
   readonly host: Pick<Host, 'clock' | 'timers' | 'ids' | 'logger'>;
@@ -42,6 +51,8 @@ export interface ControlledCluster {
   snapshotWarnings?(snapshot?: statev1.Snapshot): string[];
   /** Absent where volumes cannot be saved. */
   readonly volumes?: VolumeData | undefined;
+  /** The `HOST:PORT` at which the host reaches a Service. Throws `ApiError`. Absent where pods are simulated. */
+  readonly addressOf?: ((port: ServicePortName) => Promise<string>) | undefined;
   /** Pods that run a local binary. Their kubelets start them anew after a restore. */
   readonly localPods?: { readonly hasProcesses: boolean; terminateProcesses(): Promise<void> };
   /** Waits for so much real time. */

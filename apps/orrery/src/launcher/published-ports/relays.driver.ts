@@ -1,5 +1,5 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
-import { createServer, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { splice } from '@orrery/runtime';
 import { bindOnHost, listenOnHost } from '../../rootless/host-requests.driver.ts';
 
@@ -7,8 +7,8 @@ import { bindOnHost, listenOnHost } from '../../rootless/host-requests.driver.ts
 const clientsMax = 8192;
 const udpIdleMs = 30_000;
 
-/** Carries each connection to a port of the host over one that `connect` makes, until the process exits. */
-export async function relayTcp(address: string, port: number, connect: () => Promise<Socket>): Promise<void> {
+/** Carries each connection to a port of the host over one that `connect` makes, until the process exits. Returns the port; 0 asks for a free one. */
+export async function relayTcp(address: string, port: number, connect: () => Promise<Socket>): Promise<number> {
   const server = createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
     client.on('error', () => client.destroy());
     connect().then(
@@ -18,6 +18,7 @@ export async function relayTcp(address: string, port: number, connect: () => Pro
   });
   server.maxConnections = clientsMax;
   await listenOnHost(server, address, port);
+  return (server.address() as AddressInfo).port;
 }
 
 /** The same for datagrams. Each client gets a socket of its own, by which responses find it. */
