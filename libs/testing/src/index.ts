@@ -27,6 +27,13 @@ export type { ClusterFetch } from './other-clients/cluster-fetch.ts';
 export type { FakeTimers } from './other-clients/fake-timers.driver.ts';
 export { planTestCluster } from './plan-test-cluster.ts';
 export * from './raw-api.ts';
+export {
+  type AddressOptions,
+  RealCluster,
+  type RealClusterOptions,
+  startRealCluster,
+  workerCluster,
+} from './real-cluster/real-cluster.driver.ts';
 export { silentClusterCertificates } from './silent-cluster-certificates.ts';
 export type { SimulationRule } from './simulate.ts';
 export { assembleCluster, startCluster, testStorage } from './start-cluster.ts';

@@ -1,4 +1,4 @@
-/** A cluster inside a test, `testReconciler` and `simulateCluster`. */
+/** A cluster inside a test, a cluster with real containers, `testReconciler` and `simulateCluster`. */
 
 export {
   type ActionContext,
@@ -12,6 +12,7 @@ export {
 } from '@orrery/sim/simulation';
 export {
   type ActiveFault,
+  type AddressOptions,
   type ApplyOptions,
   type Cause,
   type ChaosFault,
@@ -50,6 +51,8 @@ export {
   type RawAnswer,
   RawApi,
   type RawRequestOptions,
+  RealCluster,
+  type RealClusterOptions,
   ReconcilerBugError,
   type ReconcilerFactory,
   type ReconcilerReport,
@@ -59,6 +62,7 @@ export {
   SnapshotError,
   type Step,
   startCluster,
+  startRealCluster,
   type TestChaos,
   type TestClock,
   TestCluster,
@@ -72,6 +76,7 @@ export {
   type When,
   type Why,
   type WhyStep,
+  workerCluster,
 } from '@orrery/testing';
 
 // Exported for programs that import them already.
