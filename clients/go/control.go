@@ -53,6 +53,11 @@ func (c *Client) Advance(ctx context.Context, duration time.Duration) error {
 	return c.create(ctx, "advances", "Advance", "", map[string]any{"duration": duration.String()})
 }
 
+// AdvanceWaitingForJobs is Advance, but holds the clock while the containers of Jobs run.
+func (c *Client) AdvanceWaitingForJobs(ctx context.Context, duration time.Duration) error {
+	return c.create(ctx, "advances", "Advance", "", map[string]any{"duration": duration.String(), "waitForJobs": true})
+}
+
 // Pause stops the cluster's clock.
 func (c *Client) Pause(ctx context.Context) error {
 	return c.patchClock(ctx, `{"spec":{"paused":true}}`)
@@ -73,9 +78,26 @@ func (c *Client) Save(ctx context.Context, name string) error {
 	return c.create(ctx, "snapshots", "Snapshot", name, map[string]any{"replace": true})
 }
 
+// SaveWithVolumes is Save, and also saves the files in the volumes of real containers.
+func (c *Client) SaveWithVolumes(ctx context.Context, name string) error {
+	return c.create(ctx, "snapshots", "Snapshot", name, map[string]any{"replace": true, "volumes": true})
+}
+
 // Restore resets the cluster to a snapshot, and ends all faults that Inject has begun.
 func (c *Client) Restore(ctx context.Context, name string) error {
 	return c.create(ctx, "restores", "Restore", "", map[string]any{"snapshot": name})
+}
+
+// Address returns "127.0.0.1:PORT", which leads from the host to the ready pods of a Service, also after a restore.
+// The port is a name or a number; "" means the Service's only one. It needs real containers.
+func (c *Client) Address(ctx context.Context, namespace, service, port string) (string, error) {
+	request := newObject("ServiceAddress", "", map[string]any{"namespace": namespace, "service": service, "port": port})
+	response, err := c.resource("serviceaddresses").Create(ctx, request, metav1.CreateOptions{})
+	if err != nil {
+		return "", err
+	}
+	address, _, err := unstructured.NestedString(response.Object, "status", "address")
+	return address, err
 }
 
 // Inject returns when the fault has begun.

@@ -7,15 +7,20 @@ import pytest
 
 API = ("control.orrery.dev", "v1")
 DIAGNOSIS_TIMEOUT_SECONDS = 30
+IRREGULAR_PLURALS = {"Diagnosis": "diagnoses", "ServiceAddress": "serviceaddresses"}
 
 
-class FaultWarning(UserWarning):
+class ClusterWarning(UserWarning):
+    """A warning of the cluster or of the `orrery` command, such as a volume that a snapshot leaves out."""
+
+
+class FaultWarning(ClusterWarning):
     """A fault has ended without a strike, or its resource is unknown."""
 
 
-def _warn(response: dict) -> dict:
+def _warn(response: dict, category: type[Warning] = FaultWarning) -> dict:
     for warning in response.get("status", {}).get("warnings", []):
-        warnings.warn(warning, FaultWarning, stacklevel=3)
+        warnings.warn(warning, category, stacklevel=3)
     return response
 
 
@@ -34,9 +39,15 @@ class Control:
         clock = self._objects.get_cluster_custom_object(*API, "clocks", "cluster")
         return datetime.fromisoformat(clock["status"]["now"].replace("Z", "+00:00"))
 
-    def advance(self, duration: str) -> None:
-        """Lets a duration such as "6h" pass in the cluster, with its timers firing in order."""
-        self._create("Advance", {"duration": duration})
+    def advance(self, duration: str, *, wait_for_jobs: bool = False) -> None:
+        """Lets a duration such as "6h" pass in the cluster, with its timers firing in order.
+
+        With `wait_for_jobs`, the clock is held while the containers of Jobs run.
+        """
+        if wait_for_jobs:
+            _warn(self._create("Advance", {"duration": duration, "waitForJobs": True}), ClusterWarning)
+        else:
+            self._create("Advance", {"duration": duration})
 
     def pause(self) -> None:
         self._objects.patch_cluster_custom_object(*API, "clocks", "cluster", {"spec": {"paused": True}})
@@ -48,13 +59,27 @@ class Control:
         """Waits until no controller has work left."""
         self._create("Settle", {"quietPeriod": quiet_period, "timeout": timeout})
 
-    def save(self, name: str) -> None:
-        """Saves all objects and the time as a snapshot, replacing any of that name."""
-        self._create("Snapshot", {"replace": True}, name)
+    def save(self, name: str, *, volumes: bool = False) -> None:
+        """Saves all objects and the time as a snapshot, replacing any of that name.
+
+        With `volumes`, it also saves the files in the volumes of real containers.
+        """
+        if volumes:
+            _warn(self._create("Snapshot", {"replace": True, "volumes": True}, name), ClusterWarning)
+        else:
+            self._create("Snapshot", {"replace": True}, name)
 
     def restore(self, name: str) -> None:
         """Resets the cluster to a snapshot, and ends all faults that `inject` has begun."""
         _warn(self._create("Restore", {"snapshot": name}))
+
+    def address(self, service: str, *, port: int | str = "", namespace: str = "default") -> str:
+        """The "127.0.0.1:PORT" that leads from the host to the ready pods of a Service, also after a restore.
+
+        `port` is a name or a number, by default the Service's only one. It needs real containers.
+        """
+        spec = {"namespace": namespace, "service": service, "port": str(port)}
+        return self._create("ServiceAddress", spec)["status"]["address"]
 
     def inject(self, name: str, **fault: object) -> None:
         """Returns when the fault has begun. It has the fields of `orrery chaos inject`, and `kind`."""
@@ -75,7 +100,7 @@ class Control:
 
     def _create(self, kind: str, spec: dict, name: str = "", **options: object) -> dict:
         body = {"apiVersion": "/".join(API), "kind": kind, "metadata": {"name": name}, "spec": spec}
-        plural = "diagnoses" if kind == "Diagnosis" else f"{kind.lower()}s"
+        plural = IRREGULAR_PLURALS.get(kind, f"{kind.lower()}s")
         return self._objects.create_cluster_custom_object(*API, plural, body, **options)
 
 
@@ -87,9 +112,10 @@ def orrery() -> Control:
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item):
-    """Adds the cluster's problems to the report of a failed test that uses `orrery`, before its fixtures clean up."""
+    """Adds the cluster's problems to the report of a failed test with one of our fixtures, before they clean up."""
     report = (yield).get_result()
-    control = (getattr(item, "funcargs", None) or {}).get("orrery")
+    fixtures = getattr(item, "funcargs", None) or {}
+    control = fixtures.get("worker_cluster", fixtures.get("orrery"))
     if not report.failed or not isinstance(control, Control):
         return
     try:

@@ -13,6 +13,8 @@ export const manualFolder = 'docs';
  */
 export const helperFiles = [
   'clients/go/control.go.txt',
+  'clients/go/real_cluster.go.txt',
+  'clients/python/orrery_cluster.py',
   'clients/python/pyproject.toml',
   'clients/python/pytest_orrery.py',
 ];
