@@ -27,7 +27,15 @@ export function diagnosisOf(verdict: Verdict, others: readonly Verdict[] = []): 
   };
 }
 
-function chainOf({ object, finding, next, health, isCauseKnown }: Verdict): Statement[] {
+function chainOf(verdict: Verdict): Statement[] {
+  const chain = statementsOf(verdict);
+  const { remark } = verdict.finding;
+  if (remark === undefined || verdict.next?.health === 'problem') return chain;
+  const last = chain.at(-1) as Statement;
+  return chain.with(-1, { ...last, text: `${last.text}; ${oneLine(remark)}` });
+}
+
+function statementsOf({ object, finding, next, health, isCauseKnown }: Verdict): Statement[] {
   const own = statementOf({ ...finding, object, text: (next && finding.symptom) ?? finding.text });
   if (next) return [own, ...chainOf(next)];
   if (finding.cause) return [own, statementOf(finding.cause)];

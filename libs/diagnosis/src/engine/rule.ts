@@ -18,6 +18,8 @@ export interface Finding extends Omit<Statement, 'object'> {
   readonly isPast?: boolean | undefined;
   /** Worth knowing, but no verdict: it is said only when the object is asked about. */
   readonly isNote?: boolean | undefined;
+  /** A circumstance that ends the sentence, unless a problem of `dependsOn` is the cause. It changes no verdict. */
+  readonly remark?: string | undefined;
   readonly evidence?: readonly Evidence[] | undefined;
 }
 

@@ -1,19 +1,24 @@
 import { type Moment, type Operation, replacesObjects } from '@orrery/history';
-import type { Observations, ObservedFault } from '../view/observations.ts';
+import type { Observations, ObservedFault, ObservedReplacement } from '../view/observations.ts';
 
 /** A killed container is still in its backoff after the fault is over. */
 const aftermathMs = 60_000;
 /** A paused clock runs while an operation needs it to. */
 const clockSlackMs = 1_000;
 
-/** The faults that are active or just over, and whether the clock is paused. */
+/** The faults that are active or just over, the advances, the last restore, and whether the clock is paused. */
 export function operationEvidence(operations: readonly Operation[], now: Moment): Observations {
   const begun = operations.filter(({ start }) => start.revision <= now.revision);
   const replacement = lastReplacement(begun, now.revision);
   const faults = begun
     .filter(({ kind, strikes, error }) => kind === 'fault' && strikes !== 0 && error === undefined)
     .flatMap((fault) => faultAt(fault, now, fault.id < (replacement?.id ?? '')) ?? []);
-  return { faults, isClockPaused: isPaused(begun, now) };
+  const advances = begun.flatMap(({ id, kind, subject = '', start, end }) =>
+    kind === 'advance' && end && id > (replacement?.id ?? '')
+      ? { duration: subject, startMs: start.timeMs, endMs: end.timeMs }
+      : [],
+  );
+  return { faults, advances, replacement: replacement && succeeded(replacement), isClockPaused: isPaused(begun, now) };
 }
 
 /** The newest restore, fork or import that has led to the state at a revision. */
@@ -21,6 +26,10 @@ export function lastReplacement(operations: readonly Operation[], revision: numb
   return operations.findLast(
     (one) => replacesObjects(one) && (one.start.revision < revision || one.end?.revision === revision),
   );
+}
+
+function succeeded({ kind, subject = '', end, error }: Operation): ObservedReplacement | undefined {
+  return end && error === undefined ? { kind, subject, endMs: end.timeMs } : undefined;
 }
 
 function faultAt(fault: Operation, now: Moment, isBeforeRestore: boolean): ObservedFault | undefined {

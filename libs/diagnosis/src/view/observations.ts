@@ -1,5 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import type { Moment, RejectedRequest, WatchPeriod } from '@orrery/history';
+import type { Moment, Operation, RejectedRequest, WatchPeriod } from '@orrery/history';
 
 /** What is known about a cluster besides its objects. An absent field means unknown, not none. */
 export interface Observations {
@@ -7,6 +7,10 @@ export interface Observations {
   readonly stoppedServices?: readonly string[] | undefined;
   readonly faults?: readonly ObservedFault[] | undefined;
   readonly isClockPaused?: boolean | undefined;
+  /** Those since the last replacement, which may have turned the clock back. */
+  readonly advances?: readonly ObservedAdvance[] | undefined;
+  /** The newest restore, fork or import, if it has succeeded. */
+  readonly replacement?: ObservedReplacement | undefined;
   /** Oldest first. */
   readonly rejections?: readonly RejectedRequest[] | undefined;
   /** Of custom resources, by clients that may be their controllers. */
@@ -26,6 +30,21 @@ export interface ObservedFault {
   readonly startMs: number;
   /** Absent while it is active. */
   readonly endMs?: number | undefined;
+}
+
+/** An advance of the clock that has ended. */
+export interface ObservedAdvance {
+  /** As it was requested: `3h`. */
+  readonly duration: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export interface ObservedReplacement {
+  readonly kind: Operation['kind'];
+  /** The snapshot or the origin; empty if it has no name. */
+  readonly subject: string;
+  readonly endMs: number;
 }
 
 /** What the recent writes of the object with this uid show. */

@@ -7,6 +7,7 @@ import { durationMsOf, endMsOf, explainsRun, isLostRun, type Run } from './conta
 import { postStartFailure, runtimeFailure } from './container-start.ts';
 import { awaitsSetup, containerEvent, containerFields, lastRunLogsOf, type PodContainer } from './pod-container.ts';
 import { fatalProbe } from './probes.ts';
+import { restoredContainer } from './restored-container.ts';
 import { scriptedCause } from './scripted-cause.ts';
 
 /** The kubelet forgets a container's failures after this time, and so do we. */
@@ -30,6 +31,8 @@ export function containerExit(view: ClusterView, container: PodContainer): Findi
   if (!run || (awaitsSetup(container) && container.pod.status.phase !== 'Failed')) return undefined;
   const isFinished = run.exitCode === 0 && !restartsAfterSuccess(container);
   if (isFinished || wasReplaced(view, container, run)) return undefined;
+  const restored = restoredContainer(view, container, run);
+  if (restored) return restored;
   if (!state?.running) {
     if (run.reason === 'StartError' || run.reason === 'ContainerCannotRun')
       return runtimeFailure(view, container, run.message ?? '');
@@ -43,11 +46,8 @@ export function containerExit(view: ClusterView, container: PodContainer): Findi
   const finding = { ...death, evidence, logs: run.reason === 'NotRun' ? undefined : lastRunLogsOf(container) };
   const restarts = `has restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}`;
   if (state?.running && hasRecovered(view, container, run, death)) {
-    return {
-      ...finding,
-      health: 'healthy',
-      text: `is running, and ${restarts}: ${ageText(view.ageMs(run.finishedAt))} ago, ${death.text}`,
-    };
+    const when = run.finishedAt ? `${ageText(view.ageMs(run.finishedAt))} ago, ` : '';
+    return { ...finding, health: 'healthy', text: `is running, and ${restarts}: ${when}${death.text}` };
   }
   const backOff = state?.waiting?.reason === 'CrashLoopBackOff' ? ' (CrashLoopBackOff)' : '';
   return { ...finding, text: `${restartCount > 0 ? restarts : 'has failed'}${backOff}: ${death.text}` };

@@ -6,6 +6,7 @@ import { idOf, idText } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { deathOf } from './container-exit.ts';
 import { containersOf } from './pod-container.ts';
+import { restoredContainer } from './restored-container.ts';
 
 const removals = new Map([
   ['Preempted', 'was preempted'],
@@ -40,7 +41,8 @@ export function lastFailureOf(view: ClusterView, pod: Pod): Statement | undefine
   for (const container of containersOf(pod)) {
     const { state, lastState } = container.status;
     const run = state?.terminated ?? lastState?.terminated;
-    const death = run && run.exitCode !== 0 && container.role !== 'sidecar' ? deathOf(view, container, run) : undefined;
+    const hasFailed = run && run.exitCode !== 0 && !restoredContainer(view, container, run);
+    const death = hasFailed && container.role !== 'sidecar' ? deathOf(view, container, run) : undefined;
     if (death) return said(death.reason, `failed: ${death.text}`);
     const { reason = '', message } = state?.waiting ?? {};
     if (message) return said(reason, `could not start ${container.title}: ${message}`);

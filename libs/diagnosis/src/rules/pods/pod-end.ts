@@ -1,4 +1,5 @@
 import type { CronJob, Job, Pod, ReplicaSet } from '@orrery/api/objects';
+import { advanceRemark, secondsAfter } from '../../engine/advances.ts';
 import { type Finding, problem, progressing } from '../../engine/rule.ts';
 import { conditionEvidence, conditionOf, eventEvidence, lastEvent } from '../../engine/status.ts';
 import { ageText, listText } from '../../text/words.ts';
@@ -72,7 +73,12 @@ function failureOf(view: ClusterView, pod: Pod): Finding {
   if (reason === 'Evicted') return problem(reason, `was evicted from ${node}: ${message}`);
   if (reason === 'DeadlineExceeded') {
     const text = `was stopped after its activeDeadlineSeconds of ${pod.spec.activeDeadlineSeconds}`;
-    return problem(reason, text, { fields: ['spec.activeDeadlineSeconds'] });
+    const remark = advanceRemark(view, {
+      field: 'activeDeadlineSeconds',
+      atMs: secondsAfter(pod.status.startTime, pod.spec.activeDeadlineSeconds),
+      limitsJob: view.controllerOf(pod)?.kind === 'Job',
+    });
+    return problem(reason, text, { fields: ['spec.activeDeadlineSeconds'], remark });
   }
   if (reason) {
     const verb = message.startsWith('Pod was rejected') ? 'was rejected by' : 'has failed on';

@@ -1,4 +1,5 @@
 import { Deployment, Pod, ReplicaSet, ReplicationController } from '@orrery/api/objects';
+import { advanceRemark, secondsAfter } from '../../engine/advances.ts';
 import { type Finding, note, problem, progressing, type Rule, ruleFor } from '../../engine/rule.ts';
 import { conditionEvidence, conditionOf } from '../../engine/status.ts';
 import { idOf } from '../../model/object-id.ts';
@@ -54,7 +55,10 @@ function checkDeployment(deployment: Deployment, view: ClusterView): Finding[] {
     if (!rejection.isOutdated) return [problem(condition.reason, text, { ...rejection, evidence })];
   }
   if (condition?.reason === 'ProgressDeadlineExceeded' && unobserved.length === 0) {
-    return [{ ...state, health: 'problem', reason: condition.reason, isSymptom: true, evidence }];
+    // The controller sets the condition a second after the deadline.
+    const atMs = secondsAfter(condition.lastTransitionTime, -1);
+    const remark = advanceRemark(view, { field: 'progressDeadlineSeconds', atMs });
+    return [{ ...state, health: 'problem', reason: condition.reason, isSymptom: true, evidence, remark }];
   }
   const notes =
     minReadySeconds && readyReplicas > availableReplicas

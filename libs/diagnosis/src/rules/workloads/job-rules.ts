@@ -9,6 +9,7 @@ import {
   parseCronSchedule,
 } from '@orrery/api/objects';
 import { formatTime, parseTime } from '@orrery/runtime';
+import { advanceRemark, secondsAfter } from '../../engine/advances.ts';
 import { type Finding, healthy, problem, progressing, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
 import { conditionEvidence, conditionOf, eventEvidence, lastEvent, type StatusCondition } from '../../engine/status.ts';
 import { idOf } from '../../model/object-id.ts';
@@ -36,7 +37,8 @@ function checkJob(job: Job, view: ClusterView): Finding | Finding[] {
   const { active = 0, succeeded = 0 } = job.status ?? {};
   const wanted =
     completions === undefined ? (succeeded > 0 ? 0 : parallelism) : Math.min(parallelism, completions - succeeded);
-  const text = `has not completed after ${ageText(view.ageMs(job.status?.startTime))}, with ${counted(active, 'active pod')} and ${succeeded} succeeded`;
+  const age = job.status?.startTime ? ` after ${ageText(view.ageMs(job.status.startTime))}` : '';
+  const text = `has not completed${age}, with ${counted(active, 'active pod')} and ${succeeded} succeeded`;
   // A pod that has failed is no problem of the Job while its successor runs.
   const pods = view.dependents(job, Pod).filter((pod) => active === 0 || pod.status?.phase !== 'Failed');
   const dependsOn = newestFirst(pods).map(idOf);
@@ -51,7 +53,13 @@ function failedJob(view: ClusterView, job: Job, { reason = 'Failed', message }: 
   const failure = last && !view.find(idOf(last)) ? lastFailureOf(view, last) : undefined;
   if (reason === 'DeadlineExceeded') {
     const text = `has failed: it did not complete within its activeDeadlineSeconds of ${job.spec.activeDeadlineSeconds}`;
-    return problem(reason, failure ? `${text}; ${failure.text}` : text, { fields: ['spec.activeDeadlineSeconds'] });
+    const remark = advanceRemark(view, {
+      field: 'activeDeadlineSeconds',
+      atMs: secondsAfter(job.status?.startTime, job.spec.activeDeadlineSeconds),
+      limitsJob: !failure,
+    });
+    const details = { fields: ['spec.activeDeadlineSeconds'], remark };
+    return problem(reason, failure ? `${text}; ${failure.text}` : text, details);
   }
   const dependsOn = newestFirst(view.dependents(job, Pod))
     .filter(({ status }) => status?.phase === 'Failed')
@@ -113,7 +121,12 @@ function missedRun(view: ClusterView, cronJob: CronJob, dueMs: number, running: 
   // It may have been suspended then, or its controller may use another time zone.
   if (startingDeadlineSeconds === undefined) return unknown('MissedSchedule', missed);
   const event = lastEvent(view, cronJob, 'MissSchedule');
-  const details = { evidence: eventEvidence(event), fields: ['spec.startingDeadlineSeconds'] };
+  const remark = advanceRemark(view, {
+    field: 'startingDeadlineSeconds',
+    atMs: dueMs + startingDeadlineSeconds * 1_000,
+    limitsJob: concurrencyPolicy === 'Forbid',
+  });
+  const details = { evidence: eventEvidence(event), fields: ['spec.startingDeadlineSeconds'], remark };
   return (event && event.timeMs >= dueMs ? problem : unknown)(
     'MissedSchedule',
     `${missed} within its startingDeadlineSeconds of ${startingDeadlineSeconds}`,
