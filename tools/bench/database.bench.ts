@@ -7,6 +7,7 @@ import { runProgram } from './cluster/child-process.ts';
 import { commandOf, OrreryCluster } from './cluster/orrery-cluster.ts';
 import { postgresFolder, postgresImage } from './database/postgres-image.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
+import { secondsOf } from './report/seconds-of.ts';
 import { standingTargets } from './report/standing-targets.ts';
 import { percentile } from './report/statistics.ts';
 import { UpstreamControlPlane } from './upstream/upstream-control-plane.ts';
@@ -101,10 +102,4 @@ async function onUpstream(folder: string, image: Uint8Array): Promise<number> {
 
 function install(...flags: string[]): Promise<string> {
   return runProgram('helm', ['install', 'postgres', chart, '--wait', '--timeout=3m', ...flags]);
-}
-
-async function secondsOf(work: () => Promise<unknown>): Promise<number> {
-  const begun = performance.now();
-  await work();
-  return (performance.now() - begun) / 1000;
 }

@@ -21,3 +21,12 @@ it('prints the targets that no benchmark measures as not measured, and none of t
   for (const row of rows) expect(row).toMatch(/\| not measured \| \S+ \| ≤ [\d.]+ \| {2}\|/);
   expect(status).toBe(0);
 });
+
+it('says that the seeded chart was not measured without the chart', () => {
+  const env = { ...process.env, ORRERY_BENCH_CHART: '' };
+  const { status, stdout } = spawnSync(process.execPath, [main, 'seeded-chart-tuned'], { encoding: 'utf8', env });
+
+  expect(stdout.match(/\| not measured \| × \| ≤ 0\.2 \|/g)).toHaveLength(2);
+  expect(stdout).toContain('needs the directory of the chart redis-ha in ORRERY_BENCH_CHART');
+  expect(status).toBe(0);
+});

@@ -39,6 +39,7 @@ import { requestCost } from './request-cost.bench.ts';
 import { sequentialRequests } from './requests.bench.ts';
 import { largestCluster, podMemory, virtualTime } from './scale.bench.ts';
 import { scheduling } from './scheduling.bench.ts';
+import { seededChartBenchmarks } from './seeded-chart.bench.ts';
 import { serviceBenchmarks } from './services.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
 import { testCluster } from './test-cluster.bench.ts';
@@ -66,6 +67,7 @@ const benchmarks: readonly Benchmark[] = [
   rebuild,
   realPods,
   database,
+  ...seededChartBenchmarks,
   nodeLatency,
   nodeFull,
   nodeSimulated,

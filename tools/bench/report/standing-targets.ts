@@ -13,6 +13,16 @@ export const standingTargets = {
     unit: '×',
     target: 1 / 3,
   },
+  chartFromFile: {
+    name: 'from a snapshot file to a seeded chart with a replicated database, against installing and seeding it on upstream',
+    unit: '×',
+    target: 1 / 5,
+  },
+  chartReset: {
+    name: 'back to that state by a restore, against reinstalling and seeding on upstream',
+    unit: '×',
+    target: 1 / 5,
+  },
   idleDay: { name: 'an idle day in a test cluster, in virtual time', unit: 's', target: 3 },
   problems: { name: 'the problems of 5,000 pods', unit: 's', target: 2 },
   explorePlan: {

@@ -161,13 +161,12 @@ async function credentials(folder: string, server: string) {
 }
 
 /** Programs that we did not write tell us nothing: ask until they answer. */
-export async function until(condition: () => Promise<boolean>): Promise<void> {
+export async function until(condition: () => Promise<boolean>, what = "upstream's control plane"): Promise<void> {
   const end = performance.now() + startLimitMs;
   for (;;) {
     const holds = await condition().catch(() => false);
     if (holds) return;
-    if (performance.now() > end)
-      throw new Error(`upstream's control plane is not ready after ${startLimitMs / 1000} s`);
+    if (performance.now() > end) throw new Error(`${what} is not ready after ${startLimitMs / 1000} s`);
     await sleep(100);
   }
 }
