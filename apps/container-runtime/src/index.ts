@@ -34,6 +34,13 @@ export {
   storeArchive,
 } from './image-build/image-archives.driver.ts';
 export { LoadedImages } from './image-build/loaded-images.driver.ts';
+export {
+  findPortableImages,
+  installPortableImages,
+  layersOf,
+  type PortableImage,
+  type UsedImage,
+} from './image-build/portable-images.driver.ts';
 export type { ServiceDiscovery } from './local-network/local-network.ts';
 export { ImageMappingError, ImageMappings } from './local-pods/image-mappings.ts';
 export { LocalPods, type LocalPodsListing } from './local-pods/local-pods.ts';

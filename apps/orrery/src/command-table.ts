@@ -43,6 +43,7 @@ export const commands: readonly Command[] = [
     examples: [
       'orrery up dev --bus memory --kubeconfig-merge',
       'orrery up --config orrery.yaml',
+      'orrery up dev --from seeded.orrery',
       'orrery up --run controller:latest=bin/manager',
       'orrery up --detach --ephemeral --port 0 --json',
     ],

@@ -14,7 +14,7 @@ import { BlobStore } from './blob-store.driver.ts';
 import { ImageDownload } from './image-download.ts';
 import { type Descriptor, type ImageConfig, type ImageManifest, sizeOf } from './image-manifest.ts';
 import type { FoundImage, ImageSource } from './image-source.ts';
-import { LayerStore } from './layer-store.driver.ts';
+import { chainOf, LayerStore } from './layer-store.driver.ts';
 import { RegistryCheck } from './registry-check.ts';
 import { type Origin, type StoredImage, sourceOf, withOrigin, withoutName } from './stored-image.ts';
 
@@ -268,7 +268,7 @@ export class ImageStore implements Images {
     const missing: (Descriptor & { at: number; chain: string; diffId: string })[] = [];
     for (const [at, layer] of manifest.layers.entries()) {
       const diffId = diffIds[at] ?? '';
-      const chain = this.layers.chain(chains.at(-1), diffId);
+      const chain = chainOf(chains.at(-1), diffId);
       if (!(await this.layers.obtain(chain))) missing.push({ ...layer, at, chain, diffId });
       chains.push(chain);
     }

@@ -43,14 +43,6 @@ export class LayerStore {
     await this.shared.start();
   }
 
-  /** The name of a layer with that uncompressed content on top of `below`. */
-  chain(below: string | undefined, diffId: string): string {
-    return createHash('sha256')
-      .update(`${below ?? ''} ${diffId}`)
-      .digest('hex')
-      .slice(0, 24);
-  }
-
   pathOf(chain: string): string {
     return join(this.folder, chain);
   }
@@ -126,4 +118,12 @@ export class LayerStore {
 /** Why what was unpacked is not the layer that the image names. */
 function differenceOf(unpacked: string, diffId: string): string | undefined {
   return unpacked === diffId ? undefined : `wrong diff id, its content is ${unpacked}`;
+}
+
+/** The name of a layer with that uncompressed content on top of `below`. */
+export function chainOf(below: string | undefined, diffId: string): string {
+  return createHash('sha256')
+    .update(`${below ?? ''} ${diffId}`)
+    .digest('hex')
+    .slice(0, 24);
 }

@@ -24,6 +24,8 @@ const directories = [
   ...['/var', '/var/cache', '/var/lib', '/var/local', '/var/log'],
 ];
 const stickyDirectories = ['/tmp', '/var/tmp', '/run/lock'];
+/** The kubelet writes into these, so they must not be symbolic links. */
+export const populatedHostPaths: readonly string[] = [...directories, ...stickyDirectories];
 const links = { '/var/run': '../run', '/var/lock': '../run/lock' };
 const copiedFiles = ['group', 'hosts', 'localtime', 'os-release', 'passwd', 'resolv.conf'].map(
   (name) => `/etc/${name}`,
@@ -79,7 +81,7 @@ export class OwnHostPaths {
   /** The machine ID comes last, so a kubelet that was killed here starts over. A restore may have replaced the directory. */
   private async populate(): Promise<void> {
     if (await unlessMissing(stat(this.root + machineId))) return;
-    for (const path of [...directories, ...stickyDirectories]) {
+    for (const path of populatedHostPaths) {
       const isNew = await mkdir(this.root + path, { recursive: true });
       if (isNew) await chmod(this.root + path, stickyDirectories.includes(path) ? 0o1777 : 0o755);
     }

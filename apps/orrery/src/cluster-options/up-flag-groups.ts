@@ -14,7 +14,7 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'timeout',
   ],
   'Run your code': ['run', 'run-env', 'run-mode', 'run-strict', 'service'],
-  'Tests and CI': ['ephemeral', 'detach', 'owner', 'start-time', 'control-api', 'simulated-backends'],
+  'Tests and CI': ['from', 'ephemeral', 'detach', 'owner', 'start-time', 'control-api', 'simulated-backends'],
   Components: [
     'processes',
     'node-processes',

@@ -175,6 +175,7 @@ export const foregroundFlag = {
 export const upFlags = {
   ...foregroundFlag,
   ...configFlag,
+  from: { value: 'FILE', about: 'start a new cluster from a file of orrery snapshot export; - is standard input' },
   'kubeconfig-merge': { about: 'make it the current context of ~/.kube/config, until orrery down' },
   ephemeral: { about: 'a throwaway cluster, by default with --bus memory; runs until Ctrl-C' },
   detach: { short: 'd', about: 'with --ephemeral: return when it is ready; it stops when the caller exits' },

@@ -11,8 +11,9 @@ export async function hasConfig(root: string): Promise<boolean> {
   return (await rememberedFlags(root))?.config !== undefined;
 }
 
-/** Gives a copy its specification as a file in its data directory, from which `orrery up` starts it. */
-export async function writeOwnConfig(root: string, spec: ClusterSpec): Promise<void> {
+/** Gives a copy its specification as a file in its data directory, from which `orrery up` starts it. Returns its path. */
+export async function writeOwnConfig(root: string, spec: ClusterSpec): Promise<string> {
   await new FileDisk(root).writeFile(file, Buffer.from(specText(spec)));
   await rememberFlags(root, { config: join(root, file) });
+  return join(root, file);
 }

@@ -1,5 +1,5 @@
 import { type Command, command } from '../command-line/command.ts';
-import { forkFlags, importFlags, operationFlags, saveFlags, settleFlags } from './control-flags.ts';
+import { exportFlags, forkFlags, importFlags, operationFlags, saveFlags, settleFlags } from './control-flags.ts';
 
 const requests = () => import('./control-requests.ts');
 
@@ -53,6 +53,17 @@ export const controlCommands: readonly Command[] = [
     operands: ['NAME'],
     summary: 'delete a snapshot',
     run: async (call) => (await requests()).remove(call),
+  }),
+  command({
+    name: 'snapshot export',
+    operands: ['NAME', 'FILE'],
+    summary: 'write a snapshot to a file, from which orrery up --from starts a cluster',
+    examples: [
+      'orrery snapshot export seeded seeded.orrery --images',
+      'orrery snapshot export seeded - | zstd -o seeded.zst',
+    ],
+    flags: exportFlags,
+    run: async (call) => (await import('../cluster-file/export-command.driver.ts')).exportSnapshot(call),
   }),
   command({
     name: 'fork',

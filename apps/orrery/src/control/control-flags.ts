@@ -1,5 +1,5 @@
 import { releaseFlags } from '../cluster-options/release-flags.ts';
-import { sameConfigFlag } from '../cluster-options/up-flags.ts';
+import { clusterFlags, sameConfigFlag } from '../cluster-options/up-flags.ts';
 import type { Flags } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 
@@ -18,10 +18,17 @@ export const saveFlags = {
   ...operationFlags,
 } satisfies Flags;
 
+export const exportFlags = {
+  images: { about: 'include the images of its pods and workloads, so that it starts without a registry' },
+  force: { about: 'replace a file of that name' },
+} satisfies Flags;
+
 export const forkFlags = {
   at: { value: 'WHEN', about: 'copy a past state: a revision, a duration ago or a time (default: now)' },
   snapshot: { value: 'NAME', about: 'copy a saved snapshot' },
   volumes: { about: 'a fork with real containers and the files in their volumes; needs a rootless cluster' },
+  publish: clusterFlags.publish,
+  owner: { value: 'PID', about: 'stop and delete the fork when this process exits' },
   ...sameConfigFlag,
   author: { value: 'USER', about: "whom the fork's history names (default kubernetes-admin)" },
   ...timeoutFlag('15m'),

@@ -1,6 +1,6 @@
 import { chosenVersion } from '@orrery/api/basics';
 import { encodeObject, storageKeyOf } from '@orrery/api/objects';
-import { UsageError } from '@orrery/cluster/basics';
+import { specOfFlags, UsageError } from '@orrery/cluster/basics';
 import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
 import { objectOf, refText } from '@orrery/history';
 import { VolumeDirectory } from '@orrery/kubelet';
@@ -11,6 +11,7 @@ import type { UpOptions } from '../command-line/command-line.ts';
 import { isInheritedByForks } from '../command-line/foreign-flags.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { hasConfig } from '../config/own-config.driver.ts';
+import { livingOwner } from '../ephemeral/owner.driver.ts';
 import { withHistory } from '../history/with-history.ts';
 import { withNodes } from '../launcher/imported-cluster.ts';
 import { localPodsDirectory, readRunChoice } from '../local-binaries/run-choice-file.driver.ts';
@@ -19,7 +20,7 @@ import { flagsOf, flagsToRemember } from '../remembered-flags/remembered-flags.t
 import { runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
 import { forkSpec } from './fork-spec.driver.ts';
-import { awaitForkedPods, checkRealFork, copyNodeData, withoutRootCa } from './real-fork.driver.ts';
+import { awaitForkedPods, checkRealFork, copyNodeData } from './real-fork.driver.ts';
 import { newNamedCluster, startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of another. */
@@ -37,6 +38,9 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   if (real) checkRealFork(sourceOptions);
   const sameConfig = values['same-config'] || (await hasConfig(source.root));
   const { spec, warnings } = await forkSpec(source, sourceOptions, { real, sameConfig });
+  const { publish } = specOfFlags({ publish: values.publish });
+  if (!real && publish?.length) throw new UsageError('--publish needs --volumes: simulated pods serve no ports');
+  const owner = values.owner === undefined ? undefined : livingOwner(values.owner);
   const timeoutMs = timeoutOf(values);
   const target = newNamedCluster(operands[0]);
   const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;
@@ -50,11 +54,11 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
       ? `${cluster} at ${formatTime(taken.timeMs)}`
       : `snapshot ${values.snapshot} of ${cluster}`;
   const snapshot = {
-    ...(real ? withoutRootCa(taken) : { ...taken, volumes: undefined }),
+    ...(real ? taken : { ...taken, volumes: undefined }),
     origin: { kind: 'fork', user: values.author ?? 'kubernetes-admin', subject },
   };
   const fill = (root: string) =>
-    copyNodeData(source, root, taken).finally(
+    copyNodeData(source, root, taken, values.snapshot !== undefined).finally(
       () => values.snapshot ?? runControl(terminal, source, 'DELETE', 'snapshots', { name: temporary }),
     );
   const { nodes, addOns, imported } = sourceOptions;
@@ -63,7 +67,9 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
     nodes,
     addOns,
     imported,
-    ...(real && { rootless: true, controlApi: true, fill }),
+    ...(real && { rootless: true, controlApi: true, publish, fill }),
+    owner,
+    snapshotName: values.snapshot,
     runChoice: readRunChoice(source.root),
     hasConfig: sameConfig,
   };
@@ -71,7 +77,11 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   for (const warning of new VolumeDirectory(localPodsDirectory(source.root)).snapshotWarnings()) terminal.warn(warning);
   const { value, lines } = await startCopy(target, snapshot, kept, timeoutMs, terminal);
   if (real) for (const warning of await awaitForkedPods(target, taken)) terminal.warn(warning);
-  terminal.result(value, ...lines);
+  terminal.result(
+    { ...value, owner },
+    ...lines,
+    ...(owner === undefined ? [] : [`It stops when process ${owner} exits.`]),
+  );
 }
 
 /** A script may repeat the flags of the original's `up`. Throws `UsageError` for one with another value. */

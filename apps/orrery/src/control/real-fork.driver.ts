@@ -24,23 +24,21 @@ export function checkRealFork({ rootless }: UpOptions): void {
     );
 }
 
-/** The fork has its own CA. Without these ConfigMaps its pods wait for new ones, instead of starting with the original's. */
-export function withoutRootCa(snapshot: Snapshot): Snapshot {
-  const isRootCa = (key: string) => /^\/registry\/core\/configmaps\/[^/]+\/kube-root-ca\.crt$/.test(key);
-  return { ...snapshot, objects: snapshot.objects.filter(({ key }) => !isRootCa(key)) };
-}
-
-/** Gives a new data directory the volumes of a snapshot, and the images of the original. */
+/** Gives a new data directory the volumes of a snapshot, and the images of the original. `keepsSnapshot`: it can be restored there. */
 export async function copyNodeData(
   source: ClusterLayout,
   root: string,
   { volumes = '', nodes }: Snapshot,
+  keepsSnapshot: boolean,
 ): Promise<void> {
   const target = clusterLayout(root);
   const both = (how: string, pathIn: (layout: ClusterLayout) => string) =>
     existsSync(pathIn(source)) ? [[how, pathIn(source), pathIn(target)]] : [];
+  const saved = copyFolder(source.root, 'saved', volumes);
   const steps = [
-    ['copy', copyFolder(source.root, 'saved', volumes), copyFolder(root, 'staged', volumes)],
+    ['copy', saved, copyFolder(root, 'staged', volumes)],
+    // Nothing ever writes to a saved copy.
+    ...(keepsSnapshot ? [['link', saved, copyFolder(root, 'saved', volumes)]] : []),
     ...both('link', ({ archives }) => archives),
     ...both('copy', (layout) => join(layout.root, 'container-runtime.json')),
     // The list first: what it names is complete.

@@ -1,17 +1,19 @@
 import { existsSync, mkdirSync, renameSync, rmdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
-import { encodeSnapshot, type Snapshot } from '@orrery/control';
+import { encodeSnapshot, type Snapshot, SnapshotStore } from '@orrery/control';
 import { FileDisk, systemProcesses } from '@orrery/runtime';
 import { askedSpec } from '../cluster-options/up-options.ts';
 import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, chosenCluster, entriesOf } from '../clusters/known-clusters.driver.ts';
+import { writeStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { writeOwnConfig } from '../config/own-config.driver.ts';
 import { markVersion } from '../data-folder/data-folder.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
+import { removedIfKilled } from '../ephemeral/owner.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../launcher/initial-snapshot.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
@@ -28,6 +30,10 @@ interface CopyOptions extends Partial<UpOptions> {
   readonly runChoice?: RunChoice;
   /** The options become a file of `--config`, which later starts and copies use. */
   readonly hasConfig?: boolean;
+  /** The copy is ephemeral, and ends with this process. */
+  readonly owner?: number | undefined;
+  /** The copy can be restored to its snapshot under this name. */
+  readonly snapshotName?: string | undefined;
   /** Adds files to the new data directory. */
   readonly fill?: (root: string) => Promise<void>;
 }
@@ -46,7 +52,7 @@ export function newNamedCluster(name: string | undefined): Cluster {
 export async function startCopy(
   target: Cluster,
   snapshot: Snapshot,
-  { runChoice = { mappings: [] }, fill, hasConfig, ...kept }: CopyOptions,
+  { runChoice = { mappings: [] }, fill, hasConfig, owner, snapshotName, ...kept }: CopyOptions,
   timeoutMs: number,
   terminal: Terminal,
 ) {
@@ -59,16 +65,24 @@ export async function startCopy(
     storageReplicas: 1,
   } as const;
   const options = { nodes: snapshot.nodes.length, ...kept, ...mode, ...withoutFixedPorts, port };
+  // Until the launcher runs, nothing else watches the owner.
+  const keep = owner === undefined ? undefined : removedIfKilled([draftOf(root), root]);
   await createDirectory(root, snapshot, options, runChoice, async (draft) => {
+    if (owner !== undefined) writeStartNote(draft, { ephemeral: true });
+    if (snapshotName !== undefined)
+      await new SnapshotStore(new FileDisk(draft)).inherit(snapshotName, { ...snapshot, origin: undefined });
     if (hasConfig) await writeOwnConfig(draft, askedSpec(options));
     await fill?.(draft);
+  }).catch((error: unknown) => {
+    keep?.();
+    throw error;
   });
   const interrupted = new AbortController();
   const interrupt = () => interrupted.abort(new StartError(`interrupted; ${name} was not created`));
   for (const signal of signals) process.once(signal, interrupt);
   try {
     const deadline = { timeoutMs, awaited: 'the copy to be ready', signal: interrupted.signal };
-    const pid = await launch(target, options, undefined, deadline, terminal);
+    const pid = await launch(target, options, owner, deadline, terminal);
     if (runChoice.mappings.length > 0) announceMappings(await currentMappings(target.adminSocket), terminal);
     return {
       value: { name, server: `https://127.0.0.1:${port}`, port, kubeconfig, data: root, pid },
@@ -82,6 +96,7 @@ export async function startCopy(
     await removeDataFolder(root);
     throw error;
   } finally {
+    keep?.();
     for (const signal of signals) process.off(signal, interrupt);
   }
 }
@@ -94,10 +109,10 @@ async function createDirectory(
   runChoice: RunChoice,
   fill: (root: string) => Promise<void>,
 ): Promise<void> {
-  const [parent, prefix] = [dirname(root), `.${basename(root)}.new-`];
+  const [parent, prefix] = [dirname(root), draftPrefixOf(root)];
   const remove = (entry: string) => removeDataFolder(join(parent, entry));
   for (const entry of entriesOf(parent)) if (entry.startsWith(prefix)) await remove(entry);
-  const draft = join(parent, `${prefix}${process.pid}`);
+  const draft = draftOf(root);
   const disk = new FileDisk(draft);
   try {
     makeDataFolder(draft);
@@ -116,4 +131,12 @@ async function createDirectory(
   } finally {
     await remove(basename(draft));
   }
+}
+
+function draftPrefixOf(root: string): string {
+  return `.${basename(root)}.new-`;
+}
+
+function draftOf(root: string): string {
+  return join(dirname(root), `${draftPrefixOf(root)}${process.pid}`);
 }

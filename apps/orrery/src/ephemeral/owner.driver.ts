@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { onProcessEnd, terminateSelf } from '@orrery/cluster/basics';
+import { onProcessEnd, processFacts, terminateSelf, UsageError } from '@orrery/cluster/basics';
 import { ownProgram } from '../clusters/own-program.ts';
 import { wholeNumber } from '../command-line/option-values.ts';
 import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
@@ -8,6 +8,28 @@ import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 /** The process id in `--owner`. Throws `UsageError`. */
 export function ownerId(typed: string): number {
   return wholeNumber('owner', typed, 1, 2 ** 31 - 1);
+}
+
+/** The same for a command that a user typed. */
+export function livingOwner(typed: string): number {
+  if (processFacts(ownerId(typed)) === undefined) throw new UsageError(`--owner: there is no process ${typed}`);
+  return ownerId(typed);
+}
+
+/** Runs `orrery down` in each directory if this process ends before it has called the returned function. That removes the ephemeral ones. */
+export function removedIfKilled(roots: readonly string[]): () => void {
+  if (process.platform === 'win32') return () => undefined;
+  const script =
+    'read -r _ && exit; node=$1 orrery=$2; shift 2; for root; do "$node" "$orrery" down --data "$root"; done';
+  const guard = spawn('/bin/sh', ['-c', script, 'sh', process.execPath, ownProgram, ...roots], {
+    cwd: '/',
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  // Without the guard, `orrery down` still removes them.
+  for (const emitter of [guard, guard.stdin]) emitter.on('error', () => undefined);
+  guard.unref();
+  return () => void guard.stdin.end('\n');
 }
 
 /** Stops the cluster of this process when `owner` ends. `orrery down` then clears away what a cluster cannot while it runs; also after a signal. */

@@ -1,12 +1,20 @@
 import type { ChaosCluster } from '@orrery/chaos';
 import { BusApiClient } from '@orrery/client';
-import { type ClusterLauncher, type ClusterLayout, obstacleTo, services, UsageError } from '@orrery/cluster';
+import {
+  type ClusterCertificates,
+  type ClusterLauncher,
+  type ClusterLayout,
+  obstacleTo,
+  services,
+  UsageError,
+} from '@orrery/cluster';
 import {
   adjustableClock,
   ClusterControl,
   decodeSnapshot,
   interruptedRestore,
   restoreIntentFile,
+  type Snapshot,
   serveControl,
 } from '@orrery/control';
 import { RemoteHistory } from '@orrery/history';
@@ -25,7 +33,7 @@ import type { UpOptions } from '../cluster-options/up-options.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
 import { localPodsDirectory } from '../local-binaries/run-choice-file.driver.ts';
-import { initialSnapshotFile } from './initial-snapshot.ts';
+import { initialSnapshotFile, unfinishedImportFile } from './initial-snapshot.ts';
 import { readClock, writeClock } from './stored-clock.ts';
 
 /** The control API of a launcher's cluster. */
@@ -37,7 +45,7 @@ export class LauncherControl {
     private readonly disk: Disk,
     /** `undefined` where the services use the host's clock. */
     readonly time: AdjustableTime | undefined,
-    private readonly initial: ReturnType<typeof decodeSnapshot> | undefined,
+    private readonly initial: Snapshot | undefined,
     private readonly logger: Logger,
     /** What this start completes of an operation that was interrupted. */
     readonly notices: readonly string[],
@@ -74,7 +82,7 @@ export class LauncherControl {
   }
 
   /** Once the API servers run, and before the other services start. */
-  async start(launcher: ClusterLauncher, layout: ClusterLayout, host: Host): Promise<void> {
+  async start(launcher: ClusterLauncher, layout: ClusterLayout, host: Host, keys: ClusterCertificates): Promise<void> {
     if (!this.isOn) return;
     const { bus, subjects } = launcher;
     const unitOf = (name: string) => launcher.allUnits.find(({ instance }) => instance === name);
@@ -148,14 +156,23 @@ export class LauncherControl {
     });
     this.control = control;
     await control.recover();
-    if (this.initial) await control.load(this.initial);
+    if (this.initial) await this.load(control, this.initial, keys);
     await this.saveClock();
-    if (this.initial) await this.disk.remove(initialSnapshotFile);
+    if (this.initial) for (const file of [initialSnapshotFile, unfinishedImportFile]) await this.disk.remove(file);
     await volumes?.discardStaged();
     await serveControl(control);
     await bus.serve(subjects.fork(), async ({ data }) =>
       (await import('./fork-for-dashboard.driver.ts')).forkForDashboard(layout.root, data),
     );
+  }
+
+  /** A copy has new keys, so the snapshot that it can return to needs them too. A dump of another cluster has none of ours. */
+  private async load(control: ClusterControl, initial: Snapshot, keys: ClusterCertificates): Promise<void> {
+    if (initial.origin?.kind === 'import') return control.load(initial);
+    const { withOwnKeys } = await import('./own-keys.ts');
+    const own = { certificateAuthority: keys.authority.certificate, serviceAccountKey: keys.serviceAccountKey };
+    await control.snapshots.rewrite((snapshot) => withOwnKeys(snapshot, own));
+    await control.load(withOwnKeys(initial, own));
   }
 
   /** Before the services stop, which wait for timers of their own. An unfinished restore is left to the next start. */

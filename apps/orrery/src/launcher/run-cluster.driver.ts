@@ -147,7 +147,7 @@ export async function runCluster(
     afterApiServers: async () => {
       await recordUpgrade(disk, launcher.operations, options);
       if (isBuildUpgrade) await launcher.operations.report(buildUpgrade);
-      await control.start(launcher, layout, host);
+      await control.start(launcher, layout, host, made);
     },
   });
   const api = () => new BusApiClient(launcher.bus, launcher.subjects, 'system:admin', { timers: host.timers });

@@ -28,15 +28,16 @@ export type AskedOptions = UpOptions & Pick<RunOptions, 'flags'>;
 
 /**
  * The options of a command line, on top of those that the cluster remembers. Flags override the file of `--config`. A file that is given now replaces
- * the remembered flags of its fields. Throws `UsageError`.
+ * the remembered flags of its fields. `carried` takes the place of such a file. Throws `UsageError`.
  */
 export async function askedOptions(
   { values, given = {}, terminal }: Call<typeof upFlags>,
   remembered: GivenFlags,
   isNamed: boolean,
+  carried?: WrittenSpec,
 ): Promise<AskedOptions> {
   const reset = values.reset?.flatMap(listed).filter((flag) => !Object.hasOwn(localBinaryFlags, flag)) ?? [];
-  const givenFile = await fileOf(given.config);
+  const givenFile = carried ?? (await fileOf(given.config));
   const replaced = fieldEntries.flatMap(([field, { flag }]) => (givenFile && field in givenFile.spec ? flag : []));
   const inherited = inheritedFlags(remembered, { ...flagsOfSpec(givenFile?.spec ?? {}), ...given }, [
     ...reset,

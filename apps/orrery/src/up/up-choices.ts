@@ -7,7 +7,7 @@ import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Values } from '../command-line/command.ts';
 import { callerOf } from '../ephemeral/caller.ts';
-import { ownerId } from '../ephemeral/owner.driver.ts';
+import { livingOwner } from '../ephemeral/owner.driver.ts';
 
 type UpValues = Values<typeof upFlags>;
 
@@ -27,10 +27,7 @@ export async function withPort(options: UpOptions, cluster: Cluster): Promise<Up
 
 /** The process with which the cluster ends, if any. Throws `UsageError`. */
 export function ownerOf({ owner, ephemeral, detach }: UpValues): number | undefined {
-  if (owner !== undefined) {
-    if (processFacts(ownerId(owner)) === undefined) throw new UsageError(`--owner: there is no process ${owner}`);
-    return ownerId(owner);
-  }
+  if (owner !== undefined) return livingOwner(owner);
   if (!ephemeral) return undefined;
   // The parent is usually the cmd.exe of npm's shim, which exits with this command.
   if (detach && process.platform === 'win32') throw new UsageError('on Windows, --detach needs --owner PID');

@@ -1,10 +1,12 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { checkModes, machineCniFolder, modesOf, onProcessEnd, specOfFlags } from '@orrery/cluster/basics';
 import { FileDisk, keepsEarlier, plainLines } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
+import type { ClusterImport } from '../cluster-file/cluster-import.driver.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
 import {
   type Cluster,
@@ -26,6 +28,7 @@ import { problemAndFix } from '../host/host-checks.ts';
 import { missingLoopbackAliases } from '../host/loopback-aliases.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
 import { readServerNote } from '../hosts/server-note.driver.ts';
+import { unfinishedImportFile } from '../launcher/initial-snapshot.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
@@ -43,6 +46,7 @@ import { fittedToMappings, givenRunChoice, mapIfRunning, withRememberedChoice } 
 
 // Loaded where needed: whatever this process loads delays the cluster's own.
 const userKubeconfig = () => import('../kubeconfig/user-kubeconfig.driver.ts');
+const importing = () => import('../cluster-file/cluster-import.driver.ts');
 const stopping = () => import('../down/down-command.driver.ts');
 
 const dashboardTimeoutMs = 3000;
@@ -64,7 +68,9 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
   const givenChoice = await givenRunChoice(values);
   if (!isTemporary && (await mapIfRunning(chosen, givenChoice, call))) return;
-  const asked = isTemporary ? await askedOptions(call, {}, false) : await fittedTo(chosen, call);
+  const file = values.from === undefined ? undefined : await (await importing()).ClusterImport.open(values.from, call);
+  const asked = isTemporary ? await askedOptions(call, {}, false, file?.spec) : await fittedTo(chosen, call, file);
+  file?.checkOptions(asked);
   for (const warning of featureGateWarnings(asked)) terminal.warn(warning);
   // What is wrong with these is better said before anything starts.
   if (asked.storage !== undefined) (await import('@orrery/cluster')).etcdChoice(asked);
@@ -78,7 +84,8 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;
   const options = { ...(await withPort(asked, cluster)), bus, containers };
-  const pid = await start(cluster, options, { ephemeral, owner, timeoutMs, runChoice }, terminal);
+  const startWith = (all: RunOptions) => start(cluster, all, { ephemeral, owner, timeoutMs, runChoice }, terminal);
+  const pid = await (file ? file.start(cluster, options, startWith) : startWith(options));
   const tookMs = Math.round(performance.now() - begun);
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
   if (options.cni)
@@ -101,8 +108,9 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   });
   const server = `https://127.0.0.1:${options.port}`;
   terminal.result(
-    { name, server, port: options.port, kubeconfig, context, data, pid, owner, dashboard, run },
+    { name, server, port: options.port, kubeconfig, context, data, pid, owner, dashboard, run, snapshot: file?.name },
     plainLines(text).replace('ready', terminal.paint('green', 'ready')),
+    ...(file ? [`${commandOn(placeOf(cluster), `snapshot restore ${file.name}`)} resets it.`] : []),
     ...(owner === undefined ? [] : [ending ? 'Press Ctrl-C to stop it.' : `It stops when process ${owner} exits.`]),
   );
   if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
@@ -117,7 +125,7 @@ function dashboardAddress({ adminSocket }: Cluster): Promise<string | undefined>
 }
 
 /** The options with what the data directory has decided. Throws where they contradict it. */
-async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>): Promise<AskedOptions> {
+async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>, file?: ClusterImport): Promise<AskedOptions> {
   const { root, name } = cluster;
   const { values, terminal } = call;
   // A mistake in the command line is reported first, whatever the directory contains.
@@ -128,9 +136,12 @@ async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>): Promise<A
   );
   checkDataPath(values.data);
   checkCreatable(root);
+  await file?.makeRoom(root).catch(explainingDenial(root));
   await checkVacant(cluster, values.ephemeral);
+  if (existsSync(join(root, unfinishedImportFile)))
+    throw new UsageError(`the import into ${root} has not finished; repeat orrery up --from FILE`);
   const remembered = keepsEarlier('forgetsFlags') ? {} : await rememberedFlags(root).catch(explainingDenial(root));
-  const asked = await askedOptions(call, remembered ?? {}, name !== undefined);
+  const asked = await askedOptions(call, remembered ?? {}, name !== undefined, file?.spec);
   checkFixedOptions(root, asked);
   for (const warning of [nodeCountWarning(root, asked.nodes), brokerChangeWarning(lastOptions(cluster), asked)])
     if (warning) terminal.warn(warning);

@@ -55,7 +55,7 @@ export async function mapIfRunning(cluster: Cluster, map: RunChoice, call: Call<
 /** Flags that the cluster already has need none, so the command that started it can be repeated. */
 async function needsStart(cluster: Cluster, { values, given = {} }: Call<typeof upFlags>): Promise<boolean> {
   const { ephemeral, reset, owner, 'kubernetes-version': version } = values;
-  if (ephemeral || reset || owner || values['start-time']) return true;
+  if (ephemeral || reset || owner || values.from || values['start-time']) return true;
   if (values['kubeconfig-merge'] && !readStartNote(cluster.root).merged) return true;
   if (version !== undefined && version !== lastOptions(cluster)?.kubernetesVersion) return true;
   const current = flagWords((await rememberedFlags(cluster.root)) ?? {});

@@ -22,6 +22,11 @@ const onLoopback = (scheme = ''): Condition => ({
     /[/,@](localhost|127(\.\d+){3}|\[::1\])([:/,]|$)/.test(String(url).split('?')[0] ?? ''),
 });
 const namesFiles: Condition = { text: 'it names files', holds: hasFileField };
+const isPath: Condition = { text: 'it is a path', holds: (file) => typeof file === 'string' };
+const namesHost: Condition = {
+  text: 'it names paths, addresses or ports',
+  holds: (file) => typeof file === 'string' || hasHostField(file),
+};
 const onlyObservers: Condition = {
   text: 'only `dashboard`, `recorder` or `log-collector`',
   holds: (names) => /^((dashboard|recorder|log-collector)(,|$))*$/.test(String(names)),
@@ -32,6 +37,8 @@ const ignored = dropped('this command ignores it');
 const inOneProcess = dropped('a fork runs in one process');
 const staysInside = dropped('a fork reaches nothing outside itself');
 const simulatedFork = dropped("a fork's pods are simulated, unless it has --volumes");
+const notFromFile = (when?: Condition) => dropped('a snapshot file takes nothing from its host', when);
+const originalKeys = dropped('a cluster from a snapshot file has new keys and credentials');
 const notDeployed = rejected('a deployment cannot have {flag}');
 const notInTests = rejected('a test cluster cannot have {flag}');
 const inTheTest = dropped("a test cluster runs in the test's process");
@@ -59,6 +66,8 @@ const besideEtcd = rejected('--storage and {flag} exclude each other: no storage
 const configuration: Row = {
   fork: onRequest,
   realFork: onRequest,
+  // Only what is known to stay inside the cluster is kept: the file may come from anybody.
+  file: notFromFile(),
   restore: onRequest,
   deployment: kept,
   test: kept,
@@ -70,13 +79,15 @@ const configuration: Row = {
 /** The same, where kube-apiserver has such a flag. */
 const apiServerFlag: Row = { ...configuration, envtest: kept };
 const inEveryFork = { fork: kept, realFork: kept };
-const inEveryCopy = { ...inEveryFork, restore: kept };
+const inFile = { file: kept };
+const inEveryCopy = { ...inEveryFork, ...inFile, restore: kept };
 const inNoFork = (cell: Cell) => ({ fork: cell, realFork: cell });
 
 /** How services are spread over processes. */
 const placement: Row = {
   ...configuration,
   ...inNoFork(inOneProcess),
+  ...inFile,
   deployment: dropped('each service of a deployment has its own container'),
   test: inTheTest,
   kind: ignored,
@@ -86,6 +97,7 @@ const placement: Row = {
 const hostPort: Row = {
   ...placement,
   ...inNoFork(own),
+  file: notFromFile(isNot(0)).concat(own),
   deployment: dropped("a deployment's ports are fixed"),
   test: dropped('a test cluster listens only with the option https'),
   join: own,
@@ -96,6 +108,7 @@ const logUrl: Row = { ...destination, join: dropped('workers inherit it only fro
 const historyLimit: Row = {
   ...destination,
   ...inEveryFork,
+  ...inFile,
   test: dropped('the option settings.recorder sets it for a test cluster'),
 };
 /** What connects real nodes to this host. */
@@ -107,6 +120,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   featureGates: { ...apiServerFlag, ...inEveryCopy, kind: own, join: kept },
   bus: {
     ...placement,
+    file: [{ outcome: 'own', when: is('nats') }],
     ...inNoFork(own),
     deployment: dropped('a deployment runs on NATS', is('memory')),
     test: dropped('the option bus sets it for a test cluster', is('nats')),
@@ -124,6 +138,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   topology: {
     ...configuration,
+    ...inFile,
     server: oneServerOnly(),
     ...inNoFork(inOneProcess),
     restore: kept,
@@ -143,23 +158,25 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   containers: {
     ...configuration,
+    ...inFile,
     fork: dropped("a fork's pods are simulated, unless it has --volumes", is('runc')),
     realFork: kept,
     restore: kept,
     test: rejected("a test cluster's pods are simulated", is('runc')),
     kind: kept,
   },
-  simulatedBackends: { ...configuration, ...inEveryFork, kind: kept },
-  runStrict: { ...configuration, ...inEveryFork, kind: kept, envtest: kept },
+  simulatedBackends: { ...configuration, ...inFile, ...inEveryFork, kind: kept },
+  runStrict: { ...configuration, ...inFile, ...inEveryFork, kind: kept, envtest: kept },
   controlApi: {
     ...configuration,
+    file: own,
     server: oneServerOnly(is(true)),
     ...inNoFork(dropped('a fork is loaded through the control API', is(false))),
     deployment: dropped('the control API needs a launcher', is(true)),
     test: dropped('a test cluster always has it', is(false)),
     kind: kept,
   },
-  startTime: { ...apiServerFlag, ...inNoFork(own), restore: own, server: own, deployment: notDeployed },
+  startTime: { ...apiServerFlag, file: own, ...inNoFork(own), restore: own, server: own, deployment: notDeployed },
   nodes: {
     ...apiServerFlag,
     ...inEveryCopy,
@@ -176,11 +193,12 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     externalRuntime: rejected('{flag} and --container-runtime-endpoint exclude each other'),
     restart: rejected('nodes cannot be renamed', changed),
   },
-  port: { ...hostPort, restore: kept, kind: own, envtest: kept },
-  controllers: { ...apiServerFlag, ...inEveryFork, kind: kept },
-  terminatedPodGcThreshold: configuration,
+  port: { ...hostPort, file: own, restore: kept, kind: own, envtest: kept },
+  controllers: { ...apiServerFlag, ...inFile, ...inEveryFork, kind: kept },
+  terminatedPodGcThreshold: { ...configuration, ...inFile },
   storageReplicas: {
     ...configuration,
+    ...inFile,
     server: oneServerOnly(),
     ...inNoFork(dropped('a fork has one storage member')),
     restore: kept,
@@ -212,7 +230,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   dashboardPort: hostPort,
   controllerManagerPort: hostPort,
   schedulerPort: hostPort,
-  clusterDns: { ...configuration, realFork: kept, deployment: notDeployed, join: kept },
+  clusterDns: { ...configuration, ...inFile, realFork: kept, deployment: notDeployed, join: kept },
   publish: {
     ...onThisHost,
     server: notOnJoined,
@@ -231,13 +249,14 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   hostPaths: {
     ...onThisHost,
+    file: notFromFile(is('host')),
     realFork: kept,
     restore: kept,
     kind: kept,
     join: notOnJoined,
     simulated: rejected('{flag} needs --containers runc'),
   },
-  likeKind: { ...configuration, realFork: kept, deployment: notDeployed, kind: own, join: notOnJoined },
+  likeKind: { ...configuration, ...inFile, realFork: kept, deployment: notDeployed, kind: own, join: notOnJoined },
   dualStack: {
     ...configuration,
     ...inEveryCopy,
@@ -280,18 +299,20 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     test: notInTests,
   },
   loadBalancerCidr: { ...onThisHost, ...inNoFork(dropped('the addresses belong to the original')), join: kept },
-  proxyMode: { ...configuration, realFork: kept, kind: own, join: kept },
+  proxyMode: { ...configuration, ...inFile, realFork: kept, kind: own, join: kept },
   cloudProvider: {
     ...configuration,
+    file: notFromFile(isNot('none')),
     ...inNoFork([...dropped('a fork reaches nothing outside itself', isNot('none')), ...onRequest]),
     test: rejected('a test cluster cannot have {flag}', isNot('none')),
     join: dropped('the cloud provider does not know other hosts', isNot('none')),
     rootless: noLoopback(),
   },
-  kubeletConfig: { ...configuration, deployment: noHostFiles, kind: kept, join: kept },
+  kubeletConfig: { ...configuration, file: notFromFile(namesHost), deployment: noHostFiles, kind: kept, join: kept },
   userServices: { ...configuration, ...inEveryFork, join: dropped('it applies to servers only') },
   without: {
     ...configuration,
+    ...inFile,
     realFork: kept,
     deployment: [
       ...dropped('apply only the components that you want', onlyObservers),
@@ -300,19 +321,19 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     kind: kept,
     join: kept,
   },
-  runtimeConfig: { ...apiServerFlag, ...inEveryFork, kind: own },
-  enableAdmissionPlugins: { ...apiServerFlag, ...inEveryFork, kind: kept },
-  disableAdmissionPlugins: { ...apiServerFlag, ...inEveryFork, kind: kept },
-  admissionControlConfigFile: apiServerFlag,
-  authenticationConfig: apiServerFlag,
-  authorizationConfig: { ...apiServerFlag, deployment: noHostFiles },
-  authorizationPolicyFile: apiServerFlag,
-  encryptionProviderConfig: { ...apiServerFlag, restore: kept },
-  tokenAuthFile: apiServerFlag,
+  runtimeConfig: { ...apiServerFlag, ...inFile, ...inEveryFork, kind: own },
+  enableAdmissionPlugins: { ...apiServerFlag, ...inFile, ...inEveryFork, kind: kept },
+  disableAdmissionPlugins: { ...apiServerFlag, ...inFile, ...inEveryFork, kind: kept },
+  admissionControlConfigFile: { ...apiServerFlag, file: notFromFile(namesHost) },
+  authenticationConfig: { ...apiServerFlag, file: originalKeys },
+  authorizationConfig: { ...apiServerFlag, file: notFromFile(namesHost), deployment: noHostFiles },
+  authorizationPolicyFile: { ...apiServerFlag, file: notFromFile(isPath) },
+  encryptionProviderConfig: { ...apiServerFlag, file: originalKeys, restore: kept },
+  tokenAuthFile: { ...apiServerFlag, file: originalKeys },
   tracingConfigFile: { ...destination, envtest: kept, join: kept },
-  auditPolicy: { ...apiServerFlag, kind: kept },
+  auditPolicy: { ...apiServerFlag, file: notFromFile(isPath), kind: kept },
   otlpEndpoint: { ...destination, join: kept, rootless: noLoopback('grpc') },
-  schedulerConfig: { ...configuration, deployment: noHostFiles, kind: kept },
+  schedulerConfig: { ...configuration, file: notFromFile(namesHost), deployment: noHostFiles, kind: kept },
   schedulerPlugins: { ...configuration, deployment: notDeployed },
 };
 
@@ -328,5 +349,18 @@ function hasFileField(value: unknown): boolean {
     Object.entries(value).some(
       ([name, part]) => (/(File|^staticPodPath|^imageCredentialProvider\w+)$/.test(name) && part) || hasFileField(part),
     )
+  );
+}
+
+/** Wider than `hasFileField`: whatever may make a component read, write, run, call or listen on something of the host. */
+function hasHostField(value: unknown): boolean {
+  if (typeof value === 'string') return /^\/|:\/\/|\.\.\//.test(value);
+  if (Array.isArray(value)) return value.some(hasHostField);
+  const hostKey =
+    /(file|path|dir|url|urlPrefix|endpoint|port|address|kubeconfig|resolvConf|ProviderConfig|cgroups?|cgroupRoot)$/i;
+  const isSet = (part: unknown) => Boolean(part) && typeof part !== 'boolean';
+  return (
+    isMap(value) &&
+    Object.entries(value).some(([name, part]) => (hostKey.test(name) && isSet(part)) || hasHostField(part))
   );
 }

@@ -4,6 +4,7 @@ import type { ClusterSpec } from '../spec/cluster-spec.ts';
 export const startModes = {
   fork: '`fork`',
   realFork: '`fork --volumes`',
+  file: '`up --from`',
   restore: '`restore`',
   deployment: '`deployment write`',
   test: '`startCluster()`',

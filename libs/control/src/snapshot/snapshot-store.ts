@@ -5,6 +5,8 @@ import { decodeSnapshot, encodeSnapshot, type Snapshot } from './snapshot-file.t
 
 const folder = 'snapshots';
 const suffix = '.snapshot';
+/** Of the snapshot that a fork came from. It is not listed, and gives way to a save under its name. */
+const inheritedSuffix = '.inherited';
 const resource = { group: controlGroup, resource: 'snapshots' };
 const validName = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const snapshotsMax = 100;
@@ -27,17 +29,17 @@ export class SnapshotStore {
       if (name.endsWith(temporarySnapshotSuffix)) await this.disk.remove(pathOf(name));
   }
 
-  private async allNames(): Promise<string[]> {
-    const files = (await this.disk.list(folder)).filter((file) => file.endsWith(suffix));
-    return files.map((file) => file.slice(0, -suffix.length)).filter((name) => validName.test(name));
+  private async allNames(ending = suffix): Promise<string[]> {
+    const files = (await this.disk.list(folder)).filter((file) => file.endsWith(ending));
+    return files.map((file) => file.slice(0, -ending.length)).filter((name) => validName.test(name));
   }
 
   async has(name: string): Promise<boolean> {
-    return (await this.allNames()).includes(name);
+    return [...(await this.allNames()), ...(await this.allNames(inheritedSuffix))].includes(name);
   }
 
   async get(name: string): Promise<Snapshot> {
-    const bytes = await this.disk.readFile(pathOf(name));
+    const bytes = (await this.disk.readFile(pathOf(name))) ?? (await this.disk.readFile(pathOf(name, inheritedSuffix)));
     if (bytes === undefined) throw notFound(resource, name);
     return decodeSnapshot(bytes, `the snapshot "${name}"`);
   }
@@ -51,17 +53,35 @@ export class SnapshotStore {
       throw badRequest(`a cluster keeps at most ${snapshotsMax} snapshots: delete one`);
     const snapshot = await take();
     await this.disk.writeFile(path, encodeSnapshot(snapshot));
+    await this.removeInherited(name);
     return snapshot;
+  }
+
+  /** Gives a fork the snapshot that it came from. */
+  inherit(name: string, snapshot: Snapshot): Promise<void> {
+    return this.disk.writeFile(pathOf(name, inheritedSuffix), encodeSnapshot(snapshot));
+  }
+
+  /** Replaces each snapshot, also an inherited one, with what `change` returns for it. */
+  async rewrite(change: (snapshot: Snapshot) => Snapshot): Promise<void> {
+    for (const ending of [suffix, inheritedSuffix])
+      for (const name of await this.allNames(ending))
+        await this.disk.writeFile(pathOf(name, ending), encodeSnapshot(change(await this.get(name))));
   }
 
   async delete(name: string): Promise<void> {
     if (!(await this.has(name))) throw notFound(resource, name);
+    await this.removeInherited(name);
     await this.disk.remove(pathOf(name));
+  }
+
+  private async removeInherited(name: string): Promise<void> {
+    if ((await this.allNames(inheritedSuffix)).includes(name)) await this.disk.remove(pathOf(name, inheritedSuffix));
   }
 }
 
-function pathOf(name: string): string {
-  if (validName.test(name)) return `${folder}/${name}${suffix}`;
+function pathOf(name: string, ending = suffix): string {
+  if (validName.test(name)) return `${folder}/${name}${ending}`;
   const shown = JSON.stringify(name.slice(0, 80));
   throw badRequest(`a snapshot's name has up to 63 lower-case letters, digits, dots and dashes, unlike ${shown}`);
 }

@@ -27,6 +27,8 @@ export interface TarEntry {
   readonly gid: number;
   /** Seconds since the epoch. */
   readonly mtime: number;
+  /** The same with its fraction, as a pax record has it. */
+  readonly exactMtime: string;
   readonly linkTarget: string;
   readonly deviceMajor: number;
   readonly deviceMinor: number;
@@ -41,6 +43,9 @@ export class TarFormatError extends Error {
 const blockBytes = 512;
 /** Extended headers hold names; a longer one is an attack. */
 const headerBytesMax = 1024 * 1024;
+
+/** Of all extended headers before one member. */
+const extendedBytesMax = 64 * headerBytesMax;
 
 const types: Record<string, TarEntry['type']> = {
   '0': 'file',
@@ -61,27 +66,38 @@ const attributePrefix = 'SCHILY.xattr.';
 interface Extended {
   readonly texts: Map<string, string>;
   readonly attributes: Map<string, Uint8Array>;
+  bytes: number;
 }
 
-const nothingExtended = (): Extended => ({ texts: new Map(), attributes: new Map() });
+const nothingExtended = (): Extended => ({ texts: new Map(), attributes: new Map(), bytes: 0 });
+
+interface TarOptions {
+  /** The archive may end right after a member's content, as Go's archive/tar allows. */
+  readonly mayLackPadding?: boolean;
+  /** Of names. `latin1` keeps each byte, also of names that are not UTF-8. */
+  readonly encoding?: 'utf8' | 'latin1';
+}
 
 /**
  * The members of a tar archive in order: POSIX (ustar, pax), GNU's long names and sparse files. Ends `source` when it ends or is left.
- * `mayLackPadding`: it may end right after a member's content, as Go's archive/tar allows.
  */
 export async function* readTar(
   source: AsyncIterable<Uint8Array>,
-  { mayLackPadding = false } = {},
+  { mayLackPadding = false, encoding = 'utf8' }: TarOptions = {},
 ): AsyncGenerator<TarEntry> {
   const input = new ByteReader(source);
   try {
-    yield* entriesOf(input, mayLackPadding);
+    yield* entriesOf(input, mayLackPadding, encoding);
   } finally {
     await input.close();
   }
 }
 
-async function* entriesOf(input: ByteReader, mayLackPadding: boolean): AsyncGenerator<TarEntry> {
+async function* entriesOf(
+  input: ByteReader,
+  mayLackPadding: boolean,
+  encoding: BufferEncoding,
+): AsyncGenerator<TarEntry> {
   let extended = nothingExtended();
   for (;;) {
     const header = await input.take(blockBytes);
@@ -92,12 +108,14 @@ async function* entriesOf(input: ByteReader, mayLackPadding: boolean): AsyncGene
     const flag = String.fromCharCode(header[156] ?? 0);
     const size = extended.texts.has('size') ? Number(extended.texts.get('size')) : readNumber(header, 124, 12);
     if (flag === 'x' || flag === 'g' || flag === 'L' || flag === 'K') {
-      if (size > headerBytesMax) throw new TarFormatError('an extended header is too large');
+      extended.bytes += size;
+      if (size > headerBytesMax || extended.bytes > extendedBytesMax)
+        throw new TarFormatError('an extended header is too large');
       const body = await input.take(size);
       await input.skip(padding(size));
-      if (flag === 'x') readPax(body, extended);
-      if (flag === 'L') extended.texts.set('path', readText(body, 0, body.length));
-      if (flag === 'K') extended.texts.set('linkpath', readText(body, 0, body.length));
+      if (flag === 'x') readPax(body, extended, encoding);
+      if (flag === 'L') extended.texts.set('path', readText(body, 0, body.length, encoding));
+      if (flag === 'K') extended.texts.set('linkpath', readText(body, 0, body.length, encoding));
       continue;
     }
     const type = types[flag];
@@ -106,7 +124,7 @@ async function* entriesOf(input: ByteReader, mayLackPadding: boolean): AsyncGene
     const { attributes } = extended;
     if (type)
       yield {
-        ...readEntry(header, extended.texts),
+        ...readEntry(header, extended.texts, encoding),
         type,
         size: sparse?.size ?? size,
         offset: input.position,
@@ -123,9 +141,11 @@ async function* entriesOf(input: ByteReader, mayLackPadding: boolean): AsyncGene
 function readEntry(
   header: Uint8Array,
   extended: ReadonlyMap<string, string>,
+  encoding: BufferEncoding,
 ): Omit<TarEntry, 'type' | 'size' | 'offset' | 'sparse' | 'attributes' | 'content'> {
-  const prefix = readText(header, 257, 6).startsWith('ustar') && header[263] === 0x30 ? readText(header, 345, 155) : '';
-  const name = readText(header, 0, 100);
+  const prefix =
+    readText(header, 257, 6).startsWith('ustar') && header[263] === 0x30 ? readText(header, 345, 155, encoding) : '';
+  const name = readText(header, 0, 100, encoding);
   const number = (key: string, offset: number, length: number) =>
     extended.has(key) ? Math.floor(Number(extended.get(key))) : readNumber(header, offset, length);
   return {
@@ -134,7 +154,8 @@ function readEntry(
     uid: number('uid', 108, 8),
     gid: number('gid', 116, 8),
     mtime: number('mtime', 136, 12),
-    linkTarget: extended.get('linkpath') ?? readText(header, 157, 100),
+    exactMtime: extended.get('mtime') ?? String(readNumber(header, 136, 12)),
+    linkTarget: extended.get('linkpath') ?? readText(header, 157, 100, encoding),
     deviceMajor: readNumber(header, 329, 8),
     deviceMinor: readNumber(header, 337, 8),
   };
@@ -166,20 +187,20 @@ async function readSparseMap(
   return { map: listed === undefined ? undefined : sparseMap(listed.split(',').map(Number), size), bytes: 0 };
 }
 
-function readPax(body: Uint8Array, { texts, attributes }: Extended): void {
+function readPax(body: Uint8Array, { texts, attributes }: Extended, encoding: BufferEncoding): void {
   for (let at = 0; at < body.length; ) {
     const space = body.indexOf(0x20, at);
     const length = Number(readText(body, at, space - at));
     if (space < 0 || !(length > 0)) throw new TarFormatError('a pax record has no length');
     const record = Buffer.from(body.subarray(space + 1, at + length - 1));
     const equals = record.indexOf('=');
-    const key = record.toString('utf8', 0, equals);
+    const key = record.toString(encoding, 0, equals);
     const value = record.subarray(equals + 1);
     if (key.startsWith(attributePrefix)) attributes.set(key.slice(attributePrefix.length), value);
     else if (key === 'GNU.sparse.offset' || key === 'GNU.sparse.numbytes')
       // The oldest of the pax formats has a record for each number.
       texts.set('GNU.sparse.map', [texts.get('GNU.sparse.map'), value].filter(Boolean).join());
-    else texts.set(key, value.toString());
+    else texts.set(key, value.toString(encoding));
     at += length;
   }
 }
@@ -198,9 +219,11 @@ function readNumber(header: Uint8Array, offset: number, length: number): number 
   return value;
 }
 
-function readText(bytes: Uint8Array, offset: number, length: number): string {
+function readText(bytes: Uint8Array, offset: number, length: number, encoding: BufferEncoding = 'utf8'): string {
   const end = bytes.indexOf(0, offset);
-  return Buffer.from(bytes.subarray(offset, end < 0 ? offset + length : Math.min(end, offset + length))).toString();
+  return Buffer.from(bytes.subarray(offset, end < 0 ? offset + length : Math.min(end, offset + length))).toString(
+    encoding,
+  );
 }
 
 function padding(size: number): number {

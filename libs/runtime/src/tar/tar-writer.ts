@@ -42,15 +42,15 @@ function longName(flag: 'L' | 'K', name: string): Uint8Array[] {
   return [header('././@LongLink', flag, body.length, 0o644, ''), ...padded(body)];
 }
 
-function padded(content: Uint8Array): Uint8Array[] {
+export function padded(content: Uint8Array): Uint8Array[] {
   return [content, padding(content.length)];
 }
 
-function padding(size: number): Uint8Array {
+export function padding(size: number): Uint8Array {
   return new Uint8Array((512 - (size % 512)) % 512);
 }
 
-function header(path: string, flag: string, size: number, mode: number, linkTarget: string): Uint8Array {
+export function header(path: string, flag: string, size: number, mode: number, linkTarget: string): Uint8Array {
   const block = Buffer.alloc(512);
   const octal = (value: number, offset: number, length: number) =>
     block.write(`${value.toString(8).padStart(length - 1, '0')}\0`, offset);

@@ -1,0 +1,41 @@
+import { layersOf } from '@orrery/container-runtime';
+import { decodeSnapshot, type Snapshot } from '@orrery/control';
+import { errorMessage } from '@orrery/runtime';
+import { ClusterFileError, type FileDecoder } from './file-format.ts';
+import { decodeManifest, type FileManifest, manifestBytesMax, objectsBytesMax } from './file-manifest.ts';
+import { unsafeObject } from './file-objects.ts';
+
+/** The sections of a snapshot file that are read before anything is written. */
+export interface FileHead {
+  readonly manifest: FileManifest;
+  readonly snapshot: Snapshot;
+  /** The names of the layers that follow. */
+  readonly layers: readonly string[];
+}
+
+const snapshotName = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
+const nodeName = /^[a-z0-9][a-z0-9.-]{0,252}$/;
+
+/** Checks all that becomes a path, except the specification. Throws `ClusterFileError`. */
+export async function readHead(file: FileDecoder): Promise<FileHead> {
+  const manifest = decodeManifest(await file.wholeSection('the manifest', manifestBytesMax), file.name);
+  const objects = await file.wholeSection('the list of objects', objectsBytesMax);
+  const invalid = (why: string, cause?: unknown) => new ClusterFileError(`${file.name} is invalid: ${why}`, { cause });
+  const decoded = <T>(what: string, decode: () => T): T => {
+    try {
+      return decode();
+    } catch (cause) {
+      throw invalid(`${what}: ${errorMessage(cause)}`, cause);
+    }
+  };
+  const saved = decoded('its objects cannot be read', () => decodeSnapshot(objects, 'their section'));
+  const layers = decoded('an image is malformed', () => [...new Set(manifest.unpacked.flatMap(layersOf))]);
+  if (!snapshotName.test(manifest.name)) throw invalid('its snapshot has an invalid name');
+  if (!saved.nodes.every((node) => nodeName.test(node))) throw invalid('a node has an invalid name');
+  const unsafe = unsafeObject(saved);
+  if (unsafe !== undefined)
+    throw invalid(`the object ${JSON.stringify(unsafe.slice(0, 200))} has an invalid name or path`);
+  // The name of the copy says which snapshot it belongs to.
+  const snapshot = { ...saved, origin: undefined, volumes: saved.volumes ? `${manifest.name}_file` : undefined };
+  return { manifest, snapshot, layers };
+}

@@ -1,0 +1,94 @@
+import { type ApiObject, decodeObject, type PersistentVolume, type Pod, type Secret } from '@orrery/api/objects';
+import type { Snapshot } from '@orrery/control';
+
+const namesMax = 5;
+
+/**
+ * The API server stores a snapshot's objects without validating them, and kubelets make paths of their names. Returns the key of the first object that
+ * could lead such a path elsewhere, or that cannot be read.
+ */
+export function unsafeObject({ objects }: Snapshot): string | undefined {
+  return objects.find(({ key, value }) => {
+    try {
+      return !isSafe(key, decodeObject(value));
+    } catch {
+      // It has another shape than its kind.
+      return true;
+    }
+  })?.key;
+}
+
+/** Warns of the pods that can reach the host although the nodes have their own hostPaths. */
+export function hostAccessWarnings({ objects }: Snapshot): string[] {
+  const names = podsOf(objects)
+    .filter(({ spec }) => {
+      const containers = [...(spec.initContainers ?? []), ...spec.containers];
+      const isOpen = containers.some(
+        ({ securityContext, ports }) => securityContext?.privileged || ports?.some(({ hostPort }) => hostPort),
+      );
+      return (
+        isOpen || spec.hostNetwork || spec.hostPID || spec.hostIPC || spec.volumes?.some(({ hostPath }) => hostPath)
+      );
+    })
+    .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  if (names.length === 0) return [];
+  const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : '';
+  return [
+    `these pods are privileged, or use their node's paths, ports or namespaces: ${names.slice(0, namesMax).join(', ')}${more}`,
+  ];
+}
+
+function podsOf(objects: Snapshot['objects']): Pod[] {
+  return objects
+    .flatMap(({ key, value }) => (key.startsWith('/registry/core/pods/') ? decodeObject<Pod>(value) : []))
+    .filter(({ metadata }) => !metadata.annotations?.['kubernetes.io/config.mirror']);
+}
+
+function isSafe(key: string, object: ApiObject): boolean {
+  const { name, namespace, uid } = object.metadata;
+  if (!key.startsWith('/registry/') || !isSegment(name) || ![namespace, uid].every(isSegmentOrAbsent)) return false;
+  const isKind = (resource: string) => key.startsWith(`/registry/core/${resource}/`);
+  // A kubelet goes by the object, and not by its key.
+  if (isKind('pods') || (object.kind === 'Pod' && object.apiVersion === 'v1')) return isSafePod(object as Pod);
+  if (isKind('persistentvolumes')) return isSegmentOrAbsent((object as PersistentVolume).spec.csi?.driver);
+  if (!isKind('secrets') && !isKind('configmaps')) return true;
+  const { data, binaryData } = object as Secret & { binaryData?: object };
+  return Object.keys({ ...data, ...binaryData }).every(isSegment);
+}
+
+function isSafePod({ metadata, spec, status }: Pod): boolean {
+  const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
+  const statuses = [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses].flatMap(
+    (list) => list ?? [],
+  );
+  const volumes = spec.volumes ?? [];
+  return (
+    [...containers, ...volumes, ...statuses].every(({ name }) => isSegment(name)) &&
+    isSegmentOrAbsent(metadata.annotations?.['kubernetes.io/config.hash']) &&
+    statuses.every(
+      ({ restartCount = 0, containerID = '' }) => Number.isInteger(restartCount) && !hasDots(containerID),
+    ) &&
+    containers.every(({ volumeMounts = [] }) => volumeMounts.every(({ subPath = '' }) => !hasDots(subPath))) &&
+    volumes.every(
+      ({ configMap, secret, downwardAPI, projected, csi }) =>
+        !hasEscapingPath([configMap, secret, downwardAPI, projected]) && isSegmentOrAbsent(csi?.driver),
+    )
+  );
+}
+
+function hasEscapingPath(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return Object.entries(value).some(([field, part]) => (field === 'path' ? hasDots(part) : hasEscapingPath(part)));
+}
+
+function hasDots(path: unknown): boolean {
+  return typeof path !== 'string' || path.split('/').includes('..');
+}
+
+function isSegment(name: unknown): boolean {
+  return typeof name === 'string' && !/^\.{0,2}$|[/\0]/.test(name);
+}
+
+function isSegmentOrAbsent(name: unknown): boolean {
+  return name === undefined || name === '' || isSegment(name);
+}
