@@ -9,6 +9,7 @@ it.each([
   'docs/guides/own-service.md',
   'docs/guides/testing.md',
   'docs/paths/go-operator.md',
+  'docs/paths/seeded-database.md',
   'docs/guides/cluster-simulator.md',
 ])('shows in %s only code that tests run, as it is', (page) => {
   const manual = read(page);

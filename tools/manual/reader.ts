@@ -24,7 +24,7 @@ const unprivileged: Runner = (command, timeoutMs) => {
 
 /** Somebody who follows the manual, with an empty directory and the tarball in their home directory. */
 export class Reader {
-  private readonly home = mkdtempSync(join(tmpdir(), 'orrery-reader-'));
+  readonly home = mkdtempSync(join(tmpdir(), 'orrery-reader-'));
   readonly directory = join(this.home, 'project');
 
   constructor(private readonly runner = unprivileged) {

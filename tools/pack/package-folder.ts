@@ -9,7 +9,7 @@ import { loadEntry } from '../bundle/load-product.cjs';
 import { builtInsImport, bundleBuiltIns } from '../bundle/node-20/older-node.ts';
 import { billOfMaterials } from './bill-of-materials.ts';
 import { writeDeclarations } from './declarations.ts';
-import { goExample } from './go-example.ts';
+import { exampleArchives } from './example-archives.ts';
 import { helperFiles, licenseFiles, manualFolder, writeManual } from './package-manual.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -53,7 +53,7 @@ export async function makePackageFolder(folder: string): Promise<void> {
   await bundleScript(releaseIn(dist), script, entries);
   await bundleBuiltIns(dist);
   writeFileSync(join(dist, sbomFile), billOfMaterials());
-  writeFileSync(join(dist, 'go-operator.tar'), goExample());
+  for (const [name, archive] of Object.entries(exampleArchives())) writeFileSync(join(dist, name), archive);
   const doors = entries.map(({ specifier }) => specifier);
   writeDeclarations(folder, doors);
   writeManual(folder);

@@ -23,12 +23,15 @@ describe('the installed package', () => {
     expect(Object.keys(packages['node_modules/orrery']).join()).not.toMatch(/dependencies|script/i);
   });
 
-  it.each(['LICENSE', 'NOTICE', 'clients/python/pyproject.toml', 'clients/python/pytest_orrery.py'])(
-    'carries %s',
-    (file) => {
-      expect(readFileSync(join(folder, 'node_modules/orrery', file))).toEqual(readFileSync(join(checkout, file)));
-    },
-  );
+  it.each([
+    'LICENSE',
+    'NOTICE',
+    'clients/python/pyproject.toml',
+    'clients/python/pytest_orrery.py',
+    'clients/python/orrery_cluster.py',
+  ])('carries %s', (file) => {
+    expect(readFileSync(join(folder, 'node_modules/orrery', file))).toEqual(readFileSync(join(checkout, file)));
+  });
 
   it('has no file that Go or controller-gen would load from node_modules', () => {
     expect(globSync('node_modules/orrery/**/{*.go,go.mod}', { cwd: folder })).toEqual([]);

@@ -7,7 +7,14 @@ import { builtOnce, productInputs } from '../test/built-once.ts';
 import { licenseFiles, manualFolder } from './package-manual.ts';
 
 const root = join(import.meta.dirname, '../..');
-const inputs = [...productInputs, 'examples/controller-runtime', 'tools/pack', manualFolder, ...licenseFiles];
+const inputs = [
+  ...productInputs,
+  'examples/controller-runtime',
+  'examples/seeded-shop',
+  'tools/pack',
+  manualFolder,
+  ...licenseFiles,
+];
 
 /** The path of the checkout's tarball. All test processes share it until a file that goes into it changes. */
 export async function packedOnce(): Promise<string> {

@@ -86,6 +86,13 @@ const debianPackages = [
     for: 'test',
     why: 'the example of a load balancer for API servers',
   },
+  {
+    name: 'postgresql',
+    program: 'pg_ctlcluster',
+    service: 'postgresql',
+    for: 'test',
+    why: 'the image of the example with a seeded database',
+  },
   { name: 'crun', program: 'crun', for: 'test', why: 'another OCI runtime' },
   {
     name: 'nfs-kernel-server',

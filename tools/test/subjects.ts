@@ -12,6 +12,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
   "users' services": { sources: /^libs\/(bus|operator|service)\/|\/src\/(events|new-controller|user-services)\// },
   instruments: { sources: /^(apps\/recorder|libs\/(control|history))\/|\/src\/(control|time|upgrade)\// },
   'Go operators': { sources: /^(clients\/go|examples\/controller-runtime)\/|\/(envtest|local-pods)\/|go-operator/ },
+  'seeded clusters': { sources: /^(clients|examples\/seeded-shop)\/|\/(real-cluster|volume-data)\/|seeded/ },
   'Go clock': { sources: /go-clock|clock-followers/ },
   'other clients': { sources: /^(clients|examples\/fabric8|libs\/api\/(facts|src\/protobuf))\/|other-languages/ },
   'explore with Go operators': { sources: /\/explore\// },

@@ -1,0 +1,6 @@
+module.exports = {
+  roots: ['jest'],
+  globalSetup: './jest/setup.js',
+  globalTeardown: './jest/teardown.js',
+  testTimeout: 180_000,
+};
