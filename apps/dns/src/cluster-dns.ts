@@ -1,5 +1,6 @@
 import { CoalescedSync, withCause } from '@orrery/client';
-import type { Manager } from '@orrery/service';
+import type { controlv1 } from '@orrery/proto';
+import type { Manager, TrafficCarrier } from '@orrery/service';
 import type { DnsCaches } from './dns-caches.ts';
 import type { DnsConfig } from './dns-config.ts';
 import type { Forwarder } from './forwarding/forwarder.ts';
@@ -8,7 +9,7 @@ import type { DnsServer } from './server/dns-server.driver.ts';
 import type { Responder } from './server/responder.ts';
 
 /** Starts the name server: caches first, then its ports, then the objects that lead to them, so that no pod is told that a service does not exist. */
-export class ClusterDns {
+export class ClusterDns implements TrafficCarrier {
   readonly checkName = 'names';
 
   constructor(
@@ -44,6 +45,10 @@ export class ClusterDns {
     publishing.request();
     // A refusal is logged and tried again. It does not hold up the start: its cause may be a webhook whose pod is still to run.
     await publishing.settled();
+  }
+
+  catchUpWith({ endpointSlicesRevision }: controlv1.CatchUp): Promise<void> {
+    return this.caches.slices.caughtUp(String(endpointSlicesRevision), this.manager.startup.signal);
   }
 
   health(): string | undefined {

@@ -1,6 +1,7 @@
-import { CustomResourceDefinition, Ingress } from '@orrery/api/objects';
+import { CustomResourceDefinition, EndpointSlice, Ingress } from '@orrery/api/objects';
 import { CoalescedSync } from '@orrery/client';
-import type { Leadership, Manager, Startup } from '@orrery/service';
+import type { controlv1 } from '@orrery/proto';
+import type { Leadership, Manager, Startup, TrafficCarrier } from '@orrery/service';
 import type { ControllerContext, EntranceKeeper } from './entrances/entrance-keeper.ts';
 import { gatewayGroup, type IngressConfig } from './ingress-config.ts';
 import { ProxyMetrics } from './proxy/proxy-metrics.ts';
@@ -9,7 +10,7 @@ const gatewayResources = ['gatewayclasses', 'gateways', 'httproutes', 'reference
 const lease = { namespace: 'kube-system', name: 'orrery-ingress-controller' };
 
 /** Waits for the first Ingress and for the Gateway API's definitions, and only then loads what serves them. */
-export class IngressController {
+export class IngressController implements TrafficCarrier {
   readonly checkName = 'ingresses';
   private readonly startup: Startup;
   private readonly context: ControllerContext;
@@ -40,6 +41,11 @@ export class IngressController {
     await startup.run({ stop: async () => void (await Promise.all([...parts.values()].map((part) => part.stop()))) });
     await startup.run(informers);
     for (const informer of awaited) await startup.run(informer.onChange(() => sync.request()));
+  }
+
+  async catchUpWith({ endpointSlicesRevision }: controlv1.CatchUp): Promise<void> {
+    if (this.parts.size === 0) return;
+    await this.context.informers.for(EndpointSlice).caughtUp(String(endpointSlicesRevision), this.startup.signal);
   }
 
   health(): string | undefined {

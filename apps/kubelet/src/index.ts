@@ -13,10 +13,11 @@ export { readLog } from './logs/log-reader.ts';
 export { type Machine, simulatedMachine } from './node/machine.ts';
 export type { NodeAssignment } from './node/node-registration.ts';
 export type { GrpcProbe, HttpProbe, ProbeNetwork, ProbeTarget, TcpProbe } from './probes/probe-network.ts';
+export { finishedContainers, restartedContainers } from './restore/saved-containers.ts';
 export { readUpkeepPolicy } from './upkeep/upkeep-policy.ts';
 export { HostVolumes } from './volumes/host-volumes.driver.ts';
 export { populatedHostPaths } from './volumes/own-host-paths.driver.ts';
-export { containerLogPath, podLogFolder } from './volumes/pod-folders.ts';
+export { containerLogPath, PodFolders, podLogFolder } from './volumes/pod-folders.ts';
 export type { VolumeDriver } from './volumes/volume-driver.ts';
 
 /** The node agent. */

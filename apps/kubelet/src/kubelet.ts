@@ -1,6 +1,12 @@
 import { withSharedResults } from '@orrery/client';
 import type { controlv1 } from '@orrery/proto';
-import { type HealthCheck, type Manager, OrderRefusedError, type RestoreFollower } from '@orrery/service';
+import {
+  type HealthCheck,
+  type Manager,
+  OrderRefusedError,
+  type RestoreFollower,
+  type SaveFollower,
+} from '@orrery/service';
 import { readNodePolicy } from './configuration/node-policy.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import type { Machine } from './node/machine.ts';
@@ -13,10 +19,11 @@ import { runNode } from './run-node.ts';
 import type { RuntimeConnection } from './runtime-connection.ts';
 
 /** Starts a node, stage by stage. */
-export class Kubelet implements HealthCheck, RestoreFollower {
+export class Kubelet implements HealthCheck, RestoreFollower, SaveFollower {
   readonly checkName = 'kubelet';
   /** Set when the node has started. */
   private restorePause: RestorePause | undefined;
+  private workers: PodWorkers | undefined;
 
   constructor(
     private readonly config: KubeletConfig,
@@ -32,6 +39,12 @@ export class Kubelet implements HealthCheck, RestoreFollower {
     const parts = await startNodeParts(base);
     const workers = new PodWorkers(parts.context, base.pods, base.node.lister);
     this.restorePause = await runNode(base, parts, workers, await this.server.serve(base, parts.context, workers));
+    this.workers = workers;
+  }
+
+  async pauseForSave(order: controlv1.PauseForSave): Promise<void> {
+    if (this.workers === undefined) throw new OrderRefusedError('the kubelet has not started');
+    await this.workers.pauseForSave(order);
   }
 
   async beginRestore(order: controlv1.BeginRestore): Promise<void> {

@@ -4,7 +4,7 @@ import { ApiEventRecorder, type ClusterSource, type Informer } from '@orrery/cli
 import type { Cri } from '@orrery/cri';
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
 import type { Host } from '@orrery/runtime';
-import type { MetricsRegistry, Startup } from '@orrery/service';
+import { type MetricsRegistry, SavePause, type Startup } from '@orrery/service';
 import { NodeRequests } from './admission/node-requests.ts';
 import { cgroupDriverOf } from './cgroups/cgroup-driver.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
@@ -111,6 +111,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     statuses,
     syncCauses: new SyncCauses(host, nodeName),
     ...chooseExecution(runtimeVersion.name, config, probeNetwork),
+    savePause: new SavePause(host),
     probeMetrics: new ProbeMetrics(),
     counters: new PodCounters(base.metrics),
     durations,

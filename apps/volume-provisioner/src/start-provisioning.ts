@@ -4,7 +4,7 @@ import { ControllerMetrics, ControllerRuntime, isConditionTrue } from '@orrery/c
 import { serviceClient, unixPluginSockets } from '@orrery/grpc/plugins';
 import { ControllerDefinition } from '@orrery/proto/csi';
 import type { Milliseconds } from '@orrery/runtime';
-import type { MetricsRegistry, Startup } from '@orrery/service';
+import type { MetricsRegistry, SavePause, Startup } from '@orrery/service';
 import { ProvisionReconciler } from './claims/provision.reconciler.ts';
 import { ReclaimReconciler } from './claims/reclaim.reconciler.ts';
 import { ResizeReconciler } from './claims/resize.reconciler.ts';
@@ -31,10 +31,11 @@ export async function startProvisioning(
   config: VolumeProvisionerConfig,
   context: ClusterSource,
   registry: MetricsRegistry,
+  savePause: SavePause,
 ): Promise<void> {
   const { api, host } = context;
   const { sockets = unixPluginSockets } = config;
-  const socket = await serveDriver(startup, { ...config, sockets }, host);
+  const socket = await serveDriver(startup, { ...config, sockets, savePause }, host);
   const controller = serviceClient(ControllerDefinition, {
     sockets,
     socket,

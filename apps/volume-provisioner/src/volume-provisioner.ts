@@ -1,21 +1,25 @@
 import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api/objects';
 import { CoalescedSync, withCause } from '@orrery/client';
+import type { controlv1 } from '@orrery/proto';
 import { holdTime, keepsEarlier } from '@orrery/runtime';
-import { type Manager, whenRestored } from '@orrery/service';
+import { type Manager, type SaveFollower, SavePause, whenRestored } from '@orrery/service';
 import { install, keepClasslessPreference, keepDefaultClass } from './classes/default-class.ts';
 import { adoptVolumes } from './driver/adopt-volumes.ts';
 import { startWhen } from './start-when.ts';
 import { provisionerNames, recordsFolder, type VolumeProvisionerConfig } from './volume-provisioner-config.ts';
 
 /** Keeps the default class, and starts driver and controllers with the first claim for them: a cluster without one does not pay for them. */
-export class VolumeProvisioner {
+export class VolumeProvisioner implements SaveFollower {
   readonly checkName = 'volume provisioner';
+  private readonly savePause: SavePause;
   private waking: CoalescedSync | undefined;
 
   constructor(
     private readonly config: VolumeProvisionerConfig,
     private readonly manager: Manager,
-  ) {}
+  ) {
+    this.savePause = new SavePause(manager.cluster.host);
+  }
 
   async onApplicationBootstrap(): Promise<void> {
     const { config } = this;
@@ -60,9 +64,14 @@ export class VolumeProvisioner {
       () => hasVolumes || classes.lister.list().some(isAskedFor),
       async (parts) => {
         const { startProvisioning } = await holdTime(host.timers, import('./start-provisioning.ts'));
-        await startProvisioning(parts, config, cluster, this.manager.metrics);
+        await startProvisioning(parts, config, cluster, this.manager.metrics, this.savePause);
       },
     );
+    await startup.run(this.savePause);
+  }
+
+  pauseForSave(order: controlv1.PauseForSave): Promise<void> {
+    return this.savePause.carryOut(order);
   }
 
   health(): string | undefined {

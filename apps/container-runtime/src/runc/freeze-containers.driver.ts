@@ -11,6 +11,10 @@ const thawScript = `trap '' INT TERM HUP; pids=; while read -r line; do pids="$l
 const checkIntervalMs = 5;
 /** The parent of a stopped `vfork` child stays in uninterruptible sleep, and cannot stop. */
 const checksPerAttempt = 400;
+const recheckIntervalMs = 250;
+
+/** Tells the thawing process of processes before they are stopped. */
+type Note = (pids: number[]) => Promise<unknown>;
 
 /**
  * Runs `work` while no process runs in the containers of these runtime folders. Parents stop before their children and continue after them, so that
@@ -34,7 +38,7 @@ export async function whileFrozen<T>(
     const note = (pids: number[]) =>
       new Promise((resolve) => thaw.stdin.write(`${pids.toReversed().join(' ')}\n`, resolve));
     try {
-      if (await freeze(folders, note, signal)) return await work();
+      if (await freeze(folders, note, signal)) return await keepingFrozen(folders, note, work());
     } finally {
       thaw.stdin.end();
       await thawed;
@@ -42,18 +46,32 @@ export async function whileFrozen<T>(
   }
 }
 
+/** An exec that was on its way when the containers froze enters its container afterwards. */
+async function keepingFrozen<T>(folders: readonly string[], note: Note, work: Promise<T>): Promise<T> {
+  let isOver = false;
+  const over = Promise.allSettled([work]).then(() => {
+    isOver = true;
+  });
+  for (let delay = checkIntervalMs; !isOver; delay = Math.min(2 * delay, recheckIntervalMs)) {
+    await stopRunning(folders, note);
+    await Promise.race([over, sleep(delay)]);
+  }
+  return work;
+}
+
+/** Returns how many processes it has signalled. */
+async function stopRunning(folders: readonly string[], note: Note): Promise<number> {
+  const running = containerMembers(folders).filter((pid) => /[^TtZX]/.test(threadStates(pid)));
+  if (running.length > 0) await note(running);
+  signalEach(running, 'SIGSTOP');
+  return running.length;
+}
+
 /** Done after two looks in a row without a running process: one may have forked while the first listed them. */
-async function freeze(
-  folders: readonly string[],
-  note: (pids: number[]) => Promise<unknown>,
-  signal: AbortSignal,
-): Promise<boolean> {
+async function freeze(folders: readonly string[], note: Note, signal: AbortSignal): Promise<boolean> {
   for (let [check, quiet] = [0, 0]; check < checksPerAttempt; check++) {
-    const running = containerMembers(folders).filter((pid) => /[^TtZX]/.test(threadStates(pid)));
-    quiet = running.length === 0 ? quiet + 1 : 0;
+    quiet = (await stopRunning(folders, note)) === 0 ? quiet + 1 : 0;
     if (quiet === 2) return true;
-    await note(running);
-    signalEach(running, 'SIGSTOP');
     await sleep(checkIntervalMs, undefined, { signal });
   }
   return false;

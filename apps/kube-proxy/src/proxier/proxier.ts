@@ -1,6 +1,7 @@
 import { CoalescedSync } from '@orrery/client';
 import { familyOf, type IpFamily, ruleCheckInterval } from '@orrery/packet-filter';
-import type { Manager } from '@orrery/service';
+import type { controlv1 } from '@orrery/proto';
+import type { Manager, TrafficCarrier } from '@orrery/service';
 import type { Announcer } from '../announcements/announcer.ts';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import { type HealthCheck, healthAnswer, healthCheck } from '../health-checks/health-checks.ts';
@@ -23,7 +24,7 @@ const servicesPerInterval = 2000;
  * Keeps the node's data planes, one for each IP family, as services and their endpoints want them. Rules stay when it stops, so that connections survive
  * a restart; `removeServiceRules` removes them.
  */
-export class Proxier {
+export class Proxier implements TrafficCarrier {
   readonly checkName = 'rules';
   private readonly planes = new Map<IpFamily, DataPlane>();
   private readonly checks = new Map<string, HealthCheck>();
@@ -63,6 +64,11 @@ export class Proxier {
     );
     sync.request();
     await sync.settled();
+  }
+
+  async catchUpWith({ endpointSlicesRevision }: controlv1.CatchUp): Promise<void> {
+    await this.changes.slicesCaughtUp(endpointSlicesRevision, this.manager.startup.signal);
+    await this.sync.settled();
   }
 
   health(): string | undefined {

@@ -70,6 +70,11 @@ export class ServiceChanges {
     return changed;
   }
 
+  /** Resolves when the changes of slices up to this revision have been noted. */
+  slicesCaughtUp(revision: number, signal: AbortSignal): Promise<void> {
+    return this.slices.caughtUp(String(revision), signal);
+  }
+
   get serviceCount(): number {
     return this.services.lister.list().length;
   }

@@ -4,7 +4,7 @@ import type { ProbeNetwork } from '../probes/probe-network.ts';
 import { ContainerExecution } from './container-execution.ts';
 import { LocalExecution } from './local-execution.ts';
 import { withLocalProbes } from './local-probe-network.ts';
-import type { NodeExecution } from './pod-execution.ts';
+import { type NodeExecution, withOnlyHooks } from './pod-execution.ts';
 import { resumeSandboxes, statefulPods } from './resume-sandboxes.ts';
 import { SimulatedExecution } from './simulated-execution.ts';
 import { SimulationNotices } from './simulation-notices.ts';
@@ -24,7 +24,8 @@ export function chooseExecution(
     let restored = new Set<string>();
     const execution: NodeExecution = {
       onProgramsChanged,
-      forPod: (context, uid) => new ContainerExecution(context, localPods, restored.delete(uid)),
+      forPod: (context, pod) =>
+        withOnlyHooks(new ContainerExecution(context, pod, localPods, restored.delete(pod.metadata.uid))),
       restartsAll(uids) {
         restored = new Set(uids);
       },
@@ -38,7 +39,9 @@ export function chooseExecution(
     execution: {
       onProgramsChanged,
       forPod: (context) =>
-        localPods ? new LocalExecution(context, node, localPods) : new SimulatedExecution(context, node),
+        localPods
+          ? withOnlyHooks(new LocalExecution(context, node, localPods))
+          : withOnlyHooks(new SimulatedExecution(context, node)),
       statefulPods,
       resumeSandboxes: (context, pods, hasWorker) => resumeSandboxes(context, pods, hasWorker, localPods),
     },

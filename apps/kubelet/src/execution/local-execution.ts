@@ -41,7 +41,7 @@ export class LocalExecution extends SimulatedExecution {
     return this.localPods.processOf(run.id) ? undefined : super.unreadyFor(pod, spec, run);
   }
 
-  isOutdated({ image = '' }: Container, { id }: RuntimeContainer): boolean {
+  override isOutdated({ image = '' }: Container, { id }: RuntimeContainer): boolean {
     return this.localPods.isOutdated(id, image);
   }
 

@@ -1,9 +1,9 @@
-import type { Container, Pod, Probe } from '@orrery/api/objects';
+import type { Container, Pod, PodStatus, Probe } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
-import type { Host, Milliseconds, Task } from '@orrery/runtime';
+import type { Eventually, Host, Milliseconds, Task } from '@orrery/runtime';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import type { ReportedRun } from '../pod-lifecycle/reported-runs.ts';
-import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
+import type { RuntimeContainer, RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { ProbeResult } from '../probes/probe-run.ts';
 
@@ -11,7 +11,7 @@ export type ProbeKind = 'startup' | 'liveness' | 'readiness';
 
 /** How a node runs its pods: as real containers, simulated, or with local binaries. `chooseExecution` decides it once. */
 export interface NodeExecution {
-  forPod(context: NodeContext, uid: string): PodExecution;
+  forPod(context: NodeContext, pod: Pod): PodExecution;
   /** Gives the runtime the sandboxes of restored pods, and returns their uids. Absent where the runtime cannot recreate what a status reports. */
   resumeSandboxes?(
     context: NodeContext,
@@ -28,32 +28,80 @@ export interface NodeExecution {
   onProgramsChanged?(listener: () => void): () => void;
 }
 
-/** What a pod's worker needs beyond CRI. An absent method leaves the kubelet's usual behaviour. */
-export interface PodExecution {
+/** What a pod's worker needs beyond CRI. Each hook here has the kubelet's usual behaviour. Workers get an instance through `withOnlyHooks`. */
+export abstract class PodExecution {
   /** The runtime never finishes a start after its call has returned. */
-  readonly startsWithinCall: boolean;
-  probing(spec: Container, run: RuntimeContainer): Probing;
+  abstract readonly startsWithinCall: boolean;
+
+  abstract probing(spec: Container, run: RuntimeContainer): Probing;
+
   /** Given the worker's syncs when they begin. */
-  during?(syncs: Promise<void>): void;
+  during(_syncs: Promise<void>): void {}
+
   /** Precedes each sync. */
-  update?(pod: Pod, running: readonly RuntimeContainer[]): Task<void>;
+  update(_pod: Pod, _running: readonly RuntimeContainer[]): Task<void> | undefined {
+    return undefined;
+  }
+
   /** Why the container must not start now. */
-  waiting?(pod: Pod, container: Container): WaitingReason | undefined;
+  waiting(_pod: Pod, _container: Container): WaitingReason | undefined {
+    return undefined;
+  }
+
   /** The container as the image puller is to see it. */
-  forPull?(container: Container): Container;
+  forPull(container: Container): Container {
+    return container;
+  }
+
   /** Adds to the annotations with which the container is created. */
-  annotate?(pod: Pod, container: Container, annotations: Record<string, string>): void;
-  started?(pod: Pod, container: Container, annotations: Record<string, string>): void;
+  annotate(_pod: Pod, _container: Container, _annotations: Record<string, string>): void {}
+
+  started(_pod: Pod, _container: Container, _annotations: Record<string, string>): void {}
+
+  /** Given each status of the pod. */
+  reported(_status: PodStatus): void {}
+
   /** For how much longer a running container is unready, whatever its probes say. May be `Infinity`. */
-  unreadyFor?(pod: Pod, spec: Container, run: RuntimeContainer): Milliseconds | undefined;
+  unreadyFor(_pod: Pod, _spec: Container, _run: RuntimeContainer): Milliseconds | undefined {
+    return undefined;
+  }
+
   /** Whether a new run would execute another program than this one. */
-  isOutdated?(spec: Container, run: RuntimeContainer): boolean;
+  isOutdated(_spec: Container, _run: RuntimeContainer): boolean {
+    return false;
+  }
+
+  /** Whether the container was ready when it was saved, and has not been since the restore. */
+  isRecovering(_name: string): boolean {
+    return false;
+  }
+
+  /** Adds the finished runs that a restore has removed from the runtime, and that must not run again. */
+  withSavedRuns(_pod: () => Pod, runtime: RuntimePod): Eventually<RuntimePod> {
+    return runtime;
+  }
+
   /** Whether a restore starts the container's program again, instead of continuing the reported run. */
-  startsAnew?(container: Container): boolean;
+  startsAnew(_container: Container): boolean {
+    return false;
+  }
+
   /** For a pod that a restarted runtime has forgotten. True if it has its sandbox back, and its containers are to be resumed. */
-  resumeSandbox?(pod: Pod): Promise<boolean>;
+  resumeSandbox(_pod: Pod): Eventually<boolean> {
+    return false;
+  }
+
   /** The configuration with which the runtime recreates a reported run. */
-  resumed?(config: cri.ContainerConfig, run: ReportedRun): cri.ContainerConfig;
+  resumed(config: cri.ContainerConfig, _run: ReportedRun): cri.ContainerConfig {
+    return config;
+  }
+}
+
+/** Does not compile for a class with a public member that `PodExecution` lacks, which no worker could call. */
+export function withOnlyHooks<T extends PodExecution>(
+  execution: T & Record<Exclude<keyof T, keyof PodExecution>, never>,
+): PodExecution {
+  return execution;
 }
 
 /** How one run of a container is probed. */

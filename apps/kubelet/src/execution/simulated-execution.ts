@@ -19,7 +19,7 @@ import type { ReportedRun } from '../pod-lifecycle/reported-runs.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import { fileAccessOf } from './file-access.ts';
-import type { PodExecution, Probing } from './pod-execution.ts';
+import { PodExecution, type Probing } from './pod-execution.ts';
 import { removeWrittenFiles, resumeSandbox } from './resume-sandboxes.ts';
 import { isExempt, runCheckOf } from './run-check.ts';
 import { ScriptedProbing, scriptOf } from './scripted-probes.ts';
@@ -34,7 +34,7 @@ export interface SimulatedNode {
 }
 
 /** A simulated pod, whose behaviour rules and annotations prescribe. */
-export class SimulatedExecution implements PodExecution {
+export class SimulatedExecution extends PodExecution {
   readonly startsWithinCall = true;
   private readonly updates: SimulationUpdates;
 
@@ -42,6 +42,7 @@ export class SimulatedExecution implements PodExecution {
     protected readonly context: NodeContext,
     private readonly node: SimulatedNode,
   ) {
+    super();
     this.updates = new SimulationUpdates(context.cri);
   }
 
@@ -49,12 +50,12 @@ export class SimulatedExecution implements PodExecution {
     return new ScriptedProbing(this.context.host, startedAt, name, this.isImported(startedAt));
   }
 
-  update(pod: Pod, running: readonly RuntimeContainer[]): Task<void> {
+  override update(pod: Pod, running: readonly RuntimeContainer[]): Task<void> {
     return this.updates.send(pod, running);
   }
 
   /** Records the rule's event. */
-  waiting(pod: Pod, { name }: Container): WaitingReason | undefined {
+  override waiting(pod: Pod, { name }: Container): WaitingReason | undefined {
     const scripted = scriptOf(pod, name)?.waiting;
     if (!scripted) return undefined;
     const { event, ...waiting } = scripted;
@@ -62,7 +63,7 @@ export class SimulatedExecution implements PodExecution {
     return waiting;
   }
 
-  annotate(pod: Pod, container: Container, annotations: Record<string, string>): void {
+  override annotate(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const check = this.runCheck(pod, container);
     if (check) annotations[runCheckKey] = JSON.stringify(check);
     if (this.node.runChecks === 'strict' && !isExempt(pod, container) && !keepsEarlier('unrunExecPasses'))
@@ -71,7 +72,7 @@ export class SimulatedExecution implements PodExecution {
     if (access) annotations[fileAccessKey] = JSON.stringify(access);
   }
 
-  started(pod: Pod, container: Container, annotations: Record<string, string>): void {
+  override started(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const { name } = container;
     const hasNotices = this.node.runChecks !== 'off' && !keepsEarlier('noVerificationEvents');
     if (hasNotices && this.isSimulated(container) && !isExempt(pod, container))
@@ -82,25 +83,28 @@ export class SimulatedExecution implements PodExecution {
       this.context.events.containerEvent(pod, name, 'Warning', notRunReason, idleOperatorMessage(check));
   }
 
-  unreadyFor(pod: Pod, { name }: Container, run: RuntimeContainer): Milliseconds | undefined {
+  override unreadyFor(pod: Pod, { name }: Container, run: RuntimeContainer): Milliseconds | undefined {
     const after = scriptOf(pod, name)?.readinessAfter;
     const ranFor = this.context.host.clock.now() - run.startedAt;
     if (after === undefined || hasBegun(after, ranFor)) return undefined;
     return after === 'never' ? Number.POSITIVE_INFINITY : after - ranFor;
   }
 
-  startsAnew(container: Container): boolean {
+  override startsAnew(container: Container): boolean {
     return !this.isSimulated(container);
   }
 
-  async resumeSandbox(pod: Pod): Promise<boolean> {
+  override async resumeSandbox(pod: Pod): Promise<boolean> {
     const continues = this.node.podsOutliveRuntime || pod.spec.restartPolicy === 'Never';
     if (!continues || !plannedContainersOf(pod).every((one) => this.isSimulated(one))) return false;
     await removeWrittenFiles(this.context, pod);
     return resumeSandbox(this.context, pod);
   }
 
-  resumed(config: cri.ContainerConfig, { container, restartCount: _, ...run }: ReportedRun): cri.ContainerConfig {
+  override resumed(
+    config: cri.ContainerConfig,
+    { container, restartCount: _, ...run }: ReportedRun,
+  ): cri.ContainerConfig {
     config.annotations[resumeKey] = JSON.stringify(run);
     const isReplayed = run.exit || !this.startsAnew(container);
     // Replayed without its image's files, the script of an imported container might fail.

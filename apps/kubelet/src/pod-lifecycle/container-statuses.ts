@@ -106,6 +106,8 @@ const waitingAfter = {
 function containerStatus(input: ContainerStatusInput, container: Container, isInit: boolean): ContainerStatus {
   const current = newestContainer(input.runtime, container.name);
   if (!current) return neverStarted(input, container, isInit);
+  const saved = current.isSaved && !current.mark && findStatus(input.pod, container.name);
+  if (saved) return saved;
   const status = createdStatus(input, container, current, isInit);
   if (current.state === 'running') return status;
   const isDue = isSuperseded(current) || shouldRestart(input.pod, container, exitCodeOf(current));
@@ -188,6 +190,8 @@ function neverStarted(input: ContainerStatusInput, container: Container, isInit:
   const known = findStatus(input.pod, container.name);
   const image = container.image ?? '';
   if (input.ended && known) return known;
+  // As upstream reports an init container that the runtime has removed after its work.
+  if (isInit && input.initialized && !isSidecar(container) && known?.state?.terminated?.exitCode === 0) return known;
   const fallback = !isInit && input.initialized ? 'ContainerCreating' : 'PodInitializing';
   const defaultReason = initContainersOf(input.pod).length === 0 ? 'ContainerCreating' : fallback;
   const reason = input.waiting.get(container.name) ?? { reason: defaultReason };

@@ -40,7 +40,7 @@ function isFinal(pod: Pod, { container, exit }: ReportedRun): boolean {
   return !(isInit && exitCode === 0) && !asksForRestart(pod, container, exitCode);
 }
 
-function asExited(pod: Pod, run: ReportedRun, now: Milliseconds): RuntimeContainer {
+export function asExited(pod: Pod, run: ReportedRun, now: Milliseconds): RuntimeContainer {
   const { id, container, startedAt, imageRef, restartCount, exit = { ...unknownExit, finishedAt: now } } = run;
   return {
     ...exit,

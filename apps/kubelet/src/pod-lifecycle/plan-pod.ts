@@ -41,6 +41,8 @@ export interface PodObservation {
   readonly backOffLimits?: BackOffLimits;
   /** Whether the local binary of its image was rebuilt, mapped or unmapped since the run began. */
   readonly isOutdated?: (spec: Container, run: RuntimeContainer) => boolean;
+  /** Whether the container has yet to become ready again after a restore. */
+  readonly isRecovering?: (name: string) => boolean;
 }
 
 export type PodAction =
@@ -75,6 +77,9 @@ export interface PodPlan {
   /** When time alone makes the next step due. */
   readonly wakeAt: Milliseconds | undefined;
 }
+
+/** In place of a backoff after a restore, when a program may exit only because another pod is still starting. */
+const recoveryDelay: Milliseconds = 500;
 
 /** The next safe steps for a pod that is neither terminating nor ended. */
 export function planPod(observation: PodObservation): PodPlan {
@@ -154,7 +159,7 @@ class PodPlanner {
   /** A pod that has ended needs no new sandbox. */
   private hasSomethingToStart(): boolean {
     const { pod, runtime } = this.observation;
-    if (pod.spec.restartPolicy === 'Never' && runtime.containers.length > 0) return false;
+    if (pod.spec.restartPolicy === 'Never' && runtime.containers.some(({ isSaved }) => !isSaved)) return false;
     const hasFailedForGood = (container: Container): boolean => {
       const last = this.newest(container.name);
       return last?.state === 'exited' && last.exitCode !== 0 && !shouldRestart(pod, container, last.exitCode);
@@ -255,8 +260,10 @@ class PodPlanner {
   private start(container: Container, previous: RuntimeContainer | undefined): void {
     const { pod, now, backOffs, backOffLimits } = this.observation;
     const restartCount = previous ? previous.restartCount + 1 : runsLost(pod, container.name);
-    if (previous?.state !== 'exited') {
-      this.actions.push({ kind: 'startContainer', container, restartCount, backOff: undefined });
+    if (previous?.state !== 'exited' || this.observation.isRecovering?.(container.name)) {
+      const at = previous?.state === 'exited' ? previous.finishedAt + recoveryDelay : now;
+      if (at > now) this.wakeUpAt(at);
+      else this.actions.push({ kind: 'startContainer', container, restartCount, backOff: undefined });
       return;
     }
     // A new image, binary or size gets a fresh chance.
@@ -271,6 +278,10 @@ class PodPlanner {
       reason: 'CrashLoopBackOff',
       message: `back-off ${formatDuration(entry.delay)} restarting failed container=${container.name} pod=${podText(pod)}`,
     });
+    this.wakeUpAt(at);
+  }
+
+  private wakeUpAt(at: Milliseconds): void {
     this.wakeAt = Math.min(this.wakeAt ?? Number.POSITIVE_INFINITY, at);
   }
 

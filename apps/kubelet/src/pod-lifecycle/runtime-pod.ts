@@ -44,6 +44,8 @@ export interface RuntimeContainer {
   readonly stopSignal?: string | undefined;
   readonly user?: ContainerUser | undefined;
   readonly mark?: RunMark | undefined;
+  /** It finished before a save, and the runtime has not had it since the restore. */
+  readonly isSaved?: boolean;
 }
 
 export type RunMark =

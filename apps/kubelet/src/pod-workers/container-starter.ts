@@ -65,7 +65,7 @@ export class ContainerStarter {
   *start(order: StartOrder): Task<StartOutcome> {
     const { pod, container, sandbox } = order;
     const { events, cri } = this.context;
-    const waiting = this.execution.waiting?.(pod, container);
+    const waiting = this.execution.waiting(pod, container);
     if (waiting) return { kind: 'failed', waiting, retryAt: undefined };
     const config = sandboxConfig(pod, sandbox.attempt, this.context.sandbox);
     const image = yield* this.prepareImages(order, config);
@@ -95,7 +95,7 @@ export class ContainerStarter {
       yield* awaited(cri.startContainer({ containerId }));
       step = undefined;
       events.containerEvent(pod, container.name, 'Normal', 'Started', 'Container started');
-      this.execution.started?.(pod, container, containerConfiguration.annotations);
+      this.execution.started(pod, container, containerConfiguration.annotations);
       yield* awaited(this.context.logLinks.add({ ...containerConfiguration, id: containerId }));
       this.runPostStart(order, containerId);
       return { kind: 'started', containerId };
@@ -111,7 +111,7 @@ export class ContainerStarter {
     const { pod, sandbox } = order;
     const { container, restartCount } = run;
     const imageRef = container.image ?? '';
-    const startsAnew = !run.exit && this.execution.startsAnew?.(container);
+    const startsAnew = !run.exit && this.execution.startsAnew(container);
     let config: ReturnType<typeof containerConfig>;
     try {
       config = yield* this.configure({ ...order, container, restartCount }, imageRef);
@@ -122,7 +122,7 @@ export class ContainerStarter {
       const nothing = { environment: new Map(), mounts: [], devices: [] };
       config = containerConfig({ pod, container, restartCount, imageRef, memoryCapacity, ...nothing });
     }
-    config = this.execution.resumed?.(config, run) ?? config;
+    config = this.execution.resumed(config, run);
     const request = { podSandboxId: sandbox.id, config, sandboxConfig: sandboxConfig(pod, 0, this.context.sandbox) };
     this.hasCreated = true;
     const { containerId } = yield* awaited(cri.createContainer(request));
@@ -143,7 +143,7 @@ export class ContainerStarter {
     try {
       return yield* awaited(
         prepareImages(container, volumes, (one) =>
-          images.prepare(pod, this.execution.forPull?.(one) ?? one, sandbox, this.wake, syncSpan),
+          images.prepare(pod, this.execution.forPull(one), sandbox, this.wake, syncSpan),
         ),
       );
     } catch (error) {
@@ -214,7 +214,7 @@ export class ContainerStarter {
       round: currentRound(pod, order.runtime),
       unified: cgroups.containerFiles,
     });
-    this.execution.annotate?.(pod, container, config.annotations);
+    this.execution.annotate(pod, container, config.annotations);
     config.CDIDevices = this.context.claimedDevices.cdiDevices(pod, container).map((name) => ({ name }));
     return yield* awaited(this.context.hardware.equip(uid, container.name, config));
   }

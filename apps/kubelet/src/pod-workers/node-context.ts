@@ -2,6 +2,7 @@ import type { KubernetesRelease, Service } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type { Disk, Host } from '@orrery/runtime';
+import type { SavePause } from '@orrery/service';
 import type { NodeRequests } from '../admission/node-requests.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import type { NodePolicy } from '../configuration/node-policy.ts';
@@ -45,6 +46,8 @@ export interface NodeContext {
   readonly syncCauses: SyncCauses;
   readonly probeNetwork: ProbeNetwork;
   readonly execution: NodeExecution;
+  /** While it lasts, no sync, probe or exec begins. */
+  readonly savePause: SavePause;
   readonly probeMetrics: ProbeMetrics;
   readonly counters: PodCounters;
   readonly durations: KubeletDurations;

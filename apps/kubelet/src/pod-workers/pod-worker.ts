@@ -49,6 +49,12 @@ export class PodWorker {
     return !this.running && !isWindingUp && !this.state.killer.isKilling && this.state.pendingResize === undefined;
   }
 
+  /** Resolves when the sync in progress has ended, and its status has been sent. */
+  async synced(): Promise<void> {
+    await this.running;
+    await this.context.statuses.flushed(this.state.pod.metadata.uid);
+  }
+
   /** Until `restartProbes`, or the next sync. */
   stopProbes(): void {
     this.state.probes.stop();
@@ -95,7 +101,7 @@ export class PodWorker {
   programsChanged(): void {
     const isOutdated = (spec: Container): boolean => {
       const run = newestContainer(this.state.inRuntime, spec.name);
-      return run !== undefined && this.state.execution.isOutdated?.(spec, run) === true;
+      return run !== undefined && this.state.execution.isOutdated(spec, run);
     };
     if (
       !this.running &&
@@ -124,7 +130,7 @@ export class PodWorker {
     if (this.running || this.state.stopped) return;
     // Not at once: a sync may wake its own worker, which has to count as running by then.
     this.running = Promise.resolve().then(() => runTask(this.run()));
-    this.state.execution.during?.(this.running);
+    this.state.execution.during(this.running);
   }
 
   async stop(): Promise<void> {
@@ -143,7 +149,7 @@ export class PodWorker {
   }
 
   private *run(): Task<void> {
-    while (this.wanted && !this.state.stopped) {
+    while (this.wanted && !this.state.stopped && !this.context.savePause.end) {
       this.wanted = false;
       this.state.cause = this.context.syncCauses.begin(this.state.latest);
       const { span, reconcileId: reconcileID } = this.state.cause;
@@ -163,6 +169,7 @@ export class PodWorker {
       this.context.durations.podWorker.since(startedAt, operation);
     }
     this.running = undefined;
+    if (this.wanted) void this.context.savePause.end?.then(() => this.wanted && this.wake());
   }
 
   /** For what keeps a pending pod from starting, and no step of the start has reported. A runtime that is down shows in the Node's conditions. */

@@ -1,5 +1,6 @@
 import type { Node, Pod } from '@orrery/api/objects';
 import type { Informer, Lister } from '@orrery/client';
+import type { controlv1 } from '@orrery/proto';
 import type { Milliseconds, Timer } from '@orrery/runtime';
 import { whenRestored } from '@orrery/service';
 import { NodeAdmission } from '../admission/node-admission.ts';
@@ -76,10 +77,17 @@ export class PodWorkers {
     await this.runtimeEvents.stop();
     await Promise.all([...this.workers.values()].map((worker) => worker.stop()));
     this.workers.clear();
+    this.context.savePause.stop();
   }
 
   get areIdle(): boolean {
     return [...this.workers.values()].every((worker) => worker.isIdle);
+  }
+
+  /** Resolves when the API has the statuses of the pods as the pause finds them. Throws `OrderRefusedError`. */
+  async pauseForSave(order: controlv1.PauseForSave): Promise<void> {
+    await this.context.savePause.carryOut(order);
+    if (!order.continues) await Promise.all([...this.workers.values()].map((worker) => worker.synced()));
   }
 
   /** For a restore: discards the workers of these pods with all that they remember, and ignores changes of pods until `resume`. */

@@ -27,6 +27,7 @@ export function reportStatus(worker: WorkerState, runtime: RuntimePod, ended: bo
     ended,
     failure: worker.failure,
   });
+  worker.execution.reported(status);
   worker.isOver = isTerminalPhase(status.phase);
   if (worker.firstSeenAt !== undefined && status.phase !== 'Pending' && !ended) {
     worker.context.durations.podStart.since(worker.firstSeenAt);

@@ -29,7 +29,7 @@ export class RunningSync {
     this.silentSince = this.context.host.clock.monotonic();
     this.state.resizer.aimAt(this.state.pod);
     let runtime = yield* this.state.readMarked();
-    yield* awaited(this.state.execution.update?.(this.state.pod, runningContainers(runtime)));
+    yield* awaited(this.state.execution.update(this.state.pod, runningContainers(runtime)));
     this.state.volumes = yield* awaited(this.context.volumes.setUp(this.state.volumeFields(), this.state.wake));
     if (!this.state.volumes) {
       if (!this.state.links.isResuming) reportStatus(this.state, runtime, false);
@@ -72,9 +72,10 @@ export class RunningSync {
       verdicts: (id) => this.state.probes.verdicts(id),
       backOffs: this.state.starts.backOffs,
       backOffLimits: this.context.policy.restartBackOff,
+      isRecovering: (name) => this.state.execution.isRecovering(name),
       // A task runs to its end: a restart would count against its Job's backoffLimit.
       isOutdated: (spec, run) =>
-        this.state.execution.isOutdated?.(spec, run) === true &&
+        this.state.execution.isOutdated(spec, run) &&
         (run.state !== 'running' || !runsToCompletion(this.state.pod, spec)),
     });
     for (const name of this.state.starts.backingOff(plan.waiting)) this.tellBackOff(name);

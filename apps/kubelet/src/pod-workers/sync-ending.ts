@@ -12,7 +12,7 @@ export async function syncEnding(worker: WorkerState, markEnded: () => void): Pr
   const { pod } = worker;
   const { runtime: reader, statuses } = worker.context;
   let runtime = await runTask(worker.read());
-  await runTask(worker.execution.update?.(pod, runningContainers(runtime)));
+  await runTask(worker.execution.update(pod, runningContainers(runtime)));
   const grace = Math.min(gracePeriodSeconds(pod), worker.failure?.graceSecondsMax ?? Number.POSITIVE_INFINITY);
   const before = runtime;
   if (!(await worker.terminator.killPod(pod, runtime, grace, worker.podIp(runtime)))) {

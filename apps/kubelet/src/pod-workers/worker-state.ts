@@ -85,21 +85,25 @@ export class WorkerState {
     readonly links: WorkerLinks,
     readonly wake: () => void,
   ) {
-    const { host, release, cri, probeNetwork, probeMetrics: metrics, events } = context;
+    const { host, release, cri, probeNetwork, probeMetrics: metrics, events, savePause } = context;
     const { clock, timers } = host;
     this.latest = pod;
     if (links.isRestored) this.rewound = new Set(reportedRuns(pod).map(({ id }) => id));
     this.isOver = isTerminalPhase(pod.status.phase);
     if (links.admission) this.firstSeenAt = clock.monotonic();
     this.failure = adoptedFailure(pod);
-    this.execution = context.execution.forPod(context, pod.metadata.uid);
-    const startsAnew = links.isResuming && plannedContainersOf(pod).some((one) => this.execution.startsAnew?.(one));
+    this.execution = context.execution.forPod(context, pod);
+    const startsAnew = links.isResuming && plannedContainersOf(pod).some((one) => this.execution.startsAnew(one));
     this.adopted = startsAnew ? new Map() : adoptedVerdicts(pod);
     this.alarm = new Alarm(host, wake);
     this.resizer = new PodResizer(context, pod);
     this.killer = new ContainerKiller(context, (delay) => (delay ? this.alarm.after(delay) : wake()));
     this.starter = new ContainerStarter(context, this.execution, this.killer, this.marks, wake);
-    this.probes = new PodProbes({ release, clock, timers, cri, probeNetwork, metrics, events }, this.execution, wake);
+    this.probes = new PodProbes(
+      { release, clock, timers, cri, probeNetwork, metrics, events, savePause },
+      this.execution,
+      wake,
+    );
     this.messages = new TerminationMessages(context);
     this.terminator = new PodTerminator(context, this.killer);
   }
@@ -129,11 +133,12 @@ export class WorkerState {
     if (
       hadSandbox &&
       runtime.sandboxes.length === 0 &&
-      (yield* awaited(this.execution.resumeSandbox?.(this.knownPod())))
+      (yield* awaited(this.execution.resumeSandbox(this.knownPod())))
     ) {
       this.links.isResuming = true;
       runtime = yield* this.read();
     }
+    runtime = yield* awaited(this.execution.withSavedRuns(() => this.knownPod(), runtime));
     for (const { id } of runtime.containers) this.rewound?.delete(id);
     if (!this.links.isResuming && plannedContainersOf(this.pod).some(({ name }) => !newestContainer(runtime, name)))
       runtime = withLostRuns(this.knownPod(), runtime, this.context.host.clock.now(), this.rewound);

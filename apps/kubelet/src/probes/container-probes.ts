@@ -96,6 +96,9 @@ export class ContainerProbes {
   }
 
   private async run(kind: ProbeKind, probe: Probe, isHurried: boolean): Promise<void> {
+    const { savePause } = this.context;
+    if (savePause.end) return this.runAfterSave(kind, probe);
+    const { endedCount } = savePause;
     const startedAt = this.context.clock.monotonic();
     const result =
       this.probing.prescribed?.(this.pod, kind, probe) ??
@@ -112,6 +115,7 @@ export class ContainerProbes {
       result.kind !== 'success' &&
       (await this.probing.isInDebugger());
     if (this.stopped.has(kind)) return;
+    if (savePause.end || savePause.endedCount !== endedCount) return this.runAfterSave(kind, probe);
     if (isHurried && result.kind !== 'success') return this.schedule(kind, probe);
     const warn = (reason: string, text: string) =>
       this.context.events.containerEvent(this.pod, this.spec.name, 'Warning', reason, `${titles[kind]} probe ${text}`);
@@ -145,6 +149,12 @@ export class ContainerProbes {
       !result.warning &&
       this.tallies.get(kind)?.verdict === 'success';
     this.runAfter(Math.max(0, period - spent), kind, probe, isSteady ? this.routine(kind, period, spent) : undefined);
+  }
+
+  /** A frozen container fails every probe, and may need a moment to catch up with the time that it has missed. */
+  private async runAfterSave(kind: ProbeKind, probe: Probe): Promise<void> {
+    await this.context.savePause.end;
+    if (!this.stopped.has(kind)) this.runAfter((probe.periodSeconds ?? 10) * 1000, kind, probe);
   }
 
   /** Probes that an advance skips count as the last one did. */

@@ -94,7 +94,7 @@ export class PodProbes {
   private holdUnready(pod: Pod, running: readonly RunningContainer[]): void {
     this.releaseUnready();
     for (const { spec, container } of running) {
-      const left = this.execution.unreadyFor?.(pod, spec, container);
+      const left = this.execution.unreadyFor(pod, spec, container);
       if (left === undefined) continue;
       const timer = Number.isFinite(left) ? this.context.timers.after(left, this.changed) : undefined;
       this.heldUnready.set(container.id, timer);

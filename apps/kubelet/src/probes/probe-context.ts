@@ -1,6 +1,7 @@
 import type { KubernetesRelease } from '@orrery/api/objects';
 import type { Cri } from '@orrery/cri';
 import type { Clock, Timers } from '@orrery/runtime';
+import type { SavePause } from '@orrery/service';
 import type { PodEvents } from '../events/pod-events.ts';
 import type { ProbeMetrics } from '../stats/probe-metrics.ts';
 import type { ProbeNetwork } from './probe-network.ts';
@@ -12,6 +13,7 @@ export interface ProbeContext {
   readonly timers: Timers;
   readonly cri: Cri;
   readonly probeNetwork: ProbeNetwork;
+  readonly savePause: SavePause;
   readonly events: PodEvents;
   readonly metrics: ProbeMetrics;
 }

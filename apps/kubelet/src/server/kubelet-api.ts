@@ -94,17 +94,27 @@ export class KubeletApi {
     const { uid } = pod.metadata;
     this.checkContainer(pod, path.container);
     const runs = await this.runsOf(uid, path.container);
-    const lastId = this.statusOf(pod, path.container)?.lastState?.terminated?.containerID;
+    const folder = podLogFolder(path.namespace, path.pod, uid);
+    const status = this.statusOf(pod, path.container);
+    const lastId = status?.lastState?.terminated?.containerID;
     const run = options.previous
       ? (runs.find(({ id }) => lastId?.endsWith(`//${id}`)) ?? runs[1])
       : (runs.find(({ state }) => state !== 'created') ?? runs[0]);
+    if (!run && !options.previous && status?.state?.terminated?.containerID) {
+      // The log outlasts the container, as after a restore.
+      const log = containerLogPath(path.container, status.restartCount);
+      const files = await this.context.podLogs.list(`${folder}/${path.container}`);
+      if (!files.some((name) => `${path.container}/${name}` === log))
+        throw new KubeletApiError(400, `container "${path.container}" in pod "${path.pod}" is terminated`);
+      return readLog(this.context.podLogs, `${folder}/${log}`, options, { changed, isLive: async () => false }, signal);
+    }
     if (!run) {
       const message = options.previous
         ? `previous terminated container "${path.container}" in pod "${path.pod}" not found`
         : `container "${path.container}" in pod "${path.pod}" is waiting to start: ${this.waitingReason(pod, path.container)}`;
       throw new KubeletApiError(400, message);
     }
-    const file = `${podLogFolder(path.namespace, path.pod, uid)}/${containerLogPath(path.container, run.restartCount)}`;
+    const file = `${folder}/${containerLogPath(path.container, run.restartCount)}`;
     const isLive = async () =>
       (await this.runsOf(uid, path.container)).some(({ id, state }) => id === run.id && state === 'running');
     return readLog(this.context.podLogs, file, options, { changed, isLive }, signal);
@@ -215,6 +225,8 @@ export class KubeletApi {
   }
 
   private async runningContainer(path: ContainerPath): Promise<string> {
+    // A new process could write to volumes that are being saved.
+    await this.context.savePause.end;
     const pod = this.podOf(path);
     const runs = await this.runsOf(pod.metadata.uid, path.container);
     const running = runs.find(({ state }) => state === 'running');
@@ -223,11 +235,11 @@ export class KubeletApi {
   }
 
   private statusOf(pod: Pod, name: string): ContainerStatus | undefined {
-    const known = this.context.statuses.current(pod.metadata.uid);
+    const known = this.context.statuses.current(pod.metadata.uid) ?? pod.status;
     const all = [
-      ...(known?.containerStatuses ?? []),
-      ...(known?.initContainerStatuses ?? []),
-      ...(known?.ephemeralContainerStatuses ?? []),
+      ...(known.containerStatuses ?? []),
+      ...(known.initContainerStatuses ?? []),
+      ...(known.ephemeralContainerStatuses ?? []),
     ];
     return all.find((status) => status.name === name);
   }

@@ -86,6 +86,12 @@ export class HostVolumes implements VolumeDriver {
     }
   }
 
+  async copyFolder(from: string, to: string): Promise<void> {
+    const { processes = systemProcesses } = this.options;
+    const { exitCode, stderr } = await processes.run('cp', ['-aT', '--remove-destination', from, to]);
+    if (exitCode !== 0) throw new Error(stderr.trim().split('\n')[0] || `cp exited with ${exitCode}`);
+  }
+
   writePayload(folder: string, files: readonly PayloadFile[], group?: number): Promise<void> {
     return writeAtomically(folder, files, group);
   }

@@ -19,6 +19,21 @@ export class PodFolders {
     return `${this.pod(uid)}/volume-subpaths/${volume}/${container}/${index}`;
   }
 
+  /** What saved volumes have of a pod beside its volumes on disk. It is there from a restore until the pod is initialized. */
+  saved(uid: string): string {
+    return `${this.pod(uid)}/saved`;
+  }
+
+  /** The IDs of the finished containers that do not run again, one on each line. */
+  savedRuns(uid: string): string {
+    return `${this.saved(uid)}/finished-containers`;
+  }
+
+  /** The files of an emptyDir in memory. */
+  savedMemory(uid: string, volume: string): string {
+    return `${this.saved(uid)}/memory/${volume}`;
+  }
+
   /** What the pods of the node share of CSI volumes. */
   csi(): string {
     return `${this.root}/plugins/kubernetes.io/csi`;

@@ -44,6 +44,8 @@ export interface VolumeDriver {
   makeFolder(path: string, options?: FolderOptions): Promise<void>;
   /** Makes the folder and those on its way below a volume; whoever may write to the volume may write to them. Left out: `makeFolder`. */
   makeFolderInVolume?(path: string, volume: string): Promise<void>;
+  /** Copies what is in `from`, with owners and modes, over what is in `to`. Left out where volumes cannot be saved. */
+  copyFolder?(from: string, to: string): Promise<void>;
   /** Replaces all files of a volume at once: a reader sees the old set or the new one, never a mix. */
   writePayload(folder: string, files: readonly PayloadFile[], group?: number): Promise<void>;
   /** Only where volumes are in memory: each read in `folder` waits for `fill`, until that is unset. */

@@ -2,7 +2,9 @@ import { EndpointSlice, Namespace, NetworkPolicy, Node, Pod, podCidrsOf } from '
 import { type Isolation, planIsolation } from '@orrery/api/routing';
 import { CoalescedSync, type Informer, type Informers, type Lister } from '@orrery/client';
 import { type IpFamily, type PacketFilter, ruleCheckInterval } from '@orrery/packet-filter';
+import type { controlv1 } from '@orrery/proto';
 import type { Host } from '@orrery/runtime';
+import type { TrafficCarrier } from '@orrery/service';
 import { type Durations, Startup } from '@orrery/service';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
 import { builtInPorts, internalIpOf } from './built-in-ports.ts';
@@ -17,7 +19,7 @@ interface Peers {
 }
 
 /** Keeps the node's rules as NetworkPolicies want them. The rules stay when it stops. */
-export class PolicyEnforcer {
+export class PolicyEnforcer implements TrafficCarrier {
   readonly checkName = 'network policies';
   private readonly policies: Informer<NetworkPolicy>;
   private readonly node: Informer<Node>;
@@ -58,6 +60,12 @@ export class PolicyEnforcer {
 
   beforeApplicationShutdown(): Promise<void> {
     return this.startup.stop();
+  }
+
+  async catchUpWith({ podsRevision }: controlv1.CatchUp): Promise<void> {
+    await this.sync.settled();
+    if (this.peers) await this.informers.for(Pod).caughtUp(String(podsRevision), this.startup.signal);
+    await this.sync.settled();
   }
 
   health(): string | undefined {

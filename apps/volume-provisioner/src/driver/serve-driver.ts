@@ -2,6 +2,7 @@ import { type PluginMethods, type PluginSockets, serviceMethods } from '@orrery/
 import { ControllerDefinition, IdentityDefinition, NodeDefinition } from '@orrery/proto/csi';
 import { RegistrationDefinition } from '@orrery/proto/plugin-registration';
 import { type Host, systemProcesses } from '@orrery/runtime';
+import type { SavePause } from '@orrery/service';
 import { ORRERY_VERSION, type Startup } from '@orrery/service';
 import { driverName, type VolumeProvisionerConfig } from '../volume-provisioner-config.ts';
 import { controllerService } from './controller-service.ts';
@@ -34,7 +35,8 @@ export async function serveDriver(
     capacity,
     sockets,
     localData,
-  }: VolumeProvisionerConfig & { readonly sockets: PluginSockets },
+    savePause,
+  }: VolumeProvisionerConfig & { readonly sockets: PluginSockets; readonly savePause: SavePause },
   host: Host,
 ): Promise<string> {
   const folder = `${kubeletFolder}/plugins/${driverName}`;
@@ -52,7 +54,7 @@ export async function serveDriver(
   };
   await serve(endpoint, {
     ...identity,
-    ...serviceMethods(ControllerDefinition, controllerService(store)),
+    ...serviceMethods(ControllerDefinition, guarded(controllerService(store), savePause)),
     ...serviceMethods(NodeDefinition, nodeService(store)),
   });
   await serve(
@@ -78,6 +80,15 @@ export async function createEmptyVolumes(
   // It also creates the directory.
   await disk.sizeBytes();
   for (const volume of volumes) await disk.create(volume, undefined);
+}
+
+/** The same unary methods, none of which runs while volumes are being saved. */
+function guarded<Methods extends object>(methods: Methods, pause: SavePause): Methods {
+  const each = Object.entries(methods).map(([name, method]) => [
+    name,
+    (...args: unknown[]) => pause.guard(async () => method(...args)),
+  ]);
+  return Object.fromEntries(each);
 }
 
 function hostDisk(kubeletFolder: string, host: Host): HostVolumeDisk {

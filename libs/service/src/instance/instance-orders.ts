@@ -2,7 +2,9 @@ import type { controlv1 } from '@orrery/proto';
 import { isLogLevel, type Logger } from '@orrery/runtime';
 import { OrderRefusedError } from '../order-refused-error.ts';
 import type { RestoreFollower } from '../restore-mark.ts';
+import type { SaveFollower } from '../save-pause.ts';
 import type { CertificateHolder } from '../service.ts';
+import type { TrafficCarrier } from '../traffic-carrier.ts';
 import { isLeader } from './providers-of.ts';
 
 /** Carries out what an operator tells an instance to do. */
@@ -30,6 +32,12 @@ export class InstanceOrders {
       case 'endRestore':
         await this.restoreFollower().endRestore(order.value);
         return;
+      case 'pauseForSave':
+        await this.saveFollower().pauseForSave(order.value);
+        return;
+      case 'catchUp':
+        for (const carrier of this.providers().filter(isTrafficCarrier)) await carrier.catchUpWith(order.value);
+        return;
       default:
         throw new OrderRefusedError('this release does not know the order');
     }
@@ -52,11 +60,21 @@ export class InstanceOrders {
     return follower;
   }
 
+  private saveFollower(): SaveFollower {
+    const follower = this.providers().find((provider): provider is SaveFollower => 'pauseForSave' in provider);
+    if (follower === undefined) throw new OrderRefusedError('the service has to restart for a save');
+    return follower;
+  }
+
   private async stepDown(): Promise<void> {
     const leaders = this.providers().filter(isLeader);
     if (leaders.length === 0) throw new OrderRefusedError('the service has no leader');
     for (const leader of leaders) await leader.leaveLeadership();
   }
+}
+
+function isTrafficCarrier(candidate: object): candidate is TrafficCarrier {
+  return 'catchUpWith' in candidate;
 }
 
 function isCertificateHolder(candidate: object): candidate is CertificateHolder<unknown> {

@@ -19,6 +19,9 @@ export function emptyDirPlugin({ driver, folders }: VolumeTools): VolumePlugin {
       const place = medium === 'Memory' ? { mode: 0o1777, memory: { sizeBytes: memoryBytes(order) } } : { mode: 0o777 };
       const mode = volume.emptyDir?.mode ?? place.mode;
       await driver.makeFolder(path, { ...place, mode, group: pod.spec.securityContext?.fsGroup });
+      const saved = folders.savedMemory(pod.metadata.uid, volume.name);
+      if (medium === 'Memory' && driver.copyFolder && (await driver.kindOf(saved)) === 'folder')
+        await driver.copyFolder(saved, path);
       return { kind: 'folder', path, readOnly: false, isOfPod: true };
     },
     usage: ({ volume }, path) => driver.mounter?.usage(path, volume.emptyDir?.medium ? 'fileSystem' : 'folder'),
