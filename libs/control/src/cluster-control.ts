@@ -9,6 +9,7 @@ import type { ControlledCluster } from './cluster/controlled-cluster.ts';
 import { type OperationOptions, OperationQueue } from './cluster/operation-queue.ts';
 import type { RunningOperation } from './cluster/running-operation.ts';
 import { FaultTable } from './faults/fault-table.ts';
+import { awaitRestored, type RestoreOutcome } from './snapshot/await-restored.ts';
 import { readExecWrites } from './snapshot/exec-writes.ts';
 import { interruptedRestore } from './snapshot/restore-intent.ts';
 import { Restorer } from './snapshot/restorer.ts';
@@ -62,13 +63,19 @@ export class ClusterControl {
   }
 
   /** Returns warnings. */
-  async advance(duration: Duration, signal: AbortSignal, options: OperationOptions = {}): Promise<string[]> {
+  async advance(
+    duration: Duration,
+    signal: AbortSignal,
+    options: OperationOptions & { readonly waitForJobs?: boolean | undefined } = {},
+  ): Promise<string[]> {
     const [by, clock] = [checkedDuration('duration', duration, advanceMax), this.adjustableClock()];
     const entry = { kind: 'advance', user: options.user ?? testUser, subject: textOf(duration) } as const;
     // A deadline in virtual time would be one of the timers that the advance fires.
     const timeout = clock.isVirtual ? null : options.timeout;
     return this.operate('the advance', { signal, timeout }, (operation) =>
-      recordOperation(this.cluster.operations, entry, () => advanceClock(this.cluster, clock, by, operation)),
+      recordOperation(this.cluster.operations, entry, () =>
+        advanceClock(this.cluster, clock, by, operation, options.waitForJobs),
+      ),
     );
   }
 
@@ -154,15 +161,9 @@ export class ClusterControl {
     return this.queue.inTurn(async () => {
       const warnings = await (this.clock?.during(endFaults) ?? endFaults());
       await this.restorer.restore({ ...this.withClock(snapshot), origin }, options);
-      const { volumes } = this.cluster;
-      if (!volumes || !snapshot.volumes) return warnings;
-      const awaitPods = () =>
-        this.queue.run('the restore', { ...options, timeout: null }, (operation) =>
-          operation.wait('the pods to be Ready again', volumes.awaitPods(snapshot.objects, operation.signal)),
-        );
-      const unready = await this.withRunningClock(awaitPods);
-      if (options.requireReady && unready.length > 0) throw timedOut(unready.join('; '));
-      return [...warnings, ...unready];
+      const { unready, notices } = await this.awaitPods(snapshot, options);
+      if (options.requireReady && unready.length > 0) throw timedOut([...unready, ...notices].join('; '));
+      return [...warnings, ...unready, ...notices];
     });
   }
 
@@ -170,6 +171,11 @@ export class ClusterControl {
   load(snapshot: Snapshot): Promise<void> {
     this.checkVersion(snapshot);
     return this.restorer.load(this.withClock(snapshot), true);
+  }
+
+  /** After `load` and the start of the other services: waits for the pods as a restore does. */
+  awaitLoaded(snapshot: Snapshot): Promise<RestoreOutcome> {
+    return this.queue.inTurn(() => this.awaitPods(snapshot, {}));
   }
 
   /** Completes a restore that a crash has interrupted. Only storage and the API servers run yet. */
@@ -193,6 +199,15 @@ export class ClusterControl {
 
   private get clock(): ClusterClock | undefined {
     return typeof this.cluster.clock === 'string' ? undefined : this.cluster.clock;
+  }
+
+  private async awaitPods(snapshot: Snapshot, options: OperationOptions): Promise<RestoreOutcome> {
+    if (!this.cluster.volumes || !snapshot.volumes) return { unready: [], notices: [] };
+    return this.withRunningClock(() =>
+      this.queue.run('the restore', { ...options, timeout: null }, (operation) =>
+        operation.wait('the pods to be Ready again', awaitRestored(this.cluster, snapshot, operation.signal)),
+      ),
+    );
   }
 
   /** Services wait for timers when they stop and start. A paused clock is put back afterwards. */

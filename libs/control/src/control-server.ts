@@ -29,6 +29,7 @@ interface ControlRequest {
     readonly paused?: boolean;
     readonly replace?: boolean;
     readonly volumes?: boolean;
+    readonly waitForJobs?: boolean;
   } & SettleOptions;
   /** Aborts when the client is gone. */
   readonly signal: AbortSignal;
@@ -59,7 +60,7 @@ const handlers: Record<ControlResource, Handler> = {
     return verb === 'list' ? [clock] : clock;
   },
   async advances(control, { name, spec, signal, options }) {
-    const warnings = await control.advance(spec.duration, signal, options);
+    const warnings = await control.advance(spec.duration, signal, { ...options, waitForJobs: spec.waitForJobs });
     return { name, spec, status: { ...timeOf(control), ...(warnings.length > 0 && { warnings }) } };
   },
   async settles(control, { name, spec, signal }) {

@@ -16,9 +16,9 @@ export class TestClock {
     return this.control.now;
   }
 
-  /** Lets a duration such as `6h`, or milliseconds, pass, with timers firing in order. */
-  async advance(duration: string | Milliseconds): Promise<void> {
-    for (const warning of await this.control.advance(duration, new AbortController().signal))
+  /** Lets a duration such as `6h`, or milliseconds, pass, with timers firing in order. `waitForJobs` skips no time while a Job runs a local binary. */
+  async advance(duration: string | Milliseconds, options: { readonly waitForJobs?: boolean } = {}): Promise<void> {
+    for (const warning of await this.control.advance(duration, new AbortController().signal, options))
       process.emitWarning(warning, 'ClockWarning');
   }
 

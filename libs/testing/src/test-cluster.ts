@@ -215,6 +215,7 @@ export class TestCluster {
       diagnose: (namespace?: string) => this.diagnosis.problems(namespace),
       chaos: () => this.chaos.connection(),
       localPods: this.launcher.links.localPods,
+      runsProcess: (image: string) => this.launcher.links.localPods.isMapped(image),
       snapshotWarnings: () => this.launcher.links.volumeDirectory?.snapshotWarnings() ?? [],
     };
     this.control = testControl(controlled, this.ownTime, this.waits);

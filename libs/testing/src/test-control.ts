@@ -34,6 +34,7 @@ export function testControl(parts: Parts, time: VirtualTime | AdjustableTime, wa
     },
     advance: (duration, signal) => time.asAdvance(duration, () => letTimePass(duration, signal)),
     runTimers: letTimePass,
+    hold: (work) => time.hold(work),
     during: (work) => waits.settle(work()),
   };
   return new ClusterControl({ ...common, clock, wait: (...args) => holdTime(time, sleep(...args)) });

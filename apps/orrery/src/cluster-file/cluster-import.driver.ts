@@ -19,7 +19,6 @@ import { markImageLoaded } from '../clusters/loaded-images.driver.ts';
 import { writeStartNote } from '../clusters/start-note.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { writeOwnConfig } from '../config/own-config.driver.ts';
-import { awaitForkedPods } from '../control/real-fork.driver.ts';
 import { withProgress } from '../control/with-progress.ts';
 import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { removedIfKilled } from '../ephemeral/owner.driver.ts';
@@ -27,6 +26,7 @@ import { ensureExampleImages } from '../example-images/example-images.ts';
 import { containerUmask } from '../launcher/cluster-process.ts';
 import { importedNodesFile, initialSnapshotFile } from '../launcher/initial-snapshot.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
+import { awaitPods } from '../volume-data/await-pods.ts';
 import { copyFolder } from '../volume-data/volume-places.ts';
 import { ClusterFileError, FileDecoder, fileBytesMax, sizeText, tooLarge } from './file-format.ts';
 import { type FileHead, readHead } from './file-head.ts';
@@ -138,8 +138,7 @@ export class ClusterImport {
     // After a power loss, a restore must not find half of the saved volumes.
     const synced = values.ephemeral || systemProcesses.run('sync', ['-f', root]);
     const waiting = async () => 'waiting for the pods to be Ready again';
-    for (const warning of await withProgress(terminal, waiting, awaitForkedPods(cluster, snapshot)))
-      terminal.warn(warning);
+    for (const warning of await withProgress(terminal, waiting, awaitPods(cluster))) terminal.warn(warning);
     await synced;
     return result;
   }

@@ -1,5 +1,13 @@
 import { type Command, command } from '../command-line/command.ts';
-import { exportFlags, forkFlags, importFlags, operationFlags, saveFlags, settleFlags } from './control-flags.ts';
+import {
+  advanceFlags,
+  exportFlags,
+  forkFlags,
+  importFlags,
+  operationFlags,
+  saveFlags,
+  settleFlags,
+} from './control-flags.ts';
 
 const requests = () => import('./control-requests.ts');
 
@@ -10,7 +18,7 @@ export const controlCommands: readonly Command[] = [
     operands: ['DURATION'],
     summary: "advance the cluster's clock; timers fire in order",
     examples: ['orrery time advance 6h'],
-    flags: operationFlags,
+    flags: advanceFlags,
     run: async (call) => (await requests()).advance(call),
   }),
   command({

@@ -12,6 +12,13 @@ export const operationFlags = {
   timeout: { value: 'DURATION', about: 'fail after this time without progress (default 2m)' },
 } satisfies Flags;
 
+export const advanceFlags = {
+  'wait-for-jobs': {
+    about: 'skip no time while a Job runs real processes; fail if one runs for longer than --timeout',
+  },
+  ...operationFlags,
+} satisfies Flags;
+
 export const saveFlags = {
   force: { about: 'replace a snapshot of that name' },
   volumes: { about: 'also save the files in the volumes of real containers' },

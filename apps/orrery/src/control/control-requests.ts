@@ -3,7 +3,7 @@ import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
 import { type ControlObject, runControl, sendControl } from './control-client.ts';
-import type { operationFlags, saveFlags, settleFlags } from './control-flags.ts';
+import type { advanceFlags, operationFlags, saveFlags, settleFlags } from './control-flags.ts';
 
 const clock = { name: 'cluster' };
 
@@ -18,9 +18,10 @@ export async function setPaused(call: Call, paused: boolean): Promise<void> {
   );
 }
 
-export async function advance(call: Call<typeof operationFlags>): Promise<void> {
+export async function advance(call: Call<typeof advanceFlags>): Promise<void> {
   const cluster = chosenCluster(call.values);
-  const spec = { duration: call.operands[0], timeout: call.values.timeout };
+  const { timeout, 'wait-for-jobs': waits } = call.values;
+  const spec = { duration: call.operands[0], timeout, waitForJobs: waits || undefined };
   const { status } = await runControl(call.terminal, cluster, 'POST', 'advances', { spec });
   for (const warning of [status?.warnings ?? []].flat()) call.terminal.warn(String(warning));
   printClock(call, await sendControl(cluster, 'GET', 'clocks', clock));

@@ -17,10 +17,11 @@ import { withNodes } from '../launcher/imported-cluster.ts';
 import { localPodsDirectory, readRunChoice } from '../local-binaries/run-choice-file.driver.ts';
 import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
 import { flagsOf, flagsToRemember } from '../remembered-flags/remembered-flags.ts';
+import { awaitPods } from '../volume-data/await-pods.ts';
 import { runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
 import { forkSpec } from './fork-spec.driver.ts';
-import { awaitForkedPods, checkRealFork, copyNodeData } from './real-fork.driver.ts';
+import { checkRealFork, copyNodeData } from './real-fork.driver.ts';
 import { newNamedCluster, startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of another. */
@@ -76,7 +77,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   for (const warning of warnings) terminal.warn(warning);
   for (const warning of new VolumeDirectory(localPodsDirectory(source.root)).snapshotWarnings()) terminal.warn(warning);
   const { value, lines } = await startCopy(target, snapshot, kept, timeoutMs, terminal);
-  if (real) for (const warning of await awaitForkedPods(target, taken)) terminal.warn(warning);
+  if (real) for (const warning of await awaitPods(target)) terminal.warn(warning);
   terminal.result(
     { ...value, owner },
     ...lines,

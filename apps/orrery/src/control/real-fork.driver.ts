@@ -1,13 +1,10 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { type ClusterLayout, clusterLayout, UsageError } from '@orrery/cluster/basics';
 import { sharedLayersFolder } from '@orrery/container-runtime';
 import type { Snapshot } from '@orrery/control';
-import { SystemClock, SystemTimers } from '@orrery/runtime';
 import type { UpOptions } from '../cluster-options/up-options.ts';
 import { runInUserNamespace } from '../rootless/user-namespace.driver.ts';
-import { awaitPods } from '../volume-data/await-pods.ts';
 import { copyFolder } from '../volume-data/volume-places.ts';
 
 /** Arguments: `link` or `copy`, a source and a target, and so on. Hard links do not cross file systems. */
@@ -51,11 +48,4 @@ export async function copyNodeData(
   ];
   for (const [, , path = ''] of steps) mkdirSync(dirname(path), { recursive: true });
   await runInUserNamespace(['sh', '-c', copyScript, 'sh', ...steps.flat()]);
-}
-
-/** As `awaitPods`. */
-export function awaitForkedPods({ kubeconfig }: ClusterLayout, { objects }: Snapshot): Promise<string[]> {
-  const time = { clock: new SystemClock(), timers: new SystemTimers() };
-  const api = new HttpApiClient(readKubeconfigFile(kubeconfig), time.timers);
-  return awaitPods(api, time, objects).finally(() => api.close());
 }

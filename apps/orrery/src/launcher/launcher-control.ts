@@ -13,6 +13,7 @@ import {
   ClusterControl,
   decodeSnapshot,
   interruptedRestore,
+  type RestoreOutcome,
   restoreIntentFile,
   type Snapshot,
   serveControl,
@@ -128,6 +129,7 @@ export class LauncherControl {
         (snapshot && volumes?.warningsOf(snapshot)) ??
         new VolumeDirectory(localPodsDirectory(layout.root)).snapshotWarnings(),
       localPods: launcher.localPods,
+      runsProcess: (image) => containers === 'runc' || launcher.localPods.isMapped(image),
       clockChanged: () => this.saveClock(),
       wait: (duration, signal) => sleepOrStop(host.timers, duration, signal),
       units: () => launcher.allPlans.map((plan) => (plan.definition ? { ...plan, restartsOnRestore: true } : plan)),
@@ -173,6 +175,11 @@ export class LauncherControl {
     const own = { certificateAuthority: keys.authority.certificate, serviceAccountKey: keys.serviceAccountKey };
     await control.snapshots.rewrite((snapshot) => withOwnKeys(snapshot, own));
     await control.load(withOwnKeys(initial, own));
+  }
+
+  /** Once all services have started: waits for the pods of the snapshot that this cluster began with, as a restore does. */
+  async awaitInitialPods(): Promise<RestoreOutcome> {
+    return (this.initial && (await this.control?.awaitLoaded(this.initial))) ?? { unready: [], notices: [] };
   }
 
   /** Before the services stop, which wait for timers of their own. An unfinished restore is left to the next start. */

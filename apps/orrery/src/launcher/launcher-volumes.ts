@@ -1,4 +1,3 @@
-import { BusApiClient } from '@orrery/client';
 import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
 import { type Host, systemHost } from '@orrery/runtime';
 import { NodeVolumeData } from '../volume-data/node-volume-data.driver.ts';
@@ -16,7 +15,6 @@ export function launcherVolumes(
     layout,
     host,
     nodes: runtimes.map(({ instance }) => instance),
-    api: new BusApiClient(launcher.bus, launcher.subjects, 'system:admin', { timers: host.timers }),
     async removePods(node) {
       for (const { unit, settings } of runtimes.filter(({ instance }) => instance === node)) {
         const driver = { ...settings.driver, localPods: launcher.localPods };

@@ -82,6 +82,7 @@ export async function serveUntilStopped(
     kubeconfig,
     scrapes,
     time,
+    control,
     binaries,
     servers,
   };

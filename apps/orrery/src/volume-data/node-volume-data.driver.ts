@@ -1,15 +1,15 @@
-import { existsSync, lstatSync, statfsSync } from 'node:fs';
+import { existsSync, lstatSync, renameSync, statfsSync } from 'node:fs';
 import { mkdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { badRequest, serviceUnavailable } from '@orrery/api/objects';
-import type { ApiClient } from '@orrery/client';
 import type { ClusterLayout } from '@orrery/cluster/basics';
 import { whileContainersFrozen } from '@orrery/container-runtime';
 import type { CopyOperation, Snapshot, VolumeData } from '@orrery/control';
 import { HostVolumes } from '@orrery/kubelet';
 import { type Host, type RunOptions, systemProcesses, Turns } from '@orrery/runtime';
 import { entriesOf } from '../clusters/known-clusters.driver.ts';
-import { awaitPods } from './await-pods.ts';
+import { saveFinished, sourcesOf } from './node-sources.driver.ts';
+import { podsOf, repeatedContainers } from './snapshot-pods.ts';
 import { unsavedVolumes } from './unsaved-volumes.ts';
 import { copiesFolder, copyFolder, volumePlaces } from './volume-places.ts';
 
@@ -17,13 +17,11 @@ import { copiesFolder, copyFolder, volumePlaces } from './volume-places.ts';
 const bytesMax = 10 * 2 ** 30;
 /** Stays free for storage, which would otherwise reject writes during a copy that is bound to fail. */
 const reserveBytes = 64 * 2 ** 20;
-const emptyDirs = 'volumes/kubernetes.io~empty-dir';
 
 interface Parts {
   readonly layout: ClusterLayout;
   readonly nodes: readonly string[];
   readonly host: Host;
-  readonly api: ApiClient;
   /** Of a node whose runtime does not run. */
   removePods(node: string): Promise<void>;
 }
@@ -38,28 +36,30 @@ export class NodeVolumeData implements VolumeData {
     this.root = parts.layout.root;
   }
 
-  async save<T>(id: string, operation: CopyOperation, meanwhile: () => Promise<T>): Promise<T> {
+  async save(id: string, operation: CopyOperation, take: () => Promise<Snapshot>): Promise<Snapshot> {
     const { layout, nodes } = this.parts;
     const folder = copyFolder(this.root, 'saved', id);
-    const copies = nodes.flatMap((node) =>
-      this.sourcesOf(node).map(([name, from]) => ({ from, to: join(folder, node, name) })),
-    );
-    const bytes = await this.sizeOf(copies.map(({ from }) => from));
+    const sources = nodes.flatMap((node) => sourcesOf(layout, node, join(folder, node)));
+    const sizeOf = (inMemory: boolean) =>
+      this.sizeOf(sources.flatMap(({ from, isInMemory = false }) => (isInMemory === inMemory ? from : [])));
+    const [bytes, memoryBytes] = await Promise.all([sizeOf(false), sizeOf(true)]);
     if (bytes > bytesMax)
       throw badRequest(`the volumes hold ${mebibytes(bytes)}, and a snapshot takes at most ${mebibytes(bytesMax)}`);
-    const copy = this.copier(bytes, operation);
+    const copy = this.copier(bytes + memoryBytes, operation);
     for (const node of nodes)
       for (const name of Object.keys(volumePlaces(layout, node)))
         await mkdir(join(folder, node, name), { recursive: true });
     operation.describe('the containers to freeze');
     const runtimes = nodes.map((node) => layout.node(node).runtime);
     const result = await whileContainersFrozen(runtimes, operation.signal, async () => {
-      const taken = await meanwhile();
+      const taken = await take();
       // A loop device has a cache of its own.
       if (nodes.some((node) => hasFiles(volumePlaces(layout, node).volumes))) await this.run('sync', []);
-      for (const { from, to } of copies) await copy(from, to);
+      for (const { from, to } of sources) await copy(from, to);
       return taken;
     });
+    const pods = podsOf(result);
+    for (const node of nodes) await saveFinished(layout, node, join(folder, node), pods);
     await this.run('sync', ['-f', folder]);
     return result;
   }
@@ -88,16 +88,12 @@ export class NodeVolumeData implements VolumeData {
     });
   }
 
-  awaitPods(objects: Parameters<VolumeData['awaitPods']>[0], signal?: AbortSignal): Promise<string[]> {
-    return awaitPods(this.parts.api, this.parts.host, objects, signal);
-  }
-
-  /** What the snapshot leaves out. */
+  /** What the snapshot leaves out, and what its restore repeats. */
   warningsOf(snapshot: Snapshot): string[] {
     const { layout, nodes } = this.parts;
-    return unsavedVolumes(snapshot, (path) =>
-      nodes.some((node) => existsSync(join(volumePlaces(layout, node)['host-paths'], path))),
-    );
+    const isOwnPath = (path: string) =>
+      nodes.some((node) => existsSync(join(volumePlaces(layout, node)['host-paths'], path)));
+    return [...unsavedVolumes(snapshot, isOwnPath), ...(snapshot.volumes ? repeatedContainers(snapshot) : [])];
   }
 
   async list(): Promise<string[]> {
@@ -119,21 +115,13 @@ export class NodeVolumeData implements VolumeData {
     await new HostVolumes(host.processes && { processes: host.processes }).unmount(layout.node(node).pods);
     for (const [name, place] of Object.entries(volumePlaces(layout, node))) {
       if (!existsSync(join(staged, name))) continue;
-      await this.removeTree(place);
       await mkdir(dirname(place), { recursive: true });
-      await rename(join(staged, name), place);
+      // In one step: a log collector that saw a finished container's log vanish would collect it again.
+      const replaced = join(staged, `${name}.replaced`);
+      await this.removeTree(replaced);
+      if (existsSync(place)) renameSync(place, replaced);
+      renameSync(join(staged, name), place);
     }
-  }
-
-  /** What a save copies: the path in the node's copy, and where it is now. An emptyDir in memory is left out, as it is lost in a reboot. */
-  private sourcesOf(node: string): [string, string][] {
-    const places = volumePlaces(this.parts.layout, node);
-    const ofPods = entriesOf(places.pods)
-      .flatMap((uid) => entriesOf(join(places.pods, uid, emptyDirs)).map((name) => join(uid, emptyDirs, name)))
-      .filter((path) => lstatSync(join(places.pods, path)).dev === lstatSync(places.pods).dev)
-      .map((path): [string, string] => [join('pods', path), join(places.pods, path)]);
-    const whole = (['volumes', 'records', 'host-paths'] as const).map((name): [string, string] => [name, places[name]]);
-    return [...whole.filter(([, path]) => existsSync(path)), ...ofPods];
   }
 
   /** For so many bytes in all. Where they do not fit, only reflinks will do. */

@@ -1,8 +1,6 @@
 import { decodeObject, type PersistentVolume, type Pod } from '@orrery/api/objects';
-import type { Snapshot } from '@orrery/control';
+import { type Snapshot, someOf } from '@orrery/control';
 import { driverName } from '@orrery/volume-provisioner';
-
-const namesMax = 5;
 
 /** Warns of the volumes whose files a snapshot of real containers lacks. `isOwnPath`: the hostPath is stored in the data directory. */
 export function unsavedVolumes({ objects, volumes }: Snapshot, isOwnPath: (path: string) => boolean): string[] {
@@ -27,8 +25,7 @@ export function unsavedVolumes({ objects, volumes }: Snapshot, isOwnPath: (path:
       ),
   ]);
   if (names.size === 0) return [];
-  const more = names.size > namesMax ? ` and ${names.size - namesMax} more` : '';
   return [
-    `these volumes are outside the data directory, so a restore does not rewind them and forks share them: ${[...names].slice(0, namesMax).join(', ')}${more}`,
+    `these volumes are outside the data directory, so a restore does not rewind them and forks share them: ${someOf(names)}`,
   ];
 }

@@ -21,10 +21,11 @@ export function volumePlaces(layout: ClusterLayout, node: string) {
     volumes: join(kubelet, 'plugins', driverName, 'volumes'),
     records: join(layout.service(`volume-provisioner-${node}`), 'volumes'),
     'host-paths': join(kubelet, 'host-paths'),
-    /** A copy has only the emptyDir volumes. */
+    /** A copy has only the emptyDir volumes, and what `PodFolders.saved` names. */
     pods: join(kubelet, 'pods'),
-    /** Empty in a copy, as is the next. */
+    /** Empty in a copy. */
     mounts: join(kubelet, 'plugins', 'kubernetes.io', 'csi'),
+    /** A copy has only those of finished containers. */
     logs: podLogs,
   };
 }

@@ -34,7 +34,15 @@ export const controlKinds = {
     kind: 'Advance',
     verbs: ['create'],
     description: 'Advances the clock. Responds when all timers up to the new time have fired.',
-    spec: { duration: text('Such as 90s or 24h.'), timeout },
+    spec: {
+      duration: text('Such as 90s or 24h.'),
+      waitForJobs: {
+        type: 'boolean',
+        description:
+          'Skip no time while a Job runs real processes. One that takes longer than the timeout fails the advance.',
+      },
+      timeout,
+    },
     required: ['duration'],
   },
   settles: {

@@ -1,6 +1,7 @@
 import { formatDuration, type Milliseconds } from '@orrery/runtime';
 import type { ClusterClock } from './cluster-clock.ts';
 import type { ControlledCluster } from './controlled-cluster.ts';
+import { RunningJobs } from './running-jobs.ts';
 import type { RunningOperation } from './running-operation.ts';
 
 /** Saves where the advance will end before it begins, so that after a crash the clock is behind no stored object. Returns warnings. */
@@ -9,21 +10,26 @@ export async function advanceClock(
   clock: ClusterClock,
   by: Milliseconds,
   operation: RunningOperation,
+  waitsForJobs = false,
 ): Promise<string[]> {
   if (cluster.saveClock) await cluster.saveClock(by);
   const real = cluster.host.clock;
   const [from, startedAt] = [clock.now(), real.monotonic()];
-  operation.describe(() => {
+  const jobs = waitsForJobs && !clock.isVirtual ? new RunningJobs(cluster, clock) : undefined;
+  const describe = (): string => {
     const passed = Math.min(by, clock.now() - from);
-    const follower = clock.followers?.awaited;
-    if (follower) return `${follower} (${rounded(passed)} of ${rounded(by)} done)`;
+    const awaited = jobs?.awaited ?? clock.followers?.awaited;
+    if (awaited) return `${awaited} (${rounded(passed)} of ${rounded(by)} done)`;
     const left = ((real.monotonic() - startedAt) * (by - passed)) / Math.max(1, passed);
     return `the controllers and nodes (${rounded(passed)} of ${rounded(by)} done, about ${rounded(left)} of real time left)`;
-  });
+  };
   const unlinked = clock.followers?.takeUnlinked() ?? [];
   try {
+    if (jobs) await operation.wait('the list of pods', jobs.start());
+    operation.describe(describe);
     await clock.advance(by, operation.signal, () => operation.progressed());
   } finally {
+    await jobs?.stop();
     await cluster.clockChanged?.();
   }
   operation.signal.throwIfAborted();

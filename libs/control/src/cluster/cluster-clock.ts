@@ -17,6 +17,8 @@ export interface ClusterClock {
   advance(by: Milliseconds, signal: AbortSignal, onStep: () => void): Promise<void>;
   /** Fires the same timers as `advance`, but a clock that follows the real time stays on it. */
   runTimers(by: Milliseconds, signal: AbortSignal): Promise<void>;
+  /** An advance skips no time until `work` has ended. */
+  hold(work: Promise<unknown>): void;
   /** Lets time pass during `work` as far as that needs it, also on a paused clock. */
   during<T>(work: () => Promise<T>): Promise<T>;
 }
@@ -36,6 +38,7 @@ export function adjustableClock(time: AdjustableTime): ClusterClock {
     setPaused: (isPaused) => (isPaused ? time.pause() : time.resume()),
     advance: (by, signal, onStep) => time.advance(by, signal, onStep),
     runTimers: (by, signal) => time.runTimers(by, signal),
+    hold: (work) => time.hold(work),
     async during(work) {
       const { isPaused } = time;
       time.resume();

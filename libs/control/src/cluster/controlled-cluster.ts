@@ -31,7 +31,7 @@ export interface ServicePortName {
 
 /** A cluster as its launcher, or the test that owns it, can handle it. */
 export interface ControlledCluster {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'ids' | 'logger'>;
+  readonly host: Host;
   /** Of the NATS user `orrery`. */
   readonly bus: Bus;
   readonly subjects: Subjects;
@@ -53,6 +53,8 @@ export interface ControlledCluster {
   readonly volumes?: VolumeData | undefined;
   /** The `HOST:PORT` at which the host reaches a Service. Throws `ApiError`. Absent where pods are simulated. */
   readonly addressOf?: ((port: ServicePortName) => Promise<string>) | undefined;
+  /** Whether a container of this image runs a real process. */
+  runsProcess(image: string): boolean;
   /** Pods that run a local binary. Their kubelets start them anew after a restore. */
   readonly localPods?: { readonly hasProcesses: boolean; terminateProcesses(): Promise<void> };
   /** Waits for so much real time. */

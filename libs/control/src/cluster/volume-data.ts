@@ -1,3 +1,5 @@
+import type { statev1 } from '@orrery/proto';
+
 /** What a copy needs of the save or restore that it is part of. */
 export interface CopyOperation {
   readonly signal: AbortSignal;
@@ -6,14 +8,12 @@ export interface CopyOperation {
 
 /** The files in the volumes of real containers. A snapshot names its copy of them by an id. Methods throw `ApiError`. */
 export interface VolumeData {
-  /** Copies them under `id` while all containers are frozen, and runs `meanwhile` in that moment. */
-  save<T>(id: string, operation: CopyOperation, meanwhile: () => Promise<T>): Promise<T>;
+  /** Copies them under `id` while all containers are frozen, and has `take` read the objects in that moment. */
+  save(id: string, operation: CopyOperation, take: () => Promise<statev1.Snapshot>): Promise<statev1.Snapshot>;
   /** Makes the copy that `install` moves into place. It changes nothing that pods use. */
   stage(id: string, operation: CopyOperation): Promise<void>;
   /** Removes all containers, and moves the staged copy into place. It needs no disk space, and may be repeated. The services of nodes do not run. */
   install(id: string): Promise<void>;
-  /** Resolves when the pods that were Ready in these objects are so again in new containers, or else with a warning. */
-  awaitPods(objects: readonly { key: string; value: Uint8Array }[], signal?: AbortSignal): Promise<string[]>;
   /** The ids of all copies, including incomplete ones. */
   list(): Promise<string[]>;
   remove(id: string): Promise<void>;

@@ -1,10 +1,9 @@
-import { controlv1, encodeMessage, type statev1 } from '@orrery/proto';
+import type { statev1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
 import type { ControlledCluster, ControlledUnit } from '../cluster/controlled-cluster.ts';
+import { type Order, sendOrder } from '../cluster/send-order.ts';
 import { type NodeChange, noChange, nodePrefix } from './node-changes.ts';
 import type { RestorePlan } from './plan-restore.ts';
-
-type Order = NonNullable<controlv1.Request['order']>;
 
 /** A kubelet that takes longer is restarted. */
 const orderTimeoutMs: Milliseconds = 10_000;
@@ -57,14 +56,12 @@ export class PausedKubelets {
     this.servicesRevision = 0;
   }
 
-  private async order({ unit, service, instance }: ControlledUnit, order: Order): Promise<boolean> {
-    const { bus, subjects, host } = this.cluster;
-    const request = encodeMessage(controlv1.Request, { order });
+  private async order(one: ControlledUnit, order: Order): Promise<boolean> {
     try {
-      await bus.request(subjects.control(service, instance), request, { timeoutMs: orderTimeoutMs });
+      await sendOrder(this.cluster, one, order, orderTimeoutMs);
       return true;
     } catch (error) {
-      host.logger.debug('kubelet restarts for a restore', { service: unit, error });
+      this.cluster.host.logger.debug('kubelet restarts for a restore', { service: one.unit, error });
       return false;
     }
   }

@@ -4,6 +4,7 @@ import { isMarkedRestored, markRestored } from '@orrery/service';
 import { batchesOf, type ClusterState } from '../cluster/cluster-state.ts';
 import type { ControlledCluster, ControlledUnit } from '../cluster/controlled-cluster.ts';
 import type { RunningOperation } from '../cluster/running-operation.ts';
+import { someOf } from '../cluster/some-of.ts';
 import { installExecWrites, withExecWrites } from './exec-writes.ts';
 import { PausedKubelets } from './paused-kubelets.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
@@ -19,7 +20,6 @@ const volumeUsers = ['kubelet', 'volume-provisioner', 'container-runtime'];
 const blockMax: Milliseconds = 5 * 60_000;
 /** API servers create and delete objects of their own, such as APIServices, in response to the first pass. */
 const passesMax = 10;
-const namesMax = 5;
 /** A kubelet's tokens and reports are due by the clock. It misses none if the clock goes back by less than the time between two reports of its Node. */
 const pausedRewindMax: Milliseconds = 5 * 60_000;
 
@@ -219,8 +219,8 @@ export class Restoration {
       pending.delete(unit);
       operation.progressed();
     });
-    const more = () => (pending.size > namesMax ? ` and ${pending.size - namesMax} more` : '');
-    await operation.wait(() => `${[...pending].slice(0, namesMax).join(', ')}${more()} to ${verb}`, Promise.all(all));
+    if (all.length > 0) await operation.wait(() => `${someOf(pending) || 'the services'} to ${verb}`, Promise.all(all));
+    operation.signal.throwIfAborted();
   }
 }
 

@@ -2,11 +2,9 @@ import { badRequest } from '@orrery/api/objects';
 import type { ControlledCluster } from '../cluster/controlled-cluster.ts';
 import type { RunningOperation } from '../cluster/running-operation.ts';
 import type { VolumeData } from '../cluster/volume-data.ts';
+import { whileNodesPaused } from './paused-nodes.ts';
 import { type Snapshot, SnapshotError } from './snapshot-file.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
-
-/** They would start containers, fail the probes of frozen ones, change volumes, or mark the nodes NotReady. */
-const disturbingServices = ['kubelet', 'volume-provisioner', 'controller-manager'];
 
 /** Throws `ApiError` where the cluster cannot save or restore volumes. */
 export function volumeDataOf({ volumes }: ControlledCluster): VolumeData {
@@ -23,18 +21,7 @@ export async function takeWithVolumes(
 ): Promise<Snapshot> {
   const data = volumeDataOf(cluster);
   const id = `${name}_${cluster.host.ids.suffix(8)}`;
-  const running: string[] = [];
-  for (const { service, unit } of cluster.units())
-    if (disturbingServices.includes(service) && (await cluster.isRunning(unit))) running.push(unit);
-  const stops = running.map((unit) => cluster.stop(unit));
-  try {
-    await operation.wait('the kubelets and controllers to stop', Promise.all(stops));
-    return { ...(await data.save(id, operation, take)), volumes: id };
-  } finally {
-    const starts = Promise.allSettled(stops).then(() => Promise.all(running.map((unit) => cluster.start(unit))));
-    starts.catch((error: unknown) => cluster.host.logger.warn('services not started after a save', { error }));
-    await operation.wait('the kubelets and controllers to start', starts);
-  }
+  return { ...(await whileNodesPaused(cluster, operation, () => data.save(id, operation, take))), volumes: id };
 }
 
 /** Removes the copies that no snapshot names. Not during a save. */

@@ -32,7 +32,8 @@ export interface RunningCluster {
   readonly kubeconfig: string;
   readonly scrapes: ScrapeEndpoint;
   readonly time: LauncherControl['time'] | undefined;
-  /** A joined node has none. */
+  /** A joined node has neither. */
+  readonly control: Pick<LauncherControl, 'awaitInitialPods'> | undefined;
   readonly binaries: LocalBinaries | undefined;
   /** Of a server of a cluster with `--node-ip`: changes which servers there are. */
   readonly servers: { respond(json: string): unknown } | undefined;
@@ -55,6 +56,7 @@ const verbs: Readonly<Record<string, Verb>> = {
   status: async ({ launcher }) => (await launcher.status()).map(withReplacement),
   obstacles: ({ readiness }) => readiness.obstacles(),
   ready: ({ ready }) => ready,
+  'initial-pods': ({ control }) => control?.awaitInitialPods(),
   now: ({ host }) => host.clock.now(),
   paused: ({ time }) => time?.isPaused ?? false,
   'protocol-version': () => PROTOCOL_VERSION,
