@@ -42,6 +42,7 @@ function isFinal(pod: Pod, { container, exit }: ReportedRun): boolean {
 
 export function asExited(pod: Pod, run: ReportedRun, now: Milliseconds): RuntimeContainer {
   const { id, container, startedAt, imageRef, restartCount, exit = { ...unknownExit, finishedAt: now } } = run;
+  const { image = '', user, stopSignal } = findStatus(pod, container.name) ?? {};
   return {
     ...exit,
     id,
@@ -50,7 +51,9 @@ export function asExited(pod: Pod, run: ReportedRun, now: Milliseconds): Runtime
     state: 'exited',
     createdAt: startedAt,
     startedAt,
-    image: findStatus(pod, container.name)?.image ?? '',
+    image,
+    user,
+    stopSignal,
     imageId: imageRef,
     restartCount,
     hash: '',

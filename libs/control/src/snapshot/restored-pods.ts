@@ -1,4 +1,4 @@
-import { decodeObject, type EndpointSlice, type Pod, type Service } from '@orrery/api/objects';
+import { type ContainerStatus, decodeObject, type EndpointSlice, type Pod, type Service } from '@orrery/api/objects';
 import type { Snapshot } from './snapshot-file.ts';
 
 const sliceController = 'endpointslice-controller.k8s.io';
@@ -16,12 +16,20 @@ export class RestoredPods {
     this.saved = new Map(own.map((pod) => [pod.metadata.uid, pod]));
   }
 
-  /** Those that were Ready, and are not so yet in new containers. A restored status says Ready before any container runs. */
+  /** Those that are not yet as ready in new containers as they were. A restored status says Ready before any container runs. */
   unready(pods: readonly Pod[]): Pod[] {
     return pods.filter((pod) => {
       const saved = this.saved.get(pod.metadata.uid);
-      if (!saved || !isReady(saved) || ['Succeeded', 'Failed'].includes(pod.status.phase ?? '')) return false;
-      return !isReady(pod) || firstContainerOf(pod) === firstContainerOf(saved);
+      if (!saved || ['Succeeded', 'Failed'].includes(pod.status.phase ?? '')) return false;
+      const isBack = ({ name, containerID }: ContainerStatus) =>
+        statusesOf(pod).some(
+          (now) =>
+            now.name === name &&
+            now.containerID !== containerID &&
+            (now.ready || now.state?.terminated?.exitCode === 0),
+        );
+      const wereReady = statusesOf(saved).filter(({ ready, state }) => ready && state?.running);
+      return (isReady(saved) && !isReady(pod)) || !wereReady.every(isBack);
     });
   }
 
@@ -76,20 +84,18 @@ interface RunImage {
   readonly digest: string;
 }
 
-function imagesOf({ spec, status }: Pod): RunImage[] {
-  const containers = [...(spec.initContainers ?? []), ...spec.containers];
-  return [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])].flatMap(
-    ({ name: container, imageID }) => {
-      const name = containers.find((one) => one.name === container)?.image;
-      return name && imageID ? { container, name, digest: imageID.replace(/^.*@/, '') } : [];
-    },
-  );
+function imagesOf(pod: Pod): RunImage[] {
+  const containers = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
+  return statusesOf(pod).flatMap(({ name: container, imageID }) => {
+    const name = containers.find((one) => one.name === container)?.image;
+    return name && imageID ? { container, name, digest: imageID.replace(/^.*@/, '') } : [];
+  });
 }
 
 function isReady({ status }: Pod): boolean {
   return status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
 }
 
-function firstContainerOf({ status }: Pod): string | undefined {
-  return status.containerStatuses?.[0]?.containerID;
+function statusesOf({ status }: Pod): ContainerStatus[] {
+  return [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
 }
