@@ -169,6 +169,36 @@ it('an advance fires CronJobs, deadlines and tolerations, while programs and the
   expect([before, await machine.kubectl('get', 'pods', '-o=name')]).toEqual(['pod/db', '']);
 });
 
+describe('an advance with --wait-for-jobs', () => {
+  const job = (script: string) => ({
+    activeDeadlineSeconds: 300,
+    template: { spec: machine.pod('', script, { restartPolicy: 'Never' }).spec },
+  });
+
+  it('lets each Job of a CronJob finish before its deadline', async () => {
+    await machine.kubectl('delete', 'cronjob/hourly');
+    const spec = { schedule: '*/10 * * * *', jobTemplate: { spec: job('sleep 2') } };
+    await machine.apply({ apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'busy' }, spec });
+    await orrery('time', 'advance', '21m', '--wait-for-jobs');
+    const phases = await machine.kubectl('get', 'pods', '-l=job-name', '-o=jsonpath={..phase}');
+    await machine.kubectl('delete', 'cronjob/busy');
+    expect(phases).toMatch(/^Succeeded Succeeded( Succeeded)?$/);
+  });
+
+  it('fails with the name of a Job that outlasts the timeout, and has skipped none of its time', async () => {
+    await machine.apply({
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      metadata: { name: 'endless' },
+      spec: job('exec sleep 600'),
+    });
+    const { exitCode, stderr } = await machine.orrery('time', 'advance', '1h', '--wait-for-jobs', '--timeout=3s');
+    expect(stderr).toContain('timed out after 3s waiting for the Job default/endless to finish');
+    expect([exitCode, await field('job/endless', '.status.active')]).toEqual([1, '1']);
+    await machine.kubectl('delete', 'job/endless');
+  });
+});
+
 describe('a local binary', () => {
   const build = (version: string) =>
     machine.shell(`printf '#!/bin/sh\\necho ${version} "$@" $MODE; exec sleep 600\\n' > httpd; chmod 700 httpd`);
