@@ -32,3 +32,6 @@ export function isCriNotFound(error: unknown): error is CriError {
 
 /** Our kubelet's annotation of init containers that end before the next one starts: CRI has no other word for them, and a simulated one has to end by itself. */
 export const runsToCompletionAnnotation = 'orrery.dev/runs-to-completion';
+
+/** On the sandbox of a restored pod: the addresses that it had, separated by commas. Our runtime gives it those if they are free. */
+export const savedIpsAnnotation = 'orrery.dev/saved-ips';

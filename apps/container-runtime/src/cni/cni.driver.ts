@@ -1,6 +1,7 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { CriError } from '@orrery/cri';
+import { CriError, savedIpsAnnotation } from '@orrery/cri';
 import {
   decodeText,
   errorMessage,
@@ -78,6 +79,26 @@ export class Cni {
 
   /** Resolves with the sandbox' addresses, IPv4 first, without their prefix lengths. Undoes what it did before it throws. */
   async attach(sandbox: SandboxRecord, netnsPath: string): Promise<string[]> {
+    const saved = sandbox.config.annotations[savedIpsAnnotation]?.split(',').filter((ip) => isIP(ip)) ?? [];
+    if (saved.length > 0) {
+      try {
+        await this.forgetNeighbours(saved);
+        return await this.attachWith(saved, sandbox, netnsPath);
+      } catch (error) {
+        this.host.logger.warn('a restored pod gets new addresses', { sandbox: sandbox.id, saved, error });
+      }
+    }
+    return this.attachWith([], sandbox, netnsPath);
+  }
+
+  /** The node would send packets to the MAC address of the pod's last sandbox, for up to a minute. */
+  private async forgetNeighbours(ips: readonly string[]): Promise<void> {
+    const [program = '', ...args] = [...inNetwork(this.options.nodeNetwork), 'ip', '-batch', '-'];
+    const input = ips.map((ip) => `neighbour flush to ${ip}\n`).join('');
+    await this.processes.run(program, args, { input, env: { PATH: systemPath } });
+  }
+
+  private async attachWith(ips: readonly string[], sandbox: SandboxRecord, netnsPath: string): Promise<string[]> {
     const config = await this.loadConfig();
     if (!config) throw this.failure(sandbox, 'cni plugin not initialized');
     const plugins = config.plugins.filter((one) => hasWork(one, sandbox));
@@ -89,7 +110,7 @@ export class Cni {
       await this.remember(sandbox, { list, result });
       for (const plugin of plugins)
         result = JSON.parse(
-          await this.call('ADD', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result }),
+          await this.call('ADD', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result, ips }),
         ) as CniResult;
       await this.remember(sandbox, { list, result });
       return (result.ips ?? [])
@@ -140,14 +161,17 @@ export class Cni {
       netnsPath: string;
       interfaceName: string;
       previous?: CniResult;
+      /** The addresses to ask the IPAM plugin for. */
+      ips?: readonly string[];
     },
     signal?: AbortSignal,
   ): Promise<string> {
-    const { list, sandbox, netnsPath, interfaceName, previous } = to;
+    const { list, sandbox, netnsPath, interfaceName, previous, ips = [] } = to;
     const input = JSON.stringify({
       ...plugin,
       cniVersion: list.cniVersion,
       name: list.name,
+      ...(ips.length > 0 && plugin.ipam?.type === 'host-local' && { args: { cni: { ips } } }),
       ...(previous && Object.keys(previous).length > 0 && { prevResult: previous }),
       ...(plugin.capabilities && {
         runtimeConfig: {

@@ -1,4 +1,5 @@
 import type { Container, Pod, PodStatus } from '@orrery/api/objects';
+import { savedIpsAnnotation } from '@orrery/cri';
 import type { Eventually, Milliseconds } from '@orrery/runtime';
 import type { LocalPodAccess } from '@orrery/service';
 import type { RuntimeContainer, RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
@@ -12,6 +13,8 @@ const recoveryMax: Milliseconds = 90_000;
 /** A pod of real containers. In a mapped image, the runtime puts a local binary in place of the image's program. */
 export class ContainerExecution extends PodExecution {
   readonly startsWithinCall = false;
+  /** Of a restored pod. */
+  private readonly savedIps: string | undefined;
   private readonly savedRuns: SavedRuns | undefined;
   /** The names of containers, and until when on the real monotonic clock. */
   private readonly recovering: { readonly names: Set<string>; readonly until: Milliseconds } | undefined;
@@ -25,7 +28,9 @@ export class ContainerExecution extends PodExecution {
   ) {
     super();
     if (status.containerStatuses) this.savedRuns = new SavedRuns(context, metadata.uid);
-    if (isRestored) this.recovering = { names: new Set(readyContainers(status)), until: this.realTime + recoveryMax };
+    if (!isRestored) return;
+    this.savedIps = status.podIPs?.map(({ ip }) => ip).join();
+    this.recovering = { names: new Set(readyContainers(status)), until: this.realTime + recoveryMax };
   }
 
   /** A process starts no faster when the cluster's clock is advanced, and does not stop when it is paused. */
@@ -48,6 +53,12 @@ export class ContainerExecution extends PodExecution {
     return this.mappings?.isMapped(container.image ?? '')
       ? { ...container, imagePullPolicy: 'IfNotPresent' }
       : container;
+  }
+
+  /** Init containers and programs may have written the pod's addresses to its volumes. A pod cannot ask for addresses itself. */
+  override annotateSandbox(annotations: Record<string, string>): void {
+    if (this.savedIps) annotations[savedIpsAnnotation] = this.savedIps;
+    else delete annotations[savedIpsAnnotation];
   }
 
   override reported(status: PodStatus): void {

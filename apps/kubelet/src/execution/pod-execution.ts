@@ -53,6 +53,9 @@ export abstract class PodExecution {
     return container;
   }
 
+  /** Changes the annotations with which a sandbox is created. */
+  annotateSandbox(_annotations: Record<string, string>): void {}
+
   /** Adds to the annotations with which the container is created. */
   annotate(_pod: Pod, _container: Container, _annotations: Record<string, string>): void {}
 

@@ -9,13 +9,19 @@ interface Circumstances {
   readonly verdicts?: Partial<ProbeVerdicts>;
   readonly backOffs?: Record<string, BackOffEntry>;
   readonly now?: number;
+  readonly isRecovering?: boolean;
 }
 
-function plan(pod: Pod, runtime: RuntimePod, { verdicts, backOffs = {}, now = 10_000 }: Circumstances = {}): PodPlan {
+function plan(
+  pod: Pod,
+  runtime: RuntimePod,
+  { verdicts, backOffs = {}, now = 10_000, isRecovering = false }: Circumstances = {},
+): PodPlan {
   return planPod({
     pod,
     runtime,
     now,
+    isRecovering: () => isRecovering,
     verdicts: () => ({ ...nothingKnown, ...verdicts }),
     backOffs: new Map(Object.entries(backOffs)),
   });
@@ -232,4 +238,11 @@ describe('planPod', () => {
       'start web#1',
     ]);
   });
+});
+
+it('restarts a container that is recovering from a restore after half a second, without a backoff', () => {
+  const crashed = testRuntime(endedRun('web', 1, { restartCount: 2 }));
+  const recovering = { isRecovering: true, backOffs: { web: { delay: 10_000, restartedAt: 9_000 } } };
+  expect(plan(testPod(), crashed, recovering)).toEqual({ actions: [], waiting: new Map(), wakeAt: 10_500 });
+  expect(told(plan(testPod(), crashed, { ...recovering, now: 10_500 }).actions)).toEqual(['start web#3']);
 });

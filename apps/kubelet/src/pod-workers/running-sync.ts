@@ -163,7 +163,7 @@ export class RunningSync {
     const span = this.state.cause?.span?.child({ name: 'start sandbox' });
     const isThere =
       (yield* awaited(this.context.claimedDevices.prepare(this.state.pod))) &&
-      (yield* startSandbox(this.context, this.state.pod, attempt));
+      (yield* startSandbox(this.context, this.state.execution, this.state.pod, attempt));
     span?.end(isThere ? undefined : 'FailedCreatePodSandBox');
     if (isThere) this.state.retries.succeeded('sandbox');
     else this.state.alarm.after(this.state.retries.failed('sandbox'));

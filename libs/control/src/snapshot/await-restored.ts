@@ -9,7 +9,7 @@ import type { Snapshot } from './snapshot-file.ts';
 
 /** Without one more pod becoming Ready. */
 const podTimeout: Milliseconds = 90_000;
-/** For the EndpointSlices, and then for the services that act on them. */
+/** For the EndpointSlices, and for each service that acts on them. */
 const networkTimeout: Milliseconds = 20_000;
 const trafficCarriers = ['kube-proxy', 'dns', 'pod-network', 'ingress-controller'];
 
@@ -42,11 +42,18 @@ export async function awaitRestored(
     }
   };
   const unready = await untilNone(podTimeout, async () => restored.unready(pods));
-  const stale = await untilNone(networkTimeout, async () => {
+  let behind: string[] = [];
+  const staleServices = async () => {
     slices = (await api.list(EndpointSlice)).items;
     return restored.staleServices(pods, (await api.list(Service)).items, slices);
+  };
+  const stale = await untilNone(networkTimeout, async () => {
+    const before = await staleServices();
+    if (before.length > 0) return before;
+    behind = await catchUp(cluster, pods, slices);
+    // The slices may have been the saved ones, while their controller was about to report the pods' restart.
+    return staleServices();
   });
-  const behind = await catchUp(cluster, pods, slices);
   const images = restored.changedImages(pods);
   return {
     unready: [
