@@ -65,6 +65,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
           `grep -r . /rw | sort; stat -c '%n %u:%g %a' /rw/* /rw/*/*; cat /ro/*/key 2>/dev/null || :`,
           ...more,
         ),
+        addresses: await inAll('hostname -i', ...more),
         finished,
         logs: await Promise.all(finished.map(({ pod, name }) => machine.kubectl(...more, 'logs', pod, '-c', name))),
       };
@@ -145,6 +146,17 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
       succeeded(await machine.orrery('kill', 'kubelet-node-1'));
       await eventually('the kubelet is back', async () => (await inAll('true')).length > 0);
       await machine.orrery('settle');
+      expect(await state()).toEqual(saved);
+    });
+
+    it('are no longer frozen or unattended after a save that failed [1 in 3]', async () => {
+      const outcome = await machine.shell(
+        'touch slow; orrery snapshot save late --volumes --timeout 1s --data "$1" 2>&1 || :',
+        machine.data,
+      );
+      expect(outcome).toContain('timed out');
+      await machine.apply(machine.pod('later', 'exec sleep 600'));
+      await machine.ready('later');
       expect(await state()).toEqual(saved);
     });
 
