@@ -26,6 +26,7 @@ import { ensureExampleImages } from '../example-images/example-images.ts';
 import { containerUmask } from '../launcher/cluster-process.ts';
 import { importedNodesFile, initialSnapshotFile } from '../launcher/initial-snapshot.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
+import { withoutServicePods } from '../launcher/service-pods/without-service-pods.ts';
 import { awaitPods } from '../volume-data/await-pods.ts';
 import { copyFolder } from '../volume-data/volume-places.ts';
 import { ClusterFileError, FileDecoder, fileBytesMax, sizeText, tooLarge } from './file-format.ts';
@@ -80,7 +81,8 @@ export class ClusterImport {
       path === '-' ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 20 }),
       name,
     );
-    const head = await readHead(file);
+    const read = await readHead(file);
+    const head = call.values.ephemeral ? { ...read, snapshot: withoutServicePods(read.snapshot) } : read;
     const { spec, dropped } = fileSpec(head.manifest.spec);
     if (head.snapshot.volumes && spec.containers !== 'runc')
       throw new ClusterFileError(`${name} is invalid: it has volumes, but simulated pods`);

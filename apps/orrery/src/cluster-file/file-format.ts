@@ -18,7 +18,7 @@ export type Section = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /**
  * A line with the format, and then the sections. Each is a run of frames that ends with an empty one. A frame has its length, the complement of that
- * length, its bytes, and the CRC-32 of the file up to there. So a reader uses no byte that it has not verified.
+ * length, its bytes, and the CRC-32 of all before it but the earlier CRCs. So a reader uses no byte that it has not verified.
  */
 export async function* encodeFile(sections: Iterable<Section>, bytesMax = fileBytesMax): AsyncGenerator<Uint8Array> {
   let [checksum, bytes] = [crc32(firstLine), firstLine.length];

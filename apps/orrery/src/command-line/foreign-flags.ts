@@ -64,6 +64,8 @@ const incidental =
 const usualValues: Readonly<Record<string, RegExp>> = {
   nodes: /^1$/,
   containers: /^(simulated|auto)$/,
+  // These are for `image load`.
+  from: /^(docker|podman)$/,
   topology: /^single$/,
   'storage-replicas': /^1$/,
   'control-api': /^on$/,

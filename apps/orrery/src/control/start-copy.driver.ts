@@ -17,6 +17,7 @@ import { removedIfKilled } from '../ephemeral/owner.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../launcher/initial-snapshot.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
+import { withoutServicePods } from '../launcher/service-pods/without-service-pods.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { announceMappings } from '../local-binaries/mapping-texts.ts';
 import { type RunChoice, writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
@@ -51,12 +52,13 @@ export function newNamedCluster(name: string | undefined): Cluster {
  */
 export async function startCopy(
   target: Cluster,
-  snapshot: Snapshot,
+  original: Snapshot,
   { runChoice = { mappings: [] }, fill, hasConfig, owner, snapshotName, ...kept }: CopyOptions,
   timeoutMs: number,
   terminal: Terminal,
 ) {
   const { name, root, kubeconfig } = target;
+  const snapshot = owner === undefined ? original : withoutServicePods(original);
   const port = await freeApiPort(undefined);
   const mode = {
     bus: 'memory',
