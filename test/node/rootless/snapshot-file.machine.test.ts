@@ -1,5 +1,5 @@
 /**
- * @needs kubectl, slirp4netns, newuidmap, setpriv, setfattr
+ * @needs kubectl, slirp4netns, newuidmap, setpriv, setfattr, mkfs.ext4
  * @ordered
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
@@ -186,5 +186,23 @@ describe('after a failure', () => {
     const attempt = (command: string) => machine.as('nobody', `! orrery ${command} 2>&1; echo "left: $(ls -A small)."`);
     expect(await attempt('snapshot export seeded small/file --name seed')).toMatch(/the disk is full.*left: \.$/s);
     expect(await attempt('up --data small --from seed.orrery')).toMatch(/small is full.*left: \.$/s);
+  });
+
+  it('a restore on a full disk keeps the data, and succeeds once there is room [1 of crashes]', async () => {
+    const disk = clusterOf('daemon', 'tight');
+    await machine.asRoot(`truncate -s 700M '${disk}.img'; mkfs.ext4 -q -m0 -E root_owner=1:1 '${disk}.img'
+      mkdir '${disk}'; mount -o loop '${disk}.img' '${disk}'`);
+    await machine.as('daemon', 'orrery up tight --from seed.orrery');
+    const fill = `fallocate -l $(($(df --output=avail $clusters/tight | tail -1) - 4096))K $clusters/tight/ballast`;
+    expect(
+      await machine.as(
+        'daemon',
+        `${fill}; ! orrery snapshot restore seeded --name tight 2>&1; rm $clusters/tight/ballast`,
+      ),
+    ).toContain('too full');
+    expect(saved).toContain(await inVolume('daemon', 'tight', listFiles));
+    await machine.as('daemon', 'orrery snapshot restore seeded --name tight');
+    expect(await stateOf('daemon', 'tight')).toBe(saved);
+    await machine.as('daemon', 'orrery down tight');
   });
 });

@@ -52,17 +52,6 @@ export const controlCommands: readonly Command[] = [
     run: async (call) => (await requests()).restore(call),
   }),
   command({
-    name: 'snapshot list',
-    summary: "list a cluster's snapshots",
-    run: async (call) => (await requests()).list(call),
-  }),
-  command({
-    name: 'snapshot delete',
-    operands: ['NAME'],
-    summary: 'delete a snapshot',
-    run: async (call) => (await requests()).remove(call),
-  }),
-  command({
     name: 'snapshot export',
     operands: ['NAME', 'FILE'],
     summary: 'write a snapshot to a file, from which orrery up --from starts a cluster',
@@ -72,6 +61,17 @@ export const controlCommands: readonly Command[] = [
     ],
     flags: exportFlags,
     run: async (call) => (await import('../cluster-file/export-command.driver.ts')).exportSnapshot(call),
+  }),
+  command({
+    name: 'snapshot list',
+    summary: "list a cluster's snapshots",
+    run: async (call) => (await requests()).list(call),
+  }),
+  command({
+    name: 'snapshot delete',
+    operands: ['NAME'],
+    summary: 'delete a snapshot',
+    run: async (call) => (await requests()).remove(call),
   }),
   command({
     name: 'fork',
