@@ -1,5 +1,5 @@
 /**
- * @needs kubectl, slirp4netns, newuidmap, setpriv, setfattr, mkfs.ext4
+ * @needs kubectl, slirp4netns, newuidmap, setpriv, setfattr, mkfs.ext4, losetup
  * @ordered
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
@@ -96,7 +96,9 @@ it('exports a stopped cluster to a private file, and says what it has and lacks'
 
 it('starts it as another user without a registry, with the same files and image, and with new keys', async () => {
   expect(saved).toMatch(/security\.capability=.*\/replaced:\nnew\nseeded\n.*@sha256:\w{64}200$/s);
-  const started = JSON.parse(await machine.as('daemon', 'orrery up copy --from seed.orrery --json 2> errors'));
+  const started = JSON.parse(
+    await machine.as('daemon', 'orrery up copy --from seed.orrery --bus memory --json 2> errors'),
+  );
   expect(started.snapshot).toBe('seeded');
   expect(await stateOf('daemon', 'copy')).toBe(saved);
   expect(await machine.as('daemon', 'cat errors')).toContain('dropped from the original cluster: --publish');

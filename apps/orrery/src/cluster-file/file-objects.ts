@@ -56,7 +56,7 @@ function isSafe(key: string, object: ApiObject): boolean {
   return Object.keys({ ...data, ...binaryData }).every(isSegment);
 }
 
-function isSafePod({ metadata, spec, status }: Pod): boolean {
+function isSafePod({ metadata, spec, status = {} }: Pod): boolean {
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
   const statuses = [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses].flatMap(
     (list) => list ?? [],

@@ -12,7 +12,7 @@ export function usedImages({ objects }: Snapshot): UsedImage[] {
     // These show Orrery's own services, and run nothing.
     if (object.metadata.annotations?.['kubernetes.io/config.mirror']) continue;
     const { initContainerStatuses = [], containerStatuses = [] } = key.startsWith('/registry/core/pods/')
-      ? object.status
+      ? (object.status ?? {})
       : {};
     for (const { name, image } of namedImages(object)) {
       const reference = fullReference(image);

@@ -46,7 +46,8 @@ export async function askedOptions(
   const words = flagWords(inherited).map(quoted).join(' ');
   if (words) terminal.note(`using the cluster's options ${words}; --reset NAME drops one`);
 
-  const flags = { ...inherited, ...given };
+  // As a flag, so that `--bus memory` does not displace it, now or in a later start.
+  const flags = { ...inherited, ...(carried && { containers: carried.spec.containers }), ...given };
   const overrides = specOfFlags(flags);
   const file = givenFile ?? (await fileOf(inherited.config, '; --reset config starts the cluster without it'));
   const unused = [...reset.flatMap((flag) => fieldOfFlag(flag) ?? []), ...(givenFile ? [] : oneTimeFields)];

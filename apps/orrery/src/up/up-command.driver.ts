@@ -110,7 +110,7 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   terminal.result(
     { name, server, port: options.port, kubeconfig, context, data, pid, owner, dashboard, run, snapshot: file?.name },
     plainLines(text).replace('ready', terminal.paint('green', 'ready')),
-    ...(file ? [`${commandOn(placeOf(cluster), `snapshot restore ${file.name}`)} resets it.`] : []),
+    ...(file ? [`It has the snapshot ${file.name}, to which orrery snapshot restore resets it.`] : []),
     ...(owner === undefined ? [] : [ending ? 'Press Ctrl-C to stop it.' : `It stops when process ${owner} exits.`]),
   );
   if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
