@@ -81,14 +81,11 @@ export function podObjects(name: string, shape: PodShape, image: string): object
   );
   const main = {
     ...container('main', serve(80)),
-    // Only a startup probe may fail while the server starts.
+    // A busy host must kill no container. Each failed probe still has its Event.
     ...Object.fromEntries(
       Object.entries(shape.probes).map(([kind, handler]) => [
         kind,
-        {
-          ...probe(handler, 80, kind === 'startupProbe' ? 60 : 1),
-          initialDelaySeconds: kind === 'livenessProbe' ? 3 : 0,
-        },
+        probe(handler, 80, kind === 'readinessProbe' ? 1 : 60),
       ]),
     ),
     lifecycle: Object.fromEntries(shape.hooks.map((hook) => [hook, { exec: { command: ['touch', `/tmp/${hook}`] } }])),

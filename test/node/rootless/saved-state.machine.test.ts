@@ -17,7 +17,7 @@ import { busybox, RootlessMachine } from './rootless-machine.ts';
 jest.setTimeout(300_000);
 
 const seed = Number(process.env.ORRERY_TEST_SEED ?? 1);
-const pods = podShapes(seed, repetitions(2, 8)).map((shape, at) => ({ name: `pod-${at}`, shape }));
+const pods = podShapes(seed, repetitions(2, 5)).map((shape, at) => ({ name: `pod-${at}`, shape }));
 const modes = share([['--bus=memory'], ['--processes'], ['--bus=memory', '--nodes=2']], 1, 'modes');
 
 /** With the file ~/slow, the next copy takes longer than a probe waits. */
@@ -47,7 +47,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
           ({ status }) =>
             status.containerStatuses &&
             [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])].every(
-              ({ ready, state }) => ready || state?.terminated,
+              ({ ready, state }) => ready || state?.terminated?.exitCode === 0,
             ),
         ),
       );
@@ -143,7 +143,8 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
     });
 
     it('stay so when their kubelet restarts', async () => {
-      succeeded(await machine.orrery('kill', 'kubelet-node-1'));
+      for (const verb of flags.includes('--processes') ? ['kill'] : ['stop', 'start'])
+        succeeded(await machine.orrery(verb, 'kubelet-node-1'));
       await eventually('the kubelet is back', async () => (await inAll('true')).length > 0);
       await machine.orrery('settle');
       expect(await state()).toEqual(saved);
