@@ -193,7 +193,7 @@ describe('after a failure', () => {
   it('a restore on a full disk keeps the data, and succeeds once there is room [1 of crashes]', async () => {
     const disk = clusterOf('daemon', 'tight');
     await machine.asRoot(`truncate -s 700M '${disk}.img'; mkfs.ext4 -q -m0 -E root_owner=1:1 '${disk}.img'
-      mkdir '${disk}'; mount -o loop '${disk}.img' '${disk}'`);
+      mkdir '${disk}'; mount -o loop '${disk}.img' '${disk}'; rmdir '${disk}/lost+found'`);
     await machine.as('daemon', 'orrery up tight --from seed.orrery');
     const fill = `fallocate -l $(($(df --output=avail $clusters/tight | tail -1) - 4096))K $clusters/tight/ballast`;
     expect(
