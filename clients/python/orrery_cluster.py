@@ -146,11 +146,11 @@ def _run(command: str, *args: str | os.PathLike) -> dict:
     if done.returncode != 0:
         raise CommandError(f"orrery {command} failed (exit code {done.returncode}):\n{messages}")
     # pytest hides what a passing test prints, but not its warnings.
-    notes, *warned = f"\n{messages}".split("\norrery: ")
-    if notes.strip():
-        print(notes.strip(), file=sys.stderr)
-    for message in warned:
-        warnings.warn(message, ClusterWarning, stacklevel=3)
+    for line in messages.splitlines():
+        if line.startswith("orrery: "):
+            warnings.warn(line.removeprefix("orrery: "), ClusterWarning, stacklevel=3)
+        else:
+            print(line, file=sys.stderr)
     return json.loads(done.stdout)
 
 
