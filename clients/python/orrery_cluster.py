@@ -28,9 +28,12 @@ class RealCluster(Control):
 
     def __init__(self, name: str, kubeconfig: str, snapshot: str | None) -> None:
         """Use `start_real_cluster`, `fork` or the fixture `worker_cluster`."""
-        from kubernetes import config
+        from kubernetes import client, config
 
-        super().__init__(config.new_client_from_config(kubeconfig))
+        # The client copies its keys to files. In the cluster's directory, they do not outlast a killed run.
+        settings = client.Configuration()
+        config.load_kube_config(kubeconfig, client_configuration=settings, temp_file_path=os.path.dirname(kubeconfig))
+        super().__init__(client.ApiClient(settings))
         self.name = name
         """Selects it on the command line: `orrery why --name NAME`."""
         self.kubeconfig = kubeconfig
