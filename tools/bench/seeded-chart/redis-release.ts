@@ -8,12 +8,18 @@ import { until } from '../upstream/upstream-control-plane.ts';
 /** The chart's default. */
 export const replicas = 3;
 const keys = 100_000;
+/** Sentinel kills a script, or replaces its master, if it runs as long as one over all keys can on a busy host. */
+const keysPerScript = 5_000;
+/** The first and last key for each run of a script. */
+const ranges = Array.from({ length: keys / keysPerScript }, (_, index) =>
+  [index * keysPerScript + 1, (index + 1) * keysPerScript].map(String),
+);
 
-const seedScript = `for i = 1, ${keys} do redis.call('set', 'row:' .. i, redis.sha1hex(i)) end`;
-/** Returns the number of all keys, and of those that have their seeded value. */
+const seedScript = `for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do redis.call('set', 'row:' .. i, redis.sha1hex(i)) end`;
+/** Returns how many keys of a range have their seeded value. */
 const countScript = `local intact = 0
-for i = 1, ${keys} do if redis.call('get', 'row:' .. i) == redis.sha1hex(i) then intact = intact + 1 end end
-return {redis.call('dbsize'), intact}`;
+for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do if redis.call('get', 'row:' .. i) == redis.sha1hex(i) then intact = intact + 1 end end
+return intact`;
 
 /** The directory of redis-ha, and the files with its values. */
 export interface Chart {
@@ -50,20 +56,19 @@ export class RedisRelease {
   /** Returns when every server has the keys on its disk, because a snapshot does not hold memory. */
   async seed(): Promise<void> {
     const servers = await this.servers();
-    await replicate(servers, 'eval', seedScript, '0');
+    await replicate(servers, ...ranges.map((range) => ['eval', seedScript, '0', ...range]));
     for (const server of servers) await expectReply('OK', server, 'save');
   }
 
   /** Changes a key, deletes one and adds two, on the disk of every server. Throws unless replication works. */
   async damage(): Promise<void> {
     const servers = await this.servers();
-    await replicate(servers, 'mset', 'row:1', 'damaged', 'extra:1', '', 'extra:2', '');
-    await replicate(servers, 'del', 'row:2');
+    await replicate(servers, ['mset', 'row:1', 'damaged', 'extra:1', '', 'extra:2', ''], ['del', 'row:2']);
     await expectCounts(servers, keys + 1, keys - 2);
     for (const server of servers) await expectReply('OK', server, 'save');
   }
 
-  /** Throws unless the first query to each server returns exactly the seeded data. */
+  /** Throws unless each server returns exactly the seeded data. It does not retry. */
   async verify(): Promise<void> {
     await expectCounts(await this.servers(), keys, keys);
   }
@@ -81,9 +86,9 @@ export class RedisRelease {
 }
 
 /** Writes to the master, and waits until every replica has applied that. */
-async function replicate(servers: readonly string[], ...command: string[]): Promise<void> {
+async function replicate(servers: readonly string[], ...commands: string[][]): Promise<void> {
   const master = await masterOf(servers);
-  await query(master, ...command);
+  for (const command of commands) await query(master, ...command);
   const written = await offsetOf(master);
   for (const server of servers) await until(async () => (await offsetOf(server)) >= written, 'replication');
 }
@@ -104,7 +109,13 @@ async function offsetOf(server: string): Promise<number> {
 }
 
 async function expectCounts(servers: readonly string[], all: number, intact: number): Promise<void> {
-  await Promise.all(servers.map((server) => expectReply(`${all}\n${intact}`, server, 'eval_ro', countScript, '0')));
+  const check = async (server: string) => {
+    await expectReply(String(all), server, 'dbsize');
+    let found = 0;
+    for (const range of ranges) found += Number(await query(server, 'eval_ro', countScript, '0', ...range));
+    if (found !== intact) throw new Error(`${server} has ${found} keys with their seeded value, not ${intact}`);
+  };
+  await Promise.all(servers.map(check));
 }
 
 async function expectReply(expected: string, server: string, ...command: string[]): Promise<void> {
