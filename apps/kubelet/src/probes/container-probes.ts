@@ -12,6 +12,7 @@ const titles: Record<ProbeKind, ProbeTitle> = { startup: 'Startup', liveness: 'L
 
 /** After a rebuild or a restore, startup and readiness probes run this often until they succeed, for at most `hurryMax`. Their failures do not count. */
 const hurryPeriod: Milliseconds = 100;
+const hurryPeriodMax: Milliseconds = 500;
 const hurryMax: Milliseconds = 10_000;
 
 /** The container run that is probed, and what is known of it already. */
@@ -30,6 +31,7 @@ export class ContainerProbes {
   private readonly spec: Container;
   private readonly container: RuntimeContainer;
   private podIp: string;
+  private hurryDelay = hurryPeriod;
   private readonly stopped = new Set<ProbeKind>();
   private readonly context: ProbeContext;
   private readonly probing: Probing;
@@ -86,7 +88,11 @@ export class ContainerProbes {
     const isHurried = this.isHurried(kind);
     this.timers.set(
       kind,
-      this.context.timers.after(isHurried ? hurryPeriod : delay, () => void this.run(kind, probe, isHurried), routine),
+      this.context.timers.after(
+        isHurried ? this.hurryDelay : delay,
+        () => void this.run(kind, probe, isHurried),
+        routine,
+      ),
     );
   }
 
@@ -116,7 +122,12 @@ export class ContainerProbes {
       (await this.probing.isInDebugger());
     if (this.stopped.has(kind)) return;
     if (savePause.end || savePause.endedCount !== endedCount) return this.runAfterSave(kind, probe);
-    if (isHurried && result.kind !== 'success') return this.schedule(kind, probe);
+    const spent = this.context.clock.monotonic() - startedAt;
+    if (isHurried && result.kind !== 'success') {
+      // Costly probes in quick succession would take the CPU from the program that they wait for.
+      this.hurryDelay = Math.min(Math.max(hurryPeriod, 2 * spent), hurryPeriodMax);
+      return this.schedule(kind, probe);
+    }
     const warn = (reason: string, text: string) =>
       this.context.events.containerEvent(this.pod, this.spec.name, 'Warning', reason, `${titles[kind]} probe ${text}`);
     if (isInDebugger) {
@@ -129,7 +140,6 @@ export class ContainerProbes {
         `${result.kind === 'failure' ? 'failed' : 'errored and resulted in unknown state'}: ${result.output}`,
       );
     if (result.warning) warn('ProbeWarning', `warning: ${result.warning}`);
-    const spent = this.context.clock.monotonic() - startedAt;
     if (result.kind !== 'error') {
       const outcome = result.kind === 'success' ? 'successful' : 'failed';
       this.context.metrics.count(titles[kind], this.pod, this.spec.name, { outcome, seconds: spent / 1000 });
