@@ -5,6 +5,7 @@ export type { CopyOperation, VolumeData } from './cluster/volume-data.ts';
 export { ClusterControl, type SettleOptions } from './cluster-control.ts';
 export { serveControl } from './control-server.ts';
 export type { RestoreOutcome } from './snapshot/await-restored.ts';
+export { podsOf } from './snapshot/pods-of.ts';
 export { interruptedRestore, restoreIntentFile } from './snapshot/restore-intent.ts';
 export { decodeSnapshot, encodeSnapshot, type Snapshot, SnapshotError } from './snapshot/snapshot-file.ts';
 export { SnapshotStore, temporarySnapshotSuffix } from './snapshot/snapshot-store.ts';

@@ -55,7 +55,7 @@ export async function exportSnapshot({
   const parts = [
     `${snapshot.objects.length} objects`,
     snapshot.volumes && 'the volumes',
-    values.images && `${included.length} images`,
+    values.images && `${included.length} image${included.length === 1 ? '' : 's'}`,
   ];
   terminal.warn(`${file} contains the cluster's Secrets in plain text, so only you may read it; keep it private`);
   terminal.result(
@@ -119,7 +119,7 @@ async function planExport(cluster: Cluster, name: string, withImages: boolean) {
   ];
   const isSaved = (path: string) => volumes.some((folder) => existsSync(join(folder, 'host-paths', path)));
   const ofVolumes = isReal
-    ? unsavedVolumes(snapshot, isSaved)
+    ? unsavedVolumes(snapshot, isSaved, 'the file lacks them')
     : new VolumeDirectory(localPodsDirectory(root)).snapshotWarnings();
   const lacking = withImages ? found.missing : found.local;
   const ofImages = withImages
@@ -129,13 +129,7 @@ async function planExport(cluster: Cluster, name: string, withImages: boolean) {
     manifest,
     snapshot,
     sections,
-    warnings: [
-      ...warnings,
-      ...ofVolumes.map((warning) =>
-        warning.replace('a restore does not rewind them and forks share them', 'the file lacks them'),
-      ),
-      ...(isReal && lacking.length > 0 ? [ofImages] : []),
-    ],
+    warnings: [...warnings, ...ofVolumes, ...(isReal && lacking.length > 0 ? [ofImages] : [])],
   };
 }
 

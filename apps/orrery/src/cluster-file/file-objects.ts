@@ -1,7 +1,5 @@
 import { type ApiObject, decodeObject, type PersistentVolume, type Pod, type Secret } from '@orrery/api/objects';
-import type { Snapshot } from '@orrery/control';
-
-const namesMax = 5;
+import { podsOf, type Snapshot, someOf } from '@orrery/control';
 
 /**
  * The API server stores a snapshot's objects without validating them, and kubelets make paths of their names. Returns the key of the first object that
@@ -19,8 +17,9 @@ export function unsafeObject({ objects }: Snapshot): string | undefined {
 }
 
 /** Warns of the pods that can reach the host although the nodes have their own hostPaths. */
-export function hostAccessWarnings({ objects }: Snapshot): string[] {
-  const names = podsOf(objects)
+export function hostAccessWarnings(snapshot: Snapshot): string[] {
+  const names = podsOf(snapshot)
+    .filter(({ metadata }) => !metadata.annotations?.['kubernetes.io/config.mirror'])
     .filter(({ spec }) => {
       const containers = [...(spec.initContainers ?? []), ...spec.containers];
       const isOpen = containers.some(
@@ -32,16 +31,7 @@ export function hostAccessWarnings({ objects }: Snapshot): string[] {
     })
     .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   if (names.length === 0) return [];
-  const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : '';
-  return [
-    `these pods are privileged, or use their node's paths, ports or namespaces: ${names.slice(0, namesMax).join(', ')}${more}`,
-  ];
-}
-
-function podsOf(objects: Snapshot['objects']): Pod[] {
-  return objects
-    .flatMap(({ key, value }) => (key.startsWith('/registry/core/pods/') ? decodeObject<Pod>(value) : []))
-    .filter(({ metadata }) => !metadata.annotations?.['kubernetes.io/config.mirror']);
+  return [`these pods are privileged, or use their node's paths, ports or namespaces: ${someOf(names)}`];
 }
 
 function isSafe(key: string, object: ApiObject): boolean {

@@ -4,12 +4,12 @@ import { dirname, join } from 'node:path';
 import { badRequest, serviceUnavailable } from '@orrery/api/objects';
 import type { ClusterLayout } from '@orrery/cluster/basics';
 import { whileContainersFrozen } from '@orrery/container-runtime';
-import type { CopyOperation, Snapshot, VolumeData } from '@orrery/control';
+import { type CopyOperation, podsOf, type Snapshot, type VolumeData } from '@orrery/control';
 import { HostVolumes } from '@orrery/kubelet';
 import { type Host, type RunOptions, systemProcesses, Turns } from '@orrery/runtime';
 import { entriesOf } from '../clusters/known-clusters.driver.ts';
 import { saveFinished, sourcesOf } from './node-sources.driver.ts';
-import { podsOf, repeatedContainers } from './snapshot-pods.ts';
+import { repeatedContainers } from './snapshot-pods.ts';
 import { unsavedVolumes } from './unsaved-volumes.ts';
 import { copiesFolder, copyFolder, volumePlaces } from './volume-places.ts';
 

@@ -1,5 +1,5 @@
-import { decodeObject, type Pod } from '@orrery/api/objects';
-import { type Snapshot, someOf } from '@orrery/control';
+import type { Pod } from '@orrery/api/objects';
+import { podsOf, type Snapshot, someOf } from '@orrery/control';
 import { containerLogPath, podLogFolder, restartedContainers } from '@orrery/kubelet';
 
 const consequences = {
@@ -8,10 +8,6 @@ const consequences = {
   unsaved:
     "these init containers run again after a restore, because a snapshot cannot hold what they do to a pod's network, the kernel or an unsaved volume",
 } as const;
-
-export function podsOf({ objects }: Snapshot): Pod[] {
-  return objects.flatMap(({ key, value }) => (key.startsWith('/registry/core/pods/') ? decodeObject<Pod>(value) : []));
-}
 
 /** The logs of the pod's containers that have finished, below the node's log directory. */
 export function finishedLogs({ metadata: { namespace = '', name, uid }, status }: Pod): string[] {

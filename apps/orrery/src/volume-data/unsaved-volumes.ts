@@ -3,7 +3,11 @@ import { type Snapshot, someOf } from '@orrery/control';
 import { driverName } from '@orrery/volume-provisioner';
 
 /** Warns of the volumes whose files a snapshot of real containers lacks. `isOwnPath`: the hostPath is stored in the data directory. */
-export function unsavedVolumes({ objects, volumes }: Snapshot, isOwnPath: (path: string) => boolean): string[] {
+export function unsavedVolumes(
+  { objects, volumes }: Snapshot,
+  isOwnPath: (path: string) => boolean,
+  consequence = 'a restore does not rewind them and forks share them',
+): string[] {
   const stored = (resource: string) => objects.filter(({ key }) => key.startsWith(`/registry/core/${resource}/`));
   const persistent = stored('persistentvolumes').map(({ value }) => decodeObject<PersistentVolume>(value));
   if (!volumes)
@@ -25,7 +29,5 @@ export function unsavedVolumes({ objects, volumes }: Snapshot, isOwnPath: (path:
       ),
   ]);
   if (names.size === 0) return [];
-  return [
-    `these volumes are outside the data directory, so a restore does not rewind them and forks share them: ${someOf(names)}`,
-  ];
+  return [`these volumes are outside the data directory, so ${consequence}: ${someOf(names)}`];
 }

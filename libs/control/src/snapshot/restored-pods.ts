@@ -1,4 +1,5 @@
-import { type ContainerStatus, decodeObject, type EndpointSlice, type Pod, type Service } from '@orrery/api/objects';
+import type { ContainerStatus, EndpointSlice, Pod, Service } from '@orrery/api/objects';
+import { podsOf } from './pods-of.ts';
 import type { Snapshot } from './snapshot-file.ts';
 
 const sliceController = 'endpointslice-controller.k8s.io';
@@ -8,11 +9,8 @@ export class RestoredPods {
   /** By uid. */
   private readonly saved: ReadonlyMap<string, Pod>;
 
-  constructor({ objects }: Pick<Snapshot, 'objects'>) {
-    const pods = objects.flatMap(({ key, value }) =>
-      key.startsWith('/registry/core/pods/') ? decodeObject<Pod>(value) : [],
-    );
-    const own = pods.filter(({ metadata }) => !metadata.annotations?.['kubernetes.io/config.mirror']);
+  constructor(snapshot: Pick<Snapshot, 'objects'>) {
+    const own = podsOf(snapshot).filter(({ metadata }) => !metadata.annotations?.['kubernetes.io/config.mirror']);
     this.saved = new Map(own.map((pod) => [pod.metadata.uid, pod]));
   }
 
