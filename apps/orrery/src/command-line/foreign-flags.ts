@@ -58,14 +58,12 @@ const requests: Record<string, { readonly flags: RegExp; readonly commands: RegE
 
 /** Flags of `up` that say how to start, reach or observe a cluster, and not what it does. */
 const incidental =
-  /^(timeout|bus|(node-)?processes|(.+-)?port|detach|ephemeral|owner|reset|kubeconfig-merge|history-.+|log-.+|otlp-endpoint|tracing-config-file)$/;
+  /^(timeout|bus|(node-)?processes|(.+-)?port|detach|ephemeral|from|owner|reset|kubeconfig-merge|history-.+|log-.+|otlp-endpoint|tracing-config-file)$/;
 
 /** Values of `up`'s flags that ask for what the creating commands do anyway. */
 const usualValues: Readonly<Record<string, RegExp>> = {
   nodes: /^1$/,
   containers: /^(simulated|auto)$/,
-  // These are for `image load`.
-  from: /^(docker|podman)$/,
   topology: /^single$/,
   'storage-replicas': /^1$/,
   'control-api': /^on$/,

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { featureGateWarnings } from '@orrery/api/basics';
@@ -51,7 +51,8 @@ const stopping = () => import('../down/down-command.driver.ts');
 
 const dashboardTimeoutMs = 3000;
 
-export async function up(call: Call<typeof upFlags>): Promise<void> {
+export async function up(given: Call<typeof upFlags>): Promise<void> {
+  const call = withoutImageSource(given);
   const { values, operands } = call;
   if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
   // An ephemeral cluster is in the foreground anyway.
@@ -114,6 +115,14 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
     ...(owner === undefined ? [] : [ending ? 'Press Ctrl-C to stop it.' : `It stops when process ${owner} exits.`]),
   );
   if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
+}
+
+/** Scripts pass one set of flags to all their commands, and `image load` has a `--from` too. */
+function withoutImageSource(call: Call<typeof upFlags>): Call<typeof upFlags> {
+  const { from = '' } = call.values;
+  if (!/^(docker|podman)$/.test(from) || statSync(from, { throwIfNoEntry: false })?.isFile()) return call;
+  call.terminal.warn(`--from ${from} is for orrery image load, and is ignored`);
+  return { ...call, values: { ...call.values, from: undefined } };
 }
 
 /** `undefined` where it does not run: `orrery dashboard` says why. */
