@@ -38,7 +38,11 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   const real = values.volumes;
   if (real) checkRealFork(sourceOptions);
   const sameConfig = values['same-config'] || (await hasConfig(source.root));
-  const { spec, warnings } = await forkSpec(source, sourceOptions, { real, sameConfig });
+  const { spec, warnings } = await forkSpec(source, sourceOptions, {
+    real,
+    sameConfig,
+    hasOwnPorts: Boolean(values.publish?.length),
+  });
   const { publish } = specOfFlags({ publish: values.publish });
   if (!real && publish?.length) throw new UsageError('--publish needs --volumes: simulated pods serve no ports');
   const owner = values.owner === undefined ? undefined : livingOwner(values.owner);

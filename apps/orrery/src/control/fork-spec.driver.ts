@@ -8,10 +8,18 @@ import { lastSpec } from '../config/last-spec.driver.ts';
 export async function forkSpec(
   source: Cluster,
   options: StoredOptions,
-  { real, sameConfig }: { readonly real: boolean; readonly sameConfig: boolean },
+  {
+    real,
+    sameConfig,
+    hasOwnPorts,
+  }: { readonly real: boolean; readonly sameConfig: boolean; readonly hasOwnPorts: boolean },
 ): Promise<{ spec: ClusterSpec; warnings: readonly string[] }> {
   const original = (await lastSpec(source, options, () => false)).spec;
-  const { spec, warnings } = fitToMode(real ? 'realFork' : 'fork', original, { sameConfig });
+  const { spec, warnings } = fitToMode(
+    real ? 'realFork' : 'fork',
+    hasOwnPorts ? { ...original, publish: undefined } : original,
+    { sameConfig },
+  );
   const without = spec.without?.filter((name) => !isOnlyInOriginal(name, original, spec));
   return { spec: selfContained({ ...spec, without }, '.'), warnings };
 }
