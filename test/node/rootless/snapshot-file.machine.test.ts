@@ -89,7 +89,7 @@ it('exports a stopped cluster to a private file, and says what it has and lacks'
     'nobody',
     'umask 0; orrery snapshot export seeded seed.orrery --images --name seed 2>&1',
   );
-  expect(output).toMatch(/dropped --publish.*Secrets in plain text.*the volumes, 1 images/s);
+  expect(output).toMatch(/dropped --publish.*Secrets in plain text.*the volumes, 1 image$/s);
   expect(statSync(join(machine.folder, 'seed.orrery')).mode & 0o777).toBe(0o600);
   await machine.handOver('seed.orrery', 'nobody', 'daemon');
 });
