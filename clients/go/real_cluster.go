@@ -46,7 +46,7 @@ type RealCluster struct {
 
 // StartRealCluster runs the orrery command from the nearest node_modules, or else from PATH.
 func StartRealCluster(ctx context.Context, options RealClusterOptions) (*RealCluster, error) {
-	flags := []string{"--ephemeral", "--detach", "--containers=runc", "--control-api=on"}
+	flags := []string{"--ephemeral", "--detach", pidFlag("owner"), "--containers=runc", "--control-api=on"}
 	if options.FromFile != "" {
 		flags = append(flags, "--from="+options.FromFile)
 	}
@@ -97,7 +97,7 @@ func (c *RealCluster) Fork(ctx context.Context) (*RealCluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	return start(ctx, "fork", snapshot, []string{"--name=" + c.Name, "--volumes", "--snapshot=" + snapshot})
+	return start(ctx, "fork", snapshot, []string{"--name=" + c.Name, "--volumes", "--snapshot=" + snapshot, pidFlag("remove-with")})
 }
 
 // WorkerTest is a *testing.T, or Ginkgo's GinkgoT().
@@ -167,13 +167,17 @@ func (c *RealCluster) saved() (string, error) {
 	return c.snapshot, nil
 }
 
+func pidFlag(name string) string {
+	return fmt.Sprintf("--%s=%d", name, os.Getpid())
+}
+
 func start(ctx context.Context, command, snapshot string, flags []string) (*RealCluster, error) {
 	suffix := make([]byte, 4)
 	if _, err := rand.Read(suffix); err != nil {
 		return nil, err
 	}
 	name := fmt.Sprintf("test-%x", suffix)
-	output, err := run(ctx, command, append([]string{name, fmt.Sprintf("--owner=%d", os.Getpid())}, flags...)...)
+	output, err := run(ctx, command, append([]string{name}, flags...)...)
 	if err != nil {
 		return nil, err
 	}

@@ -130,7 +130,7 @@ def worker_cluster(_worker_forks: list[RealCluster]) -> RealCluster:
 
 
 def _fork(original: str, snapshot: str) -> RealCluster:
-    flags = [f"--name={original}", "--volumes", f"--snapshot={snapshot}", f"--owner={os.getpid()}"]
+    flags = [f"--name={original}", "--volumes", f"--snapshot={snapshot}", f"--remove-with={os.getpid()}"]
     started = _run("fork", _new_name(), *flags)
     return RealCluster(started["name"], started["kubeconfig"], snapshot)
 

@@ -72,7 +72,7 @@ it('starts a simulated cluster with new keys, and runs no service that the file 
 it('gives a fork the snapshot that it came from, until a save takes its name', async () => {
   const owner = user.start('cat');
   const inFork = (...args: string[]) => user.orrery('snapshot', ...args, '--name=worker');
-  await user.orrery('fork', 'worker', '--snapshot=base', `--owner=${owner.child.pid}`, '--name=copy');
+  await user.orrery('fork', 'worker', '--snapshot=base', `--remove-with=${owner.child.pid}`, '--name=copy');
   await on('worker', 'delete', 'secret', 'token');
 
   await inFork('restore', 'base');
@@ -84,6 +84,14 @@ it('gives a fork the snapshot that it came from, until a save takes its name', a
 
   await owner.stop('SIGKILL');
   await untilRemoved(dataOf('worker'));
+});
+
+it("ignores up's --owner on a fork, as earlier releases did", async () => {
+  const { stdout, stderr } = await outcome('fork', 'kept', `--owner=${process.pid}`, '--name=dev', '--json');
+  await user.orrery('down', 'kept', '--remove');
+
+  expect(stderr).toContain('--owner means nothing to orrery fork');
+  expect(JSON.parse(stdout)).not.toHaveProperty('owner');
 });
 
 it('rejects what it cannot start, and leaves nothing', async () => {

@@ -110,7 +110,7 @@ it('forks it with a published port, resets the fork to the snapshot, and removes
   try {
     await machine.as(
       'daemon',
-      `orrery fork worker --volumes --snapshot seeded --publish 18081:30080 --owner ${owner} --name copy`,
+      `orrery fork worker --volumes --snapshot seeded --publish 18081:30080 --remove-with ${owner} --name copy`,
     );
     expect(await machine.fetch('http://127.0.0.1:18081/note')).toBe('seeded');
     await inVolume('daemon', 'worker', 'echo damaged > odd/binary; rm odd/link');

@@ -35,7 +35,7 @@ export const forkFlags = {
   snapshot: { value: 'NAME', about: 'copy a saved snapshot' },
   volumes: { about: 'a fork with real containers and the files in their volumes; needs a rootless cluster' },
   publish: clusterFlags.publish,
-  owner: { value: 'PID', about: 'stop and delete the fork when this process exits' },
+  'remove-with': { value: 'PID', about: 'stop and delete the fork when this process exits' },
   ...sameConfigFlag,
   author: { value: 'USER', about: "whom the fork's history names (default kubernetes-admin)" },
   ...timeoutFlag('15m'),

@@ -45,7 +45,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   });
   const { publish } = specOfFlags({ publish: values.publish });
   if (!real && publish?.length) throw new UsageError('--publish needs --volumes: simulated pods serve no ports');
-  const owner = values.owner === undefined ? undefined : livingOwner(values.owner);
+  const owner = values['remove-with'] === undefined ? undefined : livingOwner(values['remove-with'], 'remove-with');
   const timeoutMs = timeoutOf(values);
   const target = newNamedCluster(operands[0]);
   const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;

@@ -6,14 +6,15 @@ import { wholeNumber } from '../command-line/option-values.ts';
 import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 
 /** The process id in `--owner`. Throws `UsageError`. */
-export function ownerId(typed: string): number {
-  return wholeNumber('owner', typed, 1, 2 ** 31 - 1);
+export function ownerId(typed: string, flag = 'owner'): number {
+  return wholeNumber(flag, typed, 1, 2 ** 31 - 1);
 }
 
 /** The same for a command that a user typed. */
-export function livingOwner(typed: string): number {
-  if (processFacts(ownerId(typed)) === undefined) throw new UsageError(`--owner: there is no process ${typed}`);
-  return ownerId(typed);
+export function livingOwner(typed: string, flag = 'owner'): number {
+  const pid = ownerId(typed, flag);
+  if (processFacts(pid) === undefined) throw new UsageError(`--${flag}: there is no process ${typed}`);
+  return pid;
 }
 
 /** Runs `orrery down` in each directory if this process ends before it has called the returned function. That removes the ephemeral ones. */

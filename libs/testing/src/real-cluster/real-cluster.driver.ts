@@ -124,7 +124,7 @@ export class RealCluster {
 }
 
 async function forkOf(original: string, snapshot: string, name: string): Promise<RealCluster> {
-  const flags = [`--name=${original}`, '--volumes', `--snapshot=${snapshot}`, `--owner=${process.pid}`];
+  const flags = [`--name=${original}`, '--volumes', `--snapshot=${snapshot}`, `--remove-with=${process.pid}`];
   const { kubeconfig } = await runOrrery<Started>('fork', [name, ...flags]);
   return new RealCluster(name, kubeconfig, snapshot);
 }
