@@ -9,6 +9,7 @@ import { followFlags, following } from './command-line/follow-flags.ts';
 import { help, overview } from './command-line/help.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 import { configCommands } from './config/config-commands.ts';
+import { containerCommands } from './container/container-commands.ts';
 import { controlCommands } from './control/control-commands.ts';
 import { typesCommand } from './crd-types/types-command.ts';
 import { dashboardCommand } from './dashboard/dashboard-command.ts';
@@ -297,6 +298,7 @@ export const commands: readonly Command[] = [
     run: ({ terminal }) => terminal.print(overview(commands, terminal.paint)),
   }),
   ...launcherCommands,
+  ...containerCommands,
   command({
     name: 'run-node',
     summary: 'be the process of a joined machine; orrery join starts it',
