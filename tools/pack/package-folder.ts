@@ -2,12 +2,11 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { sbomFile } from '@orrery/deploy';
-import { bundlePrograms } from '../bundle/bundle-programs.ts';
 import { bundleScript } from '../bundle/bundle-script.ts';
 import { programsFolder, releaseIn } from '../bundle/destination.ts';
 import { loadEntry } from '../bundle/load-product.cjs';
-import { builtInsImport, bundleBuiltIns } from '../bundle/node-20/older-node.ts';
 import { billOfMaterials } from './bill-of-materials.ts';
+import { writeCommandFiles } from './command-files.ts';
 import { writeDeclarations } from './declarations.ts';
 import { exampleArchives } from './example-archives.ts';
 import { helperFiles, licenseFiles, manualFolder, writeManual } from './package-manual.ts';
@@ -17,15 +16,6 @@ const root = join(import.meta.dirname, '../..');
 const oldestNode = '^20.19 || >=22.12';
 /** The checkout's `package.json` names this file too, as `orrery-cli`, for installations from git (docs/adr/0025). */
 const command = 'bin/orrery.mjs';
-/** Files of the checkout that modules or users look for, in the same places. */
-const files = [
-  'apps/orrery/bin/orrery.js',
-  'apps/orrery/go-clock',
-  'k8s-manifests/examples/hello.yaml',
-  'k8s-manifests/experiments/dying-pods.yaml',
-  'libs/deploy/scripts',
-  'proto/orrery',
-];
 /** What runs before a bundle is loaded. */
 const loaderFiles = [
   import.meta.resolve('../bundle/load-product.cjs'),
@@ -49,19 +39,16 @@ export async function makePackageFolder(folder: string): Promise<void> {
   const dist = resolve(folder, 'dist');
   rmSync(dist, { recursive: true, force: true });
   mkdirSync(dist, { recursive: true });
-  await bundlePrograms(releaseIn(dist));
+  await writeCommandFiles(dist);
   await bundleScript(releaseIn(dist), script, entries);
-  await bundleBuiltIns(dist);
   writeFileSync(join(dist, sbomFile), billOfMaterials());
   for (const [name, archive] of Object.entries(exampleArchives())) writeFileSync(join(dist, name), archive);
   const doors = entries.map(({ specifier }) => specifier);
   writeDeclarations(folder, doors);
   writeManual(folder);
   cpSync(join(import.meta.dirname, 'command.mjs'), join(folder, command));
-  for (const path of files) cpSync(join(root, path), join(dist, path), { recursive: true });
   for (const file of loaderFiles) cpSync(file, join(dist, basename(file)));
   // The doors are CommonJS, which every runner can load; the programs are ES modules.
-  writeJson(join(dist, 'package.json'), { type: 'module', imports: builtInsImport });
   writeJson(join(dist, 'types/package.json'), { type: 'commonjs' });
   writeJson(join(folder, 'package.json'), installable(manifest, doors));
   for (const door of doors)

@@ -1,0 +1,39 @@
+# The image of `orrery up --driver docker`: a whole cluster with real containers. The build context is the package's directory.
+# It must build with the classic builder too, so it uses no BuildKit syntax.
+ARG DEBIAN_IMAGE=debian:bookworm-slim
+ARG NODE_IMAGE=node:24.9.0-bookworm-slim
+
+FROM ${NODE_IMAGE} AS node
+
+# The symbols are a fifth of Node's binary.
+FROM ${DEBIAN_IMAGE} AS stripped
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends binutils
+COPY --from=node /usr/local/bin/node /usr/local/LICENSE /node/
+RUN strip /node/node
+
+FROM ${DEBIAN_IMAGE}
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
+      attr busybox-static ca-certificates conntrack containernetworking-plugins curl e2fsprogs iproute2 iptables ipvsadm \
+      libatomic1 nats-server nftables procps runc socat tini \
+ && find /usr/lib/cni -type f ! -name bandwidth ! -name bridge ! -name host-local ! -name loopback ! -name portmap -delete \
+ && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /var/cache/debconf/*-old /var/lib/dpkg/*-old
+COPY --from=stripped /node/node /usr/local/bin/node
+COPY --from=stripped /node/LICENSE /usr/share/doc/node/LICENSE
+
+COPY LICENSE NOTICE /opt/orrery/
+COPY dist /opt/orrery/dist
+# Files that were stored on Windows have no executable bit, and may have CRLF.
+RUN cd /opt/orrery/dist/apps/orrery \
+ && sed -i 's/\r$//' bin/orrery.js docker/entrypoint.sh \
+ && chmod 755 bin/orrery.js docker/entrypoint.sh \
+ && ln -s "$PWD/bin/orrery.js" /usr/local/bin/orrery
+
+LABEL org.opencontainers.image.title="Orrery" org.opencontainers.image.licenses="Apache-2.0"
+# Named clusters are stored in $XDG_STATE_HOME/orrery, and the default one in ./.orrery.
+ENV XDG_STATE_HOME=/var/lib
+WORKDIR /var/lib/orrery
+VOLUME /var/lib/orrery
+EXPOSE 6443
+ENTRYPOINT ["/opt/orrery/dist/apps/orrery/docker/entrypoint.sh"]
