@@ -75,6 +75,14 @@ const debianPackages = [
     for: 'test',
     why: 'the images of the services are tried on Docker',
   },
+  { name: 'socat', program: 'socat', for: 'test', why: "a part of the Docker driver's image" },
+  { name: 'tini', program: 'tini', for: 'test', why: "a part of the Docker driver's image" },
+  {
+    name: 'ipvsadm',
+    program: 'ipvsadm',
+    for: 'test',
+    why: "the proxy mode ipvs, and a part of the Docker driver's image",
+  },
   { name: 'containerd', program: 'containerd', service: 'containerd', for: 'test', why: 'an external CRI runtime' },
   { name: 'podman', program: 'podman', for: 'test', why: 'orrery image load takes images from it' },
   { name: 'uidmap', program: 'newuidmap', for: 'test', why: 'the subordinate IDs of rootless clusters' },
@@ -110,7 +118,7 @@ const debianPackages = [
   // Without systemd-sysv it does not become this machine's init.
   { name: 'systemd', paths: ['/lib/systemd/systemd'], for: 'long', why: 'the init of the guest in qemu' },
   { name: 'kmod', program: 'depmod', for: 'long', why: 'kernel modules of the guest in qemu' },
-  { name: 'ipvsadm', program: 'ipvsadm', for: 'long', why: 'the proxy mode ipvs' },
+  { name: 'mmdebstrap', program: 'mmdebstrap', for: 'long', why: "base images for the Docker driver's Dockerfile" },
 ];
 
 /** The entries for `debian` or `ubuntu`. */

@@ -21,7 +21,10 @@ export function needsOfFile(path: string, text = '', storage?: string): string[]
 
 /** Machine tests take turns, unless they have a `TestMachine` or a qemu `Guest`, with its own network, mounts and cgroups. */
 export function sharesHost(path: string, text: string): boolean {
-  return path.endsWith('.machine.test.ts') && !/new (TestMachine|RootlessMachine|Guest|HostNetwork)\(/.test(text);
+  return (
+    path.endsWith('.machine.test.ts') &&
+    !/new (TestMachine|RootlessMachine|Guest|HostNetwork|DockerEngine)\(/.test(text)
+  );
 }
 
 export function pragmaNeeds(text: string): string[] {

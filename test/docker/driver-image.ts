@@ -1,0 +1,53 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { builtOnce, productInputs } from '../../tools/test/built-once.ts';
+import { repository } from '../support/orrery-command.ts';
+import { dockerfile } from './dockerfile.ts';
+
+/** What Debian's slim image has and a cluster uses. */
+const basePackages =
+  'base-files bash bsdutils coreutils dash debianutils dpkg findutils grep gzip hostname libc-bin libstdc++6 mawk mount perl-base sed tar util-linux';
+
+/** Does by hand what the Dockerfile and the packages' scripts do. */
+const build = String.raw`cd "$1"; node=$2; checkout=$3; plugins=$4; shift 4
+mkdir -p own/{etc/alternatives,mnt,opt/orrery,proc,root,run,sys,usr/local/bin,var/lib/dpkg/alternatives}
+mkdir -m 1777 own/tmp own/var/tmp; ln -s /run own/var/run
+"$node" "$checkout/tools/pack/command-files.ts" own/opt/orrery/dist
+ln -s /opt/orrery/dist/apps/orrery/bin/orrery.js own/usr/local/bin/orrery
+cp /usr/share/base-passwd/passwd.master own/etc/passwd; cp /usr/share/base-passwd/group.master own/etc/group
+cp /var/lib/dpkg/alternatives/ip{,6}tables own/var/lib/dpkg/alternatives
+mkdir own/usr/{bin,sbin}; ln -s mawk own/usr/bin/awk; ln -s which.debianutils own/usr/bin/which
+for name in ip{,6}tables{,-save,-restore}; do
+  ln -s /etc/alternatives/$name own/usr/sbin; ln -s /usr/sbin/$(echo $name | sed 's/tables/&-nft/') own/etc/alternatives/$name
+done
+{
+  dpkg-query --listfiles "$@" | grep ^/ | sed -E 's#^/(bin|sbin|lib|lib64)/#/usr&#' |
+    grep -Ev '^/\.$|^/(dev|proc|run|sys|tmp|var)(/|$)|^/usr/share/(doc|info|locale|man)|/gconv/|/cni/'
+  for name in $plugins; do echo /usr/lib/cni/$name; done
+} | sort -u > listed
+# The libraries that the binaries load, instead of all that their packages depend on.
+grep -E '/(s?bin|cni|xtables)/' listed | { xargs ldd "$node" 2>/dev/null || :; } | grep -oP '(?<=\s)/\S+(?= \(0x)' | sort -u |
+  sed -E 's#^/lib(64)?/#/usr&#' > libraries
+{ cat listed libraries; xargs realpath < libraries; echo /etc/protocols; } | sort -u |
+  while read -r path; do if [ -e "$path" -a ! -e "own$path" ]; then echo ".$path"; fi; done > paths
+tar -cf files.tar -C own . -C / --no-recursion -T "$PWD/paths"
+tar -rf files.tar --transform='s#.*#./usr/local/bin/node#' -hC "$(dirname "$node")" "$(basename "$node")"
+rm -r own listed libraries paths`;
+
+/**
+ * A tar file for `docker import` with what the Dockerfile would install, from this host's Debian packages, in a tenth of a build's time.
+ * It has the real entrypoint and the release bundles.
+ */
+export async function driverImageFiles(): Promise<string> {
+  // Node needs libatomic only on some architectures, where ldd finds it.
+  const packages = [...basePackages.split(' '), ...dockerfile.packages.filter((name) => name !== 'libatomic1')];
+  const settings = [process.execPath, repository, dockerfile.cniPlugins.join(' '), ...packages];
+  const inputs = [...productInputs, 'tools/pack/command-files.ts'];
+  const directory = await builtOnce({ kind: 'driver-image', inputs, settings: [build, ...settings] }, (draft) =>
+    promisify(execFile)('bash', ['-eo', 'pipefail', '-c', build, 'bash', draft, ...settings], {
+      env: { ...process.env, NODE_OPTIONS: '' },
+    }),
+  );
+  return join(directory, 'files.tar');
+}
