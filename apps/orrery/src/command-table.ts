@@ -44,13 +44,14 @@ export const commands: readonly Command[] = [
     examples: [
       'orrery up dev --bus memory --kubeconfig-merge',
       'orrery up --config orrery.yaml',
+      'orrery up dev --driver docker --publish 8080:80',
       'orrery up dev --from seeded.orrery',
       'orrery up --run controller:latest=bin/manager',
       'orrery up --detach --ephemeral --port 0 --json',
     ],
     flags: upFlags,
     flagGroups: upFlagGroups,
-    run: async (call) => (await import('./up/up-command.driver.ts')).up(call),
+    run: async (call) => (await import('./docker/driver-choice.driver.ts')).upWithDriver(call),
   }),
   command({
     name: 'down',
@@ -299,6 +300,12 @@ export const commands: readonly Command[] = [
   }),
   ...launcherCommands,
   ...containerCommands,
+  command({
+    name: 'run-relay',
+    summary: "be this host's end of a cluster in Docker; orrery up starts it",
+    internal: true,
+    run: async (call) => (await import('./docker/relay.driver.ts')).runRelay(call),
+  }),
   command({
     name: 'run-node',
     summary: 'be the process of a joined machine; orrery join starts it',

@@ -5,7 +5,7 @@ import { messageLine } from './terminal/message-line.driver.ts';
 /** Prints the error, and exits with 2 for a usage error and with 1 for any other. */
 export function exitWith(error: unknown): void {
   try {
-    process.stderr.write(`${messageLine(plainLines(explain(error)))}\n`);
+    process.stderr.write(`${messageLine(plainLines(explain(error)), 'error')}\n`);
   } finally {
     // A launcher's standard error is a file, and its disk may be full.
     process.exit(error instanceof UsageError ? 2 : 1);

@@ -38,6 +38,7 @@ export * from './machine/compiler-tiers.ts';
 export * from './machine/dial.ts';
 export * from './machine/elf.ts';
 export * from './machine/heap-growth.ts';
+export { containerHostSocket, containerHostVariable } from './machine/host-socket.ts';
 export * from './machine/idle-memory.ts';
 export * from './machine/interface-counters.ts';
 export * from './machine/mount-table.ts';

@@ -8,6 +8,8 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'kubernetes-version',
     'kubeconfig-merge',
     'containers',
+    'driver',
+    'driver-image',
     'bus',
     'port',
     'reset',

@@ -172,7 +172,20 @@ export const foregroundFlag = {
   },
 } satisfies Flags;
 
+export const driverFlags = {
+  driver: {
+    value: 'native|docker',
+    about:
+      'docker: run the cluster in one Docker container, with real containers on any host\n(default for a new cluster: $ORRERY_DRIVER, or native)',
+  },
+  'driver-image': {
+    value: 'IMAGE',
+    about: 'a ready image for --driver docker (default: $ORRERY_DRIVER_IMAGE, or one built on first use)',
+  },
+} satisfies Flags;
+
 export const upFlags = {
+  ...driverFlags,
   ...foregroundFlag,
   ...configFlag,
   from: { value: 'FILE', about: 'start a new cluster from a file of orrery snapshot export; - is standard input' },

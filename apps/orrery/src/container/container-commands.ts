@@ -1,5 +1,6 @@
 import { upFlags } from '../cluster-options/up-flags.ts';
 import { type Command, command } from '../command-line/command.ts';
+import { timeoutFlag } from '../command-line/timeout-flag.ts';
 
 /** The commands that run in the container of the Docker driver. */
 export const containerCommands: readonly Command[] = [
@@ -9,5 +10,18 @@ export const containerCommands: readonly Command[] = [
     internal: true,
     flags: upFlags,
     run: async (call) => (await import('./run-container.driver.ts')).runContainer(call),
+  }),
+  command({
+    name: 'serve-link',
+    summary: "run one of the host's commands on the volume of a stopped cluster",
+    internal: true,
+    run: async () => (await import('./link-server.driver.ts')).serveOnce(),
+  }),
+  command({
+    name: 'start-fork',
+    summary: 'start a fork whose data directory another container has written',
+    internal: true,
+    flags: timeoutFlag('15m'),
+    run: async (call) => (await import('./start-fork.driver.ts')).startFork(call),
   }),
 ];

@@ -33,7 +33,9 @@ export const exportFlags = {
 export const forkFlags = {
   at: { value: 'WHEN', about: 'copy a past state: a revision, a duration ago or a time (default: now)' },
   snapshot: { value: 'NAME', about: 'copy a saved snapshot' },
-  volumes: { about: 'a fork with real containers and the files in their volumes; needs a rootless cluster' },
+  volumes: {
+    about: 'a fork with real containers and the files in their volumes; needs a rootless cluster or --driver docker',
+  },
   publish: clusterFlags.publish,
   'remove-with': { value: 'PID', about: 'stop and delete the fork when this process exits' },
   ...sameConfigFlag,

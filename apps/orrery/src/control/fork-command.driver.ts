@@ -11,6 +11,7 @@ import type { UpOptions } from '../command-line/command-line.ts';
 import { isInheritedByForks } from '../command-line/foreign-flags.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { hasConfig } from '../config/own-config.driver.ts';
+import { isInDriverContainer } from '../driver-link/relay-client.driver.ts';
 import { livingOwner } from '../ephemeral/owner.driver.ts';
 import { withHistory } from '../history/with-history.ts';
 import { withNodes } from '../launcher/imported-cluster.ts';
@@ -21,8 +22,9 @@ import { awaitPods } from '../volume-data/await-pods.ts';
 import { runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
 import { forkSpec } from './fork-spec.driver.ts';
+import { newNamedCluster } from './named-copy.ts';
 import { checkRealFork, copyNodeData } from './real-fork.driver.ts';
-import { newNamedCluster, startCopy } from './start-copy.driver.ts';
+import { startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of another. */
 export async function fork(call: Call<typeof forkFlags>): Promise<void> {
@@ -72,7 +74,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
     nodes,
     addOns,
     imported,
-    ...(real && { rootless: true, controlApi: true, publish, fill }),
+    ...(real && { rootless: sourceOptions.rootless, controlApi: true, publish, fill }),
     owner,
     snapshotName: values.snapshot,
     runChoice: readRunChoice(source.root),
@@ -81,12 +83,8 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   for (const warning of warnings) terminal.warn(warning);
   for (const warning of new VolumeDirectory(localPodsDirectory(source.root)).snapshotWarnings()) terminal.warn(warning);
   const { value, lines } = await startCopy(target, snapshot, kept, timeoutMs, terminal);
-  if (real) for (const warning of await awaitPods(target)) terminal.warn(warning);
-  terminal.result(
-    { ...value, owner },
-    ...lines,
-    ...(owner === undefined ? [] : [`It stops when process ${owner} exits.`]),
-  );
+  if (real && !isInDriverContainer()) for (const warning of await awaitPods(target)) terminal.warn(warning);
+  terminal.result(value, ...lines);
 }
 
 /** A script may repeat the flags of the original's `up`. Throws `UsageError` for one with another value. */

@@ -3,7 +3,10 @@ import { dirname, join } from 'node:path';
 import { type ClusterLayout, clusterLayout, UsageError } from '@orrery/cluster/basics';
 import { sharedLayersFolder } from '@orrery/container-runtime';
 import type { Snapshot } from '@orrery/control';
+import { systemProcesses } from '@orrery/runtime';
 import type { UpOptions } from '../cluster-options/up-options.ts';
+import { isInDriverContainer } from '../driver-link/relay-client.driver.ts';
+import { mustRun } from '../host/network-commands.ts';
 import { runInUserNamespace } from '../rootless/user-namespace.driver.ts';
 import { copyFolder } from '../volume-data/volume-places.ts';
 
@@ -14,10 +17,11 @@ const copyScript = `while [ $# -gt 0 ]; do
 done`;
 
 /** Throws `UsageError` where the original cannot have a fork with real containers. */
-export function checkRealFork({ rootless }: UpOptions): void {
+export function checkRealFork({ rootless, containers }: UpOptions): void {
+  if (isInDriverContainer() && containers === 'runc') return;
   if (!rootless || process.getuid?.() === 0)
     throw new UsageError(
-      'a fork with volumes needs a rootless cluster: start it with --containers runc --control-api on, as a user other than root',
+      'a fork with volumes needs a rootless cluster: start it with --containers runc --control-api on, as a user other than root or with --driver docker',
     );
 }
 
@@ -47,5 +51,6 @@ export async function copyNodeData(
     ...both('link', (layout) => sharedLayersFolder(layout.root)),
   ];
   for (const [, , path = ''] of steps) mkdirSync(dirname(path), { recursive: true });
-  await runInUserNamespace(['sh', '-c', copyScript, 'sh', ...steps.flat()]);
+  const command = ['sh', '-c', copyScript, 'sh', ...steps.flat()];
+  await (isInDriverContainer() ? mustRun(systemProcesses, command) : runInUserNamespace(command));
 }

@@ -1,11 +1,10 @@
 import { existsSync, mkdirSync, renameSync, rmdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { UsageError } from '@orrery/cluster/basics';
 import { encodeSnapshot, type Snapshot, SnapshotStore } from '@orrery/control';
 import { FileDisk, systemProcesses } from '@orrery/runtime';
 import { askedSpec } from '../cluster-options/up-options.ts';
 import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
-import { type Cluster, chosenCluster, entriesOf } from '../clusters/known-clusters.driver.ts';
+import { type Cluster, entriesOf } from '../clusters/known-clusters.driver.ts';
 import { writeStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { writeOwnConfig } from '../config/own-config.driver.ts';
@@ -13,6 +12,8 @@ import { markVersion } from '../data-folder/data-folder.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
+import { containerApiPort } from '../driver-link/container-layout.ts';
+import { isInDriverContainer } from '../driver-link/relay-client.driver.ts';
 import { removedIfKilled } from '../ephemeral/owner.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../launcher/initial-snapshot.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
@@ -22,8 +23,8 @@ import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { announceMappings } from '../local-binaries/mapping-texts.ts';
 import { type RunChoice, writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
 import { removeDataFolder } from '../rootless/user-namespace.driver.ts';
-import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { copyResult } from './named-copy.ts';
 
 const signals = ['SIGINT', 'SIGTERM'] as const;
 
@@ -39,13 +40,6 @@ interface CopyOptions extends Partial<UpOptions> {
   readonly fill?: (root: string) => Promise<void>;
 }
 
-/** Throws `UsageError` where a cluster has that name. */
-export function newNamedCluster(name: string | undefined): Cluster {
-  const target = chosenCluster({ name });
-  if (entriesOf(target.root).length === 0) return target;
-  throw new UsageError(`a cluster named ${name} exists; orrery down ${name} --remove deletes it`);
-}
-
 /**
  * Starts a cluster in one process from a snapshot, and returns its result for the terminal. Nothing of it is left if that fails or is
  * interrupted; after a crash, `orrery up` completes it.
@@ -57,9 +51,9 @@ export async function startCopy(
   timeoutMs: number,
   terminal: Terminal,
 ) {
-  const { name, root, kubeconfig } = target;
+  const { root } = target;
   const snapshot = owner === undefined ? original : withoutServicePods(original);
-  const port = await freeApiPort(undefined);
+  const port = isInDriverContainer() ? containerApiPort : await freeApiPort(undefined);
   const mode = {
     bus: 'memory',
     containers: kept.containers === 'runc' ? 'runc' : 'simulated',
@@ -79,26 +73,37 @@ export async function startCopy(
     keep?.();
     throw error;
   });
+  const objects = snapshot.objects.length;
+  try {
+    // The host starts it, in a container of its own.
+    if (isInDriverContainer()) return { value: { objects }, lines: [] };
+    const pid = await launchCopy(target, options, owner, timeoutMs, terminal);
+    if (runChoice.mappings.length > 0) announceMappings(await currentMappings(target.adminSocket), terminal);
+    return copyResult(target, { port, pid, objects, owner });
+  } finally {
+    keep?.();
+  }
+}
+
+/** The first start of a copy. Its data directory is deleted if that fails or is interrupted. */
+export async function launchCopy(
+  target: Cluster,
+  options: RunOptions,
+  owner: number | undefined,
+  timeoutMs: number,
+  terminal: Terminal,
+): Promise<number | undefined> {
   const interrupted = new AbortController();
-  const interrupt = () => interrupted.abort(new StartError(`interrupted; ${name} was not created`));
+  const interrupt = () => interrupted.abort(new StartError(`interrupted; ${target.name} was not created`));
   for (const signal of signals) process.once(signal, interrupt);
   try {
     const deadline = { timeoutMs, awaited: 'the copy to be ready', signal: interrupted.signal };
-    const pid = await launch(target, options, owner, deadline, terminal);
-    if (runChoice.mappings.length > 0) announceMappings(await currentMappings(target.adminSocket), terminal);
-    return {
-      value: { name, server: `https://127.0.0.1:${port}`, port, kubeconfig, data: root, pid },
-      lines: [
-        `${name} is ready, with ${snapshot.objects.length} objects; orrery down ${name} --remove deletes it`,
-        `  export KUBECONFIG=${quoted(kubeconfig)}`,
-      ],
-    };
+    return await launch(target, options, owner, deadline, terminal);
   } catch (error) {
-    await stopCluster(root, terminal);
-    await removeDataFolder(root);
+    await stopCluster(target.root, terminal);
+    await removeDataFolder(target.root);
     throw error;
   } finally {
-    keep?.();
     for (const signal of signals) process.off(signal, interrupt);
   }
 }

@@ -15,8 +15,13 @@ export class DockerError extends Error {
 }
 
 /** The user's `docker` command, which chooses the engine by `DOCKER_HOST` or its context. */
-export function spawnDocker(args: readonly string[], stdio: StdioOptions): ChildProcess {
-  return spawn('docker', args, { stdio, windowsHide: true });
+export function spawnDocker(
+  args: readonly string[],
+  stdio: StdioOptions,
+  { ignoresTerminal = false } = {},
+): ChildProcess {
+  // On Windows, a detached process has no console, so each of its children would open one.
+  return spawn('docker', args, { stdio, windowsHide: true, detached: ignoresTerminal && process.platform !== 'win32' });
 }
 
 /** Resolves with the standard output, trimmed. Throws `DockerError`. */

@@ -24,11 +24,11 @@ export interface DockerNote {
   readonly owner?: number | undefined;
 }
 
-const file = 'docker.json';
+export const dockerNoteFile = 'docker.json';
 
 /** `undefined` for any other directory. Throws `UsageError`. */
 export function readDockerNote(root: string): DockerNote | undefined {
-  const path = join(root, file);
+  const path = join(root, dockerNoteFile);
   if (!existsSync(path)) return undefined;
   let note: DockerNote;
   try {
@@ -41,7 +41,7 @@ export function readDockerNote(root: string): DockerNote | undefined {
 }
 
 export function writeDockerNote(root: string, note: DockerNote): void {
-  replacePrivately(join(root, file), JSON.stringify(note));
+  replacePrivately(join(root, dockerNoteFile), JSON.stringify(note));
 }
 
 /** Readers see the old content or the new one. */

@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { clusterLayout } from '@orrery/cluster/basics';
@@ -14,12 +13,11 @@ import { normalizeImageReference } from '@orrery/cri';
 import { errorMessage, findProgram, plain } from '@orrery/runtime';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { UsageError } from '../command-line/command-line.ts';
-import { oneOf } from '../command-line/option-values.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
 import { loadImages } from '../external-runtime/runtime-images.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { archiveInput } from './archive-input.driver.ts';
-import { type Engine, engines, withSavedImage } from './local-engines.driver.ts';
+import { archiveInput, isArchive } from './archive-input.driver.ts';
+import { chosenEngines, withSavedImage } from './local-engines.driver.ts';
 import { requestOfNode, runningNodes } from './node-images.ts';
 import { noteChanges, shareChanges } from './share-images.ts';
 
@@ -48,17 +46,17 @@ export async function imageLoad(
   from: string | undefined,
   terminal: Terminal,
 ): Promise<string[]> {
-  const chosen = from === undefined ? undefined : oneOf<Engine>('from', from, engines);
+  const engines = chosenEngines(from);
   const store = async (archive: string) =>
     (await importArchive(archiveInput(archive, terminal), clusterLayout(root).archives)).references;
   const references: string[] = [];
   for (const source of sources) {
-    if (!chosen && isArchive(source)) {
+    if (from === undefined && isArchive(source)) {
       references.push(...(await store(source)));
       continue;
     }
     terminal.progress(`saving ${source}`);
-    const saved = await withSavedImage(source, chosen ? [chosen] : engines, store);
+    const saved = await withSavedImage(source, engines, store);
     // Podman calls the images that it builds `localhost/NAME`.
     if (!saved.includes(normalizeImageReference(source)))
       terminal.note(`pods must name ${source} as ${plain(saved.join(' or '))}`);
@@ -67,14 +65,6 @@ export async function imageLoad(
   await passOn(root, references, terminal);
   terminal.result({ references }, ...references.map((reference) => `loaded ${plain(reference)}`));
   return references;
-}
-
-/** A file that is missing counts too, if its name can only be meant as one. */
-function isArchive(source: string): boolean {
-  return (
-    /^-$|^[./]|\\|\.(tar|tgz|tar\.gz|tar\.zst)$/.test(source) ||
-    statSync(source, { throwIfNoEntry: false })?.isDirectory() === false
-  );
 }
 
 /** Resolves when the running nodes have the images. Others unpack them when a pod needs them. */

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { CriError, parseImageReference } from '@orrery/cri';
 import { CommandNotFoundError, systemProcesses } from '@orrery/runtime';
 import { UsageError } from '../command-line/command-line.ts';
+import { oneOf } from '../command-line/option-values.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
 
 /** In the order in which they are tried. */
@@ -15,6 +16,11 @@ const errorLinesMax = 5;
 /** No engine gave the image; the message has the reason of each. */
 class ImageNotSavedError extends Error {
   override readonly name = 'ImageNotSavedError';
+}
+
+/** For `--from`. Throws `UsageError`. */
+export function chosenEngines(from: string | undefined): readonly Engine[] {
+  return from === undefined ? engines : [oneOf<Engine>('from', from, engines)];
 }
 
 /** Gives `work` a temporary archive of the image, from the first of the engines that has it. Throws `UsageError` for a bad name. */

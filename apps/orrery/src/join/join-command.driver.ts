@@ -39,7 +39,7 @@ import {
   requestCertificate,
   writeCredentials,
 } from '../launcher/node-bootstrap/node-credentials.ts';
-import { checkVacant } from '../up/up-command.driver.ts';
+import { checkVacant } from '../up/vacancy.driver.ts';
 import { enrollServer, startServer } from './join-server.driver.ts';
 
 export function join(call: Call<typeof joinFlags>): Promise<void> {

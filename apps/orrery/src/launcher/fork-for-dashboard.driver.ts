@@ -6,6 +6,8 @@ import { dashboardv1, encodeMessage } from '@orrery/proto';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { type Cluster, chosenCluster, namedClusters } from '../clusters/known-clusters.driver.ts';
+import type { RelayResponse } from '../driver-link/link-requests.ts';
+import { askRelay, isInDriverContainer } from '../driver-link/relay-client.driver.ts';
 import { onHost } from '../rootless/host-requests.driver.ts';
 import type { SignIn } from './verbs/relay-sign-in.driver.ts';
 
@@ -26,12 +28,14 @@ export async function forkForDashboard(root: string, data: Uint8Array): Promise<
   const source = named ? `--name=${named.name}` : `--data=${root}`;
   const at = revision === undefined ? [] : [`--at=${revision}`];
   isForking = true;
-  const warnings = await runFork([name, source, ...at, `--author=${user}`]).finally(() => {
-    isForking = false;
-  });
+  const { warnings, kubeconfig = target.kubeconfig } = await runFork(source, [name, ...at, `--author=${user}`]).finally(
+    () => {
+      isForking = false;
+    },
+  );
   forkRoots.add(target.root);
   const url = await signInUrl(target, user);
-  return encodeMessage(dashboardv1.ForkResponse, { url, kubeconfig: target.kubeconfig, warnings });
+  return encodeMessage(dashboardv1.ForkResponse, { url, kubeconfig, warnings });
 }
 
 /** The fork has its own CA, and may be older than the user's role binding. The user stays an administrator under the same name. */
@@ -42,10 +46,16 @@ async function signInUrl({ kubeconfig, adminSocket }: Cluster, user: string): Pr
   return (await askAdmin<{ url: string }>(adminSocket, path, responseTimeoutMs)).url;
 }
 
-/** In a process of its own, which holds the copied objects and cleans up after a failure. Resolves with its warnings. */
-async function runFork(args: readonly string[]): Promise<string[]> {
-  const { stderr = '', error } = await onHost({ kind: 'fork', args });
+/** In a process of its own, which holds the copied objects and cleans up after a failure. In Docker, the host knows the original, and has the kubeconfig. */
+async function runFork(source: string, args: readonly string[]): Promise<{ warnings: string[]; kubeconfig?: string }> {
+  const {
+    stderr = '',
+    error,
+    kubeconfig,
+  }: RelayResponse = await (isInDriverContainer()
+    ? askRelay({ kind: 'fork', args })
+    : onHost({ kind: 'fork', args: [...args, source] }));
   const messages: string[] = stderr.split('\n').flatMap((line) => Object(parseJson(line)).message ?? []);
   if (error) throw new UsageError(messages.at(-1) ?? error.message);
-  return messages;
+  return { warnings: messages, kubeconfig };
 }

@@ -30,6 +30,7 @@ import { markedVersion, markVersion } from '../data-folder/data-folder.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
+import { isInDriverContainer } from '../driver-link/relay-client.driver.ts';
 import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
 import { readServerNote } from '../hosts/server-note.driver.ts';
 import { type PodApi, podApiOf, runObstacle } from '../local-binaries/pod-api.ts';
@@ -98,9 +99,14 @@ export async function runCluster(
   const clockAtStart = control.time?.now() ?? startedAt;
   for (const warning of control.notices) tellParent({ warning });
   const wantedPort = options.dashboardPort ?? defaultDashboardPort;
-  const dashboardPort = options.rootless
-    ? await (await publishing()).publishServicePorts(options, Object.values(monitoringPorts(options)), wantedPort)
-    : wantedPort;
+  // Several clusters in Docker would all want the default ports of metrics.
+  const metricsPorts = options.rootless
+    ? Object.values(monitoringPorts(options))
+    : [options.controllerManagerPort || [], options.schedulerPort || []].flat();
+  const dashboardPort =
+    options.rootless || isInDriverContainer()
+      ? await (await publishing()).publishServicePorts(options, metricsPorts, wantedPort)
+      : wantedPort;
   const planWith = await planner(layout, { ...options, dashboardPort, controlApi: control.isOn }, nodes, host.logger);
   const names = () => certificateNames(options, nodes, network);
   const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });

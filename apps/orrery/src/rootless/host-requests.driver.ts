@@ -1,9 +1,10 @@
 import { type ChildProcess, execFile } from 'node:child_process';
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer, isIPv6, type Server } from 'node:net';
+import { type AddressInfo, createServer, isIPv6, type Server } from 'node:net';
 import { rootlessHost } from '@orrery/runtime';
 import { ownProgram } from '../clusters/own-program.ts';
+import { bindBehindRelay, isInDriverContainer, listenBehindRelay } from '../driver-link/relay-client.driver.ts';
 import { jsonMessagesVariable } from '../terminal/message-line.driver.ts';
 
 /** What a launcher needs done outside of its namespaces. */
@@ -20,13 +21,16 @@ interface HostResult {
 
 let lastId = 0;
 
-/** Rejects as `server.listen` fails. */
-export async function listenOnHost(server: Server, address: string | undefined, port: number): Promise<void> {
+/** Resolves with the port on the host, which 0 leaves to it. Rejects as `server.listen` fails. */
+export async function listenOnHost(server: Server, address: string | undefined, port: number): Promise<number> {
+  if (isInDriverContainer()) return listenBehindRelay(server, address ?? '0.0.0.0', port);
   const target = rootlessHost() ? handleOf(await onHost({ kind: 'tcp', address, port })) : { host: address, port };
   await once(server.listen(target), 'listening');
+  return (server.address() as AddressInfo).port;
 }
 
 export async function bindOnHost(address: string, port: number): Promise<UdpSocket> {
+  if (isInDriverContainer()) return bindBehindRelay(address, port);
   return handleOf(await onHost({ kind: 'udp', address, port })) as UdpSocket;
 }
 

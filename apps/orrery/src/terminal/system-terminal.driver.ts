@@ -1,13 +1,28 @@
 import { styleText } from 'node:util';
 import { plain, plainLines } from '@orrery/runtime';
-import { messageLine } from './message-line.driver.ts';
+import { areAllMessagesJson, messageLine } from './message-line.driver.ts';
 import type { Terminal } from './terminal.ts';
+
+/** Describes the terminal of the command that has forwarded this one into a container. */
+const terminalVariable = 'ORRERY_TERMINAL';
+
+const abilities: { hasColours: boolean; isInteractive: boolean; columns?: number } = JSON.parse(
+  process.env[terminalVariable] ?? 'null',
+) ?? {
+  hasColours: process.stdout.isTTY && !process.env.NO_COLOR && process.env.TERM !== 'dumb',
+  isInteractive: process.stderr.isTTY === true && process.env.TERM !== 'dumb',
+};
+delete process.env[terminalVariable];
+
+/** The environment with which a command elsewhere writes for this terminal. */
+export function terminalAbilities(): Record<string, string> {
+  return { [terminalVariable]: JSON.stringify({ ...abilities, columns: process.stderr.columns }) };
+}
 
 /** Standard output and standard error of this process. */
 export function systemTerminal(json: boolean): Terminal {
-  const { stdout, stderr, env } = process;
-  const hasColours = stdout.isTTY && !env.NO_COLOR && env.TERM !== 'dumb';
-  const isInteractive = stderr.isTTY === true && env.TERM !== 'dumb';
+  const { stdout, stderr } = process;
+  const { hasColours, isInteractive, columns } = abilities;
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     // A reader such as `head` has seen enough.
     if (error.code === 'EPIPE') process.exit(0);
@@ -15,7 +30,9 @@ export function systemTerminal(json: boolean): Terminal {
   });
   let shown = '';
   const progress = (text: string): void => {
-    if (isInteractive && text !== shown) stderr.write(`\r\u001b[K${plain(text).slice(0, (stderr.columns || 80) - 1)}`);
+    const line = () => `\r\u001b[K${plain(text).slice(0, (columns || stderr.columns || 80) - 1)}`;
+    if (isInteractive && text !== shown)
+      stderr.write(areAllMessagesJson ? `${messageLine(text, 'progress')}\n` : line());
     shown = text;
   };
   const write = (stream: NodeJS.WriteStream, text: string): void => {
@@ -30,7 +47,7 @@ export function systemTerminal(json: boolean): Terminal {
       for (const line of json ? [plain(JSON.stringify(value))] : lines) write(stdout, line);
     },
     print: (text) => write(stdout, text),
-    note: (text) => write(json ? stderr : stdout, plainLines(text)),
+    note: (text) => write(json ? stderr : stdout, areAllMessagesJson ? messageLine(text, 'note') : plainLines(text)),
     warn: (text) => write(stderr, messageLine(plain(text))),
   };
 }

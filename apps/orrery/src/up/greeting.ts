@@ -16,6 +16,8 @@ export interface GreetingFacts {
   readonly simulated: boolean;
   /** As with simulated pods, the host has no route to cluster IPs. */
   readonly isRootless?: boolean;
+  /** Its logs are not on this host. */
+  readonly isInContainer?: boolean;
   /** A one-time address. */
   readonly dashboard?: string | undefined;
   /** Manifest of the example, where it is at hand. */
@@ -50,7 +52,7 @@ then, for example
 
 ${[...kubectlCommands(facts), commandOn(facts, 'status'), commandOn(facts, 'down')].map((line) => `  ${line}`).join('\n')}
 
-${facts.simulated ? simulationNote : ''}${dashboard === undefined ? '' : `The dashboard is at ${dashboard}\n`}Logs are in ${shown(logs, currentFolder)}.`;
+${facts.simulated ? simulationNote : ''}${dashboard === undefined ? '' : `The dashboard is at ${dashboard}\n`}${facts.isInContainer ? 'orrery logs prints its logs' : `Logs are in ${shown(logs, currentFolder)}`}.`;
 }
 
 function kubectlCommands({ example, currentFolder, simulated, isRootless, isWindows }: GreetingFacts): string[] {

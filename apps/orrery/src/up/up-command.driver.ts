@@ -1,32 +1,24 @@
 import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { featureGateWarnings } from '@orrery/api/basics';
-import { checkModes, machineCniFolder, modesOf, onProcessEnd, specOfFlags } from '@orrery/cluster/basics';
-import { FileDisk, keepsEarlier, plainLines } from '@orrery/runtime';
-import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
+import { checkModes, machineCniFolder, modesOf, specOfFlags } from '@orrery/cluster/basics';
+import { FileDisk, keepsEarlier } from '@orrery/runtime';
+import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
 import type { ClusterImport } from '../cluster-file/cluster-import.driver.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
-import {
-  type Cluster,
-  chosenCluster,
-  entriesOf,
-  lastOptions,
-  newTemporaryCluster,
-} from '../clusters/known-clusters.driver.ts';
-import { ownCommand } from '../clusters/own-program.ts';
+import { type Cluster, chosenCluster, lastOptions, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import type { Call } from '../command-line/command.ts';
-import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { UsageError } from '../command-line/command-line.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { FolderLock, otherLaunchers } from '../data-folder/folder-lock.driver.ts';
-import { explainingDenial, handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
+import { explainingDenial, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
+import { withContainerDefaults } from '../driver-link/container-defaults.ts';
 import { withForeground } from '../foreground/with-foreground.ts';
 import { problemAndFix } from '../host/host-checks.ts';
 import { missingLoopbackAliases } from '../host/loopback-aliases.driver.ts';
-import { sudoCaller } from '../host/sudo.driver.ts';
 import { readServerNote } from '../hosts/server-note.driver.ts';
 import { unfinishedImportFile } from '../launcher/initial-snapshot.ts';
 import { launch, StartError } from '../launcher/launch.driver.ts';
@@ -36,13 +28,14 @@ import { announceMappings } from '../local-binaries/mapping-texts.ts';
 import { type RunChoice, replaceRunChoice } from '../local-binaries/run-choice-file.driver.ts';
 import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { announce, mergeKubeconfig } from './announce.driver.ts';
 import { type AskedOptions, askedOptions } from './asked-options.driver.ts';
 import { checkCreatable, checkDataPath } from './data-path.driver.ts';
 import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
-import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
 import { ownerOf, withPort } from './up-choices.ts';
 import { fittedToMappings, givenRunChoice, mapIfRunning, withRememberedChoice } from './up-mappings.driver.ts';
+import { checkVacant } from './vacancy.driver.ts';
 
 // Loaded where needed: whatever this process loads delays the cluster's own.
 const userKubeconfig = () => import('../kubeconfig/user-kubeconfig.driver.ts');
@@ -84,7 +77,7 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
 
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;
-  const options = { ...(await withPort(asked, cluster)), bus, containers };
+  const options = withContainerDefaults({ ...(await withPort(asked, cluster)), bus, containers });
   const startWith = (all: RunOptions) => start(cluster, all, { ephemeral, owner, timeoutMs, runChoice }, terminal);
   const pid = await (file ? file.start(cluster, options, startWith) : startWith(options));
   const tookMs = Math.round(performance.now() - begun);
@@ -93,28 +86,12 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
     terminal.note(
       `the nodes stay NotReady until you apply a network plugin's manifests, or put its configuration in ${options.nodes > 1 ? cluster.node('NODE').cniConfig : machineCniFolder}`,
     );
-  const ending = ephemeral && !values.detach && pid !== undefined ? stayUntilSignal(pid) : undefined;
-
-  const { name, root: data, kubeconfig } = cluster;
   const dashboard = await dashboardAddress(cluster);
   const run = runChoice.mappings.length > 0 ? await currentMappings(cluster.adminSocket) : undefined;
   announceMappings(run, terminal);
-  const text = greeting({
-    ...placeOf(cluster),
-    tookMs,
-    mode: [...(asked.kubernetesVersion ? [`Kubernetes ${asked.kubernetesVersion}`] : []), modeOf(options)].join(', '),
-    simulated: containers === 'simulated',
-    isRootless: process.getuid?.() !== 0,
-    dashboard,
-  });
-  const server = `https://127.0.0.1:${options.port}`;
-  terminal.result(
-    { name, server, port: options.port, kubeconfig, context, data, pid, owner, dashboard, run, snapshot: file?.name },
-    plainLines(text).replace('ready', terminal.paint('green', 'ready')),
-    ...(file ? [`It has the snapshot ${file.name}, to which orrery snapshot restore resets it.`] : []),
-    ...(owner === undefined ? [] : [ending ? 'Press Ctrl-C to stop it.' : `It stops when process ${owner} exits.`]),
-  );
-  if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
+  const started = { cluster, options, tookMs, pid, owner, context, dashboard, run, snapshot: file?.name };
+  if ((await announce(started, ephemeral && !values.detach, terminal)) === 'signal')
+    await (await stopping()).down(cluster.root, false, terminal);
 }
 
 /** Scripts pass one set of flags to all their commands, and `image load` has a `--from` too. */
@@ -158,19 +135,6 @@ async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>, file?: Clu
   if (!options.runtimeConfig || typed.runtimeConfig?.length || values.config !== undefined) return options;
   // The cluster may have been upgraded since the option was given.
   return (await import('@orrery/cluster/runtime-config')).withoutAbsentApis(options);
-}
-
-export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {
-  const { root } = cluster;
-  if (await isRunning(cluster.adminSocket)) {
-    const [status, down] = ['status', 'down'].map((verb) => commandOn(placeOf(cluster), verb));
-    throw new StartError(`a cluster is running from ${root} already; ${status} shows it, ${down} stops it`);
-  }
-  if (ephemeral && entriesOf(root).length > 0) {
-    throw new UsageError(
-      `--ephemeral would delete ${root}, which is not empty; choose another name or directory, or none`,
-    );
-  }
 }
 
 interface StartChoices {
@@ -221,54 +185,4 @@ async function start(
   } finally {
     lock.release();
   }
-}
-
-/** Answers the name of the context. */
-async function mergeKubeconfig(cluster: Cluster, terminal: Terminal): Promise<string> {
-  const note = readStartNote(cluster.root);
-  const merged = await (await userKubeconfig()).merge(cluster, note.merged);
-  writeStartNote(cluster.root, { ...note, merged });
-  handOver(cluster.root);
-  terminal.note(`${merged.context} is now the current context of ${merged.file}`);
-  const { KUBECONFIG } = process.env;
-  if (KUBECONFIG && KUBECONFIG !== merged.file) terminal.warn(`kubectl reads ${KUBECONFIG} until you unset KUBECONFIG`);
-  return merged.context;
-}
-
-/** Resolves on Ctrl-C, or when somebody else has stopped the cluster's process. */
-function stayUntilSignal(pid: number): Promise<'signal' | 'stopped'> {
-  return new Promise((resolve) => {
-    onProcessEnd(pid, () => resolve('stopped'));
-    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => resolve('signal'));
-  });
-}
-
-/** Where the cluster is, seen from here. */
-function placeOf({ name, root, kubeconfig, logs }: Cluster): Omit<GreetingFacts, 'tookMs' | 'mode' | 'simulated'> {
-  const currentFolder = process.cwd();
-  const isWindows = process.platform === 'win32';
-  const places = ['orrery', 'orrery-cli'].flatMap((program) => installedPrograms(currentFolder, program));
-  const program = places.some((path) => existsSync(path))
-    ? ['npx', '--no-install', 'orrery']
-    : [...(isWindows ? ['node'] : []), ownCommand];
-  const manifest = fileURLToPath(new URL('../../../../k8s-manifests/examples/hello.yaml', import.meta.url));
-  const example = existsSync(manifest) ? manifest : undefined;
-  return {
-    name,
-    dataFolder: root,
-    kubeconfig,
-    logs,
-    currentFolder,
-    program,
-    example,
-    isWindows,
-    isSudo: sudoCaller() !== undefined,
-  };
-}
-
-function modeOf({ bus, processes, nodeProcesses, topology, natsUrl }: UpOptions): string {
-  if (topology) return 'the control plane as on three machines';
-  if (bus === 'memory') return 'in one process, without a broker';
-  const separate = nodeProcesses ? 'separate services, with one process for all nodes' : 'each service its own process';
-  return `${processes ? separate : 'all services in one process'}, on ${natsUrl ? 'your NATS' : 'NATS'}`;
 }

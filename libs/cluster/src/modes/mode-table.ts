@@ -22,6 +22,7 @@ const onLoopback = (scheme = ''): Condition => ({
     /[/,@](localhost|127(\.\d+){3}|\[::1\])([:/,]|$)/.test(String(url).split('?')[0] ?? ''),
 });
 const namesFiles: Condition = { text: 'it names files', holds: hasFileField };
+const urlNamesFiles: Condition = { text: 'it names files', holds: (url) => /[?&](?!user=)[\w-]+=/.test(String(url)) };
 const isPath: Condition = { text: 'it is a path', holds: (file) => typeof file === 'string' };
 const namesHost: Condition = {
   text: 'it names paths, addresses or ports',
@@ -51,6 +52,14 @@ const noLoopback = (scheme?: string) =>
     "without root, this {flag} cannot reach the host's loopback; use another address of the host",
     onLoopback(scheme),
   );
+const notInDocker = (reason: string, when?: Condition) =>
+  rejected(`--driver docker cannot have {flag}: ${reason}`, when);
+const noSharedFiles = "the container has none of this host's files";
+const noLoopbackInDocker = (scheme?: string) =>
+  notInDocker("it does not reach the host's loopback; use another address of the host", onLoopback(scheme));
+const noNamedFiles = notInDocker(noSharedFiles, namesFiles);
+const ownServer = [...noLoopbackInDocker(), ...notInDocker(noSharedFiles, urlNamesFiles)];
+const noOtherHosts = notInDocker('other hosts cannot reach the container');
 const noHostFiles = rejected('{flag} names files of this host, which deployed services cannot read', namesFiles);
 const realNetwork = '--node-ip and --cni none need real containers';
 const needsRealNetwork = rejected(realNetwork);
@@ -135,6 +144,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     test: inTheTest,
     memory: rejected('--bus memory and {flag} exclude each other'),
     rootless: noLoopback(),
+    docker: ownServer,
   },
   topology: {
     ...configuration,
@@ -215,6 +225,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     deployment: notDeployed,
     test: notInTests,
     rootless: noLoopback(),
+    docker: ownServer,
   },
   historySize: historyLimit,
   historyAge: historyLimit,
@@ -224,6 +235,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   logConfig: {
     ...destination,
     deployment: dropped('deployed services cannot read its files', namesFiles),
+    docker: noNamedFiles,
     join: notOnJoined,
   },
   etcdPort: { ...hostPort, ...inNoFork(dropped('the port belongs to the original')), etcd: besideEtcd },
@@ -246,6 +258,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     kind: own,
     join: notOnJoined,
     simulated: needsRunc,
+    docker: notInDocker(noSharedFiles),
   },
   hostPaths: {
     ...onThisHost,
@@ -255,6 +268,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     kind: kept,
     join: notOnJoined,
     simulated: rejected('{flag} needs --containers runc'),
+    docker: notInDocker(noSharedFiles, is('host')),
   },
   likeKind: { ...configuration, ...inFile, realFork: kept, deployment: notDeployed, kind: own, join: notOnJoined },
   dualStack: {
@@ -273,6 +287,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     join: notOnJoined,
     simulated: runsRealContainers,
     memory: runsRealContainers,
+    docker: notInDocker("the container has none of this host's sockets"),
     rootless: needsRoot,
   },
   cni: {
@@ -286,6 +301,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   nodeIps: {
     ...onThisHost,
     server: own,
+    docker: noOtherHosts,
     realFork: needsRoot,
     simulated: needsRealNetwork,
     memory: networkInMemory,
@@ -298,7 +314,12 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     deployment: rejected('a deployment takes no {flag}; its certificate has the name of --server'),
     test: notInTests,
   },
-  loadBalancerCidr: { ...onThisHost, ...inNoFork(dropped('the addresses belong to the original')), join: kept },
+  loadBalancerCidr: {
+    ...onThisHost,
+    ...inNoFork(dropped('the addresses belong to the original')),
+    join: kept,
+    docker: noOtherHosts,
+  },
   proxyMode: { ...configuration, ...inFile, realFork: kept, kind: own, join: kept },
   cloudProvider: {
     ...configuration,
@@ -307,9 +328,22 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     test: rejected('a test cluster cannot have {flag}', isNot('none')),
     join: dropped('the cloud provider does not know other hosts', isNot('none')),
     rootless: noLoopback(),
+    docker: noLoopbackInDocker(),
   },
-  kubeletConfig: { ...configuration, file: notFromFile(namesHost), deployment: noHostFiles, kind: kept, join: kept },
-  userServices: { ...configuration, ...inEveryFork, join: dropped('it applies to servers only') },
+  kubeletConfig: {
+    ...configuration,
+    file: notFromFile(namesHost),
+    deployment: noHostFiles,
+    kind: kept,
+    join: kept,
+    docker: noNamedFiles,
+  },
+  userServices: {
+    ...configuration,
+    ...inEveryFork,
+    join: dropped('it applies to servers only'),
+    docker: notInDocker(noSharedFiles),
+  },
   without: {
     ...configuration,
     ...inFile,
@@ -324,17 +358,28 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   runtimeConfig: { ...apiServerFlag, ...inFile, ...inEveryFork, kind: own },
   enableAdmissionPlugins: { ...apiServerFlag, ...inFile, ...inEveryFork, kind: kept },
   disableAdmissionPlugins: { ...apiServerFlag, ...inFile, ...inEveryFork, kind: kept },
-  admissionControlConfigFile: { ...apiServerFlag, file: notFromFile(namesHost) },
+  admissionControlConfigFile: { ...apiServerFlag, docker: noNamedFiles, file: notFromFile(namesHost) },
   authenticationConfig: { ...apiServerFlag, file: originalKeys },
-  authorizationConfig: { ...apiServerFlag, file: notFromFile(namesHost), deployment: noHostFiles },
+  authorizationConfig: {
+    ...apiServerFlag,
+    file: notFromFile(namesHost),
+    deployment: noHostFiles,
+    docker: noNamedFiles,
+  },
   authorizationPolicyFile: { ...apiServerFlag, file: notFromFile(isPath) },
   encryptionProviderConfig: { ...apiServerFlag, file: originalKeys, restore: kept },
   tokenAuthFile: { ...apiServerFlag, file: originalKeys },
   tracingConfigFile: { ...destination, envtest: kept, join: kept },
   auditPolicy: { ...apiServerFlag, file: notFromFile(isPath), kind: kept },
-  otlpEndpoint: { ...destination, join: kept, rootless: noLoopback('grpc') },
-  schedulerConfig: { ...configuration, file: notFromFile(namesHost), deployment: noHostFiles, kind: kept },
-  schedulerPlugins: { ...configuration, deployment: notDeployed },
+  otlpEndpoint: { ...destination, join: kept, rootless: noLoopback('grpc'), docker: noLoopbackInDocker('grpc') },
+  schedulerConfig: {
+    ...configuration,
+    file: notFromFile(namesHost),
+    deployment: noHostFiles,
+    kind: kept,
+    docker: noNamedFiles,
+  },
+  schedulerPlugins: { ...configuration, docker: notInDocker(noSharedFiles), deployment: notDeployed },
 };
 
 export function cellOf(field: SpecField, mode: Mode): Cell {

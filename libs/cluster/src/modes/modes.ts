@@ -33,6 +33,7 @@ export const runModes = {
   etcd: { title: '`--storage`', holds: ({ storage }) => storage !== undefined },
   externalRuntime: { title: '`--container-runtime-endpoint`', holds: ({ runtimeSocket }) => runtimeSocket },
   rootless: { title: 'real containers without root' },
+  docker: { title: '`--driver docker`' },
   restart: { title: 'an existing data directory' },
 } as const satisfies Record<string, RunMode>;
 

@@ -1,10 +1,12 @@
 import { Service } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import { publishedPort, UsageError } from '@orrery/cluster/basics';
-import { dial, errorMessage } from '@orrery/runtime';
+import { publishedPort } from '@orrery/cluster/basics';
+import { dial } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
 import type { UpOptions } from '../../cluster-options/up-options.ts';
 import { freeApiPort } from '../../clusters/api-port.driver.ts';
+import { isInDriverContainer } from '../../driver-link/relay-client.driver.ts';
+import { explaining } from './port-problem.ts';
 import { relayTcp, relayUdp } from './relays.driver.ts';
 
 const loopback = '127.0.0.1';
@@ -12,7 +14,7 @@ const ingressPorts = [80, 443];
 const triesMax = 20;
 
 /**
- * Opens the ports of a rootless cluster's own services on the host's loopback, under the same numbers. `optional` ones may be taken. Returns the
+ * Opens the ports of the own services of a cluster that is rootless or in Docker on the host's loopback, under the same numbers. `optional` ones may be taken. Returns the
  * dashboard's, which is another if the wanted one is taken. Throws `UsageError`.
  */
 export async function publishServicePorts(
@@ -23,7 +25,9 @@ export async function publishServicePorts(
   const { port: api, etcdPort, storageReplicas } = options;
   const open = (port: number) => relayTcp(loopback, port, () => dial(loopback, port));
   const members = etcdPort === undefined ? [] : Array.from({ length: storageReplicas }, (_, at) => etcdPort + at);
-  for (const port of [api, ...members]) await open(port).catch(explaining(loopback, port));
+  // In Docker, the relay has opened a port of its own choice for the API.
+  for (const port of isInDriverContainer() ? members : [api, ...members])
+    await open(port).catch(explaining(loopback, port));
   await Promise.allSettled(optional.map(open));
   if (options.without?.includes('dashboard')) return dashboard;
   for (let tries = 1; ; tries++) {
@@ -45,7 +49,8 @@ export async function publishNodePorts(
   )) {
     const host = (node === undefined ? Object.values(hosts ?? {})[0] : hosts?.[node])?.address ?? gatewayIp;
     // The node is the host itself, so a connection to its port would come back here. Its rules take NodePorts and hostPorts first.
-    const isOwnPort = !rootless && !hosts && port === hostPort && ['0.0.0.0', '::', host].includes(address);
+    const isOwnPort =
+      !rootless && !isInDriverContainer() && !hosts && port === hostPort && ['0.0.0.0', '::', host].includes(address);
     const toIngress = async () => dial(await ingressAddress(api(), port), port);
     const connect = isOwnPort ? toIngress : () => dial(host, port).catch(toIngress);
     if (protocol === 'tcp') await relayTcp(address, hostPort, connect).catch(explaining(address, hostPort));
@@ -62,17 +67,4 @@ async function ingressAddress(api: ApiClient, port: number): Promise<string> {
   const address = items[0]?.status.loadBalancer?.ingress?.[0]?.ip;
   if (address === undefined) throw new Error('the cluster has no Ingress');
   return address;
-}
-
-function explaining(address: string, port: number): (cause: { code?: string }) => never {
-  return (cause) => {
-    const reasons: Record<string, string> = {
-      EADDRINUSE: 'another process listens there',
-      EACCES: `choose a port from 1024, or run sudo sysctl -w net.ipv4.ip_unprivileged_port_start=${port}`,
-    };
-    throw new UsageError(
-      `cannot open port ${port} of ${address}: ${reasons[cause.code ?? ''] ?? errorMessage(cause)}`,
-      { cause },
-    );
-  };
 }

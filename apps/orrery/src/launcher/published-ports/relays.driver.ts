@@ -1,5 +1,5 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { splice } from '@orrery/runtime';
 import { bindOnHost, listenOnHost } from '../../rootless/host-requests.driver.ts';
 
@@ -17,8 +17,7 @@ export async function relayTcp(address: string, port: number, connect: () => Pro
     );
   });
   server.maxConnections = clientsMax;
-  await listenOnHost(server, address, port);
-  return (server.address() as AddressInfo).port;
+  return listenOnHost(server, address, port);
 }
 
 /** The same for datagrams. Each client gets a socket of its own, by which responses find it. */

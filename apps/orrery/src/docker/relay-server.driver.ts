@@ -1,0 +1,35 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { UsageError } from '@orrery/cluster/basics';
+import { chosenCluster } from '../clusters/known-clusters.driver.ts';
+import type { RelayRequest, RelayResponse } from '../driver-link/link-requests.ts';
+import { connectToLoopback } from '../rootless/host-loopback.driver.ts';
+import { onHost } from '../rootless/host-requests.driver.ts';
+import type { HostPorts } from './host-ports.driver.ts';
+
+/** Responds to the cluster's processes: see `RelayRequest`. Their connections come as its `connection` events. */
+export function relayServer(root: string, ports: HostPorts): Server {
+  const respond = async (incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> => {
+    const request = (await json(incoming)) as RelayRequest;
+    if (request.kind === 'fork') return void outgoing.end(line(await fork(root, request.args)));
+    const { address, port, to } = request;
+    const opened = await (typeof to === 'number' ? ports.openUdp(address, port, to) : ports.open(address, port, to));
+    if (outgoing.destroyed) return opened.close();
+    outgoing.once('close', opened.close).write(line({ port: opened.port }));
+  };
+  return createServer((incoming, outgoing) => {
+    respond(incoming, outgoing).catch(({ message, code }: NodeJS.ErrnoException) =>
+      outgoing.end(line({ error: { message, code } })),
+    );
+  }).on('connect', connectToLoopback);
+}
+
+const line = (response: RelayResponse): string => `${JSON.stringify(response)}\n`;
+
+/** The container chooses only what the dashboard offers. */
+async function fork(root: string, [name, ...flags]: readonly string[]): Promise<RelayResponse> {
+  const { kubeconfig } = chosenCluster({ name: String(name) });
+  if (!flags.every((flag) => /^--(at|author)=/.test(flag))) throw new UsageError('a fork takes only --at and --author');
+  const { stderr, error } = await onHost({ kind: 'fork', args: [String(name), `--data=${root}`, ...flags] });
+  return { stderr, error, kubeconfig };
+}

@@ -1,0 +1,40 @@
+import { type FlagValues, flagWords } from '@orrery/cluster/basics';
+
+/** The words of a command in the container, for the cluster that has `name` there. No value can be taken for a flag. */
+export function remoteArguments(
+  command: string,
+  name: string | undefined,
+  flags: FlagValues,
+  operands: readonly string[] = [],
+): string[] {
+  const words = flagWords({ ...flags, data: undefined, name });
+  return [...command.split(' '), ...words, ...(operands.length > 0 ? ['--', ...operands] : [])];
+}
+
+/** The names that this host's files have in the container, by which messages get the user's names back. */
+export class FileNames {
+  private readonly names = new Map<string, string>();
+
+  /** `directory` is in the container, and no other text contains its name. */
+  constructor(private readonly directory: string) {}
+
+  /** A new path in the container. It keeps the extension, by which some commands choose a format. */
+  add(hostName: string): string {
+    const base = hostName.replace(/^.*[\\/](?=.)/s, '').replace(/[^\w.-]|^\.+/g, '_');
+    return this.alias(`${this.directory}/${this.names.size}-${base.slice(-100)}`, hostName);
+  }
+
+  alias(containerPath: string, hostName: string): string {
+    this.names.set(containerPath, hostName);
+    return containerPath;
+  }
+
+  get isEmpty(): boolean {
+    return this.names.size === 0;
+  }
+
+  /** `spelled` gives a name as the text has it, such as inside a JSON string. */
+  translate(text: string, spelled = (name: string) => name): string {
+    return [...this.names].reduce((result, [path, name]) => result.replaceAll(path, () => spelled(name)), text);
+  }
+}
