@@ -4,6 +4,7 @@ import type { Logger, Processes } from '@orrery/runtime';
 import { rootlessHost } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 import { capabilities } from './capabilities.ts';
+import { type DeviceRule, parseDeviceList } from './device-list.ts';
 
 /** What sandboxes and containers that Orrery itself runs in may forbid. */
 export interface MachineLimits {
@@ -11,6 +12,8 @@ export interface MachineLimits {
   readonly oomScoreMin: number;
   /** Without `CAP_`. */
   readonly capabilities: readonly string[];
+  /** On cgroup v1, the only devices that a container can be allowed; absent for all. On v2 the kernel applies that limit by itself. */
+  readonly devices?: readonly DeviceRule[] | undefined;
   /** Whether a limit for memory and swap together can be set. */
   readonly countsSwap: boolean;
   /** A rootless cluster has none unless they are delegated. */
@@ -50,6 +53,7 @@ export async function findMachineLimits(processes: Processes, logger: Logger): P
   const limits: MachineLimits = {
     oomScoreMin: freedom === 'free' ? noLimits.oomScoreMin : Number(score),
     capabilities: capabilities.filter((_name, bit) => (allowed >> BigInt(bit)) & 1n),
+    devices: parseDeviceList(await readFile('/sys/fs/cgroup/devices/devices.list', 'utf8').catch(() => '')),
     countsSwap: (await exists('/sys/fs/cgroup/memory')) ? await exists(swapLimitFile) : true,
     hasCgroups: rootlessHost()?.hasCgroups ?? true,
     cgroupVersion: controllers === undefined ? 1 : 2,

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { LinuxContainerConfig, LinuxContainerResources } from '@orrery/proto/cri';
 import { containerConfig, sandboxConfig } from '../cri-service/cri-messages.fixture.ts';
 import { capabilities } from './capabilities.ts';
+import { parseDeviceList } from './device-list.ts';
 import { type MachineLimits, noLimits } from './machine-limits.driver.ts';
 import { ociResources, ociSpec, type SpecInput } from './oci-spec.ts';
 
@@ -46,6 +47,17 @@ describe('on a machine that forbids something', () => {
   ])('a container that wants the OOM score %i where %i is the lowest gets %i', (wanted, oomScoreMin, score) => {
     const linux = { resources: { oomScoreAdj: BigInt(wanted) } };
     expect(processOn({ oomScoreMin }, linux).oomScoreAdj).toBe(score);
+  });
+
+  it('a privileged container gets the devices that cgroup v1 allows the node', () => {
+    const rules = (list: string) => ociResources(undefined, { devices: parseDeviceList(list) }, true).devices;
+    expect(rules('a *:* rwm\n')).toEqual([{ allow: true, access: 'rwm' }]);
+    expect(rules('c *:* m\nb 7:* rwm\nc 1:0 rw\n')).toEqual([
+      { allow: false, access: 'rwm' },
+      { allow: true, type: 'c', access: 'm' },
+      { allow: true, type: 'b', major: 7, access: 'rwm' },
+      { allow: true, type: 'c', major: 1, minor: 0, access: 'rw' },
+    ]);
   });
 
   it('a container gets the capabilities that there are, and is told of one that it names in vain', () => {

@@ -7,6 +7,7 @@ import type { ImageConfig } from '../images/image-manifest.ts';
 import type { Confinement } from '../security/confinement.driver.ts';
 import { idRangesOf } from '../security/user-namespace.ts';
 import { containerCapabilities } from './capabilities.ts';
+import type { DeviceRule } from './device-list.ts';
 import type { MachineLimits } from './machine-limits.driver.ts';
 
 /** What a container's specification is made from. */
@@ -306,18 +307,13 @@ function needsSharedRoot(config: cri.ContainerConfig): boolean {
 /** Zero means not given, as everywhere in CRI. */
 export function ociResources(
   resources: cri.LinuxContainerResources | undefined,
-  { countsSwap, limitsHugePages, cgroupVersion }: Partial<MachineLimits>,
+  { countsSwap, limitsHugePages, cgroupVersion, devices: available }: Partial<MachineLimits>,
   privileged = false,
   devices: readonly SpecDevice[] = [],
 ) {
   const given = (value: bigint | undefined) => (value ? Number(value) : undefined);
   return {
-    devices: privileged
-      ? [{ allow: true, access: 'rwm' }]
-      : [
-          { allow: false, access: 'rwm' },
-          ...devices.map(({ type, major, minor, access }) => ({ allow: true, type, major, minor, access })),
-        ],
+    devices: deviceRules(privileged ? available : devices),
     memory: {
       limit: given(resources?.memoryLimitInBytes),
       swap: countsSwap ? given(resources?.memorySwapLimitInBytes || resources?.memoryLimitInBytes) : undefined,
@@ -334,4 +330,13 @@ export function ociResources(
       : undefined,
     unified: cgroupVersion === 2 ? resources?.unified : undefined,
   };
+}
+
+/** `undefined` allows all devices. */
+function deviceRules(allowed: readonly DeviceRule[] | undefined): object[] {
+  if (allowed === undefined) return [{ allow: true, access: 'rwm' }];
+  return [
+    { allow: false, access: 'rwm' },
+    ...allowed.map(({ type, major, minor, access }) => ({ allow: true, type, major, minor, access })),
+  ];
 }
