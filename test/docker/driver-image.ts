@@ -7,7 +7,7 @@ import { dockerfile } from './dockerfile.ts';
 
 /** What Debian's slim image has and a cluster uses. */
 const basePackages =
-  'base-files bash bsdutils coreutils dash debianutils dpkg findutils grep gzip hostname libc-bin libstdc++6 mawk mount perl-base sed tar util-linux';
+  'base-files bash bsdutils coreutils dash debianutils dpkg findutils grep gzip hostname libc-bin libc6 libstdc++6 mawk mount perl-base sed tar util-linux';
 
 /** Does by hand what the Dockerfile and the packages' scripts do. */
 const build = String.raw`cd "$1"; node=$2; checkout=$3; plugins=$4; shift 4
