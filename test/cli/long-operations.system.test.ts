@@ -19,9 +19,10 @@ afterAll(() => user.leave());
 
 it('a long advance shows its progress with an estimate, and Ctrl-C ends it', async () => {
   const endWatch = await watchHeartbeats(join(clusters, 'dev/kubeconfig'));
-  const advance = start('time', 'advance', '8784h');
+  const advance = start('time', 'advance', '8784h', '--json');
   await advance.prints(/ of 8784h0m0s done, about \S+ of real time left/);
-  await advance.stop('SIGINT');
+  // Programs take lines with the prefix for warnings.
+  expect((await advance.stop('SIGINT')).stderr).not.toMatch(/^orrery: .* of real time left/m);
   await eventually('the advance has ended', async () => (await clock()).operation === undefined);
   expect(Date.parse((await clock()).now)).toBeLessThan(Date.now() + 8000 * 3_600_000);
   endWatch();

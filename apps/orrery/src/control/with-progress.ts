@@ -20,7 +20,7 @@ export async function withProgress<T>(
     while (!ended.signal.aborted) {
       // `work` reports a cluster that has gone.
       const text = await describe().catch(() => undefined);
-      if (text && !ended.signal.aborted) terminal[isInteractive ? 'progress' : 'warn'](text);
+      if (text && !ended.signal.aborted) terminal[isInteractive ? 'progress' : 'progressLine'](text);
       await sleepOrStop(timers, isInteractive || !text ? intervalMs : plainIntervalMs, ended.signal);
     }
   };

@@ -63,7 +63,15 @@ function storedChoice(folder: string): RunChoice {
 function withKindStreams(terminal: Terminal, isQuiet: boolean): Terminal {
   const drop = () => undefined;
   const warn = (text: string) => log(`WARNING: ${text}`);
-  return { ...terminal, isInteractive: false, progress: drop, result: drop, note: isQuiet ? drop : log, warn };
+  return {
+    ...terminal,
+    isInteractive: false,
+    progress: drop,
+    progressLine: warn,
+    result: drop,
+    note: isQuiet ? drop : log,
+    warn,
+  };
 }
 
 function log(text: string): void {

@@ -42,6 +42,7 @@ export function systemTerminal(json: boolean): Terminal {
   return {
     isInteractive,
     progress,
+    progressLine: (text) => write(stderr, json ? plain(text) : messageLine(plain(text))),
     paint: (style, text) => (style && hasColours ? styleText(style, text, { validateStream: false }) : text),
     result: (value, ...lines) => {
       for (const line of json ? [plain(JSON.stringify(value))] : lines) write(stdout, line);

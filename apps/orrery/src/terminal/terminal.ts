@@ -17,4 +17,6 @@ export interface Terminal {
   warn(text: string): void;
   /** Replaces the line of progress; the empty text removes it. Only where `isInteractive`. */
   progress(text: string): void;
+  /** Progress where no line can be rewritten. With `--json` it lacks the prefix, by which programs recognize warnings. */
+  progressLine(text: string): void;
 }

@@ -36,6 +36,7 @@ const silent: Terminal = {
   note: ignore,
   warn: ignore,
   progress: ignore,
+  progressLine: ignore,
 };
 
 /** The probe's temporary cluster. It is ephemeral, so it also removes itself if this process is killed. */
