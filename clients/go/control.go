@@ -3,6 +3,7 @@ package control
 
 import (
 	"context"
+	"os"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -162,7 +163,14 @@ func (c *Client) patchClock(ctx context.Context, patch string) error {
 }
 
 func (c *Client) create(ctx context.Context, resource, kind, name string, spec map[string]any) error {
-	_, err := c.resource(resource).Create(ctx, newObject(kind, name, spec), metav1.CreateOptions{})
+	response, err := c.resource(resource).Create(ctx, newObject(kind, name, spec), metav1.CreateOptions{})
+	if err != nil {
+		return err
+	}
+	notices, _, err := unstructured.NestedStringSlice(response.Object, "status", "notices")
+	for _, notice := range notices {
+		os.Stderr.WriteString("orrery: " + notice + "\n")
+	}
 	return err
 }
 

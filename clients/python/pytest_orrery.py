@@ -1,5 +1,6 @@
 """A client of Orrery's control API, and the pytest fixture `orrery` with it."""
 
+import sys
 import warnings
 from datetime import datetime
 
@@ -21,6 +22,8 @@ class FaultWarning(ClusterWarning):
 def _warn(response: dict, category: type[Warning] = FaultWarning) -> dict:
     for warning in response.get("status", {}).get("warnings", []):
         warnings.warn(warning, category, stacklevel=3)
+    for notice in response.get("status", {}).get("notices", []):
+        print(f"orrery: {notice}", file=sys.stderr)
     return response
 
 

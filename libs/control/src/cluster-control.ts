@@ -23,6 +23,14 @@ export interface SettleOptions {
   readonly timeout?: Duration | undefined;
 }
 
+/** What an operation reports in its status. */
+export interface Remarks {
+  /** Released clients raise these, which fails pytest under `-W error`. So no check is added to them. */
+  readonly warnings: readonly string[];
+  /** Clients only print these. */
+  readonly notices: readonly string[];
+}
+
 /** A leap year. */
 const advanceMax: Milliseconds = 8784 * hour;
 /** Of the cluster's time: longer than the controllers' batching and first retries. */
@@ -151,7 +159,7 @@ export class ClusterControl {
     snapshot: Snapshot,
     options: OperationOptions & { readonly requireReady?: boolean | undefined } = {},
     name = '',
-  ): Promise<string[]> {
+  ): Promise<Remarks> {
     this.checkVersion(snapshot);
     const origin = { kind: 'restore', user: options.user ?? testUser, subject: name };
     const endFaults = () =>
@@ -161,9 +169,10 @@ export class ClusterControl {
     return this.queue.inTurn(async () => {
       const warnings = await (this.clock?.during(endFaults) ?? endFaults());
       await this.restorer.restore({ ...this.withClock(snapshot), origin }, options);
-      const { unready, notices } = await this.awaitPods(snapshot, options);
-      if (options.requireReady && unready.length > 0) throw timedOut([...unready, ...notices].join('; '));
-      return [...warnings, ...unready, ...notices];
+      const { unready, stale, notices } = await this.awaitPods(snapshot, options);
+      if (options.requireReady && unready.length + stale.length > 0)
+        throw timedOut([...unready, ...stale, ...notices].join('; '));
+      return { warnings: [...warnings, ...unready], notices: [...stale, ...notices] };
     });
   }
 
@@ -202,7 +211,7 @@ export class ClusterControl {
   }
 
   private async awaitPods(snapshot: Snapshot, options: OperationOptions): Promise<RestoreOutcome> {
-    if (!this.cluster.volumes || !snapshot.volumes) return { unready: [], notices: [] };
+    if (!this.cluster.volumes || !snapshot.volumes) return { unready: [], stale: [], notices: [] };
     return this.withRunningClock(() =>
       this.queue.run('the restore', { ...options, timeout: null }, (operation) =>
         operation.wait('the pods to be Ready again', awaitRestored(this.cluster, snapshot, operation.signal)),

@@ -10,7 +10,7 @@ import type { Subscription } from '@orrery/bus';
 import { apiv1, encodeMessage } from '@orrery/proto';
 import { formatTime } from '@orrery/runtime';
 import type { OperationOptions } from './cluster/operation-queue.ts';
-import type { ClusterControl, SettleOptions } from './cluster-control.ts';
+import type { ClusterControl, Remarks, SettleOptions } from './cluster-control.ts';
 import { type Snapshot, SnapshotError } from './snapshot/snapshot-file.ts';
 
 /** A request that an API server has authorized. */
@@ -70,17 +70,16 @@ const handlers: Record<ControlResource, Handler> = {
   async restores(control, { name, spec, options }) {
     const snapshot = await control.snapshots.get(spec.snapshot);
     // Before the restore, which removes the volumes that the snapshot lacks.
-    const warnings = control.cluster.snapshotWarnings?.(snapshot) ?? [];
-    warnings.push(...(await control.restore(snapshot, { ...options, requireReady: spec.requireReady }, spec.snapshot)));
-    return { name, spec, status: { ...timeOf(control), ...(warnings.length > 0 && { warnings }) } };
+    const before = remarksOn(control, snapshot);
+    const after = await control.restore(snapshot, { ...options, requireReady: spec.requireReady }, spec.snapshot);
+    return { name, spec, status: { ...timeOf(control), ...statusOf(before, after) } };
   },
   async snapshots(control, { verb, name, spec, options }) {
     const { snapshots } = control;
     if (verb === 'create') {
       const snapshot = await control.save(name, { ...options, replace: spec.replace, volumes: spec.volumes });
       const saved = described(name, snapshot);
-      const warnings = control.cluster.snapshotWarnings?.(snapshot) ?? [];
-      return { ...saved, status: { ...saved.status, ...(warnings.length > 0 && { warnings }) } };
+      return { ...saved, status: { ...saved.status, ...statusOf(remarksOn(control, snapshot)) } };
     }
     if (verb === 'get') return describeSaved(control, name);
     if (verb === 'delete') return control.deleteSnapshot(name).then(() => ({ name }));
@@ -159,6 +158,15 @@ function checkSpec({ kind, spec: fields, required = [] }: ControlKind, spec: unk
 
 function timeOf({ now }: ClusterControl): { now: string } {
   return { now: formatTime(now) };
+}
+
+function remarksOn({ cluster }: ClusterControl, snapshot: Snapshot): Remarks {
+  return { warnings: cluster.snapshotWarnings?.(snapshot) ?? [], notices: cluster.snapshotNotices?.(snapshot) ?? [] };
+}
+
+function statusOf(...remarks: Remarks[]): Partial<Remarks> {
+  const [warnings, notices] = [remarks.flatMap((one) => one.warnings), remarks.flatMap((one) => one.notices)];
+  return { ...(warnings.length > 0 && { warnings }), ...(notices.length > 0 && { notices }) };
 }
 
 function described(name: string, { timeMs, objects, nodes, volumes }: Snapshot): Result {

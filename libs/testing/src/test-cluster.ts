@@ -553,7 +553,8 @@ export class TestCluster {
     checkSnapshot('cluster.restore', snapshot);
     this.simulation.continueAfter(snapshot.content);
     this.warnOfSnapshots();
-    for (const warning of await this.control.restore(snapshot.content)) process.emitWarning(warning, 'FaultWarning');
+    for (const warning of (await this.control.restore(snapshot.content)).warnings)
+      process.emitWarning(warning, 'FaultWarning');
   }
 
   /** An independent cluster with the objects, time and options of this one, but without the test's own controllers. Close it too. */

@@ -213,10 +213,16 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
         const save = await machine.orrery('snapshot', 'save', 'tagged', '--volumes');
         machine.registry.addImage('moving', [writeTar(busybox())]);
 
-        const { stderr } = await machine.orrery('snapshot', 'restore', 'tagged');
+        const { stdout, stderr } = await machine.orrery('snapshot', 'restore', 'tagged', '--json');
 
         expect(save.stderr).toMatch(/run again after a restore.*: mesh in pod default\/slow$/m);
         expect(stderr).toMatch(new RegExp(`mean other images.*: ${machine.image('moving')}$`, 'm'));
+        // Released clients raise warnings.
+        expect(JSON.parse(stdout)).not.toHaveProperty('warnings');
+        expect(JSON.parse(stdout).notices).toEqual([
+          expect.stringContaining('mesh'),
+          expect.stringContaining('moving'),
+        ]);
         expect(await machine.inPod('slow', 'ip address show lo')).toContain('192.0.2.9');
       });
 

@@ -51,3 +51,8 @@ export async function sendControl(
     transport.close();
   }
 }
+
+/** Prints the warnings and notices in an operation's status. */
+export function printRemarks(terminal: Terminal, status: Readonly<Record<string, unknown>> = {}): void {
+  for (const remark of [status.warnings ?? [], status.notices ?? []].flat()) terminal.warn(String(remark));
+}

@@ -2,7 +2,7 @@ import { codeOf, isAlreadyExists } from '@orrery/api/objects';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
-import { type ControlObject, runControl, sendControl } from './control-client.ts';
+import { type ControlObject, printRemarks, runControl, sendControl } from './control-client.ts';
 import type { advanceFlags, operationFlags, saveFlags, settleFlags } from './control-flags.ts';
 
 const clock = { name: 'cluster' };
@@ -23,7 +23,7 @@ export async function advance(call: Call<typeof advanceFlags>): Promise<void> {
   const { timeout, 'wait-for-jobs': waits } = call.values;
   const spec = { duration: call.operands[0], timeout, waitForJobs: waits || undefined };
   const { status } = await runControl(call.terminal, cluster, 'POST', 'advances', { spec });
-  for (const warning of [status?.warnings ?? []].flat()) call.terminal.warn(String(warning));
+  printRemarks(call.terminal, status);
   printClock(call, await sendControl(cluster, 'GET', 'clocks', clock));
 }
 
@@ -53,7 +53,7 @@ export async function save({ values, operands: [name], terminal }: Call<typeof s
       return create();
     });
   });
-  for (const warning of [status?.warnings ?? []].flat()) terminal.warn(String(warning));
+  printRemarks(terminal, status);
   terminal.result(
     { name, ...status },
     `saved ${name}: ${status?.objects} objects${status?.volumes ? ' and the volumes' : ''} at ${status?.time}`,
@@ -63,7 +63,7 @@ export async function save({ values, operands: [name], terminal }: Call<typeof s
 export async function restore({ values, operands: [snapshot], terminal }: Call<typeof operationFlags>): Promise<void> {
   const spec = { snapshot, timeout: values.timeout };
   const { status } = await runControl(terminal, chosenCluster(values), 'POST', 'restores', { spec }).catch(pointToList);
-  for (const warning of [status?.warnings ?? []].flat()) terminal.warn(String(warning));
+  printRemarks(terminal, status);
   terminal.result({ name: snapshot, ...status }, `restored ${snapshot}; the cluster's time is ${status?.now}`);
 }
 

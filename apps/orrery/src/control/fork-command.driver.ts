@@ -19,7 +19,7 @@ import { localPodsDirectory, readRunChoice } from '../local-binaries/run-choice-
 import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
 import { flagsOf, flagsToRemember } from '../remembered-flags/remembered-flags.ts';
 import { awaitPods } from '../volume-data/await-pods.ts';
-import { runControl } from './control-client.ts';
+import { printRemarks, runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
 import { forkSpec } from './fork-spec.driver.ts';
 import { newNamedCluster } from './named-copy.ts';
@@ -123,7 +123,7 @@ async function snapshotOf(
     spec: volumes ? { volumes } : {},
   });
   if (!volumes) return store.get(name).finally(() => store.delete(name));
-  for (const warning of [status?.warnings ?? []].flat()) call.terminal.warn(String(warning));
+  printRemarks(call.terminal, status);
   return store.get(name);
 }
 

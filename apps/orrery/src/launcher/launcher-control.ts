@@ -34,6 +34,7 @@ import type { UpOptions } from '../cluster-options/up-options.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
 import { localPodsDirectory } from '../local-binaries/run-choice-file.driver.ts';
+import { repeatedContainers } from '../volume-data/snapshot-pods.ts';
 import { initialSnapshotFile, unfinishedImportFile } from './initial-snapshot.ts';
 import { readClock, writeClock } from './stored-clock.ts';
 
@@ -128,6 +129,7 @@ export class LauncherControl {
       snapshotWarnings: (snapshot) =>
         (snapshot && volumes?.warningsOf(snapshot)) ??
         new VolumeDirectory(localPodsDirectory(layout.root)).snapshotWarnings(),
+      snapshotNotices: (snapshot) => (volumes && snapshot.volumes ? repeatedContainers(snapshot) : []),
       localPods: launcher.localPods,
       runsProcess: (image) => containers === 'runc' || launcher.localPods.isMapped(image),
       clockChanged: () => this.saveClock(),
@@ -179,7 +181,7 @@ export class LauncherControl {
 
   /** Once all services have started: waits for the pods of the snapshot that this cluster began with, as a restore does. */
   async awaitInitialPods(): Promise<RestoreOutcome> {
-    return (this.initial && (await this.control?.awaitLoaded(this.initial))) ?? { unready: [], notices: [] };
+    return (this.initial && (await this.control?.awaitLoaded(this.initial))) ?? { unready: [], stale: [], notices: [] };
   }
 
   /** Before the services stop, which wait for timers of their own. An unfinished restore is left to the next start. */

@@ -4,6 +4,6 @@ import { askAdmin } from '../admin/admin-socket.driver.ts';
 
 /** For a cluster that has just begun with a snapshot: resolves when its pods and Services work as they did, or else with warnings. */
 export async function awaitPods({ adminSocket }: Pick<ClusterLayout, 'adminSocket'>): Promise<string[]> {
-  const { unready, notices } = await askAdmin<RestoreOutcome>(adminSocket, '/initial-pods');
-  return [...unready, ...notices];
+  const { unready, stale, notices } = await askAdmin<RestoreOutcome>(adminSocket, '/initial-pods');
+  return [...unready, ...stale, ...notices];
 }

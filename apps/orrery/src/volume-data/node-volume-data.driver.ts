@@ -9,7 +9,6 @@ import { HostVolumes } from '@orrery/kubelet';
 import { type Host, type RunOptions, systemProcesses, Turns } from '@orrery/runtime';
 import { entriesOf } from '../clusters/known-clusters.driver.ts';
 import { saveFinished, sourcesOf } from './node-sources.driver.ts';
-import { repeatedContainers } from './snapshot-pods.ts';
 import { unsavedVolumes } from './unsaved-volumes.ts';
 import { copiesFolder, copyFolder, volumePlaces } from './volume-places.ts';
 
@@ -88,12 +87,12 @@ export class NodeVolumeData implements VolumeData {
     });
   }
 
-  /** What the snapshot leaves out, and what its restore repeats. */
+  /** What the snapshot leaves out. */
   warningsOf(snapshot: Snapshot): string[] {
     const { layout, nodes } = this.parts;
     const isOwnPath = (path: string) =>
       nodes.some((node) => existsSync(join(volumePlaces(layout, node)['host-paths'], path)));
-    return [...unsavedVolumes(snapshot, isOwnPath), ...(snapshot.volumes ? repeatedContainers(snapshot) : [])];
+    return unsavedVolumes(snapshot, isOwnPath);
   }
 
   async list(): Promise<string[]> {

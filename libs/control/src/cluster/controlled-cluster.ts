@@ -49,6 +49,8 @@ export interface ControlledCluster {
   clockChanged?(): Promise<void>;
   /** What a snapshot leaves out, although a user may expect it there. */
   snapshotWarnings?(snapshot?: statev1.Snapshot): string[];
+  /** What a restore of the snapshot repeats. */
+  snapshotNotices?(snapshot: statev1.Snapshot): string[];
   /** Absent where volumes cannot be saved. */
   readonly volumes?: VolumeData | undefined;
   /** The `HOST:PORT` at which the host reaches a Service. Throws `ApiError`. Absent where pods are simulated. */

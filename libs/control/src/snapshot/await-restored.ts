@@ -14,8 +14,10 @@ const networkTimeout: Milliseconds = 20_000;
 const trafficCarriers = ['kube-proxy', 'dns', 'pod-network', 'ingress-controller'];
 
 export interface RestoreOutcome {
-  /** What does not serve as it did when it was saved. */
+  /** The pods that do not serve as they did when they were saved. */
   readonly unready: string[];
+  /** The same for Services. */
+  readonly stale: string[];
   /** What else differs. */
   readonly notices: string[];
 }
@@ -56,12 +58,11 @@ export async function awaitRestored(
   });
   const images = restored.changedImages(pods);
   return {
-    unready: [
-      ...(unready.length > 0
+    unready:
+      unready.length > 0
         ? [`${unready.length} of the pods that were Ready are not Ready again: ${someOf(unready)}`]
-        : []),
-      ...(stale.length > 0 ? [`these Services do not lead to their restored pods yet: ${someOf(stale)}`] : []),
-    ],
+        : [],
+    stale: stale.length > 0 ? [`these Services do not lead to their restored pods yet: ${someOf(stale)}`] : [],
     notices: [
       ...(behind.length > 0 ? [`these services have not confirmed the pods' new addresses: ${someOf(behind)}`] : []),
       ...(images.length > 0

@@ -5,7 +5,7 @@ import { SystemTimers } from '@orrery/runtime';
 /** An operation sends nothing until it is done, and the cluster fails one that makes no progress. */
 const silenceMaxMs = 3_600_000;
 
-/** Creates an object of the control API, and returns its status. Its warnings go to standard error. Throws `ApiError`. */
+/** Creates an object of the control API, and returns its status. Its warnings and notices go to standard error. Throws `ApiError`. */
 export async function createControlObject<Status>(
   kubeconfig: string,
   resource: ControlResource,
@@ -24,7 +24,8 @@ export async function createControlObject<Status>(
   try {
     const response = await wholeAnswer(await openResponse(transport, request, new SystemTimers(), { silenceMaxMs }));
     const { status } = JSON.parse(Buffer.from(response.body).toString());
-    for (const warning of status.warnings ?? []) process.stderr.write(`orrery: ${warning}\n`);
+    for (const remark of [status.warnings ?? [], status.notices ?? []].flat())
+      process.stderr.write(`orrery: ${remark}\n`);
     return status;
   } finally {
     transport.close();
