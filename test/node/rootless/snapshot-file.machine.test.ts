@@ -101,6 +101,7 @@ it('starts it as another user without a registry, with the same files and image,
   );
   expect(started.snapshot).toBe('seeded');
   expect(await stateOf('daemon', 'copy')).toBe(saved);
+  expect(await machine.as('daemon', 'orrery image list --name copy')).toContain('orrery.local/hello:2');
   expect(await machine.as('daemon', 'cat errors')).toContain('dropped from the original cluster: --publish');
   expect(await machine.as('daemon', 'cat ca.crt')).not.toBe(await machine.as('nobody', 'cat ca.crt'));
 });

@@ -22,7 +22,7 @@ import { writeOwnConfig } from '../config/own-config.driver.ts';
 import { withProgress } from '../control/with-progress.ts';
 import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
 import { removedIfKilled } from '../ephemeral/owner.driver.ts';
-import { ensureExampleImages } from '../example-images/example-images.ts';
+import { ensureExampleImages, isExampleImage } from '../example-images/example-images.ts';
 import { containerUmask } from '../launcher/cluster-process.ts';
 import { importedNodesFile, initialSnapshotFile } from '../launcher/initial-snapshot.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
@@ -130,7 +130,12 @@ export class ClusterImport {
           this.explain(error, root),
         );
         const config = await writeOwnConfig(root, this.spec.spec);
-        return await launch({ ...options, flags: { ...options.flags, config } });
+        const launched = launch({ ...options, flags: { ...options.flags, config } });
+        // The launcher's start leaves a core idle.
+        const examples = isReal && !this.namesExampleImages && ensureExampleImages(cluster);
+        await Promise.allSettled([launched, examples]);
+        await examples;
+        return await launched;
       } finally {
         keep?.();
       }
@@ -143,6 +148,13 @@ export class ClusterImport {
     for (const warning of await withProgress(terminal, waiting, awaitPods(cluster))) terminal.warn(warning);
     await synced;
     return result;
+  }
+
+  /** Then they are built before the file's images are read and its pods start. */
+  private get namesExampleImages(): boolean {
+    const { images, unpacked, archived } = this.head.manifest;
+    const named = [...images.map(({ reference }) => reference), ...unpacked.flatMap(({ references }) => references)];
+    return [...named, ...archived].some(isExampleImage);
   }
 
   private get progress(): string {
@@ -190,7 +202,7 @@ export class ClusterImport {
     this.step = 'unpacking the images';
     for (const reference of simulatedLoads) markImageLoaded(root, reference);
     // First, so that the file's images of the same names replace them.
-    if (nodes.length > 0) await ensureExampleImages(cluster);
+    if (nodes.length > 0 && this.namesExampleImages) await ensureExampleImages(cluster);
     if (unpacked.length > 0) {
       const overlayPrefix = process.getuid?.() === 0 ? 'trusted.overlay.' : 'user.overlay.';
       await this.unpack(

@@ -78,7 +78,8 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;
   const options = withContainerDefaults({ ...(await withPort(asked, cluster)), bus, containers });
-  const startWith = (all: RunOptions) => start(cluster, all, { ephemeral, owner, timeoutMs, runChoice }, terminal);
+  const choices = { ephemeral, owner, timeoutMs, runChoice, isImport: file !== undefined };
+  const startWith = (all: RunOptions) => start(cluster, all, choices, terminal);
   const pid = await (file ? file.start(cluster, options, startWith) : startWith(options));
   const tookMs = Math.round(performance.now() - begun);
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
@@ -142,12 +143,14 @@ interface StartChoices {
   readonly owner: number | undefined;
   readonly timeoutMs: number;
   readonly runChoice: RunChoice;
+  /** An import builds the example's images itself. */
+  readonly isImport: boolean;
 }
 
 async function start(
   cluster: Cluster,
   options: RunOptions,
-  { ephemeral, owner, timeoutMs, runChoice }: StartChoices,
+  { ephemeral, owner, timeoutMs, runChoice, isImport }: StartChoices,
   terminal: Terminal,
 ): Promise<number | undefined> {
   const { root } = cluster;
@@ -163,7 +166,7 @@ async function start(
     : 'the cluster to be ready';
   const hadKubeconfig = existsSync(cluster.kubeconfig);
   try {
-    if (options.containers === 'runc')
+    if (options.containers === 'runc' && !isImport)
       await (await import('../example-images/example-images.ts')).ensureExampleImages(cluster);
     if (options.containers === 'runc')
       await (await import('../image/runtime-options.ts')).warnOfRuntimeOptions(root, terminal);
