@@ -14,7 +14,11 @@ export const suiteTimeoutMs = 1_800_000;
 export class ShopProject {
   private readonly project: UserProject;
 
-  constructor(private readonly machine: RootlessMachine) {
+  /** `variables` are added to the environment of the suites, as `NAME=VALUE`. */
+  constructor(
+    private readonly machine: Pick<RootlessMachine, 'folder' | 'run' | 'asRoot'>,
+    private readonly variables: readonly string[] = [],
+  ) {
     this.project = new UserProject(join(machine.folder, 'shop'));
   }
 
@@ -34,7 +38,7 @@ export class ShopProject {
   /** A command line that runs a script in the project. */
   command(script: string): string[] {
     const variables = [`PATH=${this.project.env.PATH}`, `TMPDIR=${this.machine.folder}/tmp`, 'NO_COLOR=1'];
-    return ['env', '-C', this.project.folder, ...variables, 'sh', '-ec', script];
+    return ['env', '-C', this.project.folder, ...variables, ...this.variables, 'sh', '-ec', script];
   }
 
   /** All that a script prints. Throws with it if the script fails. */

@@ -1,0 +1,111 @@
+/**
+ * @needs dockerd, docker, setpriv, socat, tini, curl
+ * @ordered
+ */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { writeTar } from '@orrery/runtime/tar';
+import { MockRegistry } from '../../apps/container-runtime/src/images/mock-registry.fixture.driver.ts';
+import { busybox } from '../node/rootless/rootless-machine.ts';
+import { eventually } from '../support/eventually.ts';
+import { retried } from '../support/test-machine.ts';
+import { DockerEngine, driverImage } from './docker-engine.ts';
+import { typed, webPod } from './web-pod.ts';
+
+jest.setTimeout(300_000);
+
+const engine = new DockerEngine();
+const registry = new MockRegistry();
+const type = (script: string, ...args: string[]) => typed(engine.user, script, ...args);
+const failure = (script: string) => type(`${script} || echo "exit code $?"`);
+const page = (port: number) => type(retried(`curl -fs --max-time 2 127.0.0.1:${port}/note`));
+const up = `orrery up dev --driver docker --driver-image ${driverImage}`;
+const clusters = () => join(engine.user.folder, '.local/state/orrery');
+const onEngine = () => type('docker ps --all --quiet; docker volume ls --quiet');
+
+let started: { container: string; dashboard: string; pid: number };
+
+beforeAll(async () => {
+  await engine.start('curl', 'date', 'sleep');
+  await Promise.all([engine.loadDriverImage(), registry.start(engine.user.networkNamespace)]);
+  registry.addImage('busybox', [writeTar(busybox())]);
+});
+afterAll(async () => {
+  registry.close();
+  await engine.remove();
+});
+
+it('says what is wrong with the engine, a flag or a port, and leaves nothing', async () => {
+  expect(await failure(`DOCKER_HOST=unix://$HOME/none.sock ${up}`)).toMatch(
+    /engine is not running; start it.*code 1$/s,
+  );
+  expect(await failure(`PATH=/none ${process.execPath} bin/${up}`)).toContain('there is no docker command on PATH');
+  expect(await failure(`${up} --node-mount /a:/b`)).toMatch(/--node-mount: the container has none of .*code 2$/s);
+  const taken = registry.host.split(':')[1];
+  expect(await failure(`${up} --port ${taken}`)).toContain(`port ${taken} of 127.0.0.1: another process listens there`);
+  expect([await onEngine(), readdirSync(clusters())]).toEqual(['', []]);
+});
+
+it("runs a pod from the user's own registry, and publishes its port and the dashboard on the user's loopback", async () => {
+  started = JSON.parse(
+    await type(
+      `${up} --bus memory --containers runc --control-api on --publish 8080:30080 --publish 5353:30053/udp --json`,
+    ),
+  );
+  await type(
+    `on dev apply --validate=false -f - <<< "$1"; on dev wait --for=condition=Ready --timeout=2m pod/web
+    on dev exec web -- sh -c 'echo saved > /www/note; echo kept > /host/note'`,
+    webPod(`${registry.host.replace('127.0.0.1', 'localhost')}/images:busybox`),
+  );
+  expect(await page(8080)).toBe('saved');
+  expect(await type('curl -fs "$1"', started.dashboard)).toContain('<title>');
+  expect(await failure('orrery up dev')).toContain('a cluster is running from');
+});
+
+it('publishes a UDP port', async () => {
+  const spec = { type: 'NodePort', ports: [{ port: 53, protocol: 'UDP', nodePort: 30053, name: 'dns' }] };
+  await type('on dev patch service kube-dns -n kube-system --type=merge -p "$1"', JSON.stringify({ spec }));
+  const resolve = `const resolver = new dns.promises.Resolver({ timeout: 1000, tries: 1 }); resolver.setServers(['127.0.0.1:5353']);
+    resolver.resolve4('web.default.svc.cluster.local').then(([found]) => console.log(found), () => process.exit(1))`;
+  const clusterIp = await type('on dev get service web -o jsonpath={.spec.clusterIP}');
+  expect(await type(retried('node -e "$1"'), resolve)).toBe(clusterIp);
+});
+
+it('forwards commands with their exit codes and files', async () => {
+  expect(await failure('orrery snapshot restore absent --name dev')).toMatch(/"absent" not found\nexit code 1$/);
+  await type(`orrery snapshot save first --volumes --name dev`);
+  const exported = await type('orrery snapshot export first "ü $&.orrery" --images --name dev');
+  const file = join(engine.user.folder, 'ü $&.orrery');
+  expect(exported).toContain(`exported first to ${file} (`);
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  expect(await failure('orrery image load "./ü $&.orrery" --name dev')).toMatch(
+    /^orrery: \.\/ü \$&\.orrery is not an image/,
+  );
+});
+
+it('opens its ports again after its relay was killed', async () => {
+  await type(`kill -9 ${started.pid}; ${retried('! curl -s 127.0.0.1:8080 > /dev/null')}; orrery status dev --check`);
+  expect(await page(8080)).toBe('saved');
+});
+
+it('keeps its data through a restart of the container', async () => {
+  await type(`on dev exec web -- sh -c 'echo later > /www/note'; docker restart ${started.container}`);
+  expect(await page(8080)).toBe('later');
+  expect(await type('on dev exec web -- cat /host/note')).toBe('kept');
+});
+
+it('forks a snapshot into a second container, which goes with its owner', async () => {
+  const owner = await type('sleep 600 > /dev/null 2>&1 & echo $!');
+  await type(`orrery fork copy --name dev --volumes --snapshot first --publish 8081:30080 --remove-with ${owner}`);
+  expect([await page(8081), await page(8080)]).toEqual(['saved', 'later']);
+  await type(`kill -9 ${owner}`);
+  await eventually('the fork is removed', async () => !existsSync(join(clusters(), 'copy')));
+  expect(await engine.docker('ps', '--all', '--format={{.Names}}')).toBe(started.container);
+  expect(await engine.docker('exec', started.container, 'ls', '-A')).toBe('dev');
+});
+
+it('leaves no container, volume or directory after down --remove', async () => {
+  await type('orrery down dev --remove');
+  expect([await onEngine(), readdirSync(clusters())]).toEqual(['', []]);
+});
