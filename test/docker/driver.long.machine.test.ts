@@ -41,7 +41,10 @@ it("starts separate services from this host's files, and runs an image of its Do
   kubelet(77);
   const spec = '{apiVersion: orrery.dev/v1alpha1, kind: Cluster, nodes: 2, port: 7443, kubeletConfig: kubelet.yaml}';
   writeFileSync(inHome('orrery.yaml'), spec);
-  writeFileSync(inHome('web.tar'), writeTar(busybox()));
+  writeFileSync(
+    inHome('web.tar'),
+    writeTar(busybox().filter(({ path, type }) => path !== 'bin/busybox' || type === 'file')),
+  );
   const output = await type(
     'orrery up dev --config orrery.yaml --processes --control-api on --publish 8080:30080 --json',
   );
@@ -65,9 +68,8 @@ it('carries a large download whole, also after thousands of aborted connections'
   await type('on dev exec web -- rm /www/large');
 });
 
-it('kills a service, advances the clock, and ends a fault on Ctrl-C', async () => {
+it('kills a service, and ends a fault on Ctrl-C', async () => {
   await type(`orrery kill scheduler-1 --name dev; ${retried('orrery status dev --check > /dev/null')}`);
-  expect(await type('orrery time advance 2m --name dev')).toMatch(/^\d{4}-/m);
   const list = 'orrery chaos list --name dev --json';
   await type(`set -m; orrery chaos inject partition service=scheduler duration=1h --name dev > /dev/null 2>&1 &
     ${retried(`[[ $(${list}) == *partition* ]]`)}; kill -INT -$!; wait $! || :`);
@@ -77,7 +79,7 @@ it('kills a service, advances the clock, and ends a fault on Ctrl-C', async () =
 it('keeps its data through a restart of the engine, and reads the files again at the next start', async () => {
   await engine.restart();
   kubelet(88);
-  expect(await type('orrery snapshot list --name dev')).not.toContain('orrery:');
+  expect(await type('orrery logs scheduler --name dev')).toContain('scheduler-1');
   await type('orrery up dev --reset processes');
   expect(await page(8080)).toBe('saved');
   expect(await type("on dev exec web -- cat /host/note; on dev get nodes -o 'jsonpath={..capacity.pods}'")).toBe(

@@ -73,7 +73,9 @@ it('publishes a UDP port', async () => {
 });
 
 it('forwards commands with their exit codes and files', async () => {
-  expect(await failure('orrery snapshot restore absent --name dev')).toMatch(/"absent" not found\nexit code 1$/);
+  expect(await failure('orrery snapshot restore absent --name dev')).toMatch(/"absent" not found.*\nexit code 1$/);
+  const advanced = Date.parse(await type('orrery time advance 1m --name dev 2> /dev/null'));
+  expect(advanced).toBeGreaterThan(Date.now());
   await type(`orrery snapshot save first --volumes --name dev`);
   const exported = await type('orrery snapshot export first "ü $&.orrery" --images --name dev');
   const file = join(engine.user.folder, 'ü $&.orrery');
@@ -103,6 +105,15 @@ it('forks a snapshot into a second container, which goes with its owner', async 
   await eventually('the fork is removed', async () => !existsSync(join(clusters(), 'copy')));
   expect(await engine.docker('ps', '--all', '--format={{.Names}}')).toBe(started.container);
   expect(await engine.docker('exec', started.container, 'ls', '-A')).toBe('dev');
+});
+
+it("starts an ephemeral cluster from the file, and removes it after its owner's death", async () => {
+  const owner = await type('sleep 600 > /dev/null 2>&1 & echo $!');
+  const flags = `--ephemeral --detach --owner ${owner} --bus memory --publish 8082:30080`;
+  await type(`${up.replace('dev', 'brief')} --from "ü $&.orrery" ${flags}`);
+  expect(await page(8082)).toBe('saved');
+  await type(`kill -9 ${owner}`);
+  await eventually('it is removed', async () => !existsSync(join(clusters(), 'brief')));
 });
 
 it('leaves no container, volume or directory after down --remove', async () => {

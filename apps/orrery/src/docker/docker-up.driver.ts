@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { type FlagValues, listed, specOfFlags, UsageError } from '@orrery/cluster/basics';
 import { isRunning } from '../admin/admin-socket.driver.ts';
-import type { upFlags } from '../cluster-options/up-flags.ts';
+import { upFlags } from '../cluster-options/up-flags.ts';
 import type { UpOptions } from '../cluster-options/up-options.ts';
 import { freeApiPort } from '../clusters/api-port.driver.ts';
 import { type Cluster, chosenCluster, lastOptions, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
@@ -97,7 +97,7 @@ function ownFlags({ given = {}, values }: UpCall): FlagValues {
   const local = Object.keys(localBinaryFlags).find((flag) => flag in given);
   if (local)
     throw new UsageError(`--driver docker cannot have --${local}: this host's binaries cannot run in the container`);
-  return given;
+  return Object.fromEntries(Object.entries(given).filter(([flag]) => flag in upFlags));
 }
 
 function isReset({ values: { reset = [] } }: UpCall, flag: string): boolean {

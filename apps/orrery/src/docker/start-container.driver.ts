@@ -45,6 +45,9 @@ export async function startContainer<T>(
     }
   } catch (error) {
     const reason = await exitReason(note.container).catch(() => undefined);
+    // The engine has removed it with its log.
+    if (choices.isEphemeral && error instanceof Error && /no such container|is not running/i.test(error.message))
+      error.message = "the cluster's container has exited; without --ephemeral, orrery up can say why";
     await undo().catch((failure: unknown) => terminal.warn(`the container may be left: ${errorMessage(failure)}`));
     throw reason === undefined || signals.first ? error : new StartError(reason, { cause: error });
   } finally {
