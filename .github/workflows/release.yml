@@ -65,3 +65,70 @@ jobs:
         run: |
           sha256sum --check SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes orrery-*.tgz SHA256SUMS
+
+  # The image of `--driver docker`, from the tested tarball. Set the repository variable DRIVER_IMAGE to a name such as ghcr.io/OWNER/orrery-driver.
+  # Each architecture builds on its own runner: a cluster cannot start under emulation.
+  image:
+    if: vars.DRIVER_IMAGE != ''
+    needs: [pack, system]
+    strategy:
+      matrix:
+        include:
+          - { arch: amd64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    env:
+      IMAGE: orrery-driver:${{ matrix.arch }}
+    steps:
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - uses: actions/download-artifact@v8
+        with:
+          name: release
+      - name: Build
+        run: |
+          sha256sum --check SHA256SUMS
+          tar -xzf orrery-*.tgz --exclude=package/dist/types --exclude='*/programs/product.*'
+          docker build --file package/dist/apps/orrery/docker/Dockerfile --tag "$IMAGE" \
+            --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+            --label "org.opencontainers.image.version=${GITHUB_REF_NAME#v}" package
+      - name: Run the example in it
+        env:
+          KUBECONFIG: .orrery/kubeconfig
+        run: |
+          node package/bin/orrery.mjs up --driver docker --driver-image "$IMAGE"
+          kubectl apply -f package/dist/k8s-manifests/examples/hello.yaml
+          kubectl rollout status deployment/hello --timeout=3m
+          node package/bin/orrery.mjs down --remove
+          docker save --output image.tar "$IMAGE"
+      - uses: actions/upload-artifact@v7
+        with:
+          name: image-${{ matrix.arch }}
+          path: image.tar
+          retention-days: 1
+
+  # As with the draft, no code of the package runs with the token that can write. Unlike the draft, the image is published at once.
+  publish-image:
+    needs: image
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      packages: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: image-*
+      - env:
+          REPOSITORY: ${{ vars.DRIVER_IMAGE }}
+          TOKEN: ${{ github.token }}
+        run: |
+          echo "$TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
+          image="$REPOSITORY:${GITHUB_REF_NAME#v}"
+          for arch in amd64 arm64; do
+            docker load --input "image-$arch/image.tar"
+            docker tag "orrery-driver:$arch" "$image-$arch"
+            docker push "$image-$arch"
+          done
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
