@@ -26,9 +26,12 @@ COPY LICENSE NOTICE /opt/orrery/
 COPY dist /opt/orrery/dist
 # Files that were stored on Windows have no executable bit, and may have CRLF.
 RUN cd /opt/orrery/dist/apps/orrery \
- && sed -i 's/\r$//' bin/orrery.js docker/entrypoint.sh \
+ && sed -i 's/\r$//' bin/orrery.js docker/*.sh \
  && chmod 755 bin/orrery.js docker/entrypoint.sh \
  && ln -s "$PWD/bin/orrery.js" /usr/local/bin/orrery
+ENV NODE_COMPILE_CACHE=/opt/orrery/dist/apps/orrery/dist/programs/compiled
+# Without the cache, starts are only slower.
+RUN sh /opt/orrery/dist/apps/orrery/docker/warm-cache.sh || true
 
 LABEL org.opencontainers.image.title="Orrery" org.opencontainers.image.licenses="Apache-2.0"
 # Named clusters are stored in $XDG_STATE_HOME/orrery, and the default one in ./.orrery.

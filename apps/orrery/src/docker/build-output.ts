@@ -31,6 +31,7 @@ export function stepOf(line: string): string | undefined {
   if (instruction.startsWith('FROM ')) return 'pulling the base images';
   if (instruction.startsWith('RUN apt-get ')) return "installing Debian's packages";
   if (instruction.startsWith('COPY ')) return 'copying Node and Orrery';
+  if (instruction.includes('warm-cache.sh')) return "compiling Orrery's code";
   return undefined;
 }
 
