@@ -1,9 +1,9 @@
-import { dirname } from 'node:path';
+import { join } from 'node:path';
 import { containerPrivileges } from '@orrery/cluster/basics';
-import { run, succeeded } from '../support/orrery-command.ts';
+import { repository, run, succeeded } from '../support/orrery-command.ts';
 import { aptServer, baseImageFiles } from './base-images.ts';
 import { dockerfile } from './dockerfile.ts';
-import { driverImageFiles } from './driver-image.ts';
+import { importArguments } from './driver-image.ts';
 import { EngineHost, engineAddress } from './engine-host.ts';
 import { EngineUser } from './engine-user.ts';
 
@@ -47,22 +47,26 @@ export class DockerEngine {
 
   /** Gives the engine `driverImage`, without a build. */
   async loadDriverImage(): Promise<void> {
-    const configuration = [`ENV PATH=${systemPath}`, ...dockerfile.configuration].map((line) => `--change=${line}`);
-    await this.host.shell('docker import "$@"', ...configuration, await driverImageFiles(), driverImage);
+    await this.host.shell('docker import "$@"', ...(await importArguments()), driverImage);
   }
 
-  /** Lets the engine build the Dockerfile: gives it the base images under their default names, and serves Debian's packages. */
-  async provideBaseImages(): Promise<void> {
-    const { address, port } = aptServer;
+  /** Gives the engine the Dockerfile's base images under their default names. A build also needs `serveDebianPackages`. */
+  async loadBaseImages(): Promise<void> {
     await this.host.shell(
       `docker import "$1/debian.tar" "$2"
       tar -cC "$4" --transform='s#^#usr/local/#' bin/node LICENSE | docker import - "$3"
-      ip address add ${address}/32 dev lo
-      busybox httpd -p ${address}:${port} -h "$1/apt"`,
+      ip address add ${aptServer.address}/32 dev lo`,
       await baseImageFiles(),
       dockerfile.debianImage,
       dockerfile.nodeImage,
-      dirname(dirname(process.execPath)),
+      join(repository, `node_modules/node/node_modules/node-linux-${process.arch}`),
+    );
+  }
+
+  async serveDebianPackages(): Promise<void> {
+    await this.host.shell(
+      `busybox httpd -p ${aptServer.address}:${aptServer.port} -h "$1/apt"`,
+      await baseImageFiles(),
     );
   }
 
@@ -77,5 +81,3 @@ export class DockerEngine {
     await Promise.all([this.user.remove(), this.host.remove()]);
   }
 }
-
-const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

@@ -35,11 +35,18 @@ tar -cf files.tar -C own . -C / --no-recursion -T "$PWD/paths"
 tar -rf files.tar --transform='s#.*#./usr/local/bin/node#' -hC "$(dirname "$node")" "$(basename "$node")"
 rm -r own listed libraries paths`;
 
+const path = 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** For `docker import`, before the image's name. */
+export async function importArguments(): Promise<string[]> {
+  return [...[path, ...dockerfile.configuration].map((line) => `--change=${line}`), await driverImageFiles()];
+}
+
 /**
  * A tar file for `docker import` with what the Dockerfile would install, from this host's Debian packages, in a tenth of a build's time.
  * It has the real entrypoint and the release bundles.
  */
-export async function driverImageFiles(): Promise<string> {
+async function driverImageFiles(): Promise<string> {
   // Node needs libatomic only on some architectures, where ldd finds it.
   const packages = [...basePackages.split(' '), ...dockerfile.packages.filter((name) => name !== 'libatomic1')];
   const settings = [process.execPath, repository, dockerfile.cniPlugins.join(' '), ...packages];

@@ -118,6 +118,7 @@ const debianPackages = [
   // Without systemd-sysv it does not become this machine's init.
   { name: 'systemd', paths: ['/lib/systemd/systemd'], for: 'long', why: 'the init of the guest in qemu' },
   { name: 'kmod', program: 'depmod', for: 'long', why: 'kernel modules of the guest in qemu' },
+  { name: 'apparmor', program: 'apparmor_parser', for: 'long', why: "Docker's default profile in qemu" },
   { name: 'mmdebstrap', program: 'mmdebstrap', for: 'long', why: "base images for the Docker driver's Dockerfile" },
 ];
 
