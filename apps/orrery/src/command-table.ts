@@ -180,6 +180,16 @@ export const commands: readonly Command[] = [
     run: async (call) => (await import('./envtest/envtest-command.driver.ts')).envtest(call),
   }),
   command({
+    name: 'driver-image',
+    summary: 'build the image of --driver docker if it is missing, and print its name',
+    examples: ['docker tag "$(orrery driver-image)" registry.example/orrery'],
+    run: async ({ terminal }) => {
+      const { ensureDriverImage } = await import('./docker/driver-image.driver.ts');
+      const image = await ensureDriverImage(process.env.ORRERY_DRIVER_IMAGE || undefined, terminal);
+      terminal.result({ image }, image);
+    },
+  }),
+  command({
     name: 'go-clock',
     operands: ['[-- COMMAND...]'],
     summary: "print the Go build flag that makes timers follow the cluster's clock, or run COMMAND with it",

@@ -9,7 +9,7 @@ const jobs: Readonly<Record<string, readonly string[]>> = {
   'Inject faults': ['chaos', 'kill', 'stop', 'start', 'step-down'],
   'Deploy and monitor': ['deployment', 'monitoring', 'log-level', 'token', 'join', 'host'],
   'Upgrade and back up': ['upgrade', 'backup', 'restore', 'storage'],
-  Other: ['help', 'version', 'completion'],
+  Other: ['driver-image', 'help', 'version', 'completion'],
 };
 
 export const firstWord = ({ name }: Command): string => name.split(' ')[0] ?? name;

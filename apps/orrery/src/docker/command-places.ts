@@ -20,7 +20,10 @@ const rejected = (reason: string): Place => ({ kind: 'rejected', reason });
 /** The first match decides. */
 const places: readonly (readonly [names: RegExp, Place])[] = [
   [/^(up|down|fork)$/, { kind: 'driver' }],
-  [/^(list|doctor|envtest|explore|check|kind|go-clock|new controller|types|import|restore|config schema)$/, host],
+  [
+    /^(list|doctor|envtest|explore|check|kind|driver-image|go-clock|new controller|types|import|restore|config schema)$/,
+    host,
+  ],
   [/^(dashboard|monitoring|at|chaos library|storage snapshot-status|deployment .+|help|version|completion)$/, host],
   [/^image (map|unmap|mappings)$/, rejected("this host's binaries cannot run in the container; use orrery image load")],
   [/^(token create|join|host .+)$/, rejected('other hosts cannot reach the container')],
