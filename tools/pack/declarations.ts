@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { relativeSpecifier } from '../bundle/relative-specifier.ts';
 import { packagesIn } from '../format/workspaces.ts';
+import { peer } from './peer-door.ts';
 
 const root = join(import.meta.dirname, '../..');
 const entries = join(import.meta.dirname, 'entries');
@@ -38,15 +39,19 @@ export function writeDeclarations(folder: string, doors: Iterable<string>): void
     const { source, target } = next;
     const text = readFileSync(source, 'utf8').replace(/\n\/\/# sourceMappingURL=.*/, '');
     for (const [specifier, names] of importedNames(text)) {
-      if (specifier.startsWith('.') || specifier.startsWith('node:') || packages.has(specifier)) continue;
+      if (specifier.startsWith('.') || isUsersOwn(specifier) || packages.has(specifier)) continue;
       others.set(specifier, new Set([...(others.get(specifier) ?? []), ...names]));
     }
     const moved = text.replace(specifiers, (whole, before: string, _quote, specifier: string) =>
-      specifier.startsWith('node:') ? whole : `${before}'${nameFrom(target, placeOf(specifier, source))}'`,
+      isUsersOwn(specifier) ? whole : `${before}'${nameFrom(target, placeOf(specifier, source))}'`,
     );
     write(target, moved.replaceAll('@orrery/', 'orrery/'));
   }
   for (const [specifier, names] of others) write(otherPlace(folder, specifier), openTypes([...names].sort()));
+}
+
+function isUsersOwn(specifier: string): boolean {
+  return specifier.startsWith('node:') || specifier === peer;
 }
 
 /** Where the declarations of each of our packages begin, by what importers write. */

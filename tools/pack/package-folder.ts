@@ -10,6 +10,7 @@ import { writeCommandFiles } from './command-files.ts';
 import { writeDeclarations } from './declarations.ts';
 import { exampleArchives } from './example-archives.ts';
 import { helperFiles, licenseFiles, manualFolder, writeManual } from './package-manual.ts';
+import { bundlePeerDoor, peer } from './peer-door.ts';
 
 const root = join(import.meta.dirname, '../..');
 /** The oldest versions of Node that `require` ES modules. */
@@ -40,7 +41,9 @@ export async function makePackageFolder(folder: string): Promise<void> {
   rmSync(dist, { recursive: true, force: true });
   mkdirSync(dist, { recursive: true });
   await writeCommandFiles(dist);
-  await bundleScript(releaseIn(dist), script, entries);
+  const ownEntries = entries.filter(({ specifier }) => specifier !== peer);
+  const peerDoor = await bundlePeerDoor(join(import.meta.dirname, 'entries', `${peer}.ts`));
+  await bundleScript(releaseIn(dist), script, [...ownEntries, ...peerDoor.entries]);
   writeFileSync(join(dist, sbomFile), billOfMaterials());
   for (const [name, archive] of Object.entries(exampleArchives())) writeFileSync(join(dist, name), archive);
   const doors = entries.map(({ specifier }) => specifier);
@@ -51,18 +54,22 @@ export async function makePackageFolder(folder: string): Promise<void> {
   // The doors are CommonJS, which every runner can load; the programs are ES modules.
   writeJson(join(dist, 'types/package.json'), { type: 'commonjs' });
   writeJson(join(folder, 'package.json'), installable(manifest, doors));
-  for (const door of doors)
+  for (const { specifier: door } of ownEntries)
     writeFileSync(join(folder, `${door}.js`), doorFile(door, Object.keys(loadEntry(join(dist, script), door))));
+  writeFileSync(join(folder, `${peer}.js`), doorHead + peerDoor.code);
 }
+
+const doorHead = `'use strict';
+const { problem } = require('./dist/node-version.cjs');
+if (problem !== undefined) throw new Error('orrery cannot be loaded: ' + problem);
+const bundle = require('node:path').join(__dirname, 'dist/${script}');
+const productEntry = (name) => require('./dist/load-product.cjs').loadEntry(bundle, name);
+`;
 
 /** CommonJS, whose names importers can read without running it: for them there is the line that never runs. */
 function doorFile(door: string, names: readonly string[]): string {
   const listed = [...names].sort().join(', ');
-  return `'use strict';
-const { problem } = require('./dist/node-version.cjs');
-if (problem !== undefined) throw new Error('orrery cannot be loaded: ' + problem);
-const bundle = require('node:path').join(__dirname, 'dist/${script}');
-module.exports = require('./dist/load-product.cjs').loadEntry(bundle, '${door}');
+  return `${doorHead}module.exports = productEntry('${door}');
 0 && (module.exports = { ${listed} });
 `;
 }
@@ -79,6 +86,9 @@ function installable(
     license,
     keywords: ['kubernetes', 'testing', 'controller', 'operator', 'envtest'],
     engines: { node: oldestNode },
+    // Any version: a range would make npm refuse the package in projects that have an older one for other tests.
+    peerDependencies: { [peer]: '*' },
+    peerDependenciesMeta: { [peer]: { optional: true } },
     // For Yarn: the scripts of `orrery envtest` and `orrery kind` run without its loader, and cannot read a zip.
     preferUnplugged: true,
     bin: { orrery: command, 'orrery-cli': command },

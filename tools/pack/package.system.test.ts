@@ -20,7 +20,10 @@ describe('the installed package', () => {
 
   it('brings no other package along, and no install script', () => {
     const { packages } = JSON.parse(readFileSync(join(folder, 'package-lock.json'), 'utf8'));
-    expect(Object.keys(packages['node_modules/orrery']).join()).not.toMatch(/dependencies|script/i);
+    const { peerDependencies: _, peerDependenciesMeta, ...rest } = packages['node_modules/orrery'];
+    expect(Object.keys(rest).join()).not.toMatch(/dependencies|script/i);
+    expect(peerDependenciesMeta).toEqual({ testcontainers: { optional: true } });
+    expect(Object.keys(packages)).toEqual(['', 'node_modules/orrery']);
   });
 
   it.each([

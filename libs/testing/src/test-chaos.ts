@@ -4,6 +4,7 @@ import { errorMessage, rule, warnOfOptions } from '@orrery/runtime';
 import { type WithMilliseconds, withDurationTexts } from './duration-texts.ts';
 import { newRecordingFile } from './failure-recordings.driver.ts';
 import type { TestCluster } from './test-cluster.ts';
+import { faultDurationFields, type TestFault } from './test-fault.ts';
 
 export type {
   ActiveFault,
@@ -25,9 +26,6 @@ export interface InjectedFault {
   /** Ends it now. */
   end(): Promise<chaos.FaultRound[]>;
 }
-
-const durationFields = ['after', 'delay', 'duration', 'every', 'offset'] as const;
-type TestFault = WithMilliseconds<chaos.Fault, (typeof durationFields)[number]>;
 
 type Spec = chaos.ExperimentSpec;
 
@@ -61,7 +59,7 @@ export class TestChaos {
   /** Resolves when the fault has begun; at once where it has `after`. Its chances follow from the cluster's seed. */
   async inject(given: TestFault): Promise<InjectedFault> {
     const { chaos, library } = await this.loaded();
-    const fault = chaos.check(withDurationTexts(given, durationFields));
+    const fault = chaos.check(withDurationTexts(given, faultDurationFields));
     const ending = new AbortController();
     const begun = Promise.withResolvers<void>();
     const rounds: chaos.FaultRound[] = [];
@@ -178,7 +176,7 @@ function emitWarning(warning: string): void {
 function experimentOf(given: TestExperiment): chaos.NamedExperiment {
   let spec = withDurationTexts(given?.spec, ['interval', 'recovery']);
   const lists = [
-    ['faults', durationFields],
+    ['faults', faultDurationFields],
     ['probes', ['tolerate']],
     ['changes', ['after']],
   ] as const;

@@ -52,7 +52,7 @@ function section(entry: string, exported: readonly PackageExport[]): string[] {
   const isNamespace = ({ kinds }: PackageExport) => kinds.includes('namespace');
   return [
     `## ${entry}`,
-    ['| export | description |', '|---|---|', ...rows].join('\n'),
+    ...(rows.length > 0 ? [['| export | description |', '|---|---|', ...rows].join('\n')] : []),
     ...list(
       'Kinds, each a type and a `ResourceType`',
       generated.filter(({ isValue }) => isValue),

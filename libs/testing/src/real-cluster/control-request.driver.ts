@@ -1,26 +1,32 @@
 import { type ControlResource, controlGroup, controlKinds, controlVersion } from '@orrery/api/simulation';
-import { HttpsTransport, openResponse, readKubeconfigFile, wholeAnswer } from '@orrery/client';
+import { type ClusterAccess, HttpsTransport, openResponse, wholeAnswer } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
 
 /** An operation sends nothing until it is done, and the cluster fails one that makes no progress. */
 const silenceMaxMs = 3_600_000;
 
-/** Creates an object of the control API, and returns its status. Its warnings and notices go to standard error. Throws `ApiError`. */
-export async function createControlObject<Status>(
-  kubeconfig: string,
+export interface ControlRequest {
+  /** Default `POST`. */
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  readonly name?: string;
+  readonly spec?: object;
+}
+
+/** Sends a request to a cluster's control API, and returns the object's status. Its warnings and notices go to standard error. Throws `ApiError`. */
+export async function requestControl<Status>(
+  access: ClusterAccess,
   resource: ControlResource,
-  spec: object,
-  name = '',
+  { method = 'POST', name = '', spec }: ControlRequest,
 ): Promise<Status> {
   const apiVersion = `${controlGroup}/${controlVersion}`;
-  const body = Buffer.from(JSON.stringify({ apiVersion, kind: controlKinds[resource].kind, metadata: { name }, spec }));
+  const object = { apiVersion, kind: controlKinds[resource].kind, metadata: { name }, spec };
   const request = {
-    method: 'POST',
-    path: `/apis/${apiVersion}/${resource}`,
+    method,
+    path: `/apis/${apiVersion}/${resource}${method === 'POST' ? '' : `/${encodeURIComponent(name)}`}`,
     contentType: 'application/json',
-    body,
-  } as const;
-  const transport = new HttpsTransport(readKubeconfigFile(kubeconfig));
+    body: Buffer.from(spec ? JSON.stringify(object) : ''),
+  };
+  const transport = new HttpsTransport(access);
   try {
     const response = await wholeAnswer(await openResponse(transport, request, new SystemTimers(), { silenceMaxMs }));
     const { status } = JSON.parse(Buffer.from(response.body).toString());

@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
+import { readKubeconfigFile } from '@orrery/client';
 import { checkOptionNames } from '@orrery/controller';
-import { createControlObject } from './control-request.driver.ts';
+import { requestControl } from './control-request.driver.ts';
 import { runOrrery } from './orrery-command.driver.ts';
+import { restoreUntilReady, type SendControl, saveWithVolumes } from './remote-control.ts';
 
 /** Options of `startRealCluster`. */
 export interface RealClusterOptions {
@@ -62,6 +64,8 @@ export async function workerCluster(): Promise<RealCluster> {
 
 /** A cluster with real containers, in processes of its own. Warnings go to standard error. */
 export class RealCluster {
+  private readonly send: SendControl = (...request) => requestControl(readKubeconfigFile(this.kubeconfig), ...request);
+
   /** Use `startRealCluster`, `fork` or `workerCluster`. */
   constructor(
     /** Selects it on the command line: `orrery why --name NAME`. */
@@ -78,7 +82,7 @@ export class RealCluster {
 
   /** Saves the objects and the files in volumes, replacing any snapshot of that name. `reset`, `fork`, `share` and `export` then use this snapshot. */
   async save(name: string): Promise<void> {
-    await createControlObject(this.kubeconfig, 'snapshots', { volumes: true, replace: true }, name);
+    await saveWithVolumes(this.send, name);
     this.snapshot = name;
   }
 
@@ -89,7 +93,7 @@ export class RealCluster {
 
   /** Restores the snapshot, and resolves when its pods are Ready again. Rejects if they do not become Ready. Open connections to pods break. */
   async reset(): Promise<void> {
-    await createControlObject(this.kubeconfig, 'restores', { snapshot: this.saved(), requireReady: true });
+    await restoreUntilReady(this.send, this.saved());
   }
 
   /** Starts an independent cluster from the snapshot, to which it can reset. This needs a user other than root. */
@@ -106,7 +110,7 @@ export class RealCluster {
   async address(service: string, options: AddressOptions = {}): Promise<string> {
     checkOptionNames('cluster.address', options, ['port', 'namespace']);
     const spec = { service, namespace: options.namespace, port: options.port?.toString() };
-    return (await createControlObject<{ address: string }>(this.kubeconfig, 'serviceaddresses', spec)).address;
+    return (await this.send<{ address: string }>('serviceaddresses', { spec })).address;
   }
 
   /** Stops the cluster and its workers' forks, and deletes their data. It may be called again. */
