@@ -1,10 +1,15 @@
 # NOT YET RUN on GitHub: checked by actionlint, and its scripts by a test.
 name: Orrery in place of kind
-description: Creates a rootless Orrery cluster with real containers, and puts a kind executable for it on PATH.
+description: Creates an Orrery cluster with real containers, and puts a kind executable for it on PATH.
 inputs:
   orrery:
     description: The command of the installed package.
     default: node_modules/.bin/orrery
+  driver:
+    description: With native, the cluster is rootless. With docker, it runs in one Docker container, and the one-time setup is not needed.
+    default: native
+  driver-image:
+    description: As --driver-image of orrery kind. Without it, the docker driver builds its image in each job.
   setup:
     description: Run the one-time setup that orrery doctor prints, with sudo, and allow the ports below 1024 that the config maps.
     default: "true"

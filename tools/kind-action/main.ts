@@ -10,15 +10,22 @@ interface Check {
   readonly fix?: string;
 }
 
+const usesDocker = input('driver') === 'docker';
+
 step(main);
 
 function main(): void {
   if (input('version')) warn('version is ignored: the cluster is not created by kind');
   if (input('kubectl_version')) warn("kubectl_version is ignored: the runner's kubectl is used");
   if (isOn('cloud_provider')) warn('cloud_provider is ignored: only pods reach the addresses of load balancers');
-  if (isOn('setup')) setUpHost();
-  const hostPaths = input('host-paths') ? [`--host-paths=${input('host-paths')}`] : [];
-  orrery('kind', kindFolder, '--containers=runc', '--control-api=on', ...hostPaths);
+  if (isOn('setup')) {
+    if (!usesDocker) setUpHost();
+    allowMappedPorts();
+  }
+  const flags = ['host-paths', 'driver', 'driver-image'].flatMap((name) =>
+    input(name) ? `--${name}=${input(name)}` : [],
+  );
+  orrery('kind', kindFolder, '--containers=runc', '--control-api=on', ...flags);
   append('GITHUB_PATH', kindFolder);
   if (isOn('install_only')) return;
   const before = dataFolders();
@@ -32,7 +39,7 @@ function createCluster(): void {
     kind('create', { config: 'config', image: 'node_image', wait: 'wait', verbosity: 'verbosity' });
   } catch (error) {
     // Any name selects the file system of named clusters.
-    spawnSync(input('orrery'), ['doctor', '--probe', '--name=probe'], { stdio: 'inherit' });
+    if (!usesDocker) spawnSync(input('orrery'), ['doctor', '--probe', '--name=probe'], { stdio: 'inherit' });
     throw error;
   }
 }
@@ -46,7 +53,6 @@ function setUpHost(): void {
   const commands = needed.flatMap(({ fix = '' }) => (/^(sudo|printf) /.test(fix) ? fix : []));
   if (commands.some((command) => command.includes('apt-get'))) run('sudo', 'apt-get', 'update');
   for (const command of commands) run('sh', '-xc', command.replace('apt-get install', 'apt-get install -y'));
-  allowMappedPorts();
 }
 
 /** kind opens its ports through Docker's daemon, which is root. A config that is missing is reported by `kind create`. */
@@ -83,10 +89,19 @@ function startRegistry(data: string): void {
     join(data, 'container-runtime.json'),
     JSON.stringify({ registries: { mirrors: { [host]: [`http://localhost:${port}`] } } }),
   );
-  const units: { service: string; instance: string }[] = JSON.parse(orrery('status', '--json', '--data', data));
-  for (const { instance } of units.filter(({ service }) => service === 'container-runtime'))
-    for (const verb of ['stop', 'start']) orrery(verb, instance, '--data', data);
+  reloadRuntimeOptions(data);
   const hosting = ['configmap', 'local-registry-hosting', `--from-literal=localRegistryHosting.v1=host: "${host}"`];
   run('kubectl', `--kubeconfig=${join(data, 'kubeconfig')}`, '--namespace=kube-public', 'create', ...hosting);
   append('GITHUB_OUTPUT', `LOCAL_REGISTRY=${host}`);
+}
+
+function reloadRuntimeOptions(data: string): void {
+  // Only a start sends the file into the container.
+  if (usesDocker) {
+    for (const verb of ['down', 'up']) orrery(verb, '--data', data);
+    return;
+  }
+  const units: { service: string; instance: string }[] = JSON.parse(orrery('status', '--json', '--data', data));
+  for (const { instance } of units.filter(({ service }) => service === 'container-runtime'))
+    for (const verb of ['stop', 'start']) orrery(verb, instance, '--data', data);
 }

@@ -13,7 +13,6 @@ import { checkUserKubeconfig } from '../kubeconfig/user-kubeconfig.driver.ts';
 import { writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { up } from '../up/up-command.driver.ts';
 import type { KindCall } from './kind-call.ts';
 import { reserveKindCluster } from './kind-clusters.driver.ts';
 import { type KindConfig, parseKindConfig } from './kind-config.ts';
@@ -21,6 +20,7 @@ import { KindError } from './kind-error.ts';
 import { addKindContext, kubeconfigToChange } from './kind-kubeconfig.driver.ts';
 import { createStandardClass, markNode } from './kind-objects.ts';
 import { type KindPlan, planKindCluster } from './plan-kind-cluster.ts';
+import { usesDocker } from './script-driver.ts';
 
 /** Returns when all nodes are Ready, with or without `--wait`. */
 export async function createCluster(call: KindCall): Promise<void> {
@@ -69,10 +69,13 @@ async function create(plan: KindPlan, call: KindCall): Promise<void> {
 
 async function start(layout: Cluster, { flags }: KindPlan, terminal: Terminal): Promise<void> {
   const values = { ...defaultValues({ ...commonFlags, ...upFlags }), ...flags, name: layout.name };
+  const up = usesDocker(flags)
+    ? (await import('../docker/docker-up.driver.ts')).upOnDocker
+    : (await import('../up/up-command.driver.ts')).up;
   await up({ values, given: flags, operands: [], terminal });
   const options = lastOptions(layout);
   const isSimulated = options?.containers === 'simulated';
-  const mode = `Kubernetes ${chosenVersion(options ?? {})}, ${isSimulated ? 'simulated nodes' : 'real containers'}`;
+  const mode = `Kubernetes ${chosenVersion(options ?? {})}, ${isSimulated ? 'simulated nodes' : 'real containers'}${usesDocker(flags) ? ', in Docker' : ''}`;
   terminal.note(` ✓ Starting control-plane 🕹️ (Orrery cluster ${layout.name}: ${mode})`);
   if (isSimulated && flags['proxy-mode'])
     terminal.warn('networking.kubeProxyMode is ignored: simulated nodes have no kube-proxy');

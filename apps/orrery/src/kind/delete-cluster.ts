@@ -1,4 +1,6 @@
 import { errorMessage } from '@orrery/runtime';
+import { downOnDocker } from '../docker/docker-down.driver.ts';
+import { readDockerNote } from '../docker/docker-note.driver.ts';
 import { down } from '../down/down-command.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { KindCall } from './kind-call.ts';
@@ -27,7 +29,8 @@ export async function deleteClusters(call: KindCall): Promise<void> {
 }
 
 export async function deleteNodes({ name, nodes, layout }: KindCluster, terminal: Terminal): Promise<void> {
-  await down(layout.root, true, terminal);
+  if (readDockerNote(layout.root)) await downOnDocker(layout.root, { remove: true }, terminal);
+  else await down(layout.root, true, terminal);
   if (findKindCluster(name)) throw new KindError(`${layout.root} could not be removed`);
   terminal.note(`Deleted nodes: ${goList(nodes)}`);
 }

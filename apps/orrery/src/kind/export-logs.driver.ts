@@ -6,6 +6,11 @@ import { Pod } from '@orrery/api/objects';
 import { HttpApiClient, HttpsTransport, openResponse, readKubeconfigFile } from '@orrery/client';
 import { errorMessage, SystemTimers } from '@orrery/runtime';
 import { isRunning } from '../admin/admin-socket.driver.ts';
+import type { Cluster } from '../clusters/known-clusters.driver.ts';
+import { withClusterLink } from '../docker/cluster-link.driver.ts';
+import { readDockerNote } from '../docker/docker-note.driver.ts';
+import { fetchFiles } from '../docker/link-files.driver.ts';
+import { containerRoot } from '../driver-link/container-layout.ts';
 import { LogFolder } from '../logs/log-folder.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { KindCall } from './kind-call.ts';
@@ -30,10 +35,18 @@ export async function exportLogs({ name, operands, terminal }: KindCall): Promis
   terminal.print(directory);
   mkdirSync(join(directory, 'orrery'), { recursive: true });
   writeFileSync(join(directory, 'kind-version.txt'), `${kindVersionLine}\n`);
-  for (const file of new LogFolder(layout.logs).files())
-    copyFileSync(join(layout.logs, file), join(directory, 'orrery', file));
+  await exportServiceLogs(layout, join(directory, 'orrery'), terminal);
   if (await isRunning(layout.adminSocket)) await exportPodLogs(layout.kubeconfig, directory, terminal);
   else terminal.warn(`the pods' logs are not exported: cluster "${name}" is not running`);
+}
+
+async function exportServiceLogs(cluster: Cluster, directory: string, terminal: Terminal): Promise<void> {
+  for (const file of new LogFolder(cluster.logs).files()) copyFileSync(join(cluster.logs, file), join(directory, file));
+  // With the Docker driver, this host has only the relay's log.
+  if (readDockerNote(cluster.root))
+    await withClusterLink(cluster, terminal, (link, { name }) =>
+      fetchFiles(link, `${containerRoot(name)}/logs`, join(directory, 'container'), terminal),
+    );
 }
 
 /** Through the API, because simulated nodes keep them in memory. */

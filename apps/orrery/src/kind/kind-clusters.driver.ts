@@ -1,8 +1,12 @@
 import { createHash } from 'node:crypto';
+import { errorMessage } from '@orrery/runtime';
 import { isRunning } from '../admin/admin-socket.driver.ts';
 import { createKindNote, type KindNote, readKindNote } from '../clusters/kind-note.driver.ts';
 import { type Cluster, chosenCluster, entriesOf, namedClusters } from '../clusters/known-clusters.driver.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
+import { reviveRelay } from '../docker/cluster-link.driver.ts';
+import { readDockerNote } from '../docker/docker-note.driver.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import { KindError } from './kind-error.ts';
 
 /** A named cluster of Orrery that `kind create cluster` has made. */
@@ -19,19 +23,27 @@ export function findKindCluster(name: string): KindCluster | undefined {
 }
 
 /** Throws `KindError`, with `whenAbsent` as its message if there is no such cluster. */
-export async function usableKindCluster(name: string, whenAbsent: string): Promise<KindCluster> {
+export async function usableKindCluster(name: string, whenAbsent: string, terminal: Terminal): Promise<KindCluster> {
   const cluster = findKindCluster(name);
   if (cluster === undefined) throw new KindError(whenAbsent);
-  const problem = await problemOf(cluster);
+  const problem = await problemOf(cluster, terminal);
   if (problem !== undefined) throw new KindError(problem);
   return cluster;
 }
 
 /** Why the cluster cannot be used now, with the remedy. */
-export async function problemOf({ name, layout, isCreated }: KindCluster): Promise<string | undefined> {
+export async function problemOf(
+  { name, layout, isCreated }: KindCluster,
+  terminal: Terminal,
+): Promise<string | undefined> {
   const remedy = `"kind delete cluster --name ${name}" deletes it`;
   if (!isCreated) return `the creation of cluster "${name}" has not finished; ${remedy}`;
-  if (await isRunning(layout.adminSocket)) return undefined;
+  const note = readDockerNote(layout.root);
+  try {
+    if (await (note ? reviveRelay(layout, note, terminal) : isRunning(layout.adminSocket))) return undefined;
+  } catch (error) {
+    return `cluster "${name}" cannot be reached: ${errorMessage(error)}`;
+  }
   return `cluster "${name}" is not running; "orrery up ${layout.name}" resumes it, and ${remedy}`;
 }
 

@@ -6,9 +6,14 @@ export const kindCommands: readonly Command[] = [
     name: 'kind',
     operands: ['DIR'],
     summary: 'write a kind executable that creates Orrery clusters, and print its directory',
-    examples: ['PATH=$(orrery kind bin/orrery --run controller:latest=bin/manager):$PATH make test-e2e'],
+    examples: [
+      'PATH=$(orrery kind bin/orrery --run controller:latest=bin/manager):$PATH make test-e2e',
+      'PATH=$(orrery kind bin/orrery --driver docker):$PATH make test-e2e',
+    ],
     flags: kindFlags,
-    flagGroups: { 'Common options': ['run', 'run-env', 'run-mode', 'run-strict', 'kubernetes-version'] },
+    flagGroups: {
+      'Common options': ['run', 'run-env', 'run-mode', 'run-strict', 'kubernetes-version', 'driver', 'driver-image'],
+    },
     run: async (call) => (await import('./write-kind.driver.ts')).writeKind(call),
   }),
   command({

@@ -1,5 +1,5 @@
 import { fieldsKeptBy } from '@orrery/cluster/basics';
-import { flagsOfFields } from '../cluster-options/up-flags.ts';
+import { driverFlags, flagsOfFields } from '../cluster-options/up-flags.ts';
 import type { Flags } from '../command-line/command.ts';
 import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
 
@@ -7,6 +7,11 @@ import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
 export const scriptFlags = {
   ...flagsOfFields(fieldsKeptBy('kind')),
   'kubernetes-version': { value: 'VERSION', about: 'overrides the version of the node image' },
+  driver: { ...driverFlags.driver, about: 'docker: each cluster runs in one Docker container, with real containers' },
+  'driver-image': {
+    ...driverFlags['driver-image'],
+    about: 'a ready image for --driver docker (default: one built on first use)',
+  },
 } satisfies Flags;
 
 export const kindFlags = { ...localBinaryFlags, ...scriptFlags } satisfies Flags;

@@ -46,5 +46,9 @@ function kubeconfigFiles(explicit: string | undefined): string[] {
 function clusterOf({ name, flags, terminal }: KindCall): Promise<KindCluster> {
   if (flags.internal) terminal.warn('--internal is ignored: there is no Docker network, and the server is 127.0.0.1');
   const remedy = 'Use the --name option to select a different cluster';
-  return usableKindCluster(name, `could not locate any control plane nodes for cluster named '${name}'. ${remedy}`);
+  return usableKindCluster(
+    name,
+    `could not locate any control plane nodes for cluster named '${name}'. ${remedy}`,
+    terminal,
+  );
 }

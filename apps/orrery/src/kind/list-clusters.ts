@@ -7,7 +7,7 @@ export async function getClusters({ terminal }: KindCall): Promise<void> {
   if (clusters.length === 0) terminal.note('No kind clusters found.');
   for (const cluster of clusters) {
     terminal.print(cluster.name);
-    const problem = await problemOf(cluster);
+    const problem = await problemOf(cluster, terminal);
     if (problem !== undefined) terminal.warn(problem);
   }
 }

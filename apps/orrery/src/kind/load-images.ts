@@ -9,6 +9,8 @@ import { lastStart } from '../clusters/last-start.driver.ts';
 import { markImageLoaded } from '../clusters/loaded-images.driver.ts';
 import { listed } from '../command-line/option-values.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
+import { readDockerNote } from '../docker/docker-note.driver.ts';
+import { forwardedResult } from '../docker/forward-command.driver.ts';
 import { archiveInput } from '../image/archive-input.driver.ts';
 import { imageLoad } from '../image/image-command.driver.ts';
 import { requestMappings } from '../local-binaries/mapping-requests.ts';
@@ -45,7 +47,7 @@ export async function loadImageArchives(call: KindCall): Promise<void> {
 }
 
 async function targetOf({ name, flags, terminal }: KindCall): Promise<KindCluster> {
-  const cluster = await usableKindCluster(name, `no nodes found for cluster "${name}"`);
+  const cluster = await usableKindCluster(name, `no nodes found for cluster "${name}"`, terminal);
   const chosen = listed(flags.nodes ?? '');
   const unknown = chosen.find((node) => !cluster.nodes.includes(node));
   if (unknown !== undefined) throw new KindError(`unknown node: "${unknown}"`);
@@ -75,12 +77,18 @@ async function loadIfBuilt(cluster: KindCluster, image: string, engine: string, 
   );
 }
 
-function load(
+async function load(
   { layout }: KindCluster,
   sources: string[],
   engine: string | undefined,
   { terminal }: KindCall,
 ): Promise<string[]> {
+  if (readDockerNote(layout.root)) {
+    const command = { name: 'image load', flags: { from: engine }, operands: sources };
+    const { references } = await forwardedResult<{ references: string[] }>(layout, command, terminal);
+    for (const reference of references) terminal.note(`loaded ${reference}`);
+    return references;
+  }
   return imageLoad(layout.root, sources, engine, {
     ...terminal,
     result: (_, ...lines) => terminal.note(lines.join('\n')),

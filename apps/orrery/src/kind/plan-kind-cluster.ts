@@ -5,12 +5,13 @@ import { KindError } from './kind-error.ts';
 import { type KindNode, kindNodes, kubeadmKind } from './kind-nodes.ts';
 import { labelPatch } from './kubeadm-patches.ts';
 import { isLocalRegistryPatch, planNodeExtras } from './node-extras.ts';
+import { type ScriptFlags, usesDocker } from './script-driver.ts';
 
 export interface KindPlan {
   readonly name: string;
   readonly nodes: readonly KindNode[];
   /** For `orrery up`. */
-  readonly flags: GivenFlags;
+  readonly flags: ScriptFlags;
   /** One for each thing that was asked for and is not done. */
   readonly warnings: readonly string[];
 }
@@ -50,7 +51,7 @@ const honouredValues: Readonly<Record<string, readonly unknown[]>> = {
 export function planKindCluster(
   config: KindConfig,
   overrides: { readonly name?: string; readonly image?: string },
-  scriptFlags: GivenFlags,
+  scriptFlags: ScriptFlags,
   isRoot = false,
 ): KindPlan {
   const name = overrides.name || config.name || 'kind';
@@ -60,8 +61,14 @@ export function planKindCluster(
   const images = overrides.image ? [overrides.image] : [...new Set(config.nodes?.flatMap(({ image }) => image ?? []))];
   const version = scriptFlags['kubernetes-version'] ?? commonVersion(images);
   const settings = (map: object) => Object.entries(map).map(([key, value]) => `${key}=${value}`);
+  const isInDocker = usesDocker(scriptFlags);
+  const mounting = isInDocker && nodes.find(({ extraMounts = [] }) => extraMounts.length > 0);
+  if (mounting)
+    throw new KindError(
+      `--driver docker cannot have the extraMounts of ${mounting.name}: the container has none of this host's files; use a ConfigMap, an image or kubectl cp`,
+    );
   // Suites that run as root may use the mapped ports themselves, or need ReadWriteMany.
-  const extras = scriptFlags.containers === 'runc' && !isRoot ? planNodeExtras(nodes) : undefined;
+  const extras = scriptFlags.containers === 'runc' && (isInDocker || !isRoot) ? planNodeExtras(nodes) : undefined;
   const hasOnlyRegistry = config.containerdConfigPatches?.every(isLocalRegistryPatch);
   const honoured = extras
     ? ['extraMounts', 'extraPortMappings', ...(hasOnlyRegistry ? ['containerdConfigPatches'] : [])]

@@ -6,6 +6,7 @@ import { upOptions } from '../cluster-options/up-options.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
 import { defaultValues, UsageError } from '../command-line/command-line.ts';
+import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
 import { runObstacle } from '../local-binaries/pod-api.ts';
 import { runChoiceOf } from '../local-binaries/run-choice.driver.ts';
 import { writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
@@ -13,11 +14,19 @@ import { flagsToRemember } from '../remembered-flags/remembered-flags.ts';
 import { writeScripts } from '../wrapper-scripts/script-files.driver.ts';
 import { scriptFormat } from '../wrapper-scripts/script-format.ts';
 import { type kindFlags, scriptFlags } from './kind-flags.ts';
+import { usesDocker } from './script-driver.ts';
 
 /** Writes `DIR/kind`. A binary of `--run` need not exist yet: suites build it after they have created the cluster. */
 export function writeKind({ values, given = {}, operands: [directory = ''], terminal }: Call<typeof kindFlags>): void {
-  const flags = Object.fromEntries(Object.entries(given).filter(([name]) => name in scriptFlags));
+  const driver = usesDocker(given) ? { driver: 'docker', 'driver-image': given['driver-image'] } : undefined;
+  const flags = {
+    ...(driver && { containers: 'runc' }),
+    ...Object.fromEntries(Object.entries(given).filter(([name]) => name in scriptFlags)),
+  };
   const options = upOptions({ ...defaultValues(clusterFlags), ...flags });
+  const local = driver && Object.keys(localBinaryFlags).find((flag) => flag in given);
+  if (local)
+    throw new UsageError(`--driver docker cannot have --${local}: this host's binaries cannot run in the container`);
   const obstacle = values.run && runObstacle(options);
   if (obstacle) throw new UsageError(obstacle);
   const choice = runChoiceOf(values);
@@ -26,6 +35,7 @@ export function writeKind({ values, given = {}, operands: [directory = ''], term
   const words = flagWords({
     ...flagsOfSpec({ kubernetesVersion: options.kubernetesVersion }),
     ...flagsToRemember(flags, process.cwd()),
+    ...driver,
   });
   const { extension, head, run } = scriptFormat();
   const script = head('kind') + run([process.execPath, ownCommand, 'as-kind', choiceFolder, ...words, '--']);

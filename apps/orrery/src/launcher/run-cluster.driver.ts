@@ -174,7 +174,9 @@ export async function runCluster(
     nodes: completeNodes({ ...options, nodes }),
     startedAt: clockAtStart,
   });
-  const kind = readKindNote(root) && { isSimulated: options.containers === 'simulated' };
+  // In Docker, kind's note is on the host.
+  const isKind = readKindNote(root) || (options.likeKind && isInDriverContainer());
+  const kind = isKind ? { isSimulated: options.containers === 'simulated' } : undefined;
   const servicePods =
     readStartNote(root).ephemeral || options.imported
       ? undefined
