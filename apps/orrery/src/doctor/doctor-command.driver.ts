@@ -3,6 +3,7 @@ import { plainLines } from '@orrery/runtime';
 import { chooseMode } from '../cluster-options/mode-choice.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
+import { dockerAdvice } from '../host/docker-advice.ts';
 import { type HostCheck, hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 import { missingLoopbackAliases } from '../host/loopback-aliases.driver.ts';
@@ -40,6 +41,7 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
     line({ ...run, name: 'namespaces', neededFor: 'optional', ok: run.mode === 'namespaces' }, terminal.paint),
     ...run.limits.map((limit) => `  limit    ${limit}`),
     `\norrery up would use ${bus === 'nats' ? 'NATS' : 'the in-memory bus'} and ${pods}.`,
+    ...[dockerAdvice(facts) ?? []].flat(),
     'startCluster(), orrery envtest and orrery up --bus memory need only Node.',
   );
 }

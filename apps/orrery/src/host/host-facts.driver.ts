@@ -32,6 +32,7 @@ export function hostFacts(dataFolder: string): HostFacts {
     unfitDataFileSystem: unfit === 'overlayfs' ? undefined : unfit,
     programs: found,
     isBusyboxDynamic: found.busybox !== undefined && needsDynamicLoader(headOf(found.busybox)),
+    hasDocker: findProgram('docker') !== undefined,
     firewalldFix: firewalldBlocksPods() ? firewalldFix : undefined,
     packageManager: packageManagers.find((name) => findProgram(name)),
     rootless: process.platform === 'linux' && process.getuid?.() !== 0 ? rootlessFacts() : undefined,

@@ -22,6 +22,8 @@ export interface HostFacts {
   /** The paths of those that are installed. */
   readonly programs: Readonly<Partial<Record<Program, string>>>;
   readonly isBusyboxDynamic: boolean;
+  /** A `docker` command is on `PATH`. */
+  readonly hasDocker?: boolean;
   /** Where firewalld runs and does not trust the pods' bridge: the command that changes that. */
   readonly firewalldFix?: string;
   readonly packageManager?: PackageManager;

@@ -3,6 +3,7 @@ import { checkModes, UsageError } from '@orrery/cluster/basics';
 import { asksForRootless, chooseMode, containerWarnings, type Mode } from '../cluster-options/mode-choice.ts';
 import { specOf, type UpOptions } from '../cluster-options/up-options.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
+import { dockerAdvice } from '../host/docker-advice.ts';
 import { hostChecks, obstaclesTo } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 import { inPlaceOfRoot, rootlessChecks } from '../host/rootless-checks.ts';
@@ -15,10 +16,12 @@ export function modeOnHost(asked: UpOptions, root: string | undefined, terminal:
   const asUser = inPlaceOfRoot(asRoot, rootlessChecks(facts));
   const checks = asksForRootless(asked) ? asUser : asRoot;
   const last = root === undefined ? undefined : lastStart(root);
+  const advice = dockerAdvice(facts);
   let mode: Mode;
   try {
     mode = chooseMode(asked, checks, last);
   } catch (error) {
+    if (error instanceof Error && advice && asksForRootless(asked)) error.message += `\n${advice}`;
     if (error instanceof Error && checks !== asRoot && obstaclesTo('containers', rootlessChecks(facts)).length > 0)
       error.message += '\nwithout that setup, run with sudo, or use --containers simulated';
     throw pointingToDoctor(error);
@@ -26,6 +29,7 @@ export function modeOnHost(asked: UpOptions, root: string | undefined, terminal:
   checkModes(specOf({ ...asked, ...mode }));
   if (mode.note) terminal.note(mode.note);
   if (mode.containers === 'simulated') {
+    if (mode.note && advice && asked.containers !== 'simulated') terminal.note(advice);
     if (mode.note && facts.rootless && obstaclesTo('containers', asUser).length === 0)
       terminal.note('this host is set up for real containers without root: orrery up --containers runc');
     return mode;
