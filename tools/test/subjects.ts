@@ -15,6 +15,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
   'seeded clusters': { sources: /^(clients|examples\/seeded-shop)\/|\/(real-cluster|volume-data)\/|seeded/ },
   'Go clock': { sources: /go-clock|clock-followers/ },
   'other clients': { sources: /^(clients|examples\/fabric8|libs\/api\/(facts|src\/protobuf))\/|other-languages/ },
+  'generic containers': { sources: /^apps\/orrery\/(docker|src\/container)\/|generic-containers|container-privileges/ },
   'explore with Go operators': { sources: /\/explore\// },
   'scenarios of explore': { sources: /\/explore\// },
   'the generator of API facts': { sources: /^(libs\/api\/facts|tools\/api-facts)\// },
