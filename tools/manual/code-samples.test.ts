@@ -6,6 +6,7 @@ const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', p
 
 it.each([
   'docs/guides/controllers.md',
+  'docs/guides/docker.md',
   'docs/guides/own-service.md',
   'docs/guides/testing.md',
   'docs/paths/go-operator.md',
@@ -13,8 +14,8 @@ it.each([
   'docs/guides/cluster-simulator.md',
 ])('shows in %s only code that tests run, as it is', (page) => {
   const manual = read(page);
-  const shown = [...manual.matchAll(/^(From )?`([^`\n]+)`\n```(?:[jt]s|go)\n(.*?)^```$/gms)];
-  expect(shown.length).toBe(manual.match(/^```(?:[jt]s|go)$/gm)?.length);
+  const shown = [...manual.matchAll(/^(From )?`([^`\n]+)`\n```(?:[jt]s|go|java|python)\n(.*?)^```$/gms)];
+  expect(shown.length).toBe(manual.match(/^```(?:[jt]s|go|java|python)$/gm)?.length);
   for (const [, isExcerpt, path = '', code = ''] of shown) {
     if (isExcerpt) expect(read(path)).toContain(code);
     else expect(`${path}\n${code}`).toBe(`${path}\n${read(path)}`);
