@@ -57,17 +57,18 @@ export async function upOnDocker(call: UpCall): Promise<void> {
   const container = former?.container ?? newContainerName(name);
   const givenPort = specOfFlags(given).port ?? (isReset(call, 'port') ? undefined : former?.givenPort);
   const port = givenPort ?? files.written.port ?? (values.ephemeral || name !== undefined ? 0 : containerApiPort);
-  const note: DockerNote = {
-    ...(former ?? { format: 1, container, name, volume: values.ephemeral ? undefined : container }),
-    ...{ image, givenPort, port: port || (await freeApiPort(former?.port)), files: files.paths, owner },
-  };
   makeDataFolder(root);
   const lock = await FolderLock.acquire(
     root,
     'command',
     otherLaunchers(root).map(({ processId }) => processId),
   );
+  // First, because the relay of a stopped container may still have the former port.
   if (former) await replaceContainer(cluster, former);
+  const note: DockerNote = {
+    ...(former ?? { format: 1, container, name, volume: values.ephemeral ? undefined : container }),
+    ...{ image, givenPort, port: port || (await freeApiPort(former?.port)), files: files.paths, owner },
+  };
   writeStartNote(root, { ...readStartNote(root), ephemeral: values.ephemeral });
   // Until the relay runs, nothing else watches the owner.
   const keep = values.ephemeral ? removedIfKilled([root]) : undefined;
