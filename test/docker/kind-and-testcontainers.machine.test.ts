@@ -60,6 +60,13 @@ describe('kind with the Docker driver [ordered]', () => {
     expect(readFileSync(join(user.folder, 'logs/orrery/container/orrery.log'), 'utf8')).toContain('kubelet');
   });
 
+  it('still exports logs when its container has stopped, and resumes under the same context [1 in 4]', async () => {
+    await user.shell('docker kill $(docker ps --quiet)');
+    expect(await kind('export', 'logs', 'stopped')).toContain('cluster "e2e" is not running');
+    await user.shell('orrery up kind-e2e');
+    expect(await user.shell('kubectl --context=kind-e2e get pod/web -o name')).toBe('pod/web');
+  });
+
   it("leaves no container, volume or context after the action's post step", async () => {
     await action('post.ts');
     expect(await leftOver()).toBe('');

@@ -5,7 +5,6 @@ import { pipeline } from 'node:stream/promises';
 import { Pod } from '@orrery/api/objects';
 import { HttpApiClient, HttpsTransport, openResponse, readKubeconfigFile } from '@orrery/client';
 import { errorMessage, SystemTimers } from '@orrery/runtime';
-import { isRunning } from '../admin/admin-socket.driver.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import { withClusterLink } from '../docker/cluster-link.driver.ts';
 import { readDockerNote } from '../docker/docker-note.driver.ts';
@@ -14,7 +13,7 @@ import { containerRoot } from '../driver-link/container-layout.ts';
 import { LogFolder } from '../logs/log-folder.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { KindCall } from './kind-call.ts';
-import { findKindCluster } from './kind-clusters.driver.ts';
+import { findKindCluster, isClusterRunning } from './kind-clusters.driver.ts';
 import { KindError } from './kind-error.ts';
 import { kindVersionLine } from './kind-version.ts';
 
@@ -36,7 +35,7 @@ export async function exportLogs({ name, operands, terminal }: KindCall): Promis
   mkdirSync(join(directory, 'orrery'), { recursive: true });
   writeFileSync(join(directory, 'kind-version.txt'), `${kindVersionLine}\n`);
   await exportServiceLogs(layout, join(directory, 'orrery'), terminal);
-  if (await isRunning(layout.adminSocket)) await exportPodLogs(layout.kubeconfig, directory, terminal);
+  if (await isClusterRunning(layout, terminal)) await exportPodLogs(layout.kubeconfig, directory, terminal);
   else terminal.warn(`the pods' logs are not exported: cluster "${name}" is not running`);
 }
 

@@ -38,13 +38,18 @@ export async function problemOf(
 ): Promise<string | undefined> {
   const remedy = `"kind delete cluster --name ${name}" deletes it`;
   if (!isCreated) return `the creation of cluster "${name}" has not finished; ${remedy}`;
-  const note = readDockerNote(layout.root);
   try {
-    if (await (note ? reviveRelay(layout, note, terminal) : isRunning(layout.adminSocket))) return undefined;
+    if (await isClusterRunning(layout, terminal)) return undefined;
   } catch (error) {
     return `cluster "${name}" cannot be reached: ${errorMessage(error)}`;
   }
   return `cluster "${name}" is not running; "orrery up ${layout.name}" resumes it, and ${remedy}`;
+}
+
+/** In Docker, the admin socket proves nothing: the relay outlasts a stopped container, and may be killed. Throws `DockerError`. */
+export function isClusterRunning(layout: Cluster, terminal: Terminal): Promise<boolean> {
+  const note = readDockerNote(layout.root);
+  return note ? reviveRelay(layout, note, terminal) : isRunning(layout.adminSocket);
 }
 
 /** Makes the data directory. Of two concurrent calls with one name, one throws. */
