@@ -88,6 +88,15 @@ choose_iptables() {
   for command in iptables ip6tables; do update-alternatives --quiet --set $command /usr/sbin/$command-$backend; done
 }
 
+# Services and NetworkPolicies between the pods of a node need this module, which Docker has not loaded since version 27.3.
+# The container has no modules, but the kernel loads this one for a rule with physdev.
+load_br_netfilter() {
+  [ ! -e /proc/sys/net/bridge ] || return 0
+  rule='FORWARD -m physdev --physdev-is-bridged'
+  if iptables -A $rule 2>/dev/null; then iptables -D $rule; fi
+  [ -e /proc/sys/net/bridge ] || fail "Services need the kernel module br_netfilter; run sudo modprobe br_netfilter on the engine's host"
+}
+
 # On a user-defined network, Docker's DNS server listens on random ports of 127.0.0.11, which in a pod is the pod's own loopback.
 share_docker_dns() {
   grep -qs '^nameserver 127\.0\.0\.11$' /etc/resolv.conf || return 0
@@ -126,6 +135,7 @@ uncover_kernel_files
 renew_run
 mount --make-rshared /
 choose_iptables
+load_br_netfilter
 share_docker_dns
 # A rootless engine cannot create devices, and most clusters need none.
 add_loop_devices 2>/dev/null &
