@@ -78,6 +78,7 @@ it('kills a service, and ends a fault on Ctrl-C', async () => {
 
 it('keeps its data through a restart of the engine, and reads the files again at the next start', async () => {
   await engine.restart();
+  expect(JSON.parse(await type('orrery list --json'))).toMatchObject([{ name: 'dev', state: 'stopped' }]);
   kubelet(88);
   expect(await type('orrery logs scheduler --name dev')).toContain('scheduler-1');
   await type('orrery up dev --reset processes');
@@ -121,6 +122,12 @@ it('removes an ephemeral cluster and its fork even if their relays die with the 
   await eventually('the engine has removed both', async () => (await onEngine()) === '');
   await type('orrery down brief; orrery down briefer');
   expect(existsSync(inHome('.local/state/orrery/brief'))).toBe(false);
+});
+
+it('says that a published port is taken, and frees the others', async () => {
+  const start = 'orrery up clash --bus memory --containers runc --port 7444 --publish 8080:80 --publish 7444:443';
+  expect(await failure(start)).toContain('port 7444 of 127.0.0.1: another process listens there');
+  expect([await onEngine(), await engine.user.asRoot('ss -Hltn')]).toEqual(['', '']);
 });
 
 it('does not begin again silently when its volume has gone', async () => {

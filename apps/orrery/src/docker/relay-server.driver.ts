@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { Duplex } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { UsageError } from '@orrery/cluster/basics';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
@@ -22,6 +23,22 @@ export function relayServer(root: string, ports: HostPorts): Server {
       outgoing.end(line({ error: { message, code } })),
     );
   }).on('connect', connectToLoopback);
+}
+
+/** An HTTP server writes batches with strings and an empty chunk, which Node's HTTP/2 streams send garbled. They get single buffers. */
+export function asConnection(stream: Duplex): Duplex {
+  const connection = new Duplex({
+    read: () => void stream.resume(),
+    write: (chunk: Buffer, _, done) => (chunk.length > 0 ? void stream.write(chunk, done) : done()),
+    final: (done) => void stream.end(done),
+    destroy: (error, done) => {
+      stream.destroy();
+      done(error);
+    },
+  });
+  stream.on('data', (chunk) => connection.push(chunk) || stream.pause()).once('end', () => connection.push(null));
+  stream.once('close', () => connection.destroy());
+  return connection;
 }
 
 const line = (response: RelayResponse): string => `${JSON.stringify(response)}\n`;

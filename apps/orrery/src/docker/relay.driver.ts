@@ -16,7 +16,7 @@ import { containerState } from './cluster-container.driver.ts';
 import { readDockerNote } from './docker-note.driver.ts';
 import { HostPorts } from './host-ports.driver.ts';
 import { Link } from './link.driver.ts';
-import { relayServer } from './relay-server.driver.ts';
+import { asConnection, relayServer } from './relay-server.driver.ts';
 
 /** Enough for `docker restart`. After that, `orrery up` starts the cluster. */
 const stoppedMaxMs = 30_000;
@@ -45,7 +45,7 @@ export async function runRelay({ values }: Call): Promise<void> {
   while (link) {
     ports.link = link;
     tellParent('ready');
-    await acceptAll(link, (connection) => server.emit('connection', connection));
+    await acceptAll(link, (connection) => server.emit('connection', asConnection(connection)));
     link = await reconnect(note.container);
   }
   // With an owner, that also undoes what `up` has done on this host.

@@ -1,5 +1,6 @@
-import { isRunning } from '../admin/admin-socket.driver.ts';
+import { askAdmin, isRunning, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { isClockPaused } from '../admin/paused-clock.ts';
+import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import {
   type Cluster,
   chosenCluster,
@@ -9,6 +10,7 @@ import {
 } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import type { Call } from '../command-line/command.ts';
+import { readDockerNote } from '../docker/docker-note.driver.ts';
 import { table } from '../terminal/table.ts';
 
 export async function list({ values, terminal }: Call): Promise<void> {
@@ -32,8 +34,18 @@ async function describe(cluster: Cluster) {
   const options = lastOptions(cluster);
   if (options === undefined) return undefined;
   const { name, root: data, kubeconfig, adminSocket } = cluster;
-  const state = (await isRunning(adminSocket)) ? 'running' : 'stopped';
+  const state = (await runs(cluster)) ? 'running' : 'stopped';
   const server = lastStart(data)?.joined?.server ?? `https://127.0.0.1:${options.port}`;
   const paused = state === 'running' && (await isClockPaused(adminSocket));
   return { name, state, ...(paused && { paused }), nodes: options.nodes, server, kubeconfig, data };
+}
+
+/** The relay of a cluster in Docker listens for a while after its container has stopped. */
+async function runs({ root, adminSocket }: Cluster): Promise<boolean> {
+  if (!(await isRunning(adminSocket))) return false;
+  if (!readDockerNote(root)) return true;
+  return askAdmin(adminSocket, '/protocol-version', responseTimeoutMs).then(
+    () => true,
+    (error: unknown) => !(error instanceof NotRunningError),
+  );
 }
