@@ -2,7 +2,7 @@
  * The guide's lines for Testcontainers in other languages. Each program runs a shell script with its cluster's kubeconfig.
  *
  * @needs dockerd, docker, socat, tini, ipvsadm, nft
- * @rotates generic containers, 150 CPU-seconds
+ * @rotates generic containers, 120 CPU-seconds
  */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
