@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { lowestHostPort } from './host-ports.ts';
 import { ActionError, append, input, isOn, kind, kindFolder, orrery, run, step, warn } from './runner.ts';
 
@@ -96,9 +96,9 @@ function startRegistry(data: string): void {
 }
 
 function reloadRuntimeOptions(data: string): void {
-  // Only a start sends the file into the container.
+  // Only a start sends the file into the container. By its name, the cluster keeps its port.
   if (usesDocker) {
-    for (const verb of ['down', 'up']) orrery(verb, '--data', data);
+    for (const verb of ['down', 'up']) orrery(verb, basename(data));
     return;
   }
   const units: { service: string; instance: string }[] = JSON.parse(orrery('status', '--json', '--data', data));
