@@ -20,6 +20,7 @@ import { controlBenchmarks } from './control.bench.ts';
 import { cpuBenchmarks } from './cpu.bench.ts';
 import { dashboard } from './dashboard.bench.ts';
 import { database } from './database.bench.ts';
+import { dockerDriver } from './docker-driver.bench.ts';
 import { explore } from './explore.bench.ts';
 import { historyCost, historyLookups, historyProblems } from './history.bench.ts';
 import { hosts } from './hosts.bench.ts';
@@ -50,6 +51,7 @@ import { crowdedMemory, workloads } from './workloads.bench.ts';
 const benchmarks: readonly Benchmark[] = [
   ...cpuBenchmarks,
   coldStart,
+  dockerDriver,
   testCluster,
   idleMemory,
   sequentialRequests,

@@ -23,6 +23,8 @@ export const standingTargets = {
     unit: '×',
     target: 1 / 5,
   },
+  dockerStart: { name: 'start to Ready with --driver docker, beyond a native start', unit: 's', target: 2 },
+  dockerImage: { name: "the Docker driver's image, uncompressed", unit: 'MB', target: 300 },
   idleDay: { name: 'an idle day in a test cluster, in virtual time', unit: 's', target: 3 },
   problems: { name: 'the problems of 5,000 pods', unit: 's', target: 2 },
   explorePlan: {
