@@ -15,7 +15,7 @@ it('transfers every file that a command in the container names', () => {
     if (found?.kind !== 'container') return [];
     const files = [
       ...(command.operands ?? []).flatMap((operand, at) => (/FILE|DIR|PATH/.test(operand) ? at : [])),
-      ...Object.entries(command.flags ?? {}).flatMap(([flag, { value = '' }]) =>
+      ...Object.entries<{ value?: string }>(command.flags ?? {}).flatMap(([flag, { value = '' }]) =>
         /FILE|DIR|PATH/.test(value) ? flag : [],
       ),
     ];

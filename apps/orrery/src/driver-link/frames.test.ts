@@ -3,7 +3,8 @@ import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { decodeFrames, encodeFrame } from './frames.ts';
 
-const decoded = (chunks: readonly Uint8Array[]) => Array.fromAsync(decodeFrames(Readable.from(chunks)));
+const decoded = (chunks: readonly Uint8Array[]): Promise<{ channel: number; data: Buffer }[]> =>
+  Readable.from(decodeFrames(Readable.from(chunks))).toArray();
 const frames = fc.array(fc.record({ channel: fc.nat(255), data: fc.uint8Array().map((data) => Buffer.from(data)) }));
 
 it('finds the frames wherever the stream is split, and drops a cut last one', async () => {
