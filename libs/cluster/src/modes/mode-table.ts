@@ -22,7 +22,10 @@ const onLoopback = (scheme = ''): Condition => ({
     /[/,@](localhost|127(\.\d+){3}|\[::1\])([:/,]|$)/.test(String(url).split('?')[0] ?? ''),
 });
 const namesFiles: Condition = { text: 'it names files', holds: hasFileField };
-const urlNamesFiles: Condition = { text: 'it names files', holds: (url) => /[?&](?!user=)[\w-]+=/.test(String(url)) };
+const isOfThisHost: Condition = {
+  text: 'on loopback, or it names files',
+  holds: (url, ...others) => onLoopback().holds(url, ...others) || /[?&](?!user=)[\w-]+=/.test(String(url)),
+};
 const isPath: Condition = { text: 'it is a path', holds: (file) => typeof file === 'string' };
 const namesHost: Condition = {
   text: 'it names paths, addresses or ports',
@@ -58,7 +61,7 @@ const noSharedFiles = "the container has none of this host's files";
 const noLoopbackInDocker = (scheme?: string) =>
   notInDocker("it does not reach the host's loopback; use another address of the host", onLoopback(scheme));
 const noNamedFiles = notInDocker(noSharedFiles, namesFiles);
-const ownServer = [...noLoopbackInDocker(), ...notInDocker(noSharedFiles, urlNamesFiles)];
+const ownServer = notInDocker("it reaches neither this host's loopback nor its files", isOfThisHost);
 const noOtherHosts = notInDocker('other hosts cannot reach the container');
 const noHostFiles = rejected('{flag} names files of this host, which deployed services cannot read', namesFiles);
 const realNetwork = '--node-ip and --cni none need real containers';
