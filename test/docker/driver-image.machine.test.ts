@@ -1,4 +1,7 @@
-/** @needs docker, dockerd, socat, tini, ipvsadm, nft, conntrack, setfattr, mkfs.ext4, curl */
+/**
+ * @needs docker, dockerd, socat, tini, ipvsadm, nft, conntrack, setfattr, mkfs.ext4, curl
+ * @rotates generic containers, 40 CPU-seconds
+ */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { DockerEngine, privilegeFlags } from './docker-engine.ts';
 import { pod, podWithVolume, StandaloneContainer } from './standalone-container.ts';

@@ -119,9 +119,9 @@ add_loop_devices() {
   umask 077
   [ -e /dev/loop-control ] || mknod /dev/loop-control c 10 237
   set -- /sys/block/loop*
-  for number in $(seq 0 $(($# + spare_loop_devices))); do
-    [ -e "/dev/loop$number" ] || mknod "/dev/loop$number" b 7 "$number"
-  done
+  # BusyBox's shell runs its own mknod without loading a binary each time.
+  busybox sh -c 'for number; do [ -e "/dev/loop$number" ] || mknod "/dev/loop$number" b 7 "$number"; done' \
+    sh $(seq 0 $(($# + spare_loop_devices)))
 }
 
 check_privileges
