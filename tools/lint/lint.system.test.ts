@@ -85,7 +85,7 @@ describe('npm run lint', () => {
   });
 
   it.each(['apps/storage', 'libs/kv'])(
-    'fails on folders of %s that need each other, and names the imports [1 of packages]',
+    'fails on folders of %s that need each other, also through import(), and names the imports [1 of packages]',
     async (path) => {
       write(
         `${path}/src/wal/log.ts`,
@@ -93,13 +93,13 @@ describe('npm run lint', () => {
       );
       write(
         `${path}/src/disk/disk.ts`,
-        `import type { Log } from '../wal/log-type.ts';\n\n${clean}export type Of = Log;\n`,
+        `import type { Log } from '../wal/log-type.ts';\n\n${clean}export type Of = Log | typeof import('../wal/log-type.ts');\n`,
       );
       write(`${path}/src/wal/log-type.ts`, 'export type Log = string;\n');
       publish(path, 'disk/disk.ts', 'wal/log.ts');
       expect((await lint()).exitCode).toBe(0);
       write(`${path}/src/wal/size.ts`, 'export const size = 3;\n');
-      write(`${path}/src/disk/page.ts`, "import { size } from '../wal/size.ts';\n\nexport const page = size * 2;\n");
+      write(`${path}/src/disk/page.ts`, "export const page = (await import('../wal/size.ts')).size * 2;\n");
       const { exitCode, stderr } = await lint();
       expect(stderr).toContain('disk → wal: disk/page.ts imports ../wal/size.ts');
       expect(stderr).toContain('wal → disk: wal/log.ts imports ../disk/disk.ts');

@@ -11,6 +11,8 @@ import { dirname, join, relative, sep } from 'node:path';
 type Imports = Map<string, Map<string, string>>;
 
 const importStatement = /^(?:import|export)\s+(type\s+)?([^;'"]*?)\s*from\s+'(\.[^']+)'/gm;
+/** `import '…'` and `import('…')`, but not the types `typeof import('…')` and `import('…').Name`. */
+const importWithoutNames = /^import '(\.[^']+)'|(?<!typeof )\bimport\(\s*'(\.[^']+)',?\s*\)(?!\.[A-Z])/gm;
 
 // Windows' shell does not expand patterns.
 const packages = globSync(process.argv.slice(2)).sort();
@@ -34,15 +36,23 @@ function folderImports(source: string): Imports {
   for (const file of globSync(`${source}/**/*.ts`)) {
     const folder = folderOf(source, file);
     if (folder === undefined || folder === 'generated' || /\.(test|contract)\.ts$/.test(file)) continue;
-    for (const [, type, names = '', path = ''] of readFileSync(file, 'utf8').matchAll(importStatement)) {
+    for (const path of loadedPaths(readFileSync(file, 'utf8'))) {
       const imported = folderOf(source, join(dirname(file), path));
-      if (imported === undefined || imported === folder || type !== undefined || onlyTypes(names)) continue;
+      if (imported === undefined || imported === folder) continue;
       const ofFolder = imports.get(folder) ?? new Map<string, string>();
       if (!ofFolder.has(imported)) ofFolder.set(imported, `${relative(source, file)} imports ${path}`);
       imports.set(folder, ofFolder);
     }
   }
   return imports;
+}
+
+/** The relative imports that load code, at once or on demand. */
+function loadedPaths(text: string): string[] {
+  const named = [...text.matchAll(importStatement)].flatMap(([, type, names = '', path = '']) =>
+    type !== undefined || onlyTypes(names) ? [] : [path],
+  );
+  return [...named, ...[...text.matchAll(importWithoutNames)].map(([, bare, called = '']) => bare ?? called)];
 }
 
 /** The topic folder of a file; none for what stands beside the folders and puts them together. */

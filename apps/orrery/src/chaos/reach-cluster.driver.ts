@@ -12,10 +12,10 @@ import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clus
 import type { Call } from '../command-line/command.ts';
 import { historyThroughLauncher, operationsThroughLauncher } from '../history/open-history.driver.ts';
 import { clusterNow } from '../history/with-history.ts';
+import { acrossHosts, instancesOfUnit, relayPath, replyOf, serviceNamed } from '../hosts/chaos-across-hosts.ts';
 import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
 import type { RelayedReply } from '../launcher/verbs/relay-chaos.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { acrossHosts, instancesOfUnit, relayPath, replyOf, serviceNamed } from './across-hosts.ts';
 import type { reachFlags } from './chaos-flags.ts';
 
 /** `--bus-file`: `cluster` and `bus` as in a service's file, and the names of the instances by service. */
@@ -44,7 +44,7 @@ export async function withChaos<T>(
   for (const { node, problem } of cluster.unreachable ?? [])
     terminal.warn(plain(`the services of ${node} are left out: ${problem}`));
   const diagnose = async () => {
-    const { liveProblems } = await import('../history/live-diagnosis.ts');
+    const { liveProblems } = await import('../status/live-diagnosis.ts');
     const nowMs = (await cluster.clusterNow?.()) ?? host.clock.now();
     return liveProblems({ history, api: cluster.api, kubeconfig: cluster.kubeconfig, nowMs });
   };

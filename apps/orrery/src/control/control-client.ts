@@ -7,7 +7,7 @@ import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { withProgress } from './with-progress.ts';
+import { withProgress } from '../terminal/with-progress.ts';
 
 export interface ControlObject {
   readonly metadata: { readonly name: string };

@@ -4,7 +4,7 @@ import { type ListedCluster, listCluster } from '@orrery/control/import';
 import { DeadlineExceededError, plain, SystemTimers, unlessAborted, withDeadline } from '@orrery/runtime';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { withProgress } from './with-progress.ts';
+import { withProgress } from '../terminal/with-progress.ts';
 
 interface Source {
   readonly kubeconfig: string;

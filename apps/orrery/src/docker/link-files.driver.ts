@@ -6,9 +6,9 @@ import { pipeline } from 'node:stream/promises';
 import { UsageError } from '@orrery/cluster/basics';
 import { sizeText } from '../cluster-file/file-format.ts';
 import { writePrivately } from '../cluster-file/private-output.driver.ts';
-import { withProgress } from '../control/with-progress.ts';
 import type { ListedFile } from '../driver-link/link-requests.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { withProgress } from '../terminal/with-progress.ts';
 import { connectionLost, type Link } from './link.driver.ts';
 
 /** Streams a file or a pipe of this host into the container. Throws `UsageError` and `LinkError`. */

@@ -1,23 +1,18 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClusterLayout, clusterLayout, ProcessRecords, UsageError } from '@orrery/cluster/basics';
-import { HostVolumes } from '@orrery/kubelet';
 import { AdminTimeoutError, askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { entriesOf, lastOptions } from '../clusters/known-clusters.driver.ts';
-import { type LastStart, lastStart, nodesOf } from '../clusters/last-start.driver.ts';
+import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
-import { hostChecks } from '../host/host-checks.ts';
-import { hostFacts } from '../host/host-facts.driver.ts';
+import { removeNodes } from '../launcher/remove-nodes.driver.ts';
 import { removeDataFolder } from '../rootless/user-namespace.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const exitTimeoutMs = 30_000;
-
-/** Names of host checks. */
-const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip', 'mount'];
 
 /** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
 export async function down(
@@ -93,27 +88,6 @@ export async function stopCluster(
   const leftovers = options && (await removeNodes(layout, options));
   if (!leftovers) rmSync(join(root, 'run'), { recursive: true, force: true });
   return { stopped: true, leftovers };
-}
-
-/** Removes the containers, mounts and network of stopped nodes. Where this process cannot, the result says what may be left and how to remove it. */
-export async function removeNodes(layout: ClusterLayout, last: LastStart): Promise<string | undefined> {
-  const { root } = layout;
-  // All that has gone with its namespaces.
-  if (last.rootless) return undefined;
-  if (last.containers === 'runc') {
-    const obstacle = hostChecks(hostFacts(root)).find(({ name, ok }) => !ok && neededToClean.includes(name));
-    if (obstacle) {
-      // A start that failed before its nodes made no containers, and a complete `down` removes `run`.
-      const mayBeLeft = ['nodes', 'run'].every((name) => existsSync(join(root, name)));
-      const fix = obstacle.name === 'root' ? 'run it with sudo' : obstacle.fix;
-      return mayBeLeft ? `containers and network rules may be left, because ${obstacle.detail}: ${fix}` : undefined;
-    }
-    // Loaded where it is needed: it brings whole services along.
-    const leftovers = await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
-    if (leftovers) return leftovers;
-  }
-  for (const node of nodesOf(last)) await new HostVolumes().unmount(layout.node(node).pods);
-  return undefined;
 }
 
 /** Where the launcher does not exit in time, the result says what was waited for. */

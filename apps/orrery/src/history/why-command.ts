@@ -18,10 +18,10 @@ import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
 import { surveyHosts } from '../hosts/host-survey.ts';
 import { clusterStatus } from '../status/cluster-status.ts';
 import { fullDisks } from '../status/full-disks.ts';
+import { logReader } from '../status/live-diagnosis.ts';
 import { unhealthySentence } from '../status/status-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { whyFlags } from './history-flags.ts';
-import { logReader } from './live-diagnosis.ts';
 import { withHistory } from './with-history.ts';
 
 const statusTimeoutMs = 3_000;

@@ -116,7 +116,7 @@ export class LauncherControl {
           .filter(({ healthy }) => !healthy)
           .map(({ instance, state, message }) => `${instance}: ${message || state}`),
       diagnose: async (namespace) => {
-        const { liveProblems } = await import('../history/live-diagnosis.ts');
+        const { liveProblems } = await import('../status/live-diagnosis.ts');
         const api = new BusApiClient(bus, subjects, 'system:admin', { timers: host.timers, attemptsMax: 1 });
         const { stoppedUnits } = await import('@orrery/diagnosis');
         const isTest = Boolean(readStartNote(layout.root).ephemeral);
@@ -154,7 +154,7 @@ export class LauncherControl {
             brokers.includes(to) ? askBroker(launcher, topic, to.unit, data) : onBus.ask(topic, to, data),
         };
         if (!nodeIps) return new Chaos(own);
-        const { acrossHosts } = await import('../chaos/across-hosts.ts');
+        const { acrossHosts } = await import('../hosts/chaos-across-hosts.ts');
         return new Chaos(await acrossHosts(own, new ClusterHosts(layout.root)));
       },
     });

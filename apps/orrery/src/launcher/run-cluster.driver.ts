@@ -243,7 +243,7 @@ async function removeOtherNodes(
   const last = lastStart(layout.root);
   if (last?.containers !== 'runc') return;
   if (containers === 'runc' && nodes === last.nodes && cni === last.cni && runtimeSocket === last.runtimeSocket) return;
-  const leftovers = await (await import('../down/down-command.driver.ts')).removeNodes(layout, last);
+  const leftovers = await (await import('./remove-nodes.driver.ts')).removeNodes(layout, last);
   if (leftovers) logger.warn('the nodes of the last start were not removed', { leftovers });
 }
 

@@ -12,7 +12,7 @@ import { readServerNote } from '../../hosts/server-note.driver.ts';
 const surveyWait: Milliseconds = 1_000;
 const logLinesMax = 200;
 
-const chaos = () => import('../../chaos/across-hosts.ts');
+const chaos = () => import('../../hosts/chaos-across-hosts.ts');
 
 /** Passes the requests of this server's dashboard, which has no credentials of its own, on to the other hosts. */
 export class DashboardRelay {

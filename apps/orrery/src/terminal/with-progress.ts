@@ -1,5 +1,5 @@
 import { SystemTimers, sleepOrStop } from '@orrery/runtime';
-import type { Terminal } from '../terminal/terminal.ts';
+import type { Terminal } from './terminal.ts';
 
 const intervalMs = 1_000;
 /** Where no line can be rewritten, as in CI. */

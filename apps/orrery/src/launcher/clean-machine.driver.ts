@@ -10,10 +10,10 @@ import type { ClusterNetwork } from '@orrery/service';
 import { lastStart, nodesOf } from '../clusters/last-start.driver.ts';
 import { removeExternalPods } from '../external-runtime/external-runtime.driver.ts';
 import { isClaimedByOther, machineBridge } from '../host/machine-claim.driver.ts';
-import { ensureNamespaces, removeNamespaces } from '../launcher/machine-network/node-namespaces.driver.ts';
-import { closeUplink } from '../launcher/machine-network/node-uplink.ts';
-import { withOwnCgroup } from '../launcher/node-bootstrap/plan-node.ts';
-import { removeContainers } from '../launcher/remove-containers.ts';
+import { ensureNamespaces, removeNamespaces } from './machine-network/node-namespaces.driver.ts';
+import { closeUplink } from './machine-network/node-uplink.ts';
+import { withOwnCgroup } from './node-bootstrap/plan-node.ts';
+import { removeContainers } from './remove-containers.ts';
 
 const nodesAtOnceMax = 4;
 /** Containers, mounts and namespaces; then service rules and the network. The result says what may be left. */

@@ -2,10 +2,10 @@ import { type BusService, subjectToken } from '@orrery/bus';
 import { brokerInstance, type ChaosCluster, type Reply, type ServiceInstance, serviceInstance } from '@orrery/chaos';
 import { services, type UnitStatus } from '@orrery/cluster';
 import { plain } from '@orrery/runtime';
-import type { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
-import { type SurveyedHost, surveyHosts } from '../hosts/host-survey.ts';
-import type { OtherHost } from '../hosts/other-host.driver.ts';
 import type { RelayedReply } from '../launcher/verbs/relay-chaos.ts';
+import type { ClusterHosts } from './cluster-hosts.driver.ts';
+import { type SurveyedHost, surveyHosts } from './host-survey.ts';
+import type { OtherHost } from './other-host.driver.ts';
 
 /** Longer than the host's launcher waits for the instance. */
 const relayTimeoutMs = 4_000;
