@@ -5,6 +5,7 @@ import { expect, it } from '@jest/globals';
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
 
 it.each([
+  'README.md',
   'docs/guides/controllers.md',
   'docs/guides/docker.md',
   'docs/guides/own-service.md',

@@ -13,14 +13,12 @@ beforeEach(() => {
 });
 afterEach(() => reader.leave());
 
-it("the README prints what it shows, and its example and the package's run as written", async () => {
+it("the README prints what it shows, and the package's example runs as written [needs nats-server]", async () => {
   expect(await reader.follow('README.md')).toEqual([]);
-  for (const path of ['README.md', 'tools/pack/README.md']) {
-    const [example = ''] = new MarkdownPage(path).blocks('js');
-    expect(example).toContain('startCluster(');
-    writeFileSync(join(reader.directory, 'example.mjs'), example);
-    expect(await reader.shell('node example.mjs')).toMatchObject({ exitCode: 0, stderr: '' });
-  }
+  const [example = ''] = new MarkdownPage('tools/pack/README.md').blocks('js');
+  expect(example).toContain('startCluster(');
+  writeFileSync(join(reader.directory, 'example.mjs'), example);
+  expect(await reader.shell('node example.mjs')).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
 it('the tutorial prints what it shows [1 of paths]', async () => {

@@ -37,7 +37,7 @@ it('runs startCluster(), up and envtest on Node 20', async () => {
 
 it("runs the README's example, and has the chaos guide's [1 in 3]", async () => {
   const project = projectOn(20);
-  const [example = ''] = new MarkdownPage('README.md').blocks('js');
+  const [example = ''] = new MarkdownPage('tools/pack/README.md').blocks('js');
   const experiment = 'node_modules/orrery/dist/k8s-manifests/experiments/dying-pods.yaml';
   const script = `process.on('warning', (warning) => console.log(warning.name));
     ${example}
