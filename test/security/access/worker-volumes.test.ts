@@ -92,6 +92,24 @@ it.each<[string, (csi: object) => object]>([
   expect(await by('one', 'POST', volumes, { metadata, spec: { ...spec, ...change(spec.csi) } })).toBe(403);
 });
 
+it('a node that RBAC grants more may write any volume, but no claim', async () => {
+  const rbac = '/apis/rbac.authorization.k8s.io/v1';
+  const metadata = { name: 'volume-admin' };
+  const rule = { apiGroups: [''], resources: ['persistentvolumes', 'persistentvolumeclaims'], verbs: ['*'] };
+  await create(`${rbac}/clusterroles`, { metadata, rules: [rule] });
+  await create(`${rbac}/clusterrolebindings`, {
+    metadata,
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', ...metadata },
+    subjects: [{ kind: 'User', name: 'system:node:trusted' }],
+  });
+  const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/data' } };
+  expect(await by('one', 'POST', volumes, { metadata, spec })).toBe(403);
+  expect(await by('trusted', 'POST', volumes, { metadata, spec })).toBe(201);
+  expect(await by('trusted', 'DELETE', `${volumes}/${metadata.name}`)).toBe(200);
+  const path = `${claims}/${(await claimOn('one')).metadata.name}`;
+  expect(await by('trusted', 'PATCH', path, { spec: { volumeName: 'other' } })).toBe(403);
+});
+
 it("a node serves no other provisioner's claim", async () => {
   expect(await by('one', 'POST', volumes, volumeFor(await claimOn('one', {}, 'example.com'), 'one'))).toBe(403);
 });

@@ -117,7 +117,7 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
           new EscalationGuard(rbac, authorizer),
           new ParamGuard(lookup, catalog, authorizer),
           new DeviceGuard(reader, authorizer),
-          new NodeVolumeGuard(reader, catalog, objects),
+          new NodeVolumeGuard(reader, catalog, objects, authorizer),
           new ServerNameGuard(reader),
           ...(release.has('podCertificateRequestsAreStable')
             ? [new PodCertificateGuard(new SignerAuthorization(authorizer), host.clock)]

@@ -23,6 +23,8 @@ export interface ResourceRequest {
   /** As the query has them, where objects are chosen by their fields or labels. */
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
+  /** Set only by admission, for a node's write that goes beyond provisioning its own volumes. */
+  readonly exceedsOwnVolumes?: boolean;
 }
 
 /** Everything that is no resource: discovery, health, version. */

@@ -7,9 +7,11 @@ import {
   type ResourceType,
   storedRowOf,
 } from '@orrery/api';
+import type { Authorizer } from '../../authorization/authorizer.ts';
 import { type CachedObjects, nodesProvisionVolumes } from '../../authorization/node/joined-hosts.ts';
 import { nodeOf } from '../../authorization/node/node-authorization.ts';
 import type { ObjectStore } from '../../registry/object-store.ts';
+import { resourceAttributes } from '../../request-info/resource-attributes.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -39,6 +41,7 @@ export class NodeVolumeGuard implements AdmissionPlugin {
     private readonly cache: CachedObjects,
     private readonly catalog: ResourceLookup,
     private readonly objects: ObjectStore,
+    private readonly authorizer: Authorizer,
   ) {}
 
   /** Before the mutating plugins, whose changes are not the node's. */
@@ -51,7 +54,17 @@ export class NodeVolumeGuard implements AdmissionPlugin {
   private async check(attributes: AdmissionAttributes, node: string): Promise<void> {
     const [, rule] = rules.find(([type]) => isAbout(attributes, type)) ?? [];
     const problem = await rule?.(attributes, new NodeStorage(node, (...address) => this.read(...address)));
-    if (problem !== undefined) throw admissionForbidden(attributes, `node ${JSON.stringify(node)} can only ${problem}`);
+    if (problem === undefined || (await this.isGrantedOtherwise(attributes))) return;
+    throw admissionForbidden(attributes, `node ${JSON.stringify(node)} can only ${problem}`);
+  }
+
+  /** As in upstream, RBAC or another mode may grant a node more. That does not hold for claims, which NodeRestriction leaves to this check. */
+  private async isGrantedOtherwise(attributes: AdmissionAttributes): Promise<boolean> {
+    if (isAbout(attributes, PersistentVolumeClaim)) return false;
+    const { user, requested, subresource, namespace, name, verb = '' } = attributes;
+    const { group, version, resource } = requested;
+    const request = { verb, group, version, resource, subresource, namespace, name, exceedsOwnVolumes: true };
+    return (await this.authorizer.decide(user, resourceAttributes(request))).verdict === 'allow';
   }
 
   /** From storage: the node may have seen a change through another API server. */

@@ -51,8 +51,7 @@ export class NodeAuthorization implements AuthorizationMode {
     if (node === '') return no(`unknown node for user ${JSON.stringify(user.name)}`);
     if (this.posesAsServer(user, node, request))
       return { verdict: 'deny', reason: `node '${node}' is a server; join with another --node-name` };
-    if (provisioningRules.some((rule) => ruleAllows(rule, request)) && nodesProvisionVolumes(this.references))
-      return allowed;
+    if (isProvisioning(request) && nodesProvisionVolumes(this.references)) return allowed;
     const special = request.kind === 'resource' ? this.decideSpecial(node, request) : undefined;
     return special ?? (nodeRules.some((rule) => ruleAllows(rule, request)) ? allowed : no(''));
   }
@@ -247,4 +246,9 @@ function selects({ fieldSelector = '' }: ResourceRequest, field: string, value: 
 
 function no(reason: string): Decision {
   return { verdict: 'noOpinion', reason };
+}
+
+function isProvisioning(request: RequestInfo): boolean {
+  if (request.kind !== 'resource' || request.exceedsOwnVolumes) return false;
+  return provisioningRules.some((rule) => ruleAllows(rule, request));
 }
