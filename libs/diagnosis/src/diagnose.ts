@@ -15,7 +15,7 @@ const rootCausesOf = (view: ClusterView) => new RootCauses(view, allRules);
 const adviceOf = (view: ClusterView) => new RootCauses(view, adviceRules);
 
 /** The reasons of findings that often explain a failure, but may be intended. */
-const suspectReasons = new Set(
+export const suspectReasons = new Set(
   `BlockedByNetworkPolicy ExternalNameIsAddress Forbidden NoClusterDns NotRun RoleNotFound SeveralWorkloads SubjectNotFound
   UndeclaredProbePort UndeclaredTargetPort UnknownTargetPort UnreachableService WrongApiGroup`.split(/\s+/),
 );

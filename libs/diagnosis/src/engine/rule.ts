@@ -23,6 +23,16 @@ export interface Finding extends Omit<Statement, 'object'> {
   readonly evidence?: readonly Evidence[] | undefined;
 }
 
+/** What a rule recognises, as noun phrases for `docs/reference/diagnosis.md`. */
+export type RuleDescription = {
+  /** Replaces the kind's name, for a rule of many kinds: `any workload`. */
+  readonly objects?: string;
+  /** What `orrery why` lists. */
+  readonly problems?: readonly string[];
+  /** What it reports only for an object that is asked about. */
+  readonly notes?: readonly string[];
+} & ({ readonly problems: readonly string[] } | { readonly notes: readonly string[] });
+
 /** All rules of an object run. The worst finding leads, and among equals the first. A rule that throws on a malformed object finds `unknown`. */
 export interface Rule {
   /** Absent: every kind. */
@@ -33,11 +43,17 @@ export interface Rule {
   checkMissing?(id: ObjectId, view: ClusterView): Finding | undefined;
 }
 
+/** A rule of `orrery why`. */
+export interface DescribedRule extends Rule {
+  readonly finds: RuleDescription;
+}
+
 export function ruleFor<T extends ApiObject = ApiObject>(
   kind: KindOf<T>,
+  finds: RuleDescription,
   check: (object: T, view: ClusterView) => Finding | readonly Finding[] | undefined,
-): Rule {
-  return { kind, check };
+): DescribedRule {
+  return { kind, finds, check };
 }
 
 type Details = Omit<Finding, 'health' | 'reason' | 'text'>;

@@ -11,22 +11,26 @@ import {
   Service,
 } from '@orrery/api/objects';
 import { RootCauses } from '../engine/root-causes.ts';
-import { type Finding, note, type Rule, ruleFor } from '../engine/rule.ts';
+import { type Finding, note, type Rule } from '../engine/rule.ts';
 import { wrongTargetPort } from '../rules/network/target-ports.ts';
 import { podTemplateOf, selectedWorkloads, workloadKinds } from '../rules/relations/selected-pods.ts';
 import { listText } from '../text/words.ts';
 import { ClusterView } from '../view/cluster-view.ts';
 
 const rules: readonly Rule[] = [
-  ruleFor(Service, serviceNotes),
-  ruleFor(Ingress, backendNotes),
-  ruleFor(NetworkPolicy, (policy, view) =>
-    unmatched(policy, labelSelectorMatcher(policy.spec.podSelector ?? {}), view),
-  ),
-  ruleFor(PodDisruptionBudget, (budget, view) =>
-    unmatched(budget, labelSelectorMatcher(budget.spec.selector ?? {}), view),
-  ),
-  ...[Pod, ...workloadKinds].map((kind) => ruleFor(kind, probeNotes)),
+  { kind: Service, check: serviceNotes },
+  { kind: Ingress, check: backendNotes },
+  {
+    kind: NetworkPolicy,
+    check: (policy: NetworkPolicy, view) =>
+      unmatched(policy, labelSelectorMatcher(policy.spec.podSelector ?? {}), view),
+  },
+  {
+    kind: PodDisruptionBudget,
+    check: (budget: PodDisruptionBudget, view) =>
+      unmatched(budget, labelSelectorMatcher(budget.spec.selector ?? {}), view),
+  },
+  ...[Pod, ...workloadKinds].map((kind) => ({ kind, check: probeNotes })),
 ];
 
 /** For each of these manifests, which all name their namespace: the ports and selectors that lead to nothing among them. */

@@ -1,4 +1,4 @@
-import type { Rule } from '../engine/rule.ts';
+import type { DescribedRule } from '../engine/rule.ts';
 import { accessAdvice } from './advice/access-advice.ts';
 import { configurationAdvice } from './advice/configuration-advice.ts';
 import { networkAdvice } from './advice/network-advice.ts';
@@ -29,7 +29,7 @@ import { jobRules } from './workloads/job-rules.ts';
 import { statefulSetRule } from './workloads/stateful-set-rule.ts';
 
 /** Of two equally bad findings, that of the earlier rule leads. */
-export const allRules: readonly Rule[] = [
+export const allRules: readonly DescribedRule[] = [
   namespaceRule,
   finalizerRule,
   deniedPodRule,
@@ -59,4 +59,9 @@ export const allRules: readonly Rule[] = [
 ];
 
 /** These find only notes, so they run only for an object that is asked about, and may scan the cluster. */
-export const adviceRules: readonly Rule[] = [...podAdvice, ...networkAdvice, ...accessAdvice, ...configurationAdvice];
+export const adviceRules: readonly DescribedRule[] = [
+  ...podAdvice,
+  ...networkAdvice,
+  ...accessAdvice,
+  ...configurationAdvice,
+];

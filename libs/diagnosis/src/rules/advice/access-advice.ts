@@ -8,7 +8,7 @@ import {
   RoleBinding,
   ServiceAccount,
 } from '@orrery/api/objects';
-import { type Finding, note, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, note, ruleFor } from '../../engine/rule.ts';
 import { idKey, idOf, idText, type ObjectId, objectId } from '../../model/object-id.ts';
 import { statementText } from '../../text/sentence.ts';
 import { counted } from '../../text/words.ts';
@@ -19,14 +19,23 @@ import { podTemplateOf, workloadKinds } from '../relations/selected-pods.ts';
 
 type Binding = RoleBinding | ClusterRoleBinding;
 
+const ofBindings = { notes: ['a missing role or ServiceAccount', 'wildcard permissions'] };
+const ofRoles = { notes: ['a built-in resource in the wrong API group'] };
+
 /** Distributions ship bindings for optional components, so one that dangles is not listed as a problem. */
-export const accessAdvice: readonly Rule[] = [
-  ruleFor<RoleBinding>(RoleBinding, bindingNotes),
-  ruleFor<ClusterRoleBinding>(ClusterRoleBinding, bindingNotes),
-  ruleFor<Role>(Role, roleNotes),
-  ruleFor<ClusterRole>(ClusterRole, roleNotes),
-  ruleFor(ServiceAccount, accountNotes),
-  ...workloadKinds.map((kind) => ruleFor(kind, denialNote)),
+export const accessAdvice: readonly DescribedRule[] = [
+  ruleFor<RoleBinding>(RoleBinding, ofBindings, bindingNotes),
+  ruleFor<ClusterRoleBinding>(ClusterRoleBinding, ofBindings, bindingNotes),
+  ruleFor<Role>(Role, ofRoles, roleNotes),
+  ruleFor<ClusterRole>(ClusterRole, ofRoles, roleNotes),
+  ruleFor(
+    ServiceAccount,
+    { notes: ['a binding without effect', 'pods that use the default ServiceAccount, or have no `securityContext`'] },
+    accountNotes,
+  ),
+  ...workloadKinds.map((kind) =>
+    ruleFor(kind, { objects: 'any workload', notes: ['a request of its ServiceAccount that RBAC denied'] }, denialNote),
+  ),
 ];
 
 function denialNote(workload: ApiObject, view: ClusterView): Finding | undefined {

@@ -9,7 +9,7 @@ import {
   StorageClass,
 } from '@orrery/api/objects';
 import { isImportPlaceholder } from '@orrery/api/simulation';
-import { type Finding, note, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, note, ruleFor } from '../../engine/rule.ts';
 import { listText } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { podTemplateOf, selectedWorkloads } from '../relations/selected-pods.ts';
@@ -17,10 +17,20 @@ import { podTemplateOf, selectedWorkloads } from '../relations/selected-pods.ts'
 /** Nine tenths of what the API server accepts. */
 const largeConfigMapLength = 0.9 * 2 ** 20;
 
-export const configurationAdvice: readonly Rule[] = [
-  ruleFor(ConfigMap, configMapNotes),
-  ruleFor(ResourceQuota, quotaNote),
-  ruleFor(StorageClass, storageClassNotes),
+export const configurationAdvice: readonly DescribedRule[] = [
+  ruleFor(
+    ConfigMap,
+    {
+      notes: [
+        'no data, or nearly too much',
+        'no pod or workload that uses it',
+        'a Corefile that changes how Services resolve',
+      ],
+    },
+    configMapNotes,
+  ),
+  ruleFor(ResourceQuota, { notes: ['a resource that is used up'] }, quotaNote),
+  ruleFor(StorageClass, { notes: ['several default classes', 'no provisioner'] }, storageClassNotes),
 ];
 
 function configMapNotes(configMap: ConfigMap, view: ClusterView): Finding[] {

@@ -9,7 +9,7 @@ import {
   Pod,
   Service,
 } from '@orrery/api/objects';
-import { type Finding, note, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, note, ruleFor } from '../../engine/rule.ts';
 import { idOf, idText } from '../../model/object-id.ts';
 import { counted, listText } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
@@ -19,12 +19,22 @@ import { targetPortOf, wrongTargetPort } from '../network/target-ports.ts';
 import { reportedText } from '../relations/reported-text.ts';
 import { selectedPods, selectedWorkloads } from '../relations/selected-pods.ts';
 
-export const networkAdvice: readonly Rule[] = [
-  ruleFor(Service, portNotes),
-  ruleFor(Service, trafficNotes),
-  ruleFor(NetworkPolicy, policyNotes),
-  ruleFor<Service>(Service, lastWarning),
-  ruleFor<Ingress>(Ingress, lastWarning),
+const ofWarnings = { notes: ['its last Event, if that is a warning'] };
+
+export const networkAdvice: readonly DescribedRule[] = [
+  ruleFor(Service, { notes: ['a single port that leads nowhere, or that only some peers may reach'] }, portNotes),
+  ruleFor(
+    Service,
+    { notes: ['the traffic policy `Local`', 'a selector that matches several workloads', 'a stopped kube-proxy'] },
+    trafficNotes,
+  ),
+  ruleFor(
+    NetworkPolicy,
+    { notes: ['a selector or peer that matches no pod', 'rules that allow or deny everything'] },
+    policyNotes,
+  ),
+  ruleFor<Service>(Service, ofWarnings, lastWarning),
+  ruleFor<Ingress>(Ingress, ofWarnings, lastWarning),
 ];
 
 /** For single ports of a Service that works otherwise. */

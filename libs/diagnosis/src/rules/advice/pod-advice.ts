@@ -10,7 +10,7 @@ import {
   secretNamesOf,
 } from '@orrery/api/objects';
 import { stoppedService } from '../../engine/causes.ts';
-import { type Finding, note, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, note, ruleFor } from '../../engine/rule.ts';
 import { idOf, idText } from '../../model/object-id.ts';
 import { listText } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
@@ -23,9 +23,21 @@ type PodSpec = Pod['spec'];
 
 const dnsPort = { protocol: 'UDP', port: 53, names: ['dns'] };
 
-export const podAdvice: readonly Rule[] = [
+const ofTemplates = {
+  objects: 'any pod or workload',
+  notes: [
+    'no access to cluster DNS',
+    'a host in `env` or `command` without a working Service',
+    'peers that need `publishNotReadyAddresses`',
+    'isolation by NetworkPolicies',
+    'duplicate variables',
+    'privileged containers',
+  ],
+};
+
+export const podAdvice: readonly DescribedRule[] = [
   ...[Pod, ...workloadKinds].map((kind) =>
-    ruleFor(kind, (object, view) => {
+    ruleFor(kind, ofTemplates, (object, view) => {
       const { spec } = podTemplateOf(object);
       if (!spec || object.metadata.annotations?.['kubernetes.io/config.mirror']) return undefined;
       const dns = dnsObstacle(object, spec, view);
@@ -38,7 +50,7 @@ export const podAdvice: readonly Rule[] = [
       ];
     }),
   ),
-  ruleFor(Pod, staleEnvironment),
+  ruleFor(Pod, { notes: ['variables or `subPath` mounts whose source changed after the start'] }, staleEnvironment),
 ];
 
 function dnsObstacle(

@@ -1,5 +1,5 @@
 import type { ApiObject } from '@orrery/api/objects';
-import { type Finding, healthy, problem, type Rule, unknown } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, healthy, problem, unknown } from '../../engine/rule.ts';
 import { conditionOf, eventEvidence } from '../../engine/status.ts';
 import { groupKindOf, idOf, type ObjectId } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
@@ -15,7 +15,17 @@ interface CustomResource extends ApiObject {
   readonly status?: { readonly observedGeneration?: unknown };
 }
 
-export const customResourceRule: Rule = {
+export const customResourceRule: DescribedRule = {
+  finds: {
+    objects: 'any custom resource',
+    problems: [
+      'failed or unready conditions and phases',
+      'an old `observedGeneration`',
+      'failing dependents',
+      'a missing object that a resource of cert-manager, Flux, External Secrets, KEDA or Cluster API refers to',
+    ],
+    notes: ['suspension'],
+  },
   check(object: CustomResource, view) {
     if (!isCustomResource(view, object) || object.metadata.deletionTimestamp) return undefined;
     if (groupKindOf(object).group === gatewayGroup) return undefined;

@@ -1,5 +1,14 @@
 import { type ApiObject, Namespace } from '@orrery/api/objects';
-import { type Finding, healthy, note, problem, progressing, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import {
+  type DescribedRule,
+  type Finding,
+  healthy,
+  note,
+  problem,
+  progressing,
+  ruleFor,
+  unknown,
+} from '../../engine/rule.ts';
 import { groupKindOf, idOf, type ObjectId, objectId } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { graceMs, problemAfter } from '../relations/grace-period.ts';
@@ -27,12 +36,20 @@ interface PolicyReport extends ApiObject {
 const olm = 'operators.coreos.com';
 
 /** For resources of Argo CD, OLM and Kyverno whose status follows no convention. */
-export const wellKnownResourceRules: readonly Rule[] = [
-  ruleFor<Application>({ group: 'argoproj.io', kind: 'Application' }, checkApplication),
-  ruleFor<CatalogSource>({ group: olm, kind: 'CatalogSource' }, checkCatalogSource),
-  ruleFor({ group: olm, kind: 'OperatorGroup' }, checkOperatorGroup),
+export const wellKnownResourceRules: readonly DescribedRule[] = [
+  ruleFor<Application>(
+    { group: 'argoproj.io', kind: 'Application' },
+    { problems: ['an error condition', 'a failed sync', 'degraded health'] },
+    checkApplication,
+  ),
+  ruleFor<CatalogSource>(
+    { group: olm, kind: 'CatalogSource' },
+    { problems: ['an unreachable registry'] },
+    checkCatalogSource,
+  ),
+  ruleFor({ group: olm, kind: 'OperatorGroup' }, { problems: ['several groups in one namespace'] }, checkOperatorGroup),
   ...['PolicyReport', 'ClusterPolicyReport'].map((kind) =>
-    ruleFor<PolicyReport>({ group: 'wgpolicyk8s.io', kind }, checkPolicyReport),
+    ruleFor<PolicyReport>({ group: 'wgpolicyk8s.io', kind }, { notes: ['violations'] }, checkPolicyReport),
   ),
 ];
 

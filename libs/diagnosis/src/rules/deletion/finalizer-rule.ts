@@ -4,7 +4,7 @@ import {
   type PersistentVolume,
   PersistentVolumeClaim,
 } from '@orrery/api/objects';
-import { problem, progressing, type Rule } from '../../engine/rule.ts';
+import { type DescribedRule, problem, progressing } from '../../engine/rule.ts';
 import { eventEvidence } from '../../engine/status.ts';
 import { idKey, idOf, idText } from '../../model/object-id.ts';
 import { listText } from '../../text/words.ts';
@@ -19,7 +19,8 @@ const ofControllerManager =
   /^(orphan|foregroundDeletion|kubernetes\.io\/pvc?-protection|batch\.kubernetes\.io\/job-tracking)$/;
 
 /** For an object of any kind that finalizers keep from being deleted. */
-export const finalizerRule: Rule = {
+export const finalizerRule: DescribedRule = {
+  finds: { problems: ['a finalizer that holds its deletion'] },
   check(object, view) {
     const { deletionTimestamp, finalizers } = object.metadata;
     if (!deletionTimestamp || !finalizers?.length) return undefined;

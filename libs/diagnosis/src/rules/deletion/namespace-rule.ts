@@ -1,5 +1,5 @@
 import { APIService, type ApiObject, Namespace } from '@orrery/api/objects';
-import { problem, progressing, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, problem, progressing, ruleFor } from '../../engine/rule.ts';
 import { conditionEvidence } from '../../engine/status.ts';
 import { idOf, type ObjectId } from '../../model/object-id.ts';
 import { listText } from '../../text/words.ts';
@@ -9,7 +9,9 @@ import { reportedText } from '../relations/reported-text.ts';
 
 const [reason, symptom] = ['Terminating', 'is still terminating'];
 
-export const namespaceRule: Rule = ruleFor(Namespace, (namespace, view) => {
+const finds = { problems: ['the object, APIService or finalizer that blocks its deletion'] };
+
+export const namespaceRule: DescribedRule = ruleFor(Namespace, finds, (namespace, view) => {
   const { name, deletionTimestamp } = namespace.metadata;
   if (!deletionTimestamp) return undefined;
   const cause = absentService(view, 'controller-manager', deletionTimestamp);

@@ -5,18 +5,37 @@ import {
   MutatingWebhookConfiguration,
   ValidatingWebhookConfiguration,
 } from '@orrery/api/objects';
-import { type Finding, healthy, problem, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, healthy, problem, ruleFor, unknown } from '../../engine/rule.ts';
 import { conditionEvidence, conditionOf } from '../../engine/status.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { type Backend, backendTrouble } from '../network/service-backend.ts';
 import { graceMs, problemAfter } from '../relations/grace-period.ts';
 import { reportedText } from '../relations/reported-text.ts';
 
-export const extensionRules: readonly Rule[] = [
-  ruleFor<ValidatingWebhookConfiguration>(ValidatingWebhookConfiguration, checkWebhooks),
-  ruleFor<MutatingWebhookConfiguration>(MutatingWebhookConfiguration, checkWebhooks),
-  ruleFor(APIService, checkApiService),
-  ruleFor(CustomResourceDefinition, checkCrd),
+const ofWebhooks = {
+  problems: ['a missing or failing Service'],
+  notes: ['a webhook that `failurePolicy: Ignore` skips'],
+};
+
+export const extensionRules: readonly DescribedRule[] = [
+  ruleFor<ValidatingWebhookConfiguration>(ValidatingWebhookConfiguration, ofWebhooks, checkWebhooks),
+  ruleFor<MutatingWebhookConfiguration>(MutatingWebhookConfiguration, ofWebhooks, checkWebhooks),
+  ruleFor(
+    APIService,
+    { problems: ['a missing or failing Service', 'any other reason to be unavailable'] },
+    checkApiService,
+  ),
+  ruleFor(
+    CustomResourceDefinition,
+    {
+      problems: [
+        'conflicting names',
+        'not being established',
+        'a missing or failing Service of its conversion webhook',
+      ],
+    },
+    checkCrd,
+  ),
 ];
 
 function checkWebhooks(

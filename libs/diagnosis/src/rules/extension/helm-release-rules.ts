@@ -1,13 +1,15 @@
 import { type ApiObject, ConfigMap, Secret } from '@orrery/api/objects';
-import { type Finding, problem, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, problem, ruleFor } from '../../engine/rule.ts';
 import { groupKindOf } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { graceMs, problemAfter } from '../relations/grace-period.ts';
 
+const finds = { problems: ['a Helm release whose last revision has failed or stays pending'] };
+
 /** Helm stores each revision of a release in a Secret or ConfigMap. Only the labels are read. */
-export const helmReleaseRules: readonly Rule[] = [
-  ruleFor<Secret>(Secret, checkRevision),
-  ruleFor<ConfigMap>(ConfigMap, checkRevision),
+export const helmReleaseRules: readonly DescribedRule[] = [
+  ruleFor<Secret>(Secret, finds, checkRevision),
+  ruleFor<ConfigMap>(ConfigMap, finds, checkRevision),
 ];
 
 function checkRevision(object: ApiObject, view: ClusterView): Finding | undefined {

@@ -1,7 +1,7 @@
 import { Pod, ServiceAccount } from '@orrery/api/objects';
 import { parseTime } from '@orrery/runtime';
 import { rejectedCreationText, rejectionEvidence } from '../../engine/rejected-requests.ts';
-import { note, problem, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, note, problem, ruleFor } from '../../engine/rule.ts';
 import { statementText } from '../../text/sentence.ts';
 import { denialStatement, denialsByAccount } from './denials.ts';
 
@@ -12,8 +12,13 @@ const retryMaxMs = 20 * 60_000;
 /** A container that fails this soon after a denial is taken to have failed of it. */
 const fatalMs = 2_000;
 
+const ofPods = {
+  problems: ['a request that RBAC denies repeatedly, or just before a container fails'],
+  notes: ['a request of its ServiceAccount that RBAC denied'],
+};
+
 /** Only requests with the pod's own token are its problem: other clients may use the ServiceAccount too. */
-export const deniedPodRule = ruleFor(Pod, (pod, view) => {
+export const deniedPodRule = ruleFor(Pod, ofPods, (pod, view) => {
   const { metadata, spec, status } = pod;
   const denials = view.memo(denialsByAccount).get(`${metadata.namespace}/${spec?.serviceAccountName || 'default'}`);
   const newest = denials?.at(-1);
@@ -36,7 +41,9 @@ export const deniedPodRule = ruleFor(Pod, (pod, view) => {
   );
 });
 
-export const deniedAccountRule = ruleFor(ServiceAccount, ({ metadata }, view) =>
+const ofAccounts = { notes: ['requests that RBAC denied'] };
+
+export const deniedAccountRule = ruleFor(ServiceAccount, ofAccounts, ({ metadata }, view) =>
   view
     .memo(denialsByAccount)
     .get(`${metadata.namespace}/${metadata.name}`)
@@ -44,7 +51,8 @@ export const deniedAccountRule = ruleFor(ServiceAccount, ({ metadata }, view) =>
     .reverse(),
 );
 
-export const rejectedCreationRule: Rule = {
+export const rejectedCreationRule: DescribedRule = {
+  finds: { notes: ['why its creation was rejected, if it does not exist'] },
   check: () => undefined,
   checkMissing(id, view) {
     const text = rejectedCreationText(view, id);

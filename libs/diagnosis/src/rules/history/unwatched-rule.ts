@@ -1,16 +1,19 @@
 import { type ApiObject, CustomResourceDefinition } from '@orrery/api/objects';
 import { rejectionEvidence } from '../../engine/rejected-requests.ts';
-import { note, problem, progressing, type Rule } from '../../engine/rule.ts';
+import { type DescribedRule, note, problem, progressing } from '../../engine/rule.ts';
 import { groupKindOf, kindKey } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { resourceText } from '../../view/resource-kinds.ts';
+import { graceMs } from '../relations/grace-period.ts';
 import { denialStatement, denialsByAccount } from './denials.ts';
 
-/** An operator that is installed with its objects has to start and become the leader. */
-const startupMs = 60_000;
-
 /** A custom resource that waits for a controller, and has none. Without a status subresource it may be only data. */
-export const unwatchedRule: Rule = {
+export const unwatchedRule: DescribedRule = {
+  finds: {
+    objects: 'any custom resource',
+    problems: ['no controller that watches it, while its status is empty or outdated'],
+    notes: ['no controller that watches it'],
+  },
   check(object, view) {
     const { watches, faults = [] } = view.observations;
     const crd = watches && view.memo(definitionsByKind).get(kindKey(groupKindOf(object)));
@@ -27,7 +30,7 @@ export const unwatchedRule: Rule = {
     const cause = denial
       ? denialStatement(denial)
       : { reason: 'NotWatched', text: `no controller watches ${name}${where}` };
-    const finding = view.ageMs(creationTimestamp) < startupMs ? progressing : problem;
+    const finding = view.ageMs(creationTimestamp) < graceMs.controller ? progressing : problem;
     return finding('NotReconciled', 'is not reconciled', { cause, evidence: denial && [rejectionEvidence(denial)] });
   },
 };

@@ -1,4 +1,4 @@
-import { type Finding, note, problem, type Rule } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, note, problem } from '../../engine/rule.ts';
 import type { Evidence } from '../../model/diagnosis.ts';
 import { ageText, listText, oneLine } from '../../text/words.ts';
 import type { FieldFight, HotLoop } from '../../view/observations.ts';
@@ -9,7 +9,11 @@ const turnsShownMax = 6;
 const valueLengthMax = 60;
 
 /** Two writers that fight over a field, and a controller that its own writes keep busy. */
-export const writePatternRule: Rule = {
+export const writePatternRule: DescribedRule = {
+  finds: {
+    problems: ['two writers that fight over a field', 'a hot loop of writes'],
+    notes: ['a hot loop that has stopped'],
+  },
   check({ metadata }, { observations, nowMs }) {
     const pattern = observations.writePatterns?.get(metadata.uid);
     return pattern && (pattern.type === 'fight' ? fight(pattern, nowMs) : hotLoop(pattern, nowMs));

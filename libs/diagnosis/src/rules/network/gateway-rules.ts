@@ -1,6 +1,6 @@
 import { type ApiObject, Secret } from '@orrery/api/objects';
 import { missingObject } from '../../engine/causes.ts';
-import { type Finding, healthy, progressing, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, healthy, progressing, ruleFor, unknown } from '../../engine/rule.ts';
 import { conditionOf } from '../../engine/status.ts';
 import { idText, objectId } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
@@ -13,9 +13,20 @@ type GatewayClass = ApiObject & {
   readonly status?: WithConditions;
 };
 
-export const gatewayRules: readonly Rule[] = [
-  ruleFor<GatewayClass>(gatewayKind('GatewayClass'), checkClass),
-  ruleFor<Gateway>(gatewayKind('Gateway'), checkGateway),
+export const gatewayRules: readonly DescribedRule[] = [
+  ruleFor<GatewayClass>(
+    gatewayKind('GatewayClass'),
+    { problems: ['rejection by its controller'], notes: ['no response from its controller'] },
+    checkClass,
+  ),
+  ruleFor<Gateway>(
+    gatewayKind('Gateway'),
+    {
+      problems: ['a missing class, certificate or ReferenceGrant', 'failed conditions, also of listeners'],
+      notes: ['no response from its controller'],
+    },
+    checkGateway,
+  ),
 ];
 
 function checkClass(gatewayClass: GatewayClass, view: ClusterView): Finding {

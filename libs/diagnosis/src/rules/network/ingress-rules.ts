@@ -1,6 +1,6 @@
 import { Ingress, IngressClass, Secret } from '@orrery/api/objects';
 import { missingObject } from '../../engine/causes.ts';
-import { type Finding, healthy, problem, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, healthy, problem, ruleFor, unknown } from '../../engine/rule.ts';
 import { eventEvidence } from '../../engine/status.ts';
 import { idOf, objectId } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
@@ -8,8 +8,13 @@ import { certificatesOf } from '../relations/certificates.ts';
 import { absentService, graceMs, problemAfter } from '../relations/grace-period.ts';
 import { backendTrouble, missingInNamespace } from './service-backend.ts';
 
-export const ingressRules: readonly Rule[] = [checkBackends, checkCertificates, checkAddress].map((check) =>
-  ruleFor(Ingress, (ingress, view) => (ingress.metadata.deletionTimestamp ? undefined : check(ingress, view))),
+const finds = {
+  problems: ['a missing class, Service, port or TLS Secret', 'a failing backend', 'a stopped ingress controller'],
+  notes: ['no address'],
+};
+
+export const ingressRules: readonly DescribedRule[] = [checkBackends, checkCertificates, checkAddress].map((check) =>
+  ruleFor(Ingress, finds, (ingress, view) => (ingress.metadata.deletionTimestamp ? undefined : check(ingress, view))),
 );
 
 function checkBackends(ingress: Ingress, view: ClusterView): Finding[] {

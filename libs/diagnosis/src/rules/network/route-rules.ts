@@ -1,5 +1,5 @@
 import { type ApiObject, labelSelectorMatcher, Namespace, Service } from '@orrery/api/objects';
-import { type Finding, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, ruleFor, unknown } from '../../engine/rule.ts';
 import type { Statement } from '../../model/diagnosis.ts';
 import { type ObjectId, objectId } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
@@ -23,8 +23,21 @@ interface Route extends ApiObject {
   readonly status?: { readonly parents?: readonly (WithConditions & { readonly parentRef: GatewayReference })[] };
 }
 
-export const routeRules: readonly Rule[] = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'].map((kind) =>
-  ruleFor<Route>(gatewayKind(kind), checkRoute),
+export const routeRules: readonly DescribedRule[] = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'].map(
+  (kind) =>
+    ruleFor<Route>(
+      gatewayKind(kind),
+      {
+        problems: [
+          'a missing parent, listener, backend or ReferenceGrant',
+          'exclusion by `allowedRoutes`',
+          'a failing backend',
+          'failed conditions',
+        ],
+        notes: ['no response from a Gateway'],
+      },
+      checkRoute,
+    ),
 );
 
 function checkRoute(route: Route, view: ClusterView): Finding | Finding[] | undefined {

@@ -1,12 +1,27 @@
 import { Service } from '@orrery/api/objects';
-import { type Finding, healthy, problem, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, healthy, problem, ruleFor, unknown } from '../../engine/rule.ts';
 import { eventEvidence } from '../../engine/status.ts';
 import { counted } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { absentService, graceMs, lastSpecChange, problemAfter } from '../relations/grace-period.ts';
 import { endpointTrouble, isServing, podsOfService } from './service-endpoints.ts';
 
-export const serviceRules: readonly Rule[] = [ruleFor(Service, checkService), ruleFor(Service, checkLoadBalancer)];
+export const serviceRules: readonly DescribedRule[] = [
+  ruleFor(
+    Service,
+    {
+      problems: ['a selector that matches no pod', 'no ready pod', 'an unknown `targetPort` name'],
+      notes: [
+        'an undeclared `targetPort` number',
+        'no selector and no endpoints',
+        'a NetworkPolicy that blocks its ports',
+        'an IP address as `externalName`',
+      ],
+    },
+    checkService,
+  ),
+  ruleFor(Service, { problems: ['a load balancer without an address'] }, checkLoadBalancer),
+];
 
 function checkService(service: Service, view: ClusterView): Finding | undefined {
   const { metadata, spec } = service;

@@ -6,14 +6,18 @@ import { conditionEvidence, conditionOf } from '../../engine/status.ts';
 import type { Statement } from '../../model/diagnosis.ts';
 import { objectId } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
+import { graceMs } from '../relations/grace-period.ts';
 
-/** A new node is not ready until its network plugin runs. */
-const joinMsMax = 120_000;
 /** The kubelet's and node-problem-detector's. Other conditions may be good when they are true. */
 const badConditions = /(Pressure|Unavailable|Problem|Unhealthy|Deadlock)$|^(Frequent|Corrupt|Read[oO]nly)/;
 
-export const nodeRule = ruleFor(Node, (node, view) => {
-  const isNew = view.ageMs(node.metadata.creationTimestamp) < joinMsMax;
+const finds = {
+  problems: ['not being ready', 'a stopped kubelet', "pressure, and node-problem-detector's conditions"],
+  notes: ['a cordon'],
+};
+
+export const nodeRule = ruleFor(Node, finds, (node, view) => {
+  const isNew = view.ageMs(node.metadata.creationTimestamp) < graceMs.join;
   const cordon = node.spec?.unschedulable ? [note('Cordoned', 'is cordoned, so it gets no new pods')] : [];
   if (!isNodeReady(node)) return [unreadyNode(view, node, isNew), ...cordon];
   const cause = stoppedService(view, `kubelet-${node.metadata.name}`);

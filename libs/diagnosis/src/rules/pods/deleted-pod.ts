@@ -1,5 +1,5 @@
 import { Pod } from '@orrery/api/objects';
-import { problem, type Rule } from '../../engine/rule.ts';
+import { type DescribedRule, problem } from '../../engine/rule.ts';
 import { conditionOf, eventEvidence } from '../../engine/status.ts';
 import type { Statement } from '../../model/diagnosis.ts';
 import { idOf, idText } from '../../model/object-id.ts';
@@ -15,7 +15,8 @@ const removals = new Map([
 ]);
 
 /** A pod's Events outlive it. */
-export const deletedPodRule: Rule = {
+export const deletedPodRule: DescribedRule = {
+  finds: { notes: ['the preemption or eviction that removed it, if it is gone'] },
   kind: Pod,
   check: () => undefined,
   checkMissing(id, view) {

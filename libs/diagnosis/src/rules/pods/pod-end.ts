@@ -5,11 +5,9 @@ import { conditionEvidence, conditionOf, eventEvidence, lastEvent } from '../../
 import { ageText, listText } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { disabledNode, lostNode } from '../nodes/node-rule.ts';
+import { graceMs } from '../relations/grace-period.ts';
 import { containerExit, recoveryMs } from './container-exit.ts';
 import { containersOf } from './pod-container.ts';
-
-/** After the end of the grace period. */
-const removalMsMax = 30_000;
 
 export function terminatingPod(view: ClusterView, pod: Pod): Finding {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, finalizers = [] } = pod.metadata;
@@ -41,7 +39,7 @@ export function terminatingPod(view: ClusterView, pod: Pod): Finding {
 }
 
 export function isTerminatingOnTime(view: ClusterView, { metadata: { deletionTimestamp } }: Pod): boolean {
-  return Boolean(deletionTimestamp) && view.ageMs(deletionTimestamp) <= removalMsMax;
+  return Boolean(deletionTimestamp) && view.ageMs(deletionTimestamp) <= graceMs.removal;
 }
 
 export function failedPod(view: ClusterView, pod: Pod): Finding {

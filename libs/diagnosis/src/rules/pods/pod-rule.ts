@@ -5,6 +5,7 @@ import { conditionEvidence, conditionOf, lastEvent } from '../../engine/status.t
 import { listText } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { lostNode } from '../nodes/node-rule.ts';
+import { graceMs } from '../relations/grace-period.ts';
 import { unscheduledPod } from '../scheduling/unscheduled-pod.ts';
 import { containerExit } from './container-exit.ts';
 import { startFailure } from './container-start.ts';
@@ -15,11 +16,31 @@ import { podSetup } from './pod-setup.ts';
 import { undeclaredPortNotes, unreadiness } from './probes.ts';
 import { runningInit } from './running-init.ts';
 
-const gateMsMax = 300_000;
 /** These never exit by themselves. */
 const proxyNames = /^(istio-proxy|linkerd-proxy|cloud-?sql-proxy|envoy|vault-agent)$/;
 
-export const podRule = ruleFor(Pod, (pod, view) => {
+const finds = {
+  problems: [
+    'no node that fits its resources, tolerations, affinity, topology spread, host ports or volumes',
+    'scheduling gates',
+    'an unknown or stopped scheduler',
+    'failed image pulls',
+    'a missing ConfigMap, Secret or key',
+    'sandbox and mount errors',
+    'an init container that does not finish',
+    'failed hooks and probes',
+    'crashes and OOM kills',
+    'readiness gates',
+    'a proxy that keeps it from completing',
+    'an infeasible resize',
+    'eviction',
+    'a lost node',
+    'a termination that does not finish',
+  ],
+  notes: ['a probe on an undeclared port', 'a program that was only simulated'],
+};
+
+export const podRule = ruleFor(Pod, finds, (pod, view) => {
   if (isServicePod(pod)) return servicePod(view, pod);
   if (pod.metadata.deletionTimestamp) return terminatingPod(view, pod);
   if (pod.status?.phase === 'Failed') return failedPod(view, pod);
@@ -54,7 +75,7 @@ function unreadyPod(view: ClusterView, pod: Pod, containers: readonly PodContain
   if (containers.some((one) => awaitsSetup(one) || one.status.state?.waiting)) return [podSetup(view, pod)];
 
   const ready = conditionOf(pod, 'Ready');
-  const finding = view.ageMs(ready?.lastTransitionTime) > gateMsMax ? problem : progressing;
+  const finding = view.ageMs(ready?.lastTransitionTime) > graceMs.operation ? problem : progressing;
   const finished = containers.find(({ role, status }) => role === 'container' && status.state?.terminated);
   if (finished)
     return [
@@ -88,7 +109,7 @@ function unfinishedPod(view: ClusterView, finished: PodContainer, running: reado
   if (names.length === 0) return progressing('Completing', 'is completing');
   const isStuck =
     names.every((name) => proxyNames.test(name)) &&
-    view.ageMs(finished.status.state?.terminated?.finishedAt) > gateMsMax;
+    view.ageMs(finished.status.state?.terminated?.finishedAt) > graceMs.operation;
   return (isStuck ? problem : progressing)(
     'ContainerStillRunning',
     `has not completed: ${finished.title} has finished, but container ${listText(names)} keeps running`,

@@ -21,10 +21,6 @@ import { rolloutHints } from '../scheduling/rival-pods.ts';
 import { claimIdsOf } from '../scheduling/unscheduled-pod.ts';
 import { containersOf } from './pod-container.ts';
 
-/** Mounts and sandboxes often fail once or twice, while a cache fills or a volume moves. */
-const retriesMsMax = 30_000;
-const setupMsMax = 300_000;
-
 const symptoms = new Map([
   ['FailedMount', 'cannot mount a volume'],
   ['FailedMapVolume', 'cannot map a block volume'],
@@ -56,7 +52,7 @@ export function podSetup(view: ClusterView, pod: Pod): Finding {
   if (event && symptom) {
     const details = { evidence, dependsOn, symptom, fields: symptom.includes('volume') ? ['spec.volumes'] : undefined };
     const rivals = event.message.includes('already used by pod') ? rolloutHints(view, pod) : [];
-    return (waitedMs > retriesMsMax ? problem : progressing)(
+    return (waitedMs > graceMs.retries ? problem : progressing)(
       event.reason,
       [`${symptom}: ${event.message}`, ...rivals].join('; '),
       details,
@@ -77,11 +73,11 @@ export function podSetup(view: ClusterView, pod: Pod): Finding {
   );
   const unreadyMs = view.ageMs(conditionOf(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp);
   const idleMs = Math.min(unreadyMs, event ? view.nowMs - event.timeMs : waitedMs);
-  const cause = idleMs > retriesMsMax ? disabledNode(view, pod.spec.nodeName ?? '') : undefined;
+  const cause = idleMs > graceMs.retries ? disabledNode(view, pod.spec.nodeName ?? '') : undefined;
   const text = hooked
     ? `waits for the postStart hook of ${hooked.title} to finish`
     : `waits for Node ${pod.spec.nodeName} to start its containers`;
-  return (cause || idleMs > setupMsMax ? problem : progressing)('ContainerCreating', text, {
+  return (cause || idleMs > graceMs.operation ? problem : progressing)('ContainerCreating', text, {
     cause,
     dependsOn,
     isSymptom: !hooked,

@@ -4,6 +4,7 @@ import { type Finding, note, problem, progressing } from '../../engine/rule.ts';
 import { eventEvidence } from '../../engine/status.ts';
 import { listText, oneLine } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
+import { graceMs } from '../relations/grace-period.ts';
 import { durationMsOf, endMsOf, explainsRun, type Run } from './container-run.ts';
 import { containerEvent, containerFields, logsOf, type PodContainer } from './pod-container.ts';
 import { scriptedCause, scriptedValue } from './scripted-cause.ts';
@@ -11,9 +12,6 @@ import { scriptedCause, scriptedValue } from './scripted-cause.ts';
 const titles = { startup: 'Startup', liveness: 'Liveness', readiness: 'Readiness' } as const;
 type ProbeKind = keyof typeof titles;
 const fatalKinds = ['startup', 'liveness'] as const;
-
-/** What a server may take to come up, beyond what its probe allows for. */
-const warmUpMs = 30_000;
 
 /** The failing probe for which the kubelet ended this run of a container. */
 export function fatalProbe(view: ClusterView, container: PodContainer, run: Run): Finding | undefined {
@@ -37,7 +35,7 @@ export function unreadiness(view: ClusterView, container: PodContainer): Finding
   const delay = hasFailed ? undefined : scriptedCause(view, container, 'readiness-after');
   const isNeverReady = scriptedValue(container, 'readiness-after') === 'never';
   if (!probe || delay) {
-    const finding = !isNeverReady && (delay || upMs < 2 * warmUpMs) ? progressing : problem;
+    const finding = !isNeverReady && (delay || upMs < 2 * graceMs.warmUp) ? progressing : problem;
     return finding('NotReady', `waits for ${title} to become ready`, { cause: delay, isSymptom: true });
   }
   const failure = probeFailure(view, container, kind);
@@ -46,7 +44,7 @@ export function unreadiness(view: ClusterView, container: PodContainer): Finding
     isNeverReady ||
     failure.cause ||
     hasUnknownPortName(container, probe) ||
-    upMs > startupMs + allowanceMs(probe) + warmUpMs
+    upMs > startupMs + allowanceMs(probe) + graceMs.warmUp
   ) {
     return { ...failure, text: `is not ready: ${title} fails its ${failure.text}` };
   }

@@ -4,18 +4,15 @@ import { type Finding, problem, progressing } from '../../engine/rule.ts';
 import { type ObjectId, objectId } from '../../model/object-id.ts';
 import { ageText, oneLine } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
+import { graceMs } from '../relations/grace-period.ts';
 import { containerFields, logsOf, type PodContainer } from './pod-container.ts';
 import { scriptedCause } from './scripted-cause.ts';
-
-const initMsMax = 300_000;
-/** A chart's Services appear within this time of its pods. */
-const installMsMax = 15_000;
 
 /** Of a pod whose init container is running. */
 export function runningInit(view: ClusterView, container: PodContainer): Finding {
   const upMs = view.ageMs(container.status.state?.running?.startedAt);
   const command = [...(container.spec.command ?? []), ...(container.spec.args ?? [])].join(' ');
-  const awaited = upMs > installMsMax ? awaitedService(command, container.pod.metadata.namespace) : undefined;
+  const awaited = upMs > graceMs.reference ? awaitedService(command, container.pod.metadata.namespace) : undefined;
   const cause = scriptedCause(view, container, 'exit-after', 'never') ?? (awaited && missingObject(view, awaited));
   // A Service with a cluster IP resolves whatever the state of its pods.
   const needsPods =
@@ -23,7 +20,7 @@ export function runningInit(view: ClusterView, container: PodContainer): Finding
     (!/(until|while !) (nslookup|getent) /.test(command) ||
       view.get(Service, awaited.namespace, awaited.name)?.spec.clusterIP === 'None');
   const text = `has waited ${ageText(upMs)} for ${container.title}${command && ` (${oneLine(command, 100)})`} to finish`;
-  return (cause || upMs > initMsMax ? problem : progressing)('InitContainerRunning', text, {
+  return (cause || upMs > graceMs.operation ? problem : progressing)('InitContainerRunning', text, {
     cause,
     dependsOn: needsPods ? [awaited] : undefined,
     fields: containerFields(container, 'command', 'args', 'image'),

@@ -1,5 +1,13 @@
 import { APIService, HorizontalPodAutoscaler, Pod } from '@orrery/api/objects';
-import { type Finding, healthy, problem, progressing, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import {
+  type DescribedRule,
+  type Finding,
+  healthy,
+  problem,
+  progressing,
+  ruleFor,
+  unknown,
+} from '../../engine/rule.ts';
 import { conditionEvidence, conditionOf, type StatusCondition } from '../../engine/status.ts';
 import { groupKindOf, idOf, idText, type ObjectId, objectId } from '../../model/object-id.ts';
 import { counted } from '../../text/words.ts';
@@ -18,7 +26,16 @@ const metricsApis: Readonly<Record<string, string>> = {
   FailedGetExternalMetric: 'external.metrics.k8s.io',
 };
 
-export const autoscalerRule: Rule = ruleFor(HorizontalPodAutoscaler, (autoscaler, view) => {
+const finds = {
+  problems: [
+    'a missing target, resource request or metrics API',
+    'no metrics for its pods',
+    "another workload's pod that the selector matches",
+  ],
+  notes: ['replica limits', 'stabilization', 'a target that is scaled to zero'],
+};
+
+export const autoscalerRule: DescribedRule = ruleFor(HorizontalPodAutoscaler, finds, (autoscaler, view) => {
   const { spec, status } = autoscaler;
   const able = conditionOf(autoscaler, 'AbleToScale');
   if (able?.status === 'False') return unscalableTarget(autoscaler, able, view);

@@ -1,5 +1,13 @@
 import { labelSelectorMatcher, Node, Pod, PodDisruptionBudget } from '@orrery/api/objects';
-import { type Finding, healthy, problem, progressing, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import {
+  type DescribedRule,
+  type Finding,
+  healthy,
+  problem,
+  progressing,
+  ruleFor,
+  unknown,
+} from '../../engine/rule.ts';
 import { conditionOf } from '../../engine/status.ts';
 import { idOf, idText, type ObjectId } from '../../model/object-id.ts';
 import { counted } from '../../text/words.ts';
@@ -7,9 +15,16 @@ import { append, type ClusterView } from '../../view/cluster-view.ts';
 import { isServing } from '../network/service-endpoints.ts';
 import { selectedPods } from '../relations/selected-pods.ts';
 
-export const disruptionBudgetRules: readonly Rule[] = [
-  ruleFor(PodDisruptionBudget, checkBudget),
-  ruleFor(Node, checkDrain),
+export const disruptionBudgetRules: readonly DescribedRule[] = [
+  ruleFor(
+    PodDisruptionBudget,
+    {
+      problems: ['a blocked eviction from a cordoned node'],
+      notes: ['no allowed eviction', 'no matching pod', 'overlapping budgets'],
+    },
+    checkBudget,
+  ),
+  ruleFor(Node, { problems: ['a drain that a PodDisruptionBudget blocks'] }, checkDrain),
 ];
 
 /** A budget that allows no eviction does what it is for. That is a problem only while one of its pods is on a cordoned node. */

@@ -1,10 +1,12 @@
 import { CertificateSigningRequest } from '@orrery/api/objects';
-import { healthy, problem, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, healthy, problem, ruleFor } from '../../engine/rule.ts';
 import { conditionOf } from '../../engine/status.ts';
 import { graceMs, problemAfter } from '../relations/grace-period.ts';
 import { reportedText } from '../relations/reported-text.ts';
 
-export const signingRequestRule: Rule = ruleFor(CertificateSigningRequest, (request, view) => {
+const finds = { problems: ['no approval', 'denial', 'failed or missing signing'] };
+
+export const signingRequestRule: DescribedRule = ruleFor(CertificateSigningRequest, finds, (request, view) => {
   if (request.status?.certificate) return healthy('Issued', 'is issued');
   const failed = conditionOf(request, 'Failed');
   if (failed) return problem('SigningFailed', reportedText('could not be signed', failed));

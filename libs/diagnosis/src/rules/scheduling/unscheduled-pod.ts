@@ -14,19 +14,17 @@ import { conditionEvidence, conditionOf, lastEvent } from '../../engine/status.t
 import { idOf, type ObjectId, objectId } from '../../model/object-id.ts';
 import { listText } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
+import { graceMs } from '../relations/grace-period.ts';
 import { nodeObstacles } from './node-obstacles.ts';
 import { rolloutHints, rolloutOf } from './rival-pods.ts';
 
-const attemptMsMax = 10_000;
-/** For a volume, a new node, or the victims of a preemption. */
-const waitMsMax = 300_000;
 const symptom = 'cannot be scheduled';
 /** What other pods take, and give back when they leave. */
 const contention = /Insufficient|Too many pods|free ports|anti-affinity|ReadWriteOncePod/;
 
 /** Of a pod without a node. */
 export function unscheduledPod(view: ClusterView, pod: Pod): Finding {
-  const waiting = view.ageMs(pod.metadata.creationTimestamp) > waitMsMax ? problem : progressing;
+  const waiting = view.ageMs(pod.metadata.creationTimestamp) > graceMs.operation ? problem : progressing;
   const gates = pod.spec.schedulingGates?.map(({ name }) => name) ?? [];
   if (gates.length > 0) {
     return waiting('SchedulingGated', `waits for the removal of its scheduling gate ${listText(gates)}`, {
@@ -84,7 +82,9 @@ function unattempted(view: ClusterView, pod: Pod): Finding {
   const { schedulerName = 'default-scheduler' } = pod.spec;
   const ageMs = view.ageMs(pod.metadata.creationTimestamp);
   const isDefault = schedulerName === 'default-scheduler';
-  const cause = isDefault ? (ageMs > attemptMsMax ? disabledService : stoppedService)(view, 'scheduler') : undefined;
+  const cause = isDefault
+    ? (ageMs > graceMs.scheduling ? disabledService : stoppedService)(view, 'scheduler')
+    : undefined;
   if (cause) return problem('NotScheduled', 'is not scheduled', { cause });
   const dependsOn = claimIdsOf(pod).filter(({ namespace, name }) => {
     const claim = view.get(PersistentVolumeClaim, namespace, name);
@@ -99,9 +99,11 @@ function unattempted(view: ClusterView, pod: Pod): Finding {
   if (claim) return problem('Unschedulable', symptom, { cause: claim, fields: ['spec.resourceClaims'] });
   if (!isDefault) {
     const text = `is not scheduled: its schedulerName is ${schedulerName}, and no such scheduler has reported on it`;
-    return (ageMs > attemptMsMax ? problem : progressing)('UnknownScheduler', text, { fields: ['spec.schedulerName'] });
+    return (ageMs > graceMs.scheduling ? problem : progressing)('UnknownScheduler', text, {
+      fields: ['spec.schedulerName'],
+    });
   }
-  return (ageMs > waitMsMax ? problem : progressing)(
+  return (ageMs > graceMs.operation ? problem : progressing)(
     'NotScheduled',
     'waits for the scheduler, which has not reported on it',
     { isSymptom: true },

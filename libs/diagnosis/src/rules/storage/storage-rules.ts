@@ -7,7 +7,7 @@ import {
   VolumeAttachment,
 } from '@orrery/api/objects';
 import { missingObject } from '../../engine/causes.ts';
-import { type Finding, healthy, problem, progressing, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, healthy, problem, progressing, ruleFor } from '../../engine/rule.ts';
 import { conditionOf, lastEvent } from '../../engine/status.ts';
 import { idText, objectId } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
@@ -15,11 +15,28 @@ import { graceMs, problemAfter } from '../relations/grace-period.ts';
 import { reportedText } from '../relations/reported-text.ts';
 import { pendingClaim } from './pending-claim.ts';
 
-export const storageRules: readonly Rule[] = [
-  ruleFor(PersistentVolumeClaim, checkClaim),
-  ruleFor(PersistentVolume, checkVolume),
-  ruleFor(VolumeAttachment, checkAttachment),
-  ruleFor(ResourceClaim, checkResourceClaim),
+export const storageRules: readonly DescribedRule[] = [
+  ruleFor(
+    PersistentVolumeClaim,
+    {
+      problems: [
+        'a missing class or data source',
+        'no matching PersistentVolume',
+        'a failing or silent provisioner',
+        'a lost volume',
+        'a failed resize',
+      ],
+      notes: ['`WaitForFirstConsumer`', 'a resize in progress'],
+    },
+    checkClaim,
+  ),
+  ruleFor(
+    PersistentVolume,
+    { problems: ['failed reclaiming or deletion'], notes: ['retained data of a deleted PVC'] },
+    checkVolume,
+  ),
+  ruleFor(VolumeAttachment, { problems: ['failed attaching or detaching'] }, checkAttachment),
+  ruleFor(ResourceClaim, { problems: ['a missing DeviceClass'] }, checkResourceClaim),
 ];
 
 function checkClaim(claim: PersistentVolumeClaim, view: ClusterView): Finding | undefined {

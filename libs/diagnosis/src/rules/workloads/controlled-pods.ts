@@ -8,9 +8,15 @@ import { counted } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import type { ObjectEvent } from '../../view/object-event.ts';
 import { isReplaced, isTerminatingOnTime } from '../pods/pod-end.ts';
+import { graceMs } from '../relations/grace-period.ts';
 import { explainRejection } from './rejection.ts';
 
-const reconcileMsMax = 60_000;
+/** For the description of each workload that keeps pods running. */
+export const workloadProblems = [
+  'failing pods',
+  'pods that a quota, a LimitRange, Pod Security or a webhook rejects',
+  'no response from the controller manager',
+];
 
 export function isActivePod({ metadata, status }: Pod): boolean {
   return !metadata.deletionTimestamp && status?.phase !== 'Failed' && status?.phase !== 'Succeeded';
@@ -44,7 +50,7 @@ export function unobservedSpec(
 ): Finding[] {
   if ((status?.observedGeneration ?? 0) >= (metadata.generation ?? 0)) return [];
   const cause = disabledService(view, 'controller-manager');
-  const isOverdue = !status?.observedGeneration && view.ageMs(metadata.creationTimestamp) > reconcileMsMax;
+  const isOverdue = !status?.observedGeneration && view.ageMs(metadata.creationTimestamp) > graceMs.controller;
   return [
     (cause || isOverdue ? problem : progressing)('NotReconciled', 'waits for its controller to act on its spec', {
       cause,

@@ -3,12 +3,25 @@ import { type Finding, healthy, note, progressing, ruleFor } from '../../engine/
 import { counted, listText } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { intoleranceText, selectedNodes, untoleratedTaints } from '../scheduling/node-selection.ts';
-import { allReady, creationFailure, podCount, readyText, tellingPods, unobservedSpec } from './controlled-pods.ts';
+import {
+  allReady,
+  creationFailure,
+  podCount,
+  readyText,
+  tellingPods,
+  unobservedSpec,
+  workloadProblems,
+} from './controlled-pods.ts';
 
 /** The DaemonSet controller adds tolerations for these. */
 const toleratedPrefix = 'node.kubernetes.io/';
 
-export const daemonSetRule = ruleFor(DaemonSet, (set, view) => {
+const finds = {
+  problems: workloadProblems,
+  notes: ['no matching node', 'untolerated taints', 'older pods under `OnDelete`'],
+};
+
+export const daemonSetRule = ruleFor(DaemonSet, finds, (set, view) => {
   if (set.metadata.deletionTimestamp) return undefined;
   const { desiredNumberScheduled: desired = 0, observedGeneration } = set.status ?? {};
   const lacksPods = !observedGeneration || podCount(view, set, set.status.currentNumberScheduled) < desired;

@@ -1,18 +1,33 @@
 import { Deployment, Pod, ReplicaSet, ReplicationController } from '@orrery/api/objects';
 import { advanceRemark, secondsAfter } from '../../engine/advances.ts';
-import { type Finding, note, problem, progressing, type Rule, ruleFor } from '../../engine/rule.ts';
+import { type DescribedRule, type Finding, note, problem, progressing, ruleFor } from '../../engine/rule.ts';
 import { conditionEvidence, conditionOf } from '../../engine/status.ts';
 import { idOf } from '../../model/object-id.ts';
 import { counted } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { replicaSetsOf } from '../relations/replica-sets.ts';
-import { allReady, creationFailure, isActivePod, readyText, tellingPods, unobservedSpec } from './controlled-pods.ts';
+import {
+  allReady,
+  creationFailure,
+  isActivePod,
+  readyText,
+  tellingPods,
+  unobservedSpec,
+  workloadProblems,
+} from './controlled-pods.ts';
 import { explainRejection } from './rejection.ts';
 
-export const deploymentRules: readonly Rule[] = [
-  ruleFor(Deployment, checkDeployment),
-  ruleFor(ReplicaSet, checkReplicaSet),
-  ruleFor(ReplicationController, checkReplicaSet),
+export const deploymentRules: readonly DescribedRule[] = [
+  ruleFor(
+    Deployment,
+    {
+      problems: [...workloadProblems, 'an exceeded progress deadline'],
+      notes: ['a paused rollout', '`minReadySeconds`'],
+    },
+    checkDeployment,
+  ),
+  ruleFor(ReplicaSet, { problems: workloadProblems }, checkReplicaSet),
+  ruleFor(ReplicationController, { problems: workloadProblems }, checkReplicaSet),
 ];
 
 function checkDeployment(deployment: Deployment, view: ClusterView): Finding[] {

@@ -10,18 +10,42 @@ import {
 } from '@orrery/api/objects';
 import { formatTime, parseTime } from '@orrery/runtime';
 import { advanceRemark, secondsAfter } from '../../engine/advances.ts';
-import { type Finding, healthy, problem, progressing, type Rule, ruleFor, unknown } from '../../engine/rule.ts';
+import {
+  type DescribedRule,
+  type Finding,
+  healthy,
+  problem,
+  progressing,
+  ruleFor,
+  unknown,
+} from '../../engine/rule.ts';
 import { conditionEvidence, conditionOf, eventEvidence, lastEvent, type StatusCondition } from '../../engine/status.ts';
 import { idOf } from '../../model/object-id.ts';
 import { ageText, counted } from '../../text/words.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { lastFailureOf } from '../pods/deleted-pod.ts';
 import { isSettledJob } from '../pods/pod-end.ts';
+import { graceMs } from '../relations/grace-period.ts';
 import { creationFailure } from './controlled-pods.ts';
 
-const latenessMsMax = 60_000;
-
-export const jobRules: readonly Rule[] = [ruleFor(Job, checkJob), ruleFor(CronJob, checkCronJob)];
+export const jobRules: readonly DescribedRule[] = [
+  ruleFor(
+    Job,
+    {
+      problems: ['failing or rejected pods', '`backoffLimit`, `activeDeadlineSeconds` and other failures'],
+      notes: ['suspension', 'another controller in `managedBy`'],
+    },
+    checkJob,
+  ),
+  ruleFor(
+    CronJob,
+    {
+      problems: ['an invalid schedule or time zone', 'a failing or rejected Job', 'a missed `startingDeadlineSeconds`'],
+      notes: ['suspension', 'a schedule that no date matches', 'a late run'],
+    },
+    checkCronJob,
+  ),
+];
 
 function checkJob(job: Job, view: ClusterView): Finding | Finding[] {
   if (job.metadata.deletionTimestamp) return [];
@@ -117,7 +141,7 @@ function missedRun(view: ClusterView, cronJob: CronJob, dueMs: number, running: 
   }
   const [failure] = creationFailure(view, cronJob, 'Job');
   if (failure) return failure;
-  if (view.nowMs - dueMs <= latenessMsMax) return progressing('Due', `${missed} yet`);
+  if (view.nowMs - dueMs <= graceMs.controller) return progressing('Due', `${missed} yet`);
   // It may have been suspended then, or its controller may use another time zone.
   if (startingDeadlineSeconds === undefined) return unknown('MissedSchedule', missed);
   const event = lastEvent(view, cronJob, 'MissSchedule');

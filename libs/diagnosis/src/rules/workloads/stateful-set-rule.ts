@@ -13,9 +13,15 @@ import {
   readyText,
   tellingPods,
   unobservedSpec,
+  workloadProblems,
 } from './controlled-pods.ts';
 
-export const statefulSetRule = ruleFor(StatefulSet, (set, view) => {
+const finds = {
+  problems: [...workloadProblems, 'an unready pod that blocks its own update'],
+  notes: ['a missing headless Service', 'older pods under `OnDelete` or a partition'],
+};
+
+export const statefulSetRule = ruleFor(StatefulSet, finds, (set, view) => {
   if (set.metadata.deletionTimestamp) return undefined;
   const { replicas: desired = 1, serviceName } = set.spec;
   const service = serviceName ? missingObject(view, objectId(Service, set.metadata.namespace, serviceName)) : undefined;
