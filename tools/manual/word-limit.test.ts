@@ -3,9 +3,12 @@ import { MarkdownPage } from './markdown-page.ts';
 
 const wordsMax = 40_000;
 const generated = [
+  'alerts',
   'cis-benchmark',
   'command-line',
+  'diagnosis',
   'faults',
+  'metrics',
   'package-api',
   'rbac-permissions',
   'settings',

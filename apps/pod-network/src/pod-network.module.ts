@@ -8,6 +8,7 @@ import { IpNodeNetwork } from './node-network/ip-node-network.ts';
 import { type AgentParts, PodNetworkAgent } from './pod-network-agent/pod-network-agent.ts';
 import { PodRoutes } from './pod-network-agent/pod-routes.ts';
 import type { PodNetworkConfig } from './pod-network-config.ts';
+import { syncDurations } from './sync-durations.ts';
 
 type Networks = Pick<AgentParts, 'network' | 'machineNetwork' | 'packetFilters'>;
 
@@ -19,11 +20,6 @@ const AGENT = token<PodNetworkAgent | undefined>('AGENT');
 const POLICY_ENFORCER = token<PolicyEnforcer | undefined>('POLICY_ENFORCER');
 /** Only in the mode `external`, on a node that is a network namespace. */
 const POD_ROUTES = token<PodRoutes | undefined>('POD_ROUTES');
-const syncDurations = {
-  name: 'orrery_pod_network_sync_duration_seconds',
-  help: "Time to bring the node's routes, or its rules for NetworkPolicies, up to date.",
-  labels: ['part', 'result'],
-};
 
 /** The agent connects the node's pods, and the enforcer applies NetworkPolicies to them. */
 @Module({

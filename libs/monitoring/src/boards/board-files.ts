@@ -6,7 +6,7 @@ import { experimentsBoard } from './experiments-board.ts';
 import { nodesBoard } from './nodes-board.ts';
 import { storageBoard } from './storage-board.ts';
 
-const boards: readonly Board[] = [controlPlaneBoard, busBoard, storageBoard, nodesBoard, experimentsBoard];
+export const boards: readonly Board[] = [controlPlaneBoard, busBoard, storageBoard, nodesBoard, experimentsBoard];
 
 const datasource = { type: 'prometheus', uid: '$datasource' };
 /** In Grafana's grid of 24 columns. */
