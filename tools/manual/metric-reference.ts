@@ -29,7 +29,7 @@ export function metricReference(metrics: readonly ServedMetric[]): string {
 
 Generated from the services' metric registries.
 
-[\`orrery monitoring\`](../guides/observability.md#monitoring) scrapes these from \`/metrics\`, unless a heading names another path. A series with labels appears with its first use, and a histogram has the series \`_bucket\`, \`_sum\` and \`_count\`. A metric that counts events keeps at most ${seriesMax.toLocaleString('en')} label sets, and does not count further ones.
+[\`orrery monitoring\`](../guides/observability.md#monitoring) scrapes these from \`/metrics\`, unless a heading names another path. A series with labels appears with its first use, and a histogram has the series \`_bucket\`, \`_sum\` and \`_count\`. A metric keeps at most ${seriesMax.toLocaleString('en')} label sets and does not count further ones, unless its values are read anew for each scrape.
 
 ${sections.map(([heading, own]) => section(heading, own)).join('\n\n')}
 `;
