@@ -29,7 +29,9 @@ describe('a program that imports the packages of a built checkout', () => {
       console.log(JSON.stringify({ names, bundled }));`;
     const compiled = await printed(program, '--no-experimental-require-module');
     expect(compiled).toMatchObject({ bundled: [], names: { '@orrery/api': expect.arrayContaining(['Pod']) } });
-    expect(await printed(program)).toEqual({ ...compiled, bundled: Object.keys(compiled.names) });
+    // That entry needs an optional peer dependency, which the bundle must not load.
+    const bundled = Object.keys(compiled.names).filter((name) => name !== '@orrery/testing/testcontainers');
+    expect(await printed(program)).toEqual({ ...compiled, bundled });
   });
 
   it('has the same Nest as they have, also where it loads both at once', async () => {
