@@ -12,7 +12,7 @@ import { packagesIn } from '../format/workspaces.ts';
 import { asciiScripts } from './ascii-source.ts';
 import { bundleLauncher } from './bundle-launcher.ts';
 import { bundlePage } from './bundle-page.ts';
-import { commonOptions } from './common-options.ts';
+import { commonOptions, requirePreamble } from './common-options.ts';
 import { checkout, type Destination, programsFolder } from './destination.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
 import { metadataBeforeDecorators, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
@@ -71,13 +71,10 @@ async function bundleEtcd(destination: Destination): Promise<void> {
 }
 
 function moduleOptions(destination: Destination) {
-  // CommonJS packages ask for Node's own modules in their way.
-  const require =
-    "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);";
   return {
     ...commonOptions(destination, 'linked'),
     format: 'esm',
-    banner: { js: require + builtInsPreamble(destination) },
+    banner: { js: requirePreamble + builtInsPreamble(destination) },
   } satisfies BuildOptions;
 }
 

@@ -10,6 +10,10 @@ const minified = {
   sourcemap: false,
 } satisfies BuildOptions;
 
+/** For a bundle that is an ES module: CommonJS packages load Node's own modules with `require`. */
+export const requirePreamble =
+  "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);";
+
 /** What the programs and the importable script have in common. */
 export function commonOptions({ isRelease }: Destination, sourcemap: 'linked' | 'external') {
   return {

@@ -38,7 +38,7 @@ function projectAt(root: string, workspaceRoot: string): Project {
       targets: has('**/*.test.ts') ? { ...others, test: { ...test, inputs } } : others,
     };
   }
-  const own = root === 'apps/orrery' ? { bundle } : root.startsWith('apps/') ? serviceTargets(basename(root)) : {};
+  const own = root === 'apps/orrery' ? { bundle } : root.startsWith('apps/') ? serviceTargets(root) : {};
   return { targets: { build: buildTarget(root), ...checks, ...own } };
 }
 
@@ -111,13 +111,17 @@ const bundle: TargetConfiguration = {
   ],
 };
 
-function serviceTargets(service: string): Targets {
+/** The flags with which Node imports our packages' sources, so that no build is needed. */
+const fromSources = '--conditions=source --experimental-transform-types --disable-warning=ExperimentalWarning';
+
+function serviceTargets(root: string): Targets {
+  const service = basename(root);
   return {
     // Not cached: an image also contains binaries of the host.
     image: {
       command: `node tools/deploy/images.ts dist/images/${service}.tar --service ${service}`,
       dependsOn: [onBundle],
     },
-    serve: { command: `node apps/orrery/dist/programs/${service}.js`, continuous: true, dependsOn: [onBundle] },
+    serve: { command: `node ${fromSources} tools/serve/main.ts ${root}`, continuous: true, dependsOn: ['^generate'] },
   };
 }

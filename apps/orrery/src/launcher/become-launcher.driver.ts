@@ -74,10 +74,17 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
 
 /** A user's service keeps Node's defaults: its needs are unknown. */
 function serviceCommand(plan: ServicePlan | typeof sharedProcessName): ReturnType<LauncherParts['serviceCommand']> {
-  const { node: program, program: bundle } = plan === sharedProcessName ? ownInstallation : installationFor(plan.unit);
+  const installation = plan === sharedProcessName ? ownInstallation : installationFor(plan.unit);
+  const { node: program, program: bundle } = installation;
   const envOf = (service: string) => heapEnvironment(service, process.env as Record<string, string>);
   if (plan === sharedProcessName) return { program, args: [bundle, 'run-simulated-nodes'], env: envOf(plan) };
   const { service, definition } = plan;
   if (definition && 'file' in definition) return { program, args: [bundle, 'run-service', definition.file] };
+  if (installation.isServed)
+    return {
+      program,
+      args: ['--enable-source-maps', bundle],
+      env: { ...envOf(service), NODE_DISABLE_COMPILE_CACHE: '1' },
+    };
   return { program, args: [join(dirname(bundle), `${service}.js`)], env: envOf(service) };
 }

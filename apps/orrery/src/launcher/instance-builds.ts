@@ -16,6 +16,8 @@ export interface Installation {
   readonly node: string;
   readonly program: string;
   readonly build: Build;
+  /** `program` is one service's bundle from `nx serve`: it has a source map, and is too short-lived for a compile cache. */
+  readonly isServed?: boolean;
 }
 
 /** The launcher's verb `replace`. */
@@ -24,6 +26,8 @@ export interface Replacement extends Installation {
   /** For the instance to be healthy. */
   readonly timeoutMs: Milliseconds;
 }
+
+type Unit = ReturnType<ClusterLauncher['unit']>;
 
 const lookInterval: Milliseconds = 100;
 
@@ -39,33 +43,53 @@ export function installationFor(instance: string): Installation {
   return installation;
 }
 
+/** Throws for an instance without a process of its own. */
+export function currentInstallation(instance: string): Installation {
+  const installation = installations.get(instance);
+  if (!installation)
+    throw new Error(`${instance} is not a service in a process of its own; --processes gives each service one`);
+  return installation;
+}
+
 /** Restarts one instance with another build. One that does not become healthy gets its former build back. */
 export async function replaceInstance(
   launcher: ClusterLauncher,
   timers: Timers,
   { instance, timeoutMs, ...wanted }: Replacement,
 ): Promise<void> {
-  const [unit, former] = [launcher.unit(instance), installations.get(instance)];
-  if (!former)
-    throw new Error(`${instance} is not a service in a process of its own; --processes gives each service one`);
-  const restartWith = async (installation: Installation): Promise<void> => {
-    await unit.stop();
-    installations.set(instance, installation);
-    await unit.start();
-  };
+  const [unit, former] = [launcher.unit(instance), currentInstallation(instance)];
   const isOwn = wanted.program === ownProgram && buildText(wanted.build) === buildText(ownBuild);
   try {
-    await withDeadline(timers, timeoutMs, async (signal) => {
-      await unlessAborted(restartWith(isOwn ? ownInstallation : wanted), signal);
-      while (!(await unlessAborted(unit.status(), signal)).healthy) await sleepOrStop(timers, lookInterval, signal);
-    });
+    await withDeadline(timers, timeoutMs, (signal) =>
+      restartUntilHealthy(unit, isOwn ? ownInstallation : wanted, timers, signal),
+    );
   } catch (cause) {
-    await restartWith(former);
+    await restartWith(unit, former);
     throw new Error(
       `${instance} runs its former build again, because the new one did not become healthy: ${errorMessage(cause)}`,
       { cause },
     );
   }
+}
+
+/** Rejects as soon as `signal` aborts, or the new process exits during its start. */
+export async function restartUntilHealthy(
+  unit: Unit,
+  installation: Installation,
+  timers: Timers,
+  signal: AbortSignal,
+): Promise<void> {
+  signal.throwIfAborted();
+  await unlessAborted(restartWith(unit, installation, signal), signal);
+  while (!(await unlessAborted(unit.status(), signal)).healthy) await sleepOrStop(timers, lookInterval, signal);
+}
+
+/** Leaves the instance stopped if `signal` has aborted by then. */
+async function restartWith(unit: Unit, installation: Installation, signal?: AbortSignal): Promise<void> {
+  await unit.stop();
+  signal?.throwIfAborted();
+  installations.set(unit.instance, installation);
+  await unit.start();
 }
 
 export function withReplacement(unit: UnitStatus): UnitStatus {

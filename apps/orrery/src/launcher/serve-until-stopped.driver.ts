@@ -14,6 +14,7 @@ import type { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
 import type { LocalBinaries } from './local-binaries.ts';
 import { ScrapeEndpoint } from './scrapes/scrape-endpoint.driver.ts';
+import { ServeSessions } from './serve-sessions.ts';
 import type { ServicePods } from './service-pods/service-pods.ts';
 import { type RunningCluster, respond } from './verbs/verb-table.ts';
 
@@ -67,11 +68,13 @@ export async function serveUntilStopped(
   servicePods?.start(launched, ready);
   const scrapes = new ScrapeEndpoint(launcher, host, { root, kubeconfig });
   scrapes.start(launched);
+  const sessions = new ServeSessions(launcher, host);
   const clock = time ?? host.clock;
   let receiver: Promise<ImageReceiver> | undefined;
   const parts: RunningCluster = {
     layout,
     hosts,
+    sessions,
     isStarted: () => isStarted,
     images: () => (receiver ??= import('./verbs/image-verb.ts').then(({ imageReceiver }) => imageReceiver(parts))),
     launcher,
@@ -112,6 +115,7 @@ export async function serveUntilStopped(
   await Promise.race([launched, stopRequested]);
   await stopRequested;
   endProgress();
+  await sessions.stop();
   // Services wait for timers of their own when they stop.
   await control?.stop();
   servicePods?.stop();

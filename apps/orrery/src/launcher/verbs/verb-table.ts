@@ -17,6 +17,7 @@ import { type Replacement, replaceInstance, withReplacement } from '../instance-
 import type { LauncherControl } from '../launcher-control.ts';
 import type { LocalBinaries } from '../local-binaries.ts';
 import type { ScrapeChoices, ScrapeEndpoint } from '../scrapes/scrape-endpoint.driver.ts';
+import type { ServedBuild, ServeSessions } from '../serve-sessions.ts';
 import { type EventQuery, eventFeed } from './event-feed.ts';
 import { deleteConsumer, eventSurvey, replayFeed } from './event-verbs.ts';
 import { beginCommand, outcomeOf } from './own-commands.driver.ts';
@@ -39,6 +40,7 @@ export interface RunningCluster {
   readonly servers: { respond(json: string): unknown } | undefined;
   readonly layout: ClusterLayout;
   readonly hosts: ClusterHosts;
+  readonly sessions: ServeSessions;
   images(): Promise<ImageReceiver>;
   isStarted(): boolean;
   stop(): void;
@@ -70,6 +72,10 @@ const verbs: Readonly<Record<string, Verb>> = {
   'upgrade-outcome': ({ layout }) => outcomeOf(layout.root, 'upgrade'),
   replace: withJson<Replacement>(({ launcher, host }, wanted) => replaceInstance(launcher, host.timers, wanted)),
   leave: ({ layout }) => beginCommand(layout.root, 'down'),
+
+  serve: ({ sessions }, service) => sessions.open(service),
+  'serve-build': withJson<ServedBuild>(({ sessions }, build) => sessions.run(build)),
+  'serve-end': ({ sessions }, service) => sessions.end(service),
 
   stop: ({ launcher }, unit) => launcher.unitOrMachine(unit).stop(),
   start: ({ launcher }, unit) => launcher.unitOrMachine(unit).start(),
