@@ -38,7 +38,7 @@ export class SettingsTypes {
       const id = declaration.declarations[0]?.id;
       const annotation = id && 'typeAnnotation' in id ? id.typeAnnotation : undefined;
       const type = annotation?.type === 'TsTypeAnnotation' ? annotation.typeAnnotation : undefined;
-      if (type?.type !== 'TsTypeReference' || nameOf(type) !== 'Service') continue;
+      if (type?.type !== 'TsTypeReference' || !/^(BuiltIn)?Service$/.test(nameOf(type))) continue;
       const [config, settings = config] = type.typeParams?.params ?? [];
       if (settings) return source.textOf(settings);
     }

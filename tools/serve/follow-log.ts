@@ -27,5 +27,7 @@ export function followLog(adminSocket: string, instances: readonly string[], ter
 function withStack(line: LogLine, { paint }: Terminal): string {
   const { error, ...rest } = line;
   const { stack } = Object(error);
-  return line.level === 'error' && typeof stack === 'string' ? `${logText(rest, paint)}\n${stack}` : logText(line, paint);
+  return line.level === 'error' && typeof stack === 'string'
+    ? `${logText(rest, paint)}\n${stack}`
+    : logText(line, paint);
 }

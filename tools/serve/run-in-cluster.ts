@@ -40,20 +40,22 @@ export async function runInCluster(project: string, choice: ClusterChoice): Prom
 /** Throws an error that says how to get a suitable cluster. */
 async function checkCluster(cluster: Cluster, { name, data }: ClusterChoice): Promise<void> {
   const selector = name ? ` ${name}` : data ? ` --data ${data}` : '';
-  const up = `npx orrery up${selector} --processes`;
+  const up = `orrery up${selector} --processes`;
   if (readDockerNote(cluster.root))
-    throw new Error('a cluster of --driver docker cannot read this checkout; start another with --driver native --processes');
+    throw new Error(
+      'a cluster of --driver docker cannot read this checkout; start another with --driver native --processes',
+    );
   if (!(await isRunning(cluster.adminSocket)))
     throw new Error(
       `no cluster is running in ${cluster.root}; start one with "${up}", or select another with --name CLUSTER or --data DIR`,
     );
   if (lastOptions(cluster)?.processes !== true)
-    throw new Error(`this cluster runs all services in one process; run "npx orrery down${selector}", then "${up}"`);
+    throw new Error(`this cluster runs all services in one process; run "orrery down${selector}", then "${up}"`);
 }
 
 function explainRejection(error: unknown): never {
   if (error instanceof AdminError && error.message.startsWith('there is no /serve'))
-    throw new Error('this cluster runs an older build; run "npm run build", then "npx orrery upgrade"');
+    throw new Error('this cluster runs an older build; run "npm run build", then "orrery upgrade"');
   throw error;
 }
 

@@ -27,7 +27,8 @@ export function serviceBundle(project: string, folder: string) {
 const withoutOptionalPeers: Plugin = {
   name: "Nest's optional peers stay outside",
   setup: ({ onResolve }) =>
-    onResolve({ filter: /^(@nestjs\/(platform|websockets)|class-|amqp|ioredis|kafkajs|mqtt|@grpc\/proto-loader)/ }, ({ importer }) =>
-      /[\\/]@nestjs[\\/]/.test(importer) ? { external: true } : undefined,
+    onResolve(
+      { filter: /^(@nestjs\/(platform|websockets)|class-|amqp|ioredis|kafkajs|mqtt|@grpc\/proto-loader)/ },
+      ({ importer }) => (/[\\/]@nestjs[\\/]/.test(importer) ? { external: true } : undefined),
     ),
 };

@@ -1,5 +1,5 @@
 import { endsStreamsOf, repliesTo } from '@orrery/bus';
-import { type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, deployedPorts, serviceModule } from '@orrery/service';
 import type { ApiServerConfig } from './config/api-server-config.ts';
 import { apiServerSettings } from './config/api-server-settings.ts';
 
@@ -30,7 +30,7 @@ export { type EtcdUrl, EtcdUrlError, parseEtcdUrl } from './storage/etcd/etcd-ur
 export type { LocalWebhooks } from './webhooks/local-webhooks.ts';
 
 /** kube-apiserver: the door to everything that the cluster knows. */
-export const apiServerService: Service<ApiServerConfig> = {
+export const apiServerService: BuiltInService<ApiServerConfig> = {
   name: 'apiserver',
   hasRealTimers: true,
   user: 'system:apiserver',
@@ -50,4 +50,42 @@ export const apiServerService: Service<ApiServerConfig> = {
   settings: apiServerSettings,
   tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./apiserver.module.ts')).ApiServerModule),
+  haReplicas: 3,
+  deployment: { serves: { port: deployedPorts.api, to: 'anybody' } },
+  settingNames: {
+    kubernetesVersion: true,
+    featureGates: true,
+    https: true,
+    advertiseAddress: true,
+    endpointReconciler: true,
+    hasPeerServers: true,
+    dialsThroughKubelets: true,
+    simulatedPodCidr: true,
+    simulatedBackends: true,
+    simulatedMetrics: true,
+    installsPodRules: true,
+    marksOperators: true,
+    controlApi: true,
+    serviceAccount: true,
+    authentication: true,
+    authorization: true,
+    localWebhooks: true,
+    localPods: true,
+    interceptor: true,
+    serviceCidr: true,
+    nodePortRange: true,
+    runtimeConfig: true,
+    kubelet: true,
+    admission: true,
+    audit: true,
+    recordsCauses: true,
+    sharesObjects: true,
+    tracing: true,
+    encryption: true,
+    proxyClient: true,
+    etcd: true,
+    localEtcd: true,
+    componentRights: true,
+    certificateAuthority: true,
+  },
 };

@@ -1,11 +1,11 @@
-import { type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, serviceModule } from '@orrery/service';
 import { type CloudConfig, cloudUser } from './cloud-config.ts';
 
 export type * from './cloud.ts';
 export type { CloudConfig } from './cloud-config.ts';
 
 /** Gives Services of the type LoadBalancer an address, and nodes what the cloud knows of their machines. */
-export const cloudControllerManagerService: Service<CloudConfig> = {
+export const cloudControllerManagerService: BuiltInService<CloudConfig> = {
   name: 'cloud-controller-manager',
   user: cloudUser,
   apiRights: [
@@ -52,4 +52,16 @@ export const cloudControllerManagerService: Service<CloudConfig> = {
   module: serviceModule(
     async () => (await import('./cloud-controller-manager.module.ts')).CloudControllerManagerModule,
   ),
+  restartsOnRestore: true,
+  deployment: { replicaLimit: { reason: 'it has no leader election' } },
+  settingNames: {
+    cidr: true,
+    nodes: true,
+    nodeAddresses: true,
+    providerIdPrefix: true,
+    url: true,
+    cloud: true,
+    leaderElect: true,
+    kubeconfig: true,
+  },
 };

@@ -1,4 +1,4 @@
-import { type Service, type ServiceProcess, serviceModule } from '@orrery/service';
+import { type BuiltInService, packetFilterTools, type ServiceProcess, serviceModule } from '@orrery/service';
 import type { ContainerRuntimeConfig } from './container-runtime.config.ts';
 import {
   type ContainerRuntimeSettings,
@@ -56,13 +56,20 @@ export { RoutingWatch } from './simulated-routing/routing-watch.ts';
 export { watchRouting } from './simulated-routing/watch-routing.ts';
 
 /** Runs containers, real or simulated, for the kubelet of its node. */
-export const containerRuntimeService: Service<ContainerRuntimeConfig, ContainerRuntimeSettings> = {
+export const containerRuntimeService: BuiltInService<ContainerRuntimeConfig, ContainerRuntimeSettings> = {
   name: 'container-runtime',
   perNode: true,
   settings: (cluster, { node }) =>
     cluster.runtimeSocket === undefined ? containerRuntimeSettings(cluster, node) : undefined,
   configure: configureContainerRuntime,
   module: serviceModule(async () => (await import('./container-runtime.module.ts')).ContainerRuntimeModule),
+  isOfSimulatedNode: ({ driver }) => driver.kind !== 'runc',
+  servesRealContainers: ({ driver }) => driver.kind === 'runc',
+  deployment: {
+    onNode: { rights: 'privileged' },
+    tools: [...packetFilterTools, 'runc', 'mount', 'umount', 'unshare', 'fallocate', 'script', 'setfattr'],
+  },
+  settingNames: { streaming: true, nodeName: true, criSocket: true, driver: true },
 };
 
 /** The runtime as it stands in a configuration file. */

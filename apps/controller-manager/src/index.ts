@@ -1,5 +1,5 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
-import { inEachFamily, plannedMonitoring, type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, inEachFamily, plannedMonitoring, serviceModule } from '@orrery/service';
 import type { ControllerManagerConfig } from './config/controller-manager-config.ts';
 import { controllerAccounts, controllerUser } from './leading/controller-accounts.ts';
 import { certManagerAccount } from './simulated-certificate/cert-manager-account.ts';
@@ -16,7 +16,7 @@ export { ttlAnnotations } from './ttl/plan-ttl.ts';
 export { certManagerAccount };
 
 /** kube-controller-manager: keeps the cluster as its objects say. */
-export const controllerManagerService: Service<ControllerManagerConfig> = {
+export const controllerManagerService: BuiltInService<ControllerManagerConfig> = {
   name: 'controller-manager',
   user: 'system:kube-controller-manager',
   actsAs: [...new Set(Object.keys(controllerAccounts).map(controllerUser)), certManagerAccount.user],
@@ -32,4 +32,24 @@ export const controllerManagerService: Service<ControllerManagerConfig> = {
   }),
   tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./controller-manager.module.ts')).ControllerManagerModule),
+  haReplicas: 2,
+  // Controllers remember what they have done, such as expected pods and deleted owners.
+  restartsOnRestore: true,
+  settingNames: {
+    kubernetesVersion: true,
+    featureGates: true,
+    controllers: true,
+    tracing: true,
+    clusterCidr: true,
+    certificateAuthority: true,
+    clusterSigning: true,
+    serviceAccountKey: true,
+    legacyTokenCleanUpPeriodMs: true,
+    terminatedPodGcThreshold: true,
+    namespaceDeletionGracePeriodMs: true,
+    localPods: true,
+    leaderElect: true,
+    kubeconfig: true,
+    monitoring: true,
+  },
 };

@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { endsStreamsOf, surveySubjects } from '@orrery/bus';
-import { type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, deployedPorts, serviceModule } from '@orrery/service';
 import type { DashboardConfig } from './dashboard-config.ts';
 
 export { busUserApi, httpsUserApi } from './access/user-api.ts';
@@ -10,7 +10,7 @@ export { hostsSubject } from './hosts/hosts-subject.ts';
 export { serveRecording } from './serve-recording.ts';
 
 /** The web UI. It has no user in the API: each session brings its own credentials. */
-export const dashboardService: Service<DashboardConfig> = {
+export const dashboardService: BuiltInService<DashboardConfig> = {
   name: 'dashboard',
   hasRealTimers: true,
   rights: (subjects) => ({
@@ -39,6 +39,19 @@ export const dashboardService: Service<DashboardConfig> = {
           logDirectory: layout.logs,
         },
   module: serviceModule(async () => (await import('./dashboard.module.ts')).DashboardModule),
+  // Plain HTTP: users come through `kubectl port-forward`, which no NetworkPolicy applies to.
+  deployment: { serves: { port: deployedPorts.dashboard, to: 'components' } },
+  settingNames: {
+    port: true,
+    bindAddress: true,
+    allowedHosts: true,
+    acceptsBearerTokens: true,
+    apiServer: true,
+    clusterName: true,
+    hasHistory: true,
+    units: true,
+    logDirectory: true,
+  },
 };
 
 /** A cluster in `shop/.orrery` is called `shop`. */

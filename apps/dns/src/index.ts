@@ -1,4 +1,4 @@
-import { plannedServerNode, resolvableNodes, type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, plannedServerNode, resolvableNodes, serviceModule } from '@orrery/service';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
 
 export type { DnsConfig } from './dns-config.ts';
@@ -6,7 +6,7 @@ export type { DnsConfig } from './dns-config.ts';
 const namespace = 'kube-system';
 
 /** Answers for the names of services and pods, and asks the machine's resolvers for all others. */
-export const dnsService: Service<DnsConfig> = {
+export const dnsService: BuiltInService<DnsConfig> = {
   name: 'dns',
   user: dnsUser,
   apiRights: [
@@ -35,6 +35,19 @@ export const dnsService: Service<DnsConfig> = {
     };
   },
   module: serviceModule(async () => (await import('./dns.module.ts')).DnsModule),
+  carriesTraffic: true,
+  servesRealContainers: () => true,
+  deployment: { serves: { to: 'components' }, replicaLimit: { reason: 'only one is the endpoint of kube-dns' } },
+  settingNames: {
+    clusterDomain: true,
+    serviceIp: true,
+    bindAddress: true,
+    advertiseAddress: true,
+    resolvConf: true,
+    serverNode: true,
+    hosts: true,
+    kubeconfig: true,
+  },
 };
 
 /** Loaded on demand: only clusters with local pods need it. */

@@ -1,4 +1,4 @@
-import { plannedServerNode, type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, plannedServerNode, serviceModule } from '@orrery/service';
 import { gatewayGroup, type IngressConfig, ingressUser } from './ingress-config.ts';
 
 export type { IngressConfig } from './ingress-config.ts';
@@ -6,7 +6,7 @@ export type { IngressConfig } from './ingress-config.ts';
 const read = ['list', 'watch'];
 
 /** Passes HTTP requests from outside on to Services, as Ingresses and HTTPRoutes say. */
-export const ingressControllerService: Service<IngressConfig> = {
+export const ingressControllerService: BuiltInService<IngressConfig> = {
   name: 'ingress-controller',
   user: ingressUser,
   apiRights: [
@@ -52,4 +52,16 @@ export const ingressControllerService: Service<IngressConfig> = {
     return addOns ? { advertiseAddress: gatewayIp } : undefined;
   },
   module: serviceModule(async () => (await import('./ingress-controller.module.ts')).IngressControllerModule),
+  carriesTraffic: true,
+  servesRealContainers: ({ bindAddress }) => bindAddress !== undefined,
+  // It connects to the addresses of pods, to which only nodes have routes.
+  deployment: { onNode: { rights: 'none' }, replicaLimit: { reason: 'it listens on the first node' } },
+  settingNames: {
+    bindAddress: true,
+    advertiseAddress: true,
+    ignoresNetworkPolicies: true,
+    ejectsEndpoints: true,
+    serverNode: true,
+    kubeconfig: true,
+  },
 };

@@ -1,4 +1,4 @@
-import { type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, packetFilterTools, serviceModule } from '@orrery/service';
 import { type KubeProxyConfig, statusPorts } from './kube-proxy-config.ts';
 
 export { cleanupKubeProxy } from './iptables-rules/iptables-plane.ts';
@@ -7,7 +7,7 @@ export { proxyModeObstacle } from './modes/mode-obstacle.ts';
 export { removeServiceRules } from './modes/remove-rules.ts';
 
 /** Carries traffic to services: from a cluster IP or node port to one of the endpoints. */
-export const kubeProxyService: Service<KubeProxyConfig> = {
+export const kubeProxyService: BuiltInService<KubeProxyConfig> = {
   name: 'kube-proxy',
   perNode: true,
   user: 'system:kube-proxy',
@@ -31,4 +31,20 @@ export const kubeProxyService: Service<KubeProxyConfig> = {
     };
   },
   module: serviceModule(async () => (await import('./kube-proxy.module.ts')).KubeProxyModule),
+  carriesTraffic: true,
+  servesRealContainers: () => true,
+  deployment: { onNode: { rights: ['NET_ADMIN', 'NET_RAW'] }, tools: [...packetFilterTools, 'conntrack'] },
+  settingNames: {
+    nodeName: true,
+    mode: true,
+    clusterCidr: true,
+    secondClusterCidr: true,
+    networkNamespace: true,
+    packetFilter: true,
+    kubeconfig: true,
+    healthzPort: true,
+    metricsPort: true,
+    tunesConntrack: true,
+    announcedCidr: true,
+  },
 };

@@ -1,4 +1,4 @@
-import { type Service, type ServiceProcess, serviceModule } from '@orrery/service';
+import { type BuiltInService, mountTools, type ServiceProcess, serviceModule } from '@orrery/service';
 import { readTracing } from './configuration/read-tracing.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { configureKubelet, type KubeletSettings, kubeletSettings } from './kubelet-settings.ts';
@@ -21,7 +21,7 @@ export { containerLogPath, PodFolders, podLogFolder } from './volumes/pod-folder
 export type { VolumeDriver } from './volumes/volume-driver.ts';
 
 /** The node agent. */
-export const kubeletService: Service<KubeletConfig, KubeletSettings> = {
+export const kubeletService: BuiltInService<KubeletConfig, KubeletSettings> = {
   name: 'kubelet',
   perNode: true,
   user: 'system:node:{node}',
@@ -34,6 +34,45 @@ export const kubeletService: Service<KubeletConfig, KubeletSettings> = {
   configure: configureKubelet,
   tracing: ({ configuration, tracing }) => readTracing(configuration) ?? tracing,
   module: serviceModule(async () => (await import('./kubelet.module.ts')).KubeletModule),
+  isOfSimulatedNode: ({ simulated }) => simulated === true,
+  deployment: {
+    onNode: { rights: 'privileged', sharesMounts: true },
+    tools: [...mountTools, 'blkid', 'chmod', 'chgrp', 'find'],
+  },
+  settingNames: {
+    kubernetesVersion: true,
+    featureGates: true,
+    nodeName: true,
+    nodeIp: true,
+    nodeIpv6: true,
+    kubeconfig: true,
+    configuration: true,
+    tracing: true,
+    hasCloudProvider: true,
+    networkNamespace: true,
+    probesFromNode: true,
+    tunnelsToPods: true,
+    cgroupRoot: true,
+    labels: true,
+    folder: true,
+    podLogsFolder: true,
+    serviceLogsFolder: true,
+    https: true,
+    capacity: true,
+    clusterDns: true,
+    clusterDomain: true,
+    nodeStatusIntervalMs: true,
+    leaseIntervalMs: true,
+    runChecks: true,
+    podsOutliveRuntime: true,
+    criSocket: true,
+    isRuntimeExternal: true,
+    simulated: true,
+    nodeRoot: true,
+    nodeMounts: true,
+    ownHostPaths: true,
+    nodeAddresses: true,
+  },
 };
 
 /** The kubelet as it stands in a configuration file. */

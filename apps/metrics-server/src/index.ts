@@ -1,5 +1,5 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
-import { metricsServerUser, plannedServerNode, type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, metricsServerUser, plannedServerNode, serviceModule } from '@orrery/service';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
 
 export type { MetricsServerConfig } from './metrics-server-config.ts';
@@ -7,7 +7,7 @@ export type { MetricsServerConfig } from './metrics-server-config.ts';
 const namespace = 'kube-system';
 
 /** Tells what nodes and pods use. Kubelets are asked only when a client asks. */
-export const metricsServerService: Service<MetricsServerConfig> = {
+export const metricsServerService: BuiltInService<MetricsServerConfig> = {
   name: 'metrics-server',
   user: metricsServerUser,
   apiRights: [
@@ -36,4 +36,17 @@ export const metricsServerService: Service<MetricsServerConfig> = {
     };
   },
   module: serviceModule(async () => (await import('./metrics-server.module.ts')).MetricsServerModule),
+  servesRealContainers: () => true,
+  deployment: { serves: { to: 'apiserver' }, replicaLimit: { reason: 'only one is the endpoint of the metrics API' } },
+  settingNames: {
+    kubernetesVersion: true,
+    featureGates: true,
+    address: true,
+    bindAddress: true,
+    serverNode: true,
+    keyPair: true,
+    kubeletAuthority: true,
+    frontProxyAuthority: true,
+    kubeconfig: true,
+  },
 };

@@ -1,4 +1,4 @@
-import { type Service, type ServiceProcess, serviceModule } from '@orrery/service';
+import { type BuiltInService, packetFilterTools, type ServiceProcess, serviceModule } from '@orrery/service';
 import type { PodNetworkConfig } from './pod-network-config.ts';
 import { configurePodNetwork, type PodNetworkSettings, podNetworkSettings } from './pod-network-settings.ts';
 
@@ -11,7 +11,7 @@ export type { PodNetworkConfig } from './pod-network-config.ts';
 export { type PodNetworkSettings, podNetworkSettings, sinkDevice } from './pod-network-settings.ts';
 
 /** Gives the pods of a node their network: the part that a CNI network agent has elsewhere. */
-export const podNetworkService: Service<PodNetworkConfig, PodNetworkSettings> = {
+export const podNetworkService: BuiltInService<PodNetworkConfig, PodNetworkSettings> = {
   name: 'pod-network',
   perNode: true,
   user: 'system:pod-network',
@@ -29,6 +29,28 @@ export const podNetworkService: Service<PodNetworkConfig, PodNetworkSettings> = 
   settings: (cluster, { node }) => (cluster.containers === 'simulated' ? undefined : podNetworkSettings(cluster, node)),
   configure: configurePodNetwork,
   module: serviceModule(async () => (await import('./pod-network.module.ts')).PodNetworkModule),
+  carriesTraffic: true,
+  servesRealContainers: () => true,
+  // It sets kernel parameters, which other containers may only read.
+  deployment: { onNode: { rights: 'privileged' }, tools: [...packetFilterTools, 'bridge'] },
+  settingNames: {
+    nodeName: true,
+    mode: true,
+    addressesFolder: true,
+    bridge: true,
+    sink: true,
+    clusterCidr: true,
+    serviceCidr: true,
+    ipv6: true,
+    tunnels: true,
+    alwaysTunnels: true,
+    nameServer: true,
+    kubeconfig: true,
+    loadBalancerCidr: true,
+    strictArp: true,
+    nodeHost: true,
+    cniConfigFolder: true,
+  },
 };
 
 /**

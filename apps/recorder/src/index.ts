@@ -1,11 +1,11 @@
 import { repliesTo } from '@orrery/bus';
-import { type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, serviceModule } from '@orrery/service';
 import { defaultRecorderConfig, type RecorderConfig } from './recorder-config.ts';
 
 export type { RecorderConfig } from './recorder-config.ts';
 
 /** Records the registry log, and serves the cluster's past to administrators. */
-export const recorderService: Service<RecorderConfig> = {
+export const recorderService: BuiltInService<RecorderConfig> = {
   name: 'recorder',
   hasRealTimers: true,
   follows: 'everything',
@@ -15,4 +15,6 @@ export const recorderService: Service<RecorderConfig> = {
   }),
   settings: ({ recorder }) => recorder && { ...defaultRecorderConfig, ...recorder },
   module: serviceModule(async () => (await import('./recorder.module.ts')).RecorderModule),
+  deployment: { isNumbered: true, isDurable: true, replicaLimit: { count: 1, reason: 'a cluster has one history' } },
+  settingNames: { bytesMax: true, ageMaxMs: true },
 };

@@ -1,5 +1,5 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
-import { plannedMonitoring, type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, plannedMonitoring, serviceModule } from '@orrery/service';
 import { readSettings } from './configuration/read-settings.driver.ts';
 import type { SchedulerConfig, SchedulerSettings } from './scheduler-config.ts';
 
@@ -10,7 +10,7 @@ export * from './framework/wake-ups.ts';
 export type { SchedulerConfig, SchedulerSettings } from './scheduler-config.ts';
 
 /** Chooses nodes for pods. */
-export const schedulerService: Service<SchedulerConfig, SchedulerSettings> = {
+export const schedulerService: BuiltInService<SchedulerConfig, SchedulerSettings> = {
   name: 'scheduler',
   user: 'system:kube-scheduler',
   follows: 'everything',
@@ -22,4 +22,17 @@ export const schedulerService: Service<SchedulerConfig, SchedulerSettings> = {
   configure: readSettings,
   tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./scheduler.module.ts')).SchedulerModule),
+  haReplicas: 2,
+  restartsOnRestore: true,
+  settingNames: {
+    kubernetesVersion: true,
+    featureGates: true,
+    schedulerName: true,
+    leaderElect: true,
+    kubeconfig: true,
+    config: true,
+    plugins: true,
+    tracing: true,
+    monitoring: true,
+  },
 };

@@ -1,5 +1,5 @@
 import { runService, serviceFileOfFlags } from '@orrery/service';
-import { schedulerService } from './index.ts';
+import { type SchedulerConfig, type SchedulerSettings, schedulerService } from './index.ts';
 
 const file = serviceFileOfFlags({ config: 'FILE' }, (common, { config }) => ({ ...common, config }));
-await runService(schedulerService, file);
+await runService<SchedulerSettings, SchedulerConfig>(schedulerService, file);

@@ -1,5 +1,5 @@
 import { endsStreamsOf, repliesTo } from '@orrery/bus';
-import { type Service, serviceModule } from '@orrery/service';
+import { type BuiltInService, serviceModule } from '@orrery/service';
 import type { StorageConfig } from './storage-config.ts';
 import { storageSettings } from './storage-settings.ts';
 
@@ -13,7 +13,7 @@ export type { StorageConfig } from './storage-config.ts';
 export { StorageMember } from './storage-member.ts';
 
 /** Keeps the cluster's state: write-ahead log, Raft, key-value store, and the publisher of the registry log. */
-export const storageService: Service<StorageConfig> = {
+export const storageService: BuiltInService<StorageConfig> = {
   name: 'storage',
   hasRealTimers: true,
   follows: 'everything',
@@ -25,4 +25,22 @@ export const storageService: Service<StorageConfig> = {
   settings: storageSettings,
   tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./storage.module.ts')).StorageModule),
+  haReplicas: 3,
+  deployment: { isNumbered: true, isDurable: true },
+  settingNames: {
+    member: true,
+    members: true,
+    join: true,
+    joinsIfUnlisted: true,
+    autoPromote: true,
+    electionTimeoutMs: true,
+    heartbeatMs: true,
+    registryLogBytesMax: true,
+    publishesRegistryLog: true,
+    quotaBytes: true,
+    log: true,
+    dataFolder: true,
+    tracing: true,
+    etcd: true,
+  },
 };

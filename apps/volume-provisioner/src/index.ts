@@ -1,4 +1,4 @@
-import { type ApiRule, type Service, serviceModule } from '@orrery/service';
+import { type ApiRule, type BuiltInService, mountTools, serviceModule } from '@orrery/service';
 import {
   snapshotGroup,
   type VolumeProvisionerConfig,
@@ -39,7 +39,7 @@ export const volumeProvisionerReads: readonly ApiRule[] = [
 ];
 
 /** Makes volumes on the disk of its node, and gives the cluster its default StorageClass. */
-export const volumeProvisionerService: Service<VolumeProvisionerConfig, VolumeProvisionerSettings> = {
+export const volumeProvisionerService: BuiltInService<VolumeProvisionerConfig, VolumeProvisionerSettings> = {
   name: 'volume-provisioner',
   perNode: true,
   user: volumeProvisionerUser,
@@ -73,4 +73,20 @@ export const volumeProvisionerService: Service<VolumeProvisionerConfig, VolumePr
         }
       : undefined,
   module: serviceModule(async () => (await import('./volume-provisioner.module.ts')).VolumeProvisionerModule),
+  isOfSimulatedNode: ({ simulated }) => simulated === true,
+  servesRealContainers: ({ simulated }) => simulated !== true,
+  deployment: {
+    onNode: { rights: 'privileged', sharesMounts: true },
+    tools: [...mountTools, 'cp', 'rm', 'sync', 'setsid', 'findmnt', 'mountpoint', 'fsfreeze'],
+  },
+  settingNames: {
+    nodeName: true,
+    kubeletFolder: true,
+    restoresEmpty: true,
+    simulated: true,
+    installs: true,
+    servesLocalPath: true,
+    capacity: true,
+    kubeconfig: true,
+  },
 };

@@ -11,6 +11,7 @@ export {
   storeSharedKeys,
 } from './certificates/cluster-certificates.ts';
 export { machineNames } from './certificates/machine-names.driver.ts';
+export { builtInNamed, builtInServices, withRestoreTraits } from './cluster-plan/built-in-services.ts';
 export {
   type ApiChoices,
   apiServerNames,

@@ -15,7 +15,7 @@ import { schedulerService } from '@orrery/scheduler';
 import { storageService } from '@orrery/storage';
 import { volumeProvisionerService } from '@orrery/volume-provisioner';
 
-/** The services of a cluster by name, in the order in which they start. Each says in its own folder what there is to know of it. */
+/** The services of a cluster by name, in the order in which they start. All else about one is declared in its `BuiltInService`. */
 export const services = {
   storage: storageService,
   apiserver: apiServerService,

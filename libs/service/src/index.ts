@@ -1,3 +1,4 @@
+export * from './built-in-service.ts';
 export * from './cluster/cluster-certificates.ts';
 export * from './cluster/cluster-layout.ts';
 export type {
@@ -9,6 +10,7 @@ export type {
   SupervisedProcess,
 } from './cluster/local-pods.ts';
 export * from './cluster/planned-cluster.ts';
+export * from './cluster/service-deployment.ts';
 export * from './exec-writes.ts';
 export { type ActiveFault, ActiveFaults } from './faults/active-faults.ts';
 export { FaultEffects, type Injector, type Revert } from './faults/fault-effects.ts';
@@ -41,7 +43,6 @@ export * from './servers/server-slices.ts';
 export * from './service.ts';
 export * from './service-flags.driver.ts';
 export * from './service-process.ts';
-export { settingNames } from './setting-names.ts';
 export * from './startup.ts';
 export * from './text-server/text-server.driver.ts';
 export * from './tracing/tracing-config.ts';

@@ -1,11 +1,10 @@
 import { didYouMean } from '@orrery/runtime';
 import type { ServiceFile } from './service-file.ts';
-import { settingNames } from './setting-names.ts';
 
 /** A sentence for each setting that a built-in service does not have. */
-export function unknownSettings(service: string, { settings }: ServiceFile<unknown>): string[] {
-  const [, known] = Object.entries<readonly string[]>(settingNames).find(([name]) => name === service) ?? [];
-  if (known === undefined) return [];
+export function unknownSettings(service: object, { settings }: ServiceFile<unknown>): string[] {
+  if (!('settingNames' in service)) return [];
+  const known = Object.keys(Object(service.settingNames));
   const unknown = Object.keys(Object(settings)).filter((name) => !known.includes(name));
   return unknown.map((name) => `the setting "${name}" is unknown, and ignored${didYouMean(name, known)}`);
 }

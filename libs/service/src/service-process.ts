@@ -60,7 +60,7 @@ export async function runService<Settings, Config>(
     (await import('./metrics/metrics-port.driver.ts')).serveMetrics(file, (path) => running?.metricsPage(path));
 
   const service = 'service' in definition ? definition.service : definition;
-  for (const problem of unknownSettings(service.name, file)) logger.warn(problem);
+  for (const problem of unknownSettings(service, file)) logger.warn(problem);
   const surplus = surplusReason(file);
   if (surplus) {
     for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => process.exit(0));

@@ -1,6 +1,7 @@
 import { featureGateWarnings } from '@orrery/api/basics';
 import type { GroupVersionResource, ObjectKey } from '@orrery/api/objects';
 import { kindFactsOf } from '@orrery/client';
+import { builtInNamed, builtInServices } from '@orrery/cluster';
 import { checkOptionNames, checkResourceType } from '@orrery/controller';
 import {
   checkOptions,
@@ -13,7 +14,7 @@ import {
   rule,
   warnOfOptions,
 } from '@orrery/runtime';
-import { settingNames, tracingTo } from '@orrery/service';
+import { tracingTo } from '@orrery/service';
 import { ClusterSnapshot } from './cluster-snapshot.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
@@ -35,9 +36,9 @@ function clusterRules({
   moreServices = from?.options?.moreServices,
 }: TestClusterOptions): OptionRules<TestClusterOptions> {
   const own = Array.from(moreServices ?? [], (service) => service?.name);
-  const settings = Object.entries(settingNames).map(([service, names]) => [
-    service,
-    rule.object(anyValues(names), { noun: 'setting' }),
+  const settings = builtInServices.map(({ name, settingNames }) => [
+    name,
+    rule.object(anyValues(Object.keys(settingNames)), { noun: 'setting' }),
   ]);
   const port = rule.object({ apiPort: rule.integer(0, 65_535) }, { required: ['apiPort'] });
   return {
@@ -53,7 +54,7 @@ function clusterRules({
     storageReplicas: warn(rule.oneOf([1, 3, 5])),
     storage: warn(rule.oneOf(['orrery', 'etcd'])),
     apiServers: warn(rule.integer(1)),
-    services: warn(rule.array(rule.oneOf([...Object.keys(settingNames), ...own]))),
+    services: warn(rule.array(rule.oneOf([...builtInServices.map(({ name }) => name), ...own]))),
     moreServices: warn(rule.array(rule.any)),
     addOns: warn(rule.boolean),
     volumeProvisioner: warn(rule.boolean),
@@ -98,8 +99,7 @@ function anyValues(names: readonly string[]): OptionRules {
 
 /** Warns of settings for a service that the cluster does not run. The recorder starts on first use. */
 export function warnOfUnusedSettings({ settings }: TestClusterOptions, planned: readonly string[]): void {
-  const isUnused = (name: string) =>
-    Object.hasOwn(settingNames, name) && name !== 'recorder' && !planned.includes(name);
+  const isUnused = (name: string) => builtInNamed(name) !== undefined && name !== 'recorder' && !planned.includes(name);
   const message = (name: string) =>
     `startCluster: settings.${name} has no effect, because this cluster runs no ${name}`;
   const unused = Object.keys(settings ?? {}).filter(isUnused);

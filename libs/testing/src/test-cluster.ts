@@ -9,7 +9,13 @@ import {
 } from '@orrery/api/objects';
 import { type Bus, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
-import { type ClusterCertificates, type LocalPodsListing, type ServicePlan, services } from '@orrery/cluster';
+import {
+  type ClusterCertificates,
+  type LocalPodsListing,
+  type ServicePlan,
+  services,
+  withRestoreTraits,
+} from '@orrery/cluster';
 import { type ClusterControl, serveControl } from '@orrery/control';
 import type { ObjectReport, ProblemReport } from '@orrery/diagnosis';
 import type { PluginSockets } from '@orrery/grpc/plugins';
@@ -207,7 +213,7 @@ export class TestCluster {
       host: { ...this.host, ...this.host.real },
       bus: this.bus,
       subjects: this.subjects,
-      units: () => this.launcher.plans,
+      units: () => this.launcher.plans.map(withRestoreTraits),
       isRunning: (unit: string) => this.launcher.service(unit) !== undefined,
       stop: (unit: string) => this.stop(unit),
       start: (unit: string) => this.start(unit),

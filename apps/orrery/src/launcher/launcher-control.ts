@@ -7,6 +7,7 @@ import {
   obstacleTo,
   services,
   UsageError,
+  withRestoreTraits,
 } from '@orrery/cluster';
 import {
   adjustableClock,
@@ -134,7 +135,10 @@ export class LauncherControl {
       runsProcess: (image) => containers === 'runc' || launcher.localPods.isMapped(image),
       clockChanged: () => this.saveClock(),
       wait: (duration, signal) => sleepOrStop(host.timers, duration, signal),
-      units: () => launcher.allPlans.map((plan) => (plan.definition ? { ...plan, restartsOnRestore: true } : plan)),
+      units: () =>
+        launcher.allPlans.map((plan) =>
+          plan.definition ? { ...plan, restartsOnRestore: true } : withRestoreTraits(plan),
+        ),
       isRunning: async (unit) => (await unitOf(unit)?.status())?.state !== 'stopped',
       stop: (unit) => launcher.unit(unit).stop(),
       start: (unit) => launcher.unit(unit).start(),

@@ -148,7 +148,12 @@ class ServeSession {
     const { timers } = this.host;
     const unit = this.launcher.unit(instance);
     this.restarted.add(instance);
-    await withDeadline(timers, startTimeout, (signal) => restartUntilHealthy(unit, installation, timers, signal), rollout);
+    await withDeadline(
+      timers,
+      startTimeout,
+      (signal) => restartUntilHealthy(unit, installation, timers, signal),
+      rollout,
+    );
     this.lastHealthy.set(instance, installation);
   }
 }

@@ -12,9 +12,10 @@ import type {
   PlannedCluster,
   PlannedInstance,
 } from '@orrery/service';
-import { services } from '../services.ts';
+import { builtInNamed, builtInServices } from './built-in-services.ts';
 import { layoutIn, withExternalRuntime } from './cluster-layout.ts';
-import { behindLoadBalancer, haReplicas, seenByReplica } from './ha-topology.ts';
+import { behindLoadBalancer } from './ha-placement.ts';
+import { seenByReplica } from './ha-topology.ts';
 import { machineIp, machineIpv6, nodeHosts } from './node-hosts.ts';
 import type { AnyService, ServicePlan } from './service-plan.ts';
 import { UsageError } from './usage-error.ts';
@@ -173,7 +174,7 @@ export function planCluster(
   certificates: ClusterCertificates,
   more: readonly AnyService[] = [],
 ): ServicePlan[] {
-  const all: readonly AnyService[] = [...Object.values<AnyService>(services), ...more];
+  const all: readonly AnyService[] = [...builtInServices, ...more];
   const network = shape.network ?? { ...networkOf(shape, layout), ...nameServersOf(shape) };
   const cluster = {
     ...shape,
@@ -246,7 +247,7 @@ function apiRightsOf(all: readonly AnyService[]): Record<string, ApiRights> {
 
 function planInCluster(service: AnyService, cluster: PlannedCluster, shape: ClusterShape): ServicePlan[] {
   const { name } = service;
-  const wanted = (shape.topology && haReplicas[name]) ?? service.replicas?.(cluster) ?? 1;
+  const wanted = service.replicas?.(cluster) ?? (shape.topology && builtInNamed(name)?.haReplicas) ?? 1;
   const replicas = shape.serverNumber ? Math.min(wanted, 1) : wanted;
   return Array.from({ length: replicas }, (_, index) => index).flatMap((index) => {
     const instance = `${name}-${shape.serverNumber ?? index + 1}`;
@@ -282,7 +283,7 @@ function planOf(
   service: AnyService,
   plan: Omit<ServicePlan, 'service' | 'settings'> & { settings: object },
 ): ServicePlan {
-  const isOwn = Object.values<AnyService>(services).includes(service);
+  const isOwn = builtInNamed(service.name) === service;
   return { service: service.name, ...plan, ...(!isOwn && { definition: service }) } as ServicePlan;
 }
 

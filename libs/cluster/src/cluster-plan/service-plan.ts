@@ -1,5 +1,5 @@
 import type { BusRole } from '@orrery/bus';
-import type { Service } from '@orrery/service';
+import type { BuiltInService, Service } from '@orrery/service';
 import type { services } from '../services.ts';
 
 export type ServiceName = keyof typeof services;
@@ -15,7 +15,9 @@ export interface UserService extends AnyService {
 
 /** Settings of each service: plain data, as they stand in a service's configuration file. */
 export type ServiceSettings = {
-  [Name in ServiceName]: (typeof services)[Name] extends Service<infer _Config, infer Settings> ? Settings : never;
+  [Name in ServiceName]: (typeof services)[Name] extends BuiltInService<infer _Config, infer Settings>
+    ? Settings
+    : never;
 };
 
 interface PlannedService<Name extends string, Settings> {

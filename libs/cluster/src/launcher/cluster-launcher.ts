@@ -31,7 +31,7 @@ import { ORRERY_VERSION, type ServiceFile, Startup } from '@orrery/service';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { clusterName } from '../cluster-plan/cluster-name.ts';
 import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
-import { machineOf } from '../cluster-plan/ha-topology.ts';
+import { machineOf } from '../cluster-plan/ha-placement.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
 import { services } from '../services.ts';
 import type { BrokerFaults } from './broker-faults.ts';

@@ -28,6 +28,7 @@ import {
   VirtualTime,
 } from '@orrery/runtime';
 import { configured, type RunningService, type ServiceContext, type Startup, startService } from '@orrery/service';
+import type { AnyBuiltInService } from '../cluster-plan/built-in-services.ts';
 import type { AnyService, ServicePlan } from '../cluster-plan/service-plan.ts';
 import { clusterDomainOf } from '../cluster-plan/service-plan.ts';
 import { services } from '../services.ts';
@@ -132,15 +133,12 @@ export function hostInTime(plan: ServicePlan, host: Host, time: AdjustableTime |
   const service: AnyService = plan.definition ?? services[plan.service];
   if (time instanceof VirtualTime)
     return { ...host, clock: time, timers: service.hasRealTimers ? time.backgroundTimers() : time };
-  return service.hasRealTimers || servesRealContainers(plan) ? realTimerHost(host, time) : adjustableHost(host, time);
+  const isReal = service.hasRealTimers || builtInOf(plan)?.servesRealContainers?.(plan.settings);
+  return isReal ? realTimerHost(host, time) : adjustableHost(host, time);
 }
 
-/** Their timeouts are those of processes and connections, which keep real time. */
-function servesRealContainers(plan: ServicePlan): boolean {
-  if (plan.definition !== undefined) return false;
-  if (plan.service === 'container-runtime' || plan.service === 'volume-provisioner') return !isOfSimulatedNode(plan);
-  if (plan.service === 'ingress-controller') return plan.settings.bindAddress !== undefined;
-  return ['kube-proxy', 'pod-network', 'dns', 'metrics-server'].includes(plan.service);
+function builtInOf(plan: ServicePlan): AnyBuiltInService | undefined {
+  return plan.definition === undefined ? services[plan.service] : undefined;
 }
 
 /** Starts the planned service inside this process; `signal` as in `startService`. */
@@ -158,17 +156,7 @@ export async function launchInProcess(
 
 /** Whether it is one of Orrery's own services on a simulated node. */
 export function isOfSimulatedNode(plan: ServicePlan): boolean {
-  if (plan.definition !== undefined) return false;
-  switch (plan.service) {
-    case 'container-runtime':
-      return plan.settings.driver.kind !== 'runc';
-    case 'kubelet':
-    case 'volume-provisioner':
-    case 'log-collector':
-      return plan.settings.simulated === true;
-    default:
-      return false;
-  }
+  return builtInOf(plan)?.isOfSimulatedNode?.(plan.settings) ?? false;
 }
 
 /** Kubelet and runtime of a node reach each other without a socket here. */

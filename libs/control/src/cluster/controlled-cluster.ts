@@ -16,6 +16,8 @@ export interface ControlledUnit {
   readonly instance: string;
   /** It restarts with each restore, as the built-in controllers do. */
   readonly restartsOnRestore?: boolean;
+  /** It routes pods' traffic, and handles the order `catchUp`. */
+  readonly carriesTraffic?: boolean;
   /** Of a node's service: `simulated` says that its pods are. */
   readonly settings?: unknown;
 }

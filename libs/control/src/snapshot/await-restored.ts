@@ -11,7 +11,6 @@ import type { Snapshot } from './snapshot-file.ts';
 const podTimeout: Milliseconds = 90_000;
 /** For the EndpointSlices, and for each service that acts on them. */
 const networkTimeout: Milliseconds = 20_000;
-const trafficCarriers = ['kube-proxy', 'dns', 'pod-network', 'ingress-controller'];
 
 export interface RestoreOutcome {
   /** The pods that do not serve as they did when they were saved. */
@@ -83,7 +82,7 @@ async function catchUp(
   const newest = (objects: readonly ApiObject[]) =>
     objects.reduce((most, { metadata }) => Math.max(most, Number(metadata.resourceVersion)), 0);
   const value = { podsRevision: newest(pods), endpointSlicesRevision: newest(slices) };
-  const carriers = cluster.units().filter(({ service }) => trafficCarriers.includes(service));
+  const carriers = cluster.units().filter(({ carriesTraffic }) => carriesTraffic);
   const outcomes = await Promise.allSettled(
     carriers.map(async (one) => {
       if (await cluster.isRunning(one.unit)) await sendOrder(cluster, one, { $case: 'catchUp', value }, networkTimeout);

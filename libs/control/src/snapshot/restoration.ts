@@ -12,8 +12,6 @@ import { beginRestore, endRestore } from './restore-intent.ts';
 import type { Snapshot } from './snapshot-file.ts';
 import { volumeDataOf } from './volume-snapshots.ts';
 
-/** They remember what they have done, such as expected pods and deleted owners, so they start afresh. */
-const controllers = ['controller-manager', 'scheduler', 'cloud-controller-manager'];
 /** They hold the containers and mounts that a restore of volumes removes. */
 const volumeUsers = ['kubelet', 'volume-provisioner', 'container-runtime'];
 /** Writes resume by themselves after this, should the launcher die meanwhile. */
@@ -49,7 +47,7 @@ export class Restoration {
     const { volumes } = snapshot;
     try {
       if (volumes && this.unfinished !== snapshot) await volumeDataOf(cluster).stage(volumes, operation);
-      const units = cluster.units().filter((one) => one.restartsOnRestore || controllers.includes(one.service));
+      const units = cluster.units().filter(({ restartsOnRestore }) => restartsOnRestore);
       await this.stop(units, operation);
       for (const name of volumes ? volumeUsers : [])
         await this.stop(

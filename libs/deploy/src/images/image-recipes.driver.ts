@@ -27,26 +27,6 @@ export const sbomFile = 'sbom.cdx.json';
 const notForServices = /^types\/|\/programs\/(compiled\/|product\.)/;
 const home = '/opt/orrery';
 
-const mounting = ['mount', 'umount', 'losetup', 'du', 'e2fsck', 'mkfs.ext4', 'resize2fs'];
-const filtering = [
-  'ip',
-  'iptables',
-  'iptables-save',
-  'iptables-restore',
-  'ip6tables',
-  'ip6tables-save',
-  'ip6tables-restore',
-];
-
-/** The programs that a service of real nodes starts, where busybox has none or a lesser one. */
-const toolsByProgram: Readonly<Record<string, readonly string[]>> = {
-  [nodeHost]: ['mount', 'umount', 'unshare'],
-  'container-runtime': [...filtering, 'runc', 'mount', 'umount', 'unshare', 'fallocate', 'script', 'setfattr'],
-  'pod-network': [...filtering, 'bridge'],
-  kubelet: [...mounting, 'blkid', 'chmod', 'chgrp', 'find'],
-  'kube-proxy': [...filtering, 'conntrack'],
-  'volume-provisioner': [...mounting, 'cp', 'rm', 'sync', 'setsid', 'findmnt', 'mountpoint', 'fsfreeze'],
-};
 const networkPlugins = ['bridge', 'host-local', 'loopback', 'portmap', 'bandwidth'];
 
 /**
@@ -77,7 +57,7 @@ export async function imageRecipes(
   const layersOf = async (program: string): Promise<Files[]> => {
     if (program === 'nats') return [base, await toolFiles(['nats-server'])];
     if (program === 'orrery') return [...service, shell];
-    const tools = await toolFiles(toolsByProgram[program] ?? []);
+    const tools = await toolFiles(components.find(({ name }) => name === program)?.tools ?? []);
     if (program === nodeHost) {
       const examples = {
         [`${home}/examples.tar`]: { content: buildImages(helloImages({ ...busybox, ...(await toolFiles(['curl'])) })) },

@@ -1,3 +1,4 @@
+import type { NodeAccess } from '@orrery/service';
 import {
   brokerCluster,
   type Choices,
@@ -7,7 +8,6 @@ import {
   configFolder,
   dataFolder,
   imageOf,
-  type NodeAccess,
   nodeHost,
   nodesFolder,
   ports,

@@ -1,3 +1,4 @@
+import type { NodeAccess } from '@orrery/service';
 import {
   brokerCluster,
   type Component,
@@ -7,7 +8,6 @@ import {
   dataFolder,
   imageOf,
   localRegistry,
-  type NodeAccess,
   nodeHost,
   nodesFolder,
   ports,

@@ -1,9 +1,9 @@
-import { type AnyService, services, type UserService } from '@orrery/cluster';
+import { builtInServices, type UserService } from '@orrery/cluster';
 import type { ClusterSpec, NatsUrl } from '@orrery/cluster/basics';
-import { ORRERY_VERSION } from '@orrery/service';
+import { deployedPorts, type NodeAccess, ORRERY_VERSION, type ServiceDeployment } from '@orrery/service';
 
 /** A part of a deployed cluster: one workload on Kubernetes. Images, manifests, chart and Compose file are made from this table. */
-export interface Component {
+export interface Component extends ServiceDeployment {
   readonly name: string;
   /** The programs of one replica, each in a container from its own image. */
   readonly programs: readonly string[];
@@ -15,23 +15,8 @@ export interface Component {
   readonly topology?: Choices['topology'];
   /** A replica for each node, with a file of its own. */
   readonly perNode?: boolean;
-  /** Replicas are named `NAME-1`, `NAME-2`, … for good. */
-  readonly isNumbered?: boolean;
-  /** The data folder outlasts a replica. */
-  readonly isDurable?: boolean;
-  /** Who may call it: the cluster's components, only its API servers, or anybody. With a `port`, by the name of a Service; without, at any port. */
-  readonly serves?: { readonly port?: number; readonly to: 'apiserver' | 'components' | 'anybody' };
   /** Replicas in the topology `ha`; the components that have it are the control plane. Left out: one. */
   readonly haReplicas?: number;
-  /** It works in the network and the folder of a real node: of its own, or of the first. */
-  readonly onNode?: NodeAccess;
-}
-
-export interface NodeAccess {
-  /** Capabilities of root beside `SYS_ADMIN`, with which it enters the node; `none`: it gives up root once it is there. */
-  readonly rights: 'privileged' | 'none' | readonly string[];
-  /** The node's other services must see what it mounts. */
-  readonly sharesMounts?: boolean;
 }
 
 export const ports = {
@@ -39,9 +24,8 @@ export const ports = {
   busRoutes: 6222,
   busMonitoring: 8222,
   busExporter: 7777,
-  api: 6443,
   kubelet: 10_250,
-  dashboard: 6480,
+  ...deployedPorts,
 };
 export const configFolder = '/etc/orrery';
 export const dataFolder = '/var/lib/orrery';
@@ -54,39 +38,26 @@ export const nodeHost = 'node-host';
 /** Its servers have names of their own: `nats-cluster-1.nats-cluster`. */
 export const brokerCluster = 'nats-cluster';
 
-/** What is special about a service. One without a line is a pod without rights that nobody calls; on a node, root without capabilities. */
-const particulars: Readonly<Record<string, Partial<Component>>> = {
-  storage: { isNumbered: true, isDurable: true, haReplicas: 3 },
-  apiserver: { serves: { port: ports.api, to: 'anybody' }, haReplicas: 3 },
-  'controller-manager': { haReplicas: 2 },
-  scheduler: { haReplicas: 2 },
-  recorder: { isNumbered: true, isDurable: true },
-  dns: { serves: { to: 'components' } },
-  // Plain HTTP: users come through `kubectl port-forward`, which no NetworkPolicy applies to.
-  dashboard: { serves: { port: ports.dashboard, to: 'components' } },
-  'metrics-server': { serves: { to: 'apiserver' } },
-  // It connects to the addresses of pods, to which only nodes have routes.
-  'ingress-controller': { onNode: { rights: 'none' } },
-  'container-runtime': { onNode: { rights: 'privileged' } },
-  // It sets kernel parameters, which other containers may only read.
-  'pod-network': { onNode: { rights: 'privileged' } },
-  kubelet: { onNode: { rights: 'privileged', sharesMounts: true } },
-  'kube-proxy': { onNode: { rights: ['NET_ADMIN', 'NET_RAW'] } },
-  'volume-provisioner': { onNode: { rights: 'privileged', sharesMounts: true } },
-};
-
 const broker = { programs: ['nats'], serves: { port: ports.bus, to: 'components' } } as const;
 const eachNode = { perNode: true, isNumbered: true };
+/** The kubelet's container comes first. Only `addOns` adds the volume provisioner. */
+const simulatedNodePrograms = new Set([
+  'kubelet',
+  ...builtInServices.flatMap(({ name, isOfSimulatedNode }) =>
+    isOfSimulatedNode && name !== 'volume-provisioner' ? name : [],
+  ),
+]);
 
 export const components: readonly Component[] = [
   { name: 'nats', ...broker, topology: 'dev', haReplicas: 1 },
   { name: brokerCluster, ...broker, topology: 'ha', haReplicas: 3, isNumbered: true, isDurable: true },
-  ...Object.values<AnyService>(services).map(
-    ({ name, perNode }): Component => ({
+  ...builtInServices.map(
+    ({ name, perNode, haReplicas, deployment }): Component => ({
       name,
       programs: [name],
       ...(perNode && { ...eachNode, containers: 'runc', onNode: { rights: [] } }),
-      ...particulars[name],
+      haReplicas,
+      ...deployment,
     }),
   ),
   {
@@ -96,10 +67,11 @@ export const components: readonly Component[] = [
     containers: 'runc',
     serves: { to: 'components' },
     onNode: { rights: 'privileged', sharesMounts: true },
+    tools: ['mount', 'umount', 'unshare'],
   },
   {
     name: 'node',
-    programs: ['kubelet', 'container-runtime', 'log-collector'],
+    programs: [...simulatedNodePrograms],
     ...eachNode,
     containers: 'simulated',
     serves: { to: 'apiserver' },

@@ -186,21 +186,13 @@ function serviceFile(component: Component, plan: ServicePlan, choices: Choices, 
   };
 }
 
-function replicaLimitOf({ name, perNode }: Component, choices: Choices): ServiceFile<object>['replicaLimit'] {
+function replicaLimitOf({ perNode, replicaLimit }: Component, choices: Choices): ServiceFile<object>['replicaLimit'] {
   if (perNode)
     return {
       count: nodesOf(choices).length,
       reason: 'it has no credentials; run orrery deployment write with more --spare-nodes, and apply the result',
     };
-  if (name === 'recorder') return { count: 1, reason: 'a cluster has one history' };
-  const reasons: Record<string, string> = {
-    dns: 'only one is the endpoint of kube-dns',
-    'metrics-server': 'only one is the endpoint of the metrics API',
-    'ingress-controller': 'it listens on the first node',
-    'cloud-controller-manager': 'it has no leader election',
-  };
-  const reason = reasons[name];
-  return reason === undefined ? undefined : { reason };
+  return replicaLimit;
 }
 
 /** The settings that differ from those on one machine, where all services meet on loopback. */

@@ -1,5 +1,6 @@
-import type { AnyService } from '@orrery/cluster';
 import {
+  builtInNamed,
+  builtInServices,
   type ClusterLayout,
   type ClusterSpec,
   layoutIn,
@@ -8,21 +9,11 @@ import {
   planOnNode,
   type ServicePlan,
   seenFrom,
-  services,
 } from '@orrery/cluster';
 import type { ContainerRuntimeSettings } from '@orrery/container-runtime';
 import type { ClusterCertificates, PlannedCluster } from '@orrery/service';
 import type { NodeFacts } from './join-objects.ts';
 import type { NodeCredentials } from './node-credentials.ts';
-
-const nodeServices = [
-  'container-runtime',
-  'pod-network',
-  'kubelet',
-  'kube-proxy',
-  'volume-provisioner',
-  'log-collector',
-] as const;
 
 /** The services of a joined machine: those of a single node, but they follow the API over HTTPS. */
 export function planNode(
@@ -48,9 +39,9 @@ export function planNode(
     logCollector,
     volumeProvisioner: facts.provisionsVolumes ?? false,
   };
-  return nodeServices
-    .filter((name) => name === 'log-collector' || !facts.without?.includes(name))
-    .flatMap((name) => planOnNode(services[name] as AnyService, cluster, node))
+  return builtInServices
+    .filter(({ name, perNode }) => perNode && (name === 'log-collector' || !facts.without?.includes(name)))
+    .flatMap((service) => planOnNode(service, cluster, node))
     .map((plan) => fromAfar(plan, facts, layout));
 }
 
@@ -72,14 +63,12 @@ function fromAfar(plan: ServicePlan, { network }: NodeFacts, { kubeconfig }: Clu
         ...plan,
         settings: { ...plan.settings, kubeconfig, ...(serviceIp && { nameServer: { address, serviceIp } }) },
       };
-    case 'kube-proxy':
-      return { ...plan, settings: { ...plan.settings, kubeconfig } };
     case 'volume-provisioner':
       return { ...plan, settings: { ...plan.settings, kubeconfig, installs: false } };
-    case 'log-collector':
-      return { ...plan, settings: { ...plan.settings, kubeconfig } };
     default:
-      return plan;
+      return 'kubeconfig' in (builtInNamed(plan.service)?.settingNames ?? {})
+        ? ({ ...plan, settings: { ...plan.settings, kubeconfig } } as ServicePlan)
+        : plan;
   }
 }
 
