@@ -2,6 +2,7 @@
 import { globSync } from 'node:fs';
 import { basename, join } from 'node:path/posix';
 import type { CreateNodes, ProjectConfiguration, TargetConfiguration } from 'nx/src/devkit-exports';
+import { serveArguments } from '../serve/serve-arguments.ts';
 
 type Project = Omit<ProjectConfiguration, 'root'>;
 type Targets = Record<string, TargetConfiguration>;
@@ -111,8 +112,8 @@ const bundle: TargetConfiguration = {
   ],
 };
 
-/** The flags with which Node imports our packages' sources, so that no build is needed. */
-const fromSources = '--conditions=source --experimental-transform-types --disable-warning=ExperimentalWarning';
+/** Without a shell in between, `serve` notices when Nx is killed. */
+const exec = process.platform === 'win32' ? '' : 'exec ';
 
 function serviceTargets(root: string): Targets {
   const service = basename(root);
@@ -122,6 +123,10 @@ function serviceTargets(root: string): Targets {
       command: `node tools/deploy/images.ts dist/images/${service}.tar --service ${service}`,
       dependsOn: [onBundle],
     },
-    serve: { command: `node ${fromSources} tools/serve/main.ts ${root}`, continuous: true, dependsOn: ['^generate'] },
+    serve: {
+      command: `${exec}node ${serveArguments(root).join(' ')}`,
+      continuous: true,
+      dependsOn: ['^generate'],
+    },
   };
 }

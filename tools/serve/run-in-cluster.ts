@@ -26,12 +26,12 @@ export async function runInCluster(project: string, choice: ClusterChoice): Prom
   const interrupted = untilInterrupted();
   await followLog(adminSocket, instances, terminal);
   report(`building ${service} for ${instances.join(', ')}`);
-  const watcher = await watchService(project, join(root, directory), {
+  const stopWatching = await watchService(project, join(root, directory), {
     onBundle: (program) => roll(cluster, { service, node: process.execPath, program }),
-    onFailure: () => report(`the build failed; ${service} keeps running as it is until the next edit`),
+    onFailure: (reason) => report(`${reason}; ${service} keeps running as it is until the next edit`),
   });
   const isClusterRunning = await Promise.race([interrupted.then(() => true), session.next().then(() => false)]);
-  await watcher.dispose();
+  await stopWatching();
   if (!isClusterRunning) throw new Error('the cluster has stopped, or was upgraded');
   await askAdmin(adminSocket, `/serve-end/${service}`);
   report(`${service} runs the cluster's own build again`);

@@ -1,21 +1,21 @@
 import { mkdirSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { context, type OutputFile, type Plugin } from 'esbuild';
+import { context, type OutputFile, type Plugin, stop } from 'esbuild';
 import { serviceBundle } from './service-bundle.ts';
 
 export interface BundleListener {
   /** Resolves with true when every instance runs `program`: earlier bundles are then removed. */
   onBundle(program: string): Promise<boolean>;
-  /** esbuild has printed the errors. */
-  onFailure(): void;
+  /** esbuild has printed its own errors by then. */
+  onFailure(reason: string): void;
 }
 
-/** Bundles the service into a new file of `directory`, now and after each edit of a file that it imports. */
+/** Bundles the service into a new file of `directory`, now and after each edit of a file that it imports. Returns what ends that. */
 export async function watchService(
   project: string,
   directory: string,
   listener: BundleListener,
-): Promise<{ dispose(): Promise<void> }> {
+): Promise<() => Promise<void>> {
   mkdirSync(directory, { recursive: true });
   // Node resolves the links in a module's path, and the bundle finds the sources relative to that.
   const folder = realpathSync(directory);
@@ -31,10 +31,14 @@ export async function watchService(
   const report: Plugin = {
     name: 'report each build',
     setup: ({ onEnd }) =>
-      onEnd(({ errors, outputFiles = [] }) => (errors.length > 0 ? listener.onFailure() : void publish(outputFiles))),
+      onEnd(({ errors, outputFiles = [] }) => {
+        if (errors.length > 0) listener.onFailure('the build failed');
+        else publish(outputFiles).catch((error: Error) => listener.onFailure(error.message));
+      }),
   };
   const options = serviceBundle(project, folder);
   const watcher = await context({ ...options, plugins: [...options.plugins, report] });
   await watcher.watch();
-  return watcher;
+  // Not `dispose`, which needs esbuild's process: Ctrl-C has terminated that too.
+  return stop;
 }
