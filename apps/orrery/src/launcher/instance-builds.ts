@@ -43,12 +43,9 @@ export function installationFor(instance: string): Installation {
   return installation;
 }
 
-/** Throws for an instance without a process of its own. */
-export function currentInstallation(instance: string): Installation {
-  const installation = installations.get(instance);
-  if (!installation)
-    throw new Error(`${instance} is not a service in a process of its own; --processes gives each service one`);
-  return installation;
+/** `undefined` for an instance without a process of its own. */
+export function currentInstallation(instance: string): Installation | undefined {
+  return installations.get(instance);
 }
 
 /** Restarts one instance with another build. One that does not become healthy gets its former build back. */
@@ -57,7 +54,9 @@ export async function replaceInstance(
   timers: Timers,
   { instance, timeoutMs, ...wanted }: Replacement,
 ): Promise<void> {
-  const [unit, former] = [launcher.unit(instance), currentInstallation(instance)];
+  const [unit, former] = [launcher.unit(instance), installations.get(instance)];
+  if (!former)
+    throw new Error(`${instance} is not a service in a process of its own; --processes gives each service one`);
   const isOwn = wanted.program === ownProgram && buildText(wanted.build) === buildText(ownBuild);
   try {
     await withDeadline(timers, timeoutMs, (signal) =>

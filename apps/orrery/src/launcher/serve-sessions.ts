@@ -97,7 +97,7 @@ class ServeSession {
     private readonly stopping: AbortSignal,
     private readonly cleanUp: () => Promise<void>,
   ) {
-    this.former = new Map(instances.map((name) => [name, currentInstallation(launcher.unit(name).instance)]));
+    this.former = new Map(instances.map((name) => [name, installationOf(launcher.unit(name))]));
     this.lastHealthy = new Map(this.former);
   }
 
@@ -156,4 +156,12 @@ class ServeSession {
     );
     this.lastHealthy.set(instance, installation);
   }
+}
+
+function installationOf({ instance }: { instance: string }): Installation {
+  const installation = currentInstallation(instance);
+  if (installation) return installation;
+  throw new Error(
+    `${instance} has no process of its own; start the cluster with --processes --node-processes separate`,
+  );
 }
