@@ -24,10 +24,6 @@ export class TrialRecord {
   readonly remarks = new Map<string, TrialFinding>();
   /** The fields that have differed from the baseline before any fault, as `KEY PATH`. */
   noise: string[] = [];
-  /** A comparison was left out, because the operator looks stuck or idle. */
-  isUnjudged = false;
-  /** Cluster or operator are in a state that no later trial should begin in. */
-  isSpoiled = false;
   /** It sets values that nobody has chosen. */
   inventsValues = false;
   step = -1;
@@ -52,7 +48,6 @@ export class TrialRecord {
     [this.struck, this.lines, this.noise] = [[], [], []];
     this.finding = undefined;
     this.remarks.clear();
-    this.isUnjudged = false;
     this.inventsValues = !!(field ?? screening);
     this.known = known;
     this.plan = exactly(name, chances);
@@ -77,7 +72,8 @@ export class TrialRecord {
     if (this.finding === undefined) this.lines.push({ at: this.clock.monotonic() - this.begunAt, who, text });
   }
 
-  find(headline: string, detail: string, differences?: readonly Difference[]): void {
-    this.finding ??= { headline, detail, differences };
+  /** For what can end a trial at any moment, such as a crash. A check returns its finding instead. */
+  find(headline: string, detail: string): void {
+    this.finding ??= { headline, detail };
   }
 }

@@ -4,7 +4,7 @@ import { type Diagnosis, diagnose } from '../baseline/diagnosis.ts';
 import { Noise } from '../baseline/noise.ts';
 import { pendingPods } from '../baseline/pending-pods.ts';
 import { type Expectation, expectationsOf, type ObservedStep } from '../plans/calm-runs.ts';
-import type { GeneratedUpdate, TrialPlan } from '../plans/trial-plan.ts';
+import type { GeneratedUpdate, Situation, TrialPlan } from '../plans/trial-plan.ts';
 import { ExploreError, hasRealOperands, type Scenario } from '../scenario/scenario.ts';
 import { type Baseline, baselineOf } from '../state/comparison.ts';
 import type { TrialOrder, TrialOutcome } from '../trial/trial-order.ts';
@@ -30,6 +30,8 @@ export const baselineRunCount = 3;
 
 /** These depend on a race, which a rerun on a fresh cluster might not repeat, or on how long the operator has run. */
 const faultsForFreshClusters = ['recreate', 'restart', 'lost-node'];
+/** They leave other users' objects behind, and may have deleted the sample. */
+const lastSituationsOfCluster: readonly (Situation | undefined)[] = ['rival', 'bystanders'];
 
 /** A list of steps with its baseline: the user's, or those of a generated update. Trials may begin after its first calm run. */
 export class Course {
@@ -154,7 +156,7 @@ export class Course {
       initial,
       known,
       mayReuse: isPlain && isFirstTry && plan.chances.length <= 1 && !has(faultsForFreshClusters),
-      mayKeep: isPlain && !has(['lost-node']),
+      mayKeep: isPlain && !has(['lost-node']) && !lastSituationsOfCluster.includes(plan.situation?.kind),
     });
   }
 }

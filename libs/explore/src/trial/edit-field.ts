@@ -1,25 +1,47 @@
+import type { TrialFinding } from '../plans/trial-record.ts';
 import { abandonedServices } from '../state/abandoned-services.ts';
-import { differencesFrom, differencesText, idOf, isIgnored, type State } from '../state/comparison.ts';
+import {
+  type Baseline,
+  type Difference,
+  differencesFrom,
+  differencesText,
+  idOf,
+  isIgnored,
+  type State,
+} from '../state/comparison.ts';
 import { followsSpec } from '../state/missed-updates.ts';
 import type { FieldEdits } from '../updates/field-trials.ts';
 import { type Edit, edited } from '../updates/sample-content.ts';
 import { EditedSample } from './edited-sample.ts';
+import { type Judgement, passedUnless, skipped, unjudged } from './judgement.ts';
 import { RecoveryCheck } from './recovery-check.ts';
 import { liveObjectOf } from './step-actions.ts';
 import type { TrialParts } from './trial-parts.ts';
 import { UpdateCheck } from './update-check.ts';
 
+/** What the changes of a field and their revert have shown. */
+interface EditedField {
+  readonly field: string;
+  /** With the state right after each. */
+  readonly accepted: ReadonlyMap<Edit, State>;
+  /** They made the operator write an immutable field. */
+  readonly refused: ReadonlySet<Edit>;
+  readonly isReverted: boolean;
+  /** What remains after the revert. */
+  readonly differences: readonly Difference[];
+}
+
 /**
- * Changes a field and changes it back; the other objects have to follow. Then compares each change with a creation that has it. Returns whether the
- * API server accepted any change.
+ * Changes a field and changes it back; the other objects have to follow. Then compares each change with a creation that has it. Skipped if the
+ * API server accepts no change.
  */
-export async function editField(parts: TrialParts, { object, field, edits }: FieldEdits): Promise<boolean> {
+export async function editField(parts: TrialParts, { object, field, edits }: FieldEdits): Promise<Judgement> {
   const { context, rest, verdict } = parts;
   const { objects, record, expectations } = context;
   const { hasFewerChecks } = context.scenario;
   const live = liveObjectOf(objects, object);
   const baseline = expectations?.[record.step]?.baseline;
-  if (live === undefined || baseline === undefined) return false;
+  if (live === undefined || baseline === undefined) return skipped;
   verdict.learnNoise();
   const sample = new EditedSample(context, rest, live);
   const accepted = new Map<Edit, State>();
@@ -33,7 +55,7 @@ export async function editField(parts: TrialParts, { object, field, edits }: Fie
     if (context.operator.writes.invalid.some(({ isOfImmutable }) => isOfImmutable)) refused.add(edit);
     if (!/selector/i.test(`${field} ${edit.text}`)) await checkServices(parts, sample, baseline.state);
   }
-  if (accepted.size === 0) return false;
+  if (accepted.size === 0) return skipped;
 
   const remaining = () =>
     differencesFrom(baseline, objects.state, verdict.ignore).filter((one) => followsSpec(one, baseline.state));
@@ -41,23 +63,35 @@ export async function editField(parts: TrialParts, { object, field, edits }: Fie
   const isReverted = await sample.set(`revert ${field}`, sample.originalContent);
   if (isReverted) await rest.until(() => !verdict.isComparable || remaining().length === 0);
   const differences = isReverted ? remaining() : [];
-  const [first] = differences;
-  if (!verdict.isComparable || (first && verdict.isDisconnected)) {
-    record.isUnjudged = true;
-    return true;
-  }
+  if (!verdict.isComparable || (differences.length > 0 && verdict.isDisconnected)) return unjudged;
   verdict.checksInvariants = false;
+  const finding = await firstFinding(parts, sample, baseline, { field, accepted, refused, isReverted, differences });
+  return sample.hasOutlastedDeletion ? { kind: 'unjudged', finding } : passedUnless(finding);
+}
+
+async function firstFinding(
+  parts: TrialParts,
+  sample: EditedSample,
+  baseline: Baseline,
+  { field, accepted, refused, isReverted, differences }: EditedField,
+): Promise<TrialFinding | undefined> {
+  const { context, rest, verdict } = parts;
+  const { hasFewerChecks } = context.scenario;
   const recovery = new RecoveryCheck(parts, sample, baseline);
   const updates = new UpdateCheck(context, rest, sample, baseline, field, verdict);
-  if (isReverted && !first && !hasFewerChecks) await recovery.checkConditions();
-  for (const edit of refused) if (!record.finding) await updates.checkRefusal(edit);
+  const [first] = differences;
+  const stale = isReverted && !first && !hasFewerChecks ? await recovery.checkConditions() : undefined;
+  if (stale) return stale;
+  for (const edit of refused) await updates.checkRefusal(edit);
   if (first && !(await updates.areBookkeeping(differences, [...accepted.keys()]))) {
     const detail = `Before → after:\n${differencesText(differences)}`;
-    record.find(`${idOf(first.key, first.path)} does not revert`, detail, differences);
+    return { headline: `${idOf(first.key, first.path)} does not revert`, detail, differences };
   }
-  for (const [edit, state] of accepted) if (!record.finding) await updates.check(edit, state);
-  if (updates.barren[0] && !record.finding && !hasFewerChecks) await recovery.checkCorrection(updates.barren[0]);
-  return true;
+  for (const [edit, state] of accepted) {
+    const missed = await updates.check(edit, state);
+    if (missed) return missed;
+  }
+  return updates.barren[0] && !hasFewerChecks ? recovery.checkCorrection(updates.barren[0]) : undefined;
 }
 
 /** The trial goes on afterwards, so that this hides no finding which fails a run without `--strict`. */

@@ -16,6 +16,7 @@ export class EditedSample {
   readonly originalContent: Content;
   /** The labels and annotations that were last set. */
   private metadata: unknown;
+  private hasOutlasted = false;
 
   constructor(
     private readonly context: TrialContext,
@@ -32,6 +33,11 @@ export class EditedSample {
 
   get live(): LiveObject | undefined {
     return liveObjectOf(this.context.objects, this.original.object);
+  }
+
+  /** A re-creation has failed because it, or an object that it owns, did not go away. The check that needed it was left out. */
+  get hasOutlastedDeletion(): boolean {
+    return this.hasOutlasted;
   }
 
   get ownsObjects(): boolean {
@@ -64,7 +70,7 @@ export class EditedSample {
     const { type, object, key } = this.original;
     const { cluster, scenario } = this.context;
     if (!(await this.remove())) {
-      this.context.record.isUnjudged = true;
+      this.hasOutlasted = true;
       return false;
     }
     const written = scenario.steps.flatMap(({ objects }) => objects).find((one) => isManifestOf(one, object));

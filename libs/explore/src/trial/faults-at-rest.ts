@@ -4,6 +4,7 @@ import { changesOfIdleRestart, disturbObject, loseNode, objectFaults } from '@or
 import { faultTexts } from '../plans/trial-plan.ts';
 import { baselineOf, differencesFrom, differencesText } from '../state/comparison.ts';
 import type { LiveObject } from '../state/live-objects.ts';
+import { type Judgement, passed, skipped } from './judgement.ts';
 import type { Rest } from './rest.ts';
 import type { TrialContext } from './trial-order.ts';
 import type { Verdict } from './verdict.ts';
@@ -20,9 +21,11 @@ export class FaultsAtRest {
     private readonly judge: () => Promise<void>,
   ) {}
 
-  async strike(): Promise<void> {
+  /** Returns the judgement of a restart, the only fault with a comparison of its own. */
+  async strike(): Promise<Judgement> {
     const { record, objects } = this.context;
-    if (record.strikes('restart')) await this.restart();
+    const ofRestart = record.strikes('restart') ? await this.restart() : skipped;
+    if (ofRestart.kind === 'failed') return ofRestart;
     await this.restartOnOldState();
     for (const one of objects.all) {
       const disturb = this.disturbanceOf(one);
@@ -32,10 +35,11 @@ export class FaultsAtRest {
       await objects.catchUp();
       await this.judge();
     }
+    return ofRestart;
   }
 
   /** Compared with the trial's own state, so that a new random value shows. */
-  private async restart(): Promise<void> {
+  private async restart(): Promise<Judgement> {
     const { operator, objects, record } = this.context;
     const differences = await changesOfIdleRestart(async (isSecond) => {
       if (isSecond) record.note('FAULT', faultTexts.restart());
@@ -45,13 +49,12 @@ export class FaultsAtRest {
       const found = differencesFrom(before, objects.state, this.verdict.ignore);
       return found.length > 0 ? found : undefined;
     });
-    if (differences && !this.verdict.isComparable) record.isUnjudged = true;
-    else if (differences)
-      record.find(
-        `each restart changes ${differences[0]?.key}`,
-        `Before → after:\n${differencesText(differences)}`,
-        differences,
-      );
+    if (!differences) return passed;
+    return this.verdict.ofDifference({
+      headline: `each restart changes ${differences[0]?.key}`,
+      detail: `Before → after:\n${differencesText(differences)}`,
+      differences,
+    });
   }
 
   private async restartOnOldState(): Promise<void> {

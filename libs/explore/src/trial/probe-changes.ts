@@ -4,8 +4,9 @@ import { isImmutable } from '../state/missed-updates.ts';
 import type { SampleChange } from '../updates/sample-changes.ts';
 import { edited } from '../updates/sample-content.ts';
 import { halves, type ScreeningResult, withChanges } from '../updates/screening.ts';
+import { passed, skipped, unjudged } from './judgement.ts';
 import { TrialOver } from './rest.ts';
-import type { ScreenedSample } from './screened-sample.ts';
+import type { ScreenedSample, ScreeningOutcome } from './screened-sample.ts';
 import type { TrialParts } from './trial-parts.ts';
 
 /**
@@ -13,9 +14,11 @@ import type { TrialParts } from './trial-parts.ts';
  * with many of them at once, and bisects if that has an effect which their updates did not have.
  */
 export class ChangeProbe {
-  readonly result: ScreeningResult = { effective: [], delayed: [], suspects: [], remaining: [] };
+  private readonly result: ScreeningResult = { effective: [], delayed: [], suspects: [], remaining: [] };
   /** The API server has accepted a change. */
-  hasChanged = false;
+  private hasChanged = false;
+  /** A change could not be compared. */
+  private hasLeftOut = false;
   /** With the sample's own content. */
   private home: State;
   private isHomeCreated = false;
@@ -36,12 +39,13 @@ export class ChangeProbe {
     this.hasChanged = this.probed.length > 0;
   }
 
-  async run(): Promise<void> {
+  async run(): Promise<ScreeningOutcome> {
     const { record } = this.parts.context;
     try {
       for (let next = this.unprobed.shift(); next; next = this.unprobed.shift()) await this.probe(next);
       this.groups = [...Map.groupBy(this.probed.splice(0), classOf).values()];
       for (let next = this.groups.shift(); next; next = this.groups.shift()) await this.compare(next);
+      return this.hasChanged ? this.outcome(false) : { judgement: skipped };
     } catch (error) {
       if (!(error instanceof TrialOver)) throw error;
       const { current, result } = this;
@@ -50,8 +54,16 @@ export class ChangeProbe {
       else if (current[0] && sign) result.suspects.push({ change: current[0], sign });
       const others = [...this.probed, ...this.groups.flat(), ...this.unprobed];
       if (others.length > 0) result.remaining.push(others);
-      record.isSpoiled = true;
+      return this.outcome(true);
     }
+  }
+
+  private get isUnjudged(): boolean {
+    return this.hasLeftOut || this.sample.hasOutlastedDeletion;
+  }
+
+  private outcome(isCutShort: boolean): ScreeningOutcome {
+    return { judgement: this.isUnjudged ? unjudged : passed, result: this.result, isCutShort };
   }
 
   private async probe(change: SampleChange): Promise<void> {
@@ -76,7 +88,7 @@ export class ChangeProbe {
     const [kept] = isReverted ? remaining() : [];
     const sign = refused ? `refused ${refused.key}` : kept && `kept ${signOf(kept)}`;
     const probed = { ...change, effects: new Map(effects.map((one) => [effectId(one), one.actual])) };
-    if (!verdict.isComparable) context.record.isUnjudged = true;
+    if (!verdict.isComparable) this.hasLeftOut = true;
     else {
       if (abandoned) this.suspect(change, `abandoned ${abandoned}`);
       else if (!sign && isReverted && !isSilent && sample.hasStaleCondition) this.suspect(change, 'stale condition');
@@ -114,7 +126,7 @@ export class ChangeProbe {
       sample.effectsSince(this.home).filter((one) => !isImmutable(one, this.home) && !isExplained(one, batch));
     const text = `with changes of ${batch.map(({ field }) => field).join(', ')}`;
     const isCreated = await sample.recreate(text, content, () => unexplained().some(isMissing));
-    if (context.record.isUnjudged) throw new TrialOver();
+    if (this.isUnjudged) throw new TrialOver();
     const [first] = unexplained();
     const [change, another] = batch;
     if (isCreated && !first) return;

@@ -5,6 +5,7 @@ import { type Difference, differencesFrom, differencesText, headlineOf, type Sta
 import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
 import { contentOf, manifestWith } from '../updates/sample-content.ts';
+import { failed, type Judgement, passed, skipped, unjudged } from './judgement.ts';
 import { act, actAtRest, liveObjectOf } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
 import type { TrialParts } from './trial-parts.ts';
@@ -17,18 +18,19 @@ const inputKinds = ['ConfigMap', 'Secret', 'ServiceAccount'];
 const retention = /retain|orphan|preserve|keep|prune|delet|clean|garbage/i;
 
 /**
- * Creates a copy of the sample, and deletes it again, or its namespace. Neither may take anything from the first. Returns false if the copy is
- * rejected, or the operator does nothing for it.
+ * Creates a copy of the sample, and deletes it again, or its namespace. Neither may take anything from the first. Skipped if the copy is rejected,
+ * or the operator does nothing for it.
  */
 export async function tryCopy(
-  { context, rest, verdict }: TrialParts,
+  parts: TrialParts,
   kind: 'other-name' | 'other-namespace',
   sample: ManifestObject,
-): Promise<boolean> {
+): Promise<Judgement> {
+  const { context, rest, verdict } = parts;
   const { objects, record, operator, expectations } = context;
   const baseline = expectations?.[record.step]?.baseline;
   const copies = copiesOf(context, kind, sample);
-  if (baseline === undefined || copies.length === 0) return false;
+  if (baseline === undefined || copies.length === 0) return skipped;
   const before = { ...baseline, state: objects.state };
   const isKept = retention.test(JSON.stringify(copies));
   const differences = () =>
@@ -36,35 +38,48 @@ export async function tryCopy(
       (one) =>
         followsSpec(one, before.state) && (before.state.has(one.key) || (!isKept && !one.key.startsWith('Namespace '))),
     );
-  const report = (found: readonly Difference[], when: string) => {
-    if (found[0] && !verdict.isComparable) record.isUnjudged = true;
-    else if (found[0])
-      record.find(headlineOf(found[0]), `Before the copy → ${when}:\n${differencesText(found)}`, found);
-  };
 
   operator.writes.observed = [];
   const creation = { name: other, action: 'apply', objects: copies } as const;
-  if ((await act(context, creation)) && (await actAtRest({ context, rest }, creation))) return false;
+  if ((await act(context, creation)) && (await actAtRest(parts, creation))) return skipped;
   await rest.briefly(() => false);
   const own = (kind === 'other-name' ? sample.metadata.name : sample.metadata.namespace) ?? '';
   const taken = () => differences().filter((one) => isTakenOver(one, own, objects.state));
   await rest.until(() => taken().length === 0);
-  report(taken(), 'beside it');
-  if (record.finding) return true;
-  if (operator.writes.observed.length === 0 || record.hasNewDenial) return false;
+  const ofCreation = judge(parts, taken(), 'beside it');
+  if (ofCreation.kind === 'failed') return ofCreation;
+  if (operator.writes.observed.length === 0 || record.hasNewDenial)
+    return ofCreation.kind === 'unjudged' ? ofCreation : skipped;
 
-  const deleted = kind === 'other-name' ? copies : [namespace];
+  const ofDeletion = await deleteCopy(parts, sample, kind === 'other-name' ? copies : [namespace], differences);
+  return ofDeletion.kind === 'passed' ? ofCreation : ofDeletion;
+}
+
+/** `differences` are those from the state before the copy. */
+async function deleteCopy(
+  parts: TrialParts,
+  sample: ManifestObject,
+  deleted: readonly ManifestObject[],
+  differences: () => Difference[],
+): Promise<Judgement> {
+  const { context, rest, verdict } = parts;
+  const { objects, record, expectations } = context;
   record.note('test', `delete ${deleted[0]?.kind} ${other}`);
-  if (await act(context, { name: other, action: 'delete', objects: deleted })) return true;
+  if (await act(context, { name: other, action: 'delete', objects: deleted })) return passed;
   const isGone = () => !deleted.some((one) => liveObjectOf(objects, one));
   await rest.until(() => isGone() && differences().length === 0);
   // However stuck the baseline looks, its own deletions may have gone through.
   const key = liveObjectOf(objects, sample)?.key;
   const hasDeleted = key && expectations?.slice(record.step).some((one) => !one.baseline.state.has(key));
-  if ((verdict.isComparable || hasDeleted) && !verdict.isDisconnected) record.finding ??= verdict.stuckFinalizer();
-  if (isGone()) report(differences(), 'after its deletion');
-  else record.isUnjudged = !record.finding;
-  return true;
+  const stuck = (verdict.isComparable || hasDeleted) && !verdict.isDisconnected ? verdict.stuckFinalizer() : undefined;
+  if (stuck) return failed(stuck);
+  return isGone() ? judge(parts, differences(), 'after its deletion') : unjudged;
+}
+
+function judge({ verdict }: TrialParts, differences: readonly Difference[], when: string): Judgement {
+  if (!differences[0]) return passed;
+  const detail = `Before the copy → ${when}:\n${differencesText(differences)}`;
+  return verdict.ofDifference({ headline: headlineOf(differences[0]), detail, differences });
 }
 
 /** The object named the first sample, and now names only the copy. */

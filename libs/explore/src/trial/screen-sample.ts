@@ -2,28 +2,23 @@ import { isMissing } from '../state/comparison.ts';
 import type { SampleChange } from '../updates/sample-changes.ts';
 import { patchBetween } from '../updates/sample-content.ts';
 import { halves, type Screening, type ScreeningResult, withChanges } from '../updates/screening.ts';
+import { passed, skipped, unjudged } from './judgement.ts';
 import { ChangeProbe } from './probe-changes.ts';
 import { TrialOver } from './rest.ts';
-import { ScreenedSample } from './screened-sample.ts';
+import { ScreenedSample, type ScreeningOutcome } from './screened-sample.ts';
 import { liveObjectOf } from './step-actions.ts';
 import type { TrialParts } from './trial-parts.ts';
 
-/** `undefined` if the API server has accepted no change. */
-export async function screenSample(
-  parts: TrialParts,
-  { object, changes, goal }: Screening,
-): Promise<ScreeningResult | undefined> {
+/** A probe is skipped if the API server accepts no change. */
+export async function screenSample(parts: TrialParts, { object, changes, goal }: Screening): Promise<ScreeningOutcome> {
   const { objects, record, expectations } = parts.context;
   const live = liveObjectOf(objects, object);
   const baseline = expectations?.[record.step]?.baseline;
-  if (live === undefined || baseline === undefined) return undefined;
+  if (live === undefined || baseline === undefined) return { judgement: skipped };
   parts.verdict.learnNoise();
   parts.verdict.checksInvariants = false;
   const sample = new ScreenedSample(parts, live, baseline);
-  if (goal === 'combine') return combine(parts, sample, changes);
-  const probe = new ChangeProbe(parts, sample, changes);
-  await probe.run();
-  return probe.hasChanged || record.isSpoiled ? probe.result : undefined;
+  return goal === 'combine' ? combine(parts, sample, changes) : new ChangeProbe(parts, sample, changes).run();
 }
 
 /** Makes all changes at once, and bisects where that is rejected, removes an object, or does not end ready. */
@@ -31,7 +26,7 @@ async function combine(
   { context }: TrialParts,
   sample: ScreenedSample,
   changes: readonly SampleChange[],
-): Promise<ScreeningResult> {
+): Promise<ScreeningOutcome> {
   const result: ScreeningResult = { effective: [], delayed: [], suspects: [], remaining: [] };
   const base = sample.content;
   const groups = [[...changes]];
@@ -57,6 +52,7 @@ async function combine(
     const revert = patchBetween(sample.current, base);
     if (result.update && (await sample.update('revert all', base, () => true)) && sample.isHealthy)
       result.update = { ...result.update, revert };
+    return { judgement: passed, result };
   } catch (error) {
     if (!(error instanceof TrialOver)) throw error;
     const { record } = context;
@@ -64,7 +60,6 @@ async function combine(
     if (record.finding)
       result.suspects.push({ change: { field: 'several fields', edit }, sign: record.finding.headline });
     if (!result.update && changes.length > 1) result.remaining.push(halves(changes)[0] ?? []);
-    record.isSpoiled = true;
+    return { judgement: sample.hasOutlastedDeletion ? unjudged : passed, result, isCutShort: true };
   }
-  return result;
 }

@@ -6,9 +6,20 @@ import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
 import { isScheduled } from '../state/object-fields.ts';
 import type { Content } from '../updates/sample-content.ts';
+import type { ScreeningResult } from '../updates/screening.ts';
 import { EditedSample } from './edited-sample.ts';
+import type { Judgement } from './judgement.ts';
 import { TrialOver } from './rest.ts';
 import type { TrialParts } from './trial-parts.ts';
+
+export interface ScreeningOutcome {
+  /** Never `failed`: a screening only names suspects. */
+  readonly judgement: Judgement;
+  /** Left out if it is skipped. */
+  readonly result?: ScreeningResult;
+  /** It has ended early, with the sample in an unknown state. */
+  readonly isCutShort?: boolean;
+}
 
 /** Of one object after one change; more look like a loop. */
 const writesMax = 25;
@@ -42,6 +53,11 @@ export class ScreenedSample {
   /** Pods and conditions are as ready as they first were, and the operator has got past its errors. */
   get isHealthy(): boolean {
     return this.isReady && !this.isFailing;
+  }
+
+  /** See `EditedSample`. */
+  get hasOutlastedDeletion(): boolean {
+    return this.sample.hasOutlastedDeletion;
   }
 
   /** Only its own conditions say that something is wrong. */

@@ -6,6 +6,7 @@ import { baselineOf, type Difference, differencesFrom, differencesText, idOf } f
 import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
 import { tryBystanders } from './bystanders.ts';
+import { type Judgement, passed, skipped } from './judgement.ts';
 import { tryRival } from './rival-sample.ts';
 import { tryCopy } from './sample-copy.ts';
 import { tryPatch } from './step-actions.ts';
@@ -15,11 +16,11 @@ const resyncCount = 8;
 /** One change may be work that was still due, and a second one its consequence. */
 const changingResyncsMin = 3;
 
-/** Brings the situation about, and judges it. Returns false if it could not. */
+/** Brings the situation about, and judges it. */
 export function trySituation(
   parts: TrialParts,
   { kind, object }: NonNullable<TrialPlan['situation']>,
-): Promise<boolean> {
+): Promise<Judgement> {
   parts.verdict.checksInvariants = false;
   parts.context.record.note('test', situationTexts[kind]);
   if (kind === 'resync') return resync(parts);
@@ -29,7 +30,7 @@ export function trySituation(
 }
 
 /** Reconciles without a change in their input must change nothing. */
-async function resync(parts: TrialParts): Promise<boolean> {
+async function resync(parts: TrialParts): Promise<Judgement> {
   const { objects, record, scenario, expectations } = parts.context;
   const ignore = [...scenario.ignore, ...(expectations?.[record.step]?.recurring ?? [])];
   const seen: Difference[] = [];
@@ -46,19 +47,17 @@ async function resync(parts: TrialParts): Promise<boolean> {
   const repeated = [...Map.groupBy(seen, ({ key, path }) => idOf(key, path)).values()]
     .filter((same) => same.length >= changingResyncsMin)
     .flatMap((same) => same.slice(0, 1));
-  if (repeated[0] && !parts.verdict.isComparable) record.isUnjudged = true;
-  else if (repeated[0])
-    record.find(
-      `reconciles keep changing ${repeated[0].key}`,
-      `Before → after one of them:\n${differencesText(repeated)}`,
-      repeated,
-    );
-  return true;
+  if (!repeated[0]) return passed;
+  return parts.verdict.ofDifference({
+    headline: `reconciles keep changing ${repeated[0].key}`,
+    detail: `Before → after one of them:\n${differencesText(repeated)}`,
+    differences: repeated,
+  });
 }
 
 /** Other controllers add to objects. The operator may undo that, but not by deleting the object. */
-async function addToObjects(parts: TrialParts): Promise<boolean> {
-  const { objects, record } = parts.context;
+async function addToObjects(parts: TrialParts): Promise<Judgement> {
+  const { objects } = parts.context;
   await touch(parts);
   const lasting = managed(parts).filter(({ object }) => !['Pod', 'Job'].includes(object.kind));
   for (const one of lasting) {
@@ -70,13 +69,11 @@ async function addToObjects(parts: TrialParts): Promise<boolean> {
   }
   await touch(parts);
   const lost = lasting.find(({ object }) => !objects.get(object.metadata.uid ?? ''));
-  if (lost && !parts.verdict.isComparable) record.isUnjudged = true;
-  else if (lost)
-    record.find(
-      `the operator deletes ${lost.key}`,
-      'Each object got an annotation, and each ServiceAccount an image pull secret.',
-    );
-  return lasting.length > 0;
+  if (!lost) return lasting.length > 0 ? passed : skipped;
+  return parts.verdict.ofDifference({
+    headline: `the operator deletes ${lost.key}`,
+    detail: 'Each object got an annotation, and each ServiceAccount an image pull secret.',
+  });
 }
 
 /** Sends watch events without changing a field. */

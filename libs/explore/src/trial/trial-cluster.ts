@@ -37,7 +37,7 @@ export class TrialCluster {
     const begunAt = real.clock.monotonic();
     try {
       const { parts, result } = (await this.runOnKept(order)) ?? (await this.runOnFresh(order));
-      const isKept = order.mayKeep && !parts.record.isSpoiled && ++this.trialCount < trialsMax;
+      const isKept = order.mayKeep && !result.isSpoiled && ++this.trialCount < trialsMax;
       if (isKept) this.kept = parts;
       else {
         await parts.operator.kill();

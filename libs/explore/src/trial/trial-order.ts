@@ -45,7 +45,10 @@ export interface TrialOutcome {
   readonly step: number;
   /** No fault has struck, and the API server has accepted no change of a field. */
   readonly isVoid: boolean;
-  readonly isUnjudged: TrialRecord['isUnjudged'];
+  /** A comparison was left out, because the operator looks stuck or idle. */
+  readonly isUnjudged: boolean;
+  /** Cluster or operator are in a state that no later trial should begin in. */
+  readonly isSpoiled: boolean;
   readonly noise: TrialRecord['noise'];
   /** Of a calm run: the steps that it has completed. */
   readonly observed: readonly ObservedStep[];

@@ -2,12 +2,13 @@ import type { ObservedStep } from '../plans/calm-runs.ts';
 import { ExploreError, type Step } from '../scenario/scenario.ts';
 import type { State } from '../state/comparison.ts';
 import type { Change } from '../state/live-objects.ts';
-import type { ScreeningResult } from '../updates/screening.ts';
 import { clusterProblems } from './cluster-problems.ts';
 import { editField } from './edit-field.ts';
 import { FaultsAtRest } from './faults-at-rest.ts';
+import { type Judgement, skipped, unjudged } from './judgement.ts';
 import { Rest, TrialOver } from './rest.ts';
 import { screenSample } from './screen-sample.ts';
+import type { ScreeningOutcome } from './screened-sample.ts';
 import { trySituation } from './situations.ts';
 import { act, actAtRest, liveObjectOf } from './step-actions.ts';
 import { observeStep } from './step-observer.ts';
@@ -21,6 +22,7 @@ export class Trial {
   private readonly verdict: Verdict;
   private readonly loops: WriteLoops;
   private readonly observed: ObservedStep[] = [];
+  private readonly judgements: Judgement[] = [];
   /** Of this step. */
   private changes: Change[] = [];
 
@@ -33,7 +35,7 @@ export class Trial {
   /** `isReused`: the operator runs already, and is idle. Throws `ExploreError`. */
   async run(isReused: boolean): Promise<Omit<TrialOutcome, 'seconds'>> {
     const { context, rest, verdict } = this;
-    const { scenario, plan, record, objects, operator } = context;
+    const { scenario, plan, objects, operator } = context;
     objects.onChange = (change) => {
       this.changes.push(change);
       operator.writes.changed(change);
@@ -41,41 +43,54 @@ export class Trial {
       verdict.changed(change);
       if (plan.isCalm) this.loops.changed(change);
     };
-    let isEdited = false;
     let initial: State | undefined;
-    let screened: ScreeningResult | undefined;
+    let last: ScreeningOutcome;
     try {
       if (!isReused) await rest.until(() => true);
       if (plan.isCalm) initial = objects.state;
       for (const step of scenario.steps.slice(plan.from, plan.to + 1)) await this.take(step);
-      const parts = { context, rest, verdict };
-      if (plan.field) isEdited = await editField(parts, plan.field);
-      if (plan.situation) isEdited = await trySituation(parts, plan.situation);
-      if (plan.screening) screened = await screenSample(parts, plan.screening);
+      last = await this.afterSteps();
     } catch (error) {
       if (!(error instanceof TrialOver)) throw error;
-      if (plan.screening) record.isUnjudged = true;
+      last = { judgement: plan.screening ? unjudged : skipped };
     }
-    return { ...(await this.outcome(isEdited || !!screened)), initial, screened, isReused };
+    this.enter(last.judgement);
+    return { ...(await this.outcome(last)), initial, isReused };
   }
 
-  private async outcome(isEdited: boolean) {
+  /** The field, situation or screening of the plan, if it has one. */
+  private async afterSteps(): Promise<ScreeningOutcome> {
+    const { context, rest, verdict } = this;
+    const parts = { context, rest, verdict };
+    const { field, situation, screening } = context.plan;
+    if (field) return { judgement: await editField(parts, field) };
+    if (situation) return { judgement: await trySituation(parts, situation) };
+    return screening ? screenSample(parts, screening) : { judgement: skipped };
+  }
+
+  private enter(judgement: Judgement): void {
+    this.judgements.push(judgement);
+    if ('finding' in judgement) this.context.record.finding ??= judgement.finding;
+  }
+
+  private async outcome({ judgement, result: screened, isCutShort = false }: ScreeningOutcome) {
     const { plan, record, operator, cluster } = this.context;
-    const { lines, step, remarks, finding, isUnjudged, noise } = record;
+    const { lines, step, remarks, finding, noise } = record;
+    const isUnjudged = this.judgements.some(({ kind }) => kind === 'unjudged');
     const { staleMark } = operator.writes;
     // Its object has not come back, so that restart has not happened.
     const struck = record.struck.filter(({ fault }) => fault !== staleMark?.fault);
     const all = [...remarks.values(), ...(finding ? [finding] : [])];
-    record.isSpoiled ||= all.length > 0 || isUnjudged || staleMark !== undefined;
+    const isSpoiled = isCutShort || all.length > 0 || isUnjudged || staleMark !== undefined;
     operator.caches.beginStep();
     // A screening only names suspects, and an operator need not be allowed into a second namespace.
     const isExcused =
       plan.screening || (['other-namespace', 'rival'].includes(plan.situation?.kind ?? '') && record.hasNewDenial);
     const findings = isExcused ? [] : all;
     return {
-      ...{ findings, lines, struck, step, isUnjudged, noise },
+      ...{ findings, lines, struck, step, isUnjudged, isSpoiled, noise, screened },
       log: findings.length > 0 ? operator.log.text : '',
-      isVoid: struck.length === 0 && !isEdited && (!finding || !!isExcused),
+      isVoid: struck.length === 0 && judgement.kind === 'skipped' && (!finding || !!isExcused),
       observed: this.observed,
       problems: findings.length > 0 ? await clusterProblems(cluster) : undefined,
     };
@@ -104,7 +119,7 @@ export class Trial {
     if (context.expectations === undefined)
       this.observed.push(await observeStep(context, this.changes, { ...verdict.ending, timing: rest.timing }));
     if (context.plan.isCalm && !context.scenario.hasFewerChecks) await this.loops.check();
-    await new FaultsAtRest(context, rest, verdict, () => this.judge()).strike();
+    this.enter(await new FaultsAtRest(context, rest, verdict, () => this.judge()).strike());
   }
 
   /** A step may need the operator's webhook, or its work on the last step. */
@@ -135,7 +150,7 @@ export class Trial {
   private async judge(): Promise<void> {
     const { verdict, context } = this;
     await this.rest.until(() => context.expectations !== undefined && verdict.isDecided);
-    context.record.finding ??= verdict.conclude();
+    if (!context.record.finding) this.enter(verdict.conclude());
     if (context.record.finding) throw new TrialOver();
   }
 }

@@ -1,3 +1,4 @@
+import type { TrialFinding } from '../plans/trial-record.ts';
 import {
   type Baseline,
   type Difference,
@@ -30,7 +31,7 @@ export class UpdateCheck {
   ) {}
 
   /** `glimpse` is the state right after an update, without a wait for the operator's timers. Most updates pass on that alone. */
-  async check(edit: Edit, glimpse: State): Promise<void> {
+  async check(edit: Edit, glimpse: State): Promise<TrialFinding | undefined> {
     const { context, rest, sample, baseline } = this;
     const { objects, operator } = context;
     const { position } = operator.log;
@@ -38,15 +39,15 @@ export class UpdateCheck {
       .flat()
       .some((fields) => fields.get('metadata.ownerReferences') === sample.original.object.kind);
     operator.writes.beginStep();
-    if (!(await this.createWith(edit))) return;
+    if (!(await this.createWith(edit))) return undefined;
     const agrees = () =>
       this.missed({ before: [baseline.state], created: [objects.state], updated: glimpse }).length === 0;
     await rest.until(agrees);
     const hasCreated = operator.writes.observed.some(({ effect }) => effect === 'creates');
     if (!hasCreated && differencesFrom(baseline, objects.state).some(isMissing)) this.barren.push(edit);
     // A spec for which the operator creates nothing has turned it off, as `paused` does.
-    if (agrees() || (ownedObjects && !sample.ownsObjects)) return;
-    await this.examine(edit, objects.state, await sample.objections(position));
+    if (agrees() || (ownedObjects && !sample.ownsObjects)) return undefined;
+    return this.examine(edit, objects.state, await sample.objections(position));
   }
 
   /** An operator that keeps sending an update of an immutable field has stopped reconciling, and must at least tell the user. */
@@ -82,34 +83,38 @@ export class UpdateCheck {
   }
 
   /** Repeats both ways in full. The second creation with each spec shows what is random, or left from an earlier life. */
-  private async examine(edit: Edit, created: State, objectionsToCreation: readonly string[]): Promise<void> {
+  private async examine(
+    edit: Edit,
+    created: State,
+    objectionsToCreation: readonly string[],
+  ): Promise<TrialFinding | undefined> {
     const { context, rest, sample, baseline } = this;
     const { objects, operator, record } = context;
     const { position } = operator.log;
-    if (!(await this.createAsFirst())) return;
+    if (!(await this.createAsFirst())) return undefined;
     const before = [baseline.state, objects.state];
     const usual = await sample.objections(position);
     const isRejected = (objections: readonly string[]) => objections.some((one) => !usual.includes(one));
     const specBefore = this.specText;
-    if (isRejected(objectionsToCreation) || !(await this.updateWith(edit))) return;
+    if (isRejected(objectionsToCreation) || !(await this.updateWith(edit))) return undefined;
     const isApplied = () => this.missed({ before, created: [created], updated: objects.state }).length === 0;
     await rest.until(isApplied);
-    if (isApplied() || this.specText === specBefore || isRejected(await sample.objections(position))) return;
+    if (isApplied() || this.specText === specBefore || isRejected(await sample.objections(position))) return undefined;
 
     const updated = objects.state;
     record.note('test', 'the result of that update is compared with one more creation');
     const suspectCount = this.missed({ before, created: [created], updated }).length;
-    if (!(await this.createWith(edit))) return;
+    if (!(await this.createWith(edit))) return undefined;
     const remaining = () => this.missed({ before, created: [created, objects.state], updated });
     await rest.until(() => remaining().length === suspectCount);
     const differences = remaining();
     const [first] = differences;
-    if (first === undefined) return;
-    record.find(
-      `${idOf(first.key, first.path)} ${missedUpdateText}`,
-      `Created with the new ${this.field} → updated to it:\n${differencesText(differences)}\nApply the update, or reject it: by validation, a condition or a Warning Event.`,
+    if (first === undefined) return undefined;
+    return {
+      headline: `${idOf(first.key, first.path)} ${missedUpdateText}`,
+      detail: `Created with the new ${this.field} → updated to it:\n${differencesText(differences)}\nApply the update, or reject it: by validation, a condition or a Warning Event.`,
       differences,
-    );
+    };
   }
 
   private createWith(edit: Edit): Promise<boolean> {

@@ -15,6 +15,7 @@ import { hiddenVariables } from '../state/hidden-variables.ts';
 import type { Change } from '../state/live-objects.ts';
 import { isScheduled } from '../state/object-fields.ts';
 import { type StepEnding, signsOfBeingStuck, stepEnding } from '../state/step-ending.ts';
+import { failed, type Judgement, passedUnless, unjudged } from './judgement.ts';
 import { liveObjectOf } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
 import { type CountedWrite, excessOf } from './write-counts.ts';
@@ -84,18 +85,24 @@ export class Verdict {
   }
 
   /** What is wrong, now that the operator has had its time. */
-  conclude(): TrialFinding | undefined {
+  conclude(): Judgement {
     const excess = this.excess();
-    if (excess) return excess;
+    if (excess) return failed(excess);
     this.learnNoise();
     const problem = this.stuckFinalizer() ?? this.difference();
-    if (problem === undefined) return this.failedCheck();
+    if (problem === undefined) return passedUnless(this.failedCheck());
     // In a trial, a failed connection that the baseline does not have may be what the fault has broken.
     const { expectations, scenario, record } = this.context;
-    if (expectations ? this.isComparable : scenario.steps[record.step]?.check || !this.isDisconnected) return problem;
-    if (!scenario.hasFewerChecks && this.isBehindStuckBaseline(problem)) return { ...problem, needsStrict: true };
-    record.isUnjudged = true;
-    return this.failedCheck();
+    if (expectations ? this.isComparable : scenario.steps[record.step]?.check || !this.isDisconnected)
+      return failed(problem);
+    if (!scenario.hasFewerChecks && this.isBehindStuckBaseline(problem))
+      return failed({ ...problem, needsStrict: true });
+    return { kind: 'unjudged', finding: this.failedCheck() };
+  }
+
+  /** For a difference that is a bug only if the baseline shows how the operator is meant to work. */
+  ofDifference(finding: TrialFinding): Judgement {
+    return this.isComparable ? failed(finding) : unjudged;
   }
 
   /** Masks the fields that differ before any fault. Beside a missing or surplus object, they are its consequences instead. */
