@@ -6,6 +6,7 @@ import type { ObservedWrite } from '../plans/calm-runs.ts';
 import { type Fault, restartsOnOldState } from '../plans/trial-plan.ts';
 import type { TrialRecord } from '../plans/trial-record.ts';
 import type { Change, LiveObject, LiveObjects } from '../state/live-objects.ts';
+import { isAboutImmutableField } from '../state/refusals.ts';
 
 type Target = InterceptedRequest['target'];
 
@@ -15,7 +16,6 @@ export const lostResponse: ApiResponse = {
   body: new Uint8Array(),
   isLost: true,
 };
-const immutability = /immutable|updates to \w+ spec|(may not|cannot) change/;
 const shownFieldsMax = 3;
 const valueLengthMax = 40;
 
@@ -92,7 +92,7 @@ export class OperatorWrites {
       error instanceof ApiError &&
       ([400, 422].includes(error.status.code ?? 0) || error.message.includes('attempting to grant RBAC'))
     )
-      this.invalid.push({ key, message: error.message, isOfImmutable: immutability.test(error.message) });
+      this.invalid.push({ key, message: error.message, isOfImmutable: isAboutImmutableField(error.message) });
     throw error;
   }
 

@@ -9,3 +9,12 @@ it.each([
 ])('takes "%s", logged %i times, for an objection to the spec: %s', (line, count, expected) => {
   expect(loggedErrors(`${line}\n`.repeat(count)).map(isObjection)).toEqual([expected]);
 });
+
+it.each([
+  ['Error: getaddrinfo ENOTFOUND db', true],
+  ['ERROR rpc error: code = DeadlineExceeded', true],
+  ['ERROR ResourceNotFound', false],
+  ['ERROR the rollout has ProgressDeadlineExceeded', false],
+])('takes "%s" for a failed connection: %s', (line, isOfConnection) => {
+  expect(loggedErrors(line)).toMatchObject([{ isOfConnection }]);
+});

@@ -17,7 +17,7 @@ const textLengthMax = 240;
 /** Of zap, logrus, slog, klog, and the usual loggers of Java, Python and Node. */
 const errorLevel = /\bERROR\b|"(level|severity)": ?"error"|\blevel=error\b|^E\d{4} |^\w*[Ee]rror:/;
 const connection =
-  /dial (tcp|udp)|connection refused|no such host|no route to host|network is unreachable|i\/o timeout|deadline ?exceeded|(failed to|could not|cannot|unable to) connect|ECONNREFUSED|ENOTFOUND|EAI_AGAIN/i;
+  /dial (tcp|udp)|connection refused|no such host|no route to host|network is unreachable|i\/o timeout|\bdeadline ?exceeded|(failed to|could not|cannot|unable to) connect|ECONNREFUSED|\bENOTFOUND|EAI_AGAIN/i;
 /** Any operator with a cache meets these, or works on without its Events. */
 const routine = /the object has been modified|already exists|Precondition failed|rejected event|injected fault/;
 const errorField = /\berr(?:or)?"?[:=] ?"((?:[^"\\]|\\.)+)"/;

@@ -11,6 +11,7 @@ import {
 } from '../state/comparison.ts';
 import { followsSpec } from '../state/missed-updates.ts';
 import type { FieldEdits } from '../updates/field-trials.ts';
+import { changesSelector } from '../updates/option-names.ts';
 import { type Edit, edited } from '../updates/sample-content.ts';
 import { EditedSample } from './edited-sample.ts';
 import { type Judgement, passedUnless, skipped, unjudged } from './judgement.ts';
@@ -48,12 +49,13 @@ export async function editField(parts: TrialParts, { object, field, edits }: Fie
   const refused = new Set<Edit>();
   for (const edit of edits) {
     context.operator.writes.beginStep();
-    if (!(await sample.set(edit.text, edited(sample.originalContent, edit)))) continue;
+    const content = edited(sample.originalContent, edit);
+    if (!(await sample.set(edit.text, content))) continue;
     await rest.untilQuiet();
     accepted.set(edit, objects.state);
     if (hasFewerChecks) continue;
     if (context.operator.writes.invalid.some(({ isOfImmutable }) => isOfImmutable)) refused.add(edit);
-    if (!/selector/i.test(`${field} ${edit.text}`)) await checkServices(parts, sample, baseline.state);
+    if (!changesSelector(field, sample.originalContent, content)) await checkServices(parts, sample, baseline.state);
   }
   if (accepted.size === 0) return skipped;
 

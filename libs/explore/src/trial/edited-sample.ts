@@ -3,13 +3,11 @@ import { isManifestOf } from '../scenario/samples.ts';
 import { conditionsOf } from '../state/conditions.ts';
 import type { LiveObject } from '../state/live-objects.ts';
 import { isObjection, loggedErrors } from '../state/logged-errors.ts';
+import { isRefusal } from '../state/refusals.ts';
 import { type Content, contentOf, manifestWith, patchBetween } from '../updates/sample-content.ts';
 import type { Rest } from './rest.ts';
 import { liveObjectOf } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
-
-const refusal =
-  /immutable|invalid|reject|refus|forbid|unsupported|not ?(supported|allowed)|can ?not|(restart|recreat\w+) ?(is )?required|requires/i;
 
 /** The custom resource of a field trial, through its re-creations. Its methods return false if the API server or a webhook rejects them. */
 export class EditedSample {
@@ -91,9 +89,9 @@ export class EditedSample {
     const statusTexts = JSON.stringify(Reflect.get(object, 'status') ?? {}).split('"');
     return [
       ...conditionsOf(object).flatMap(({ meaning, text }) => (meaning === 'unready' ? text : [])),
-      ...statusTexts.filter((text) => refusal.test(text)),
+      ...statusTexts.filter(isRefusal),
       ...items.flatMap(({ type, reason, message }) =>
-        type === 'Warning' || refusal.test(`${reason} ${message}`) ? `Event ${reason}` : [],
+        type === 'Warning' || isRefusal(`${reason} ${message}`) ? `Event ${reason}` : [],
       ),
       ...loggedErrors(operator.log.since(logPosition))
         .filter(isObjection)

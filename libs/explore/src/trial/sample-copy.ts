@@ -4,6 +4,7 @@ import { isCustom } from '../state/compared-objects.ts';
 import { type Difference, differencesFrom, differencesText, headlineOf, type State } from '../state/comparison.ts';
 import type { LiveObject } from '../state/live-objects.ts';
 import { followsSpec } from '../state/missed-updates.ts';
+import { hasRetentionOption } from '../updates/option-names.ts';
 import { contentOf, manifestWith } from '../updates/sample-content.ts';
 import { failed, type Judgement, passed, skipped, unjudged } from './judgement.ts';
 import { act, actAtRest, liveObjectOf } from './step-actions.ts';
@@ -15,7 +16,6 @@ const other = 'second';
 const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: other } };
 /** What a sample may refer to. */
 const inputKinds = ['ConfigMap', 'Secret', 'ServiceAccount'];
-const retention = /retain|orphan|preserve|keep|prune|delet|clean|garbage/i;
 
 /**
  * Creates a copy of the sample, and deletes it again, or its namespace. Neither may take anything from the first. Skipped if the copy is rejected,
@@ -32,7 +32,7 @@ export async function tryCopy(
   const copies = copiesOf(context, kind, sample);
   if (baseline === undefined || copies.length === 0) return skipped;
   const before = { ...baseline, state: objects.state };
-  const isKept = retention.test(JSON.stringify(copies));
+  const isKept = hasRetentionOption(copies);
   const differences = () =>
     differencesFrom(before, objects.state, verdict.ignore).filter(
       (one) =>

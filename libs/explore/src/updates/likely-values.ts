@@ -47,7 +47,7 @@ function candidates(schema: Schema, path: string, current: unknown): readonly un
   const simple = sampleValues(schema, path.slice(path.lastIndexOf('.') + 1), current);
   if (schema.enum || schema.type === 'boolean') return simple;
   // Two ports of a Service must differ.
-  if (schema.type === 'integer' && /ports?(\.\w+)?$/i.test(path))
+  if (schema.type === 'integer' && /((?<![a-zA-Z])port|Port|PORT)s?(\.\w+)?$/.test(path))
     return [30_000 + Math.floor(new SeededRandom(path).next() * 2000)];
   if (schema.type === 'integer' || schema.type === 'number')
     return typeof current === 'number'

@@ -67,3 +67,12 @@ it('puts no keys into an object that can have none', () => {
   const edits = editsOf({ spec: {} }, withSpec({ discard: { type: 'object' } }), 'spec.discard');
   expect(edits.map((edit) => edited({ spec: {} }, edit))).toEqual([{ spec: { discard: {} } }]);
 });
+
+it.each([
+  ['port', true],
+  ['metricsPort', true],
+  ['maxReports', false],
+])('gives the integer %s a port number: %s', (name, expected) => {
+  const [edit] = editsOf({ spec: {} }, withSpec({ [name]: { type: 'integer' } }), `spec.${name}`);
+  expect(Object(edit && edited({}, edit).spec)[name] >= 30_000).toBe(expected);
+});
