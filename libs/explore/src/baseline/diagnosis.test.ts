@@ -1,16 +1,15 @@
 import { expect, it } from '@jest/globals';
 import type { ObservedStep } from '../plans/calm-runs.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { stepEnding } from '../state/step-ending.ts';
+import { connectingText, stepEnding } from '../state/step-ending.ts';
 import { diagnose } from './diagnosis.ts';
 
 const refused = 'dial tcp: connection refused';
-const pod = { key: 'Pod a', object: { kind: 'Pod', spec: { containers: [{ image: 'db:1' }] } } };
-const step = (log = '', writes = [{ effect: 'creates', key: pod.key }]) =>
+const step = (log = '', writes = [{ effect: 'creates', key: 'Pod a' }]) =>
   ({
     writes,
     watched: [],
-    objects: [pod],
+    simulatedPods: [{ image: 'db:1' }],
     state: new Map(),
     ending: stepEnding([], log, log),
   }) as unknown as ObservedStep;
@@ -44,7 +43,33 @@ it.each([
 it('calls a baseline idle in which nothing is created', () => {
   const { doubts, cures } = diagnose(scenario(), [[step('', [])]]);
   expect(doubts).toEqual(['idle']);
-  expect(cures[0]).toContain('go-clock');
+  expect(cures[0]).toContain('--requeue-wait');
+});
+
+it.each([true, false])('suggests go-clock only for a Go binary: %s', (isGoBinary) => {
+  const { cures } = diagnose({ ...scenario(), isGoBinary }, [[step('', [])]]);
+  expect(cures.join().includes('go build')).toBe(isGoBinary);
+});
+
+const unready = { conditions: [{ key: 'Note a', text: 'Ready=False', meaning: 'unready' }], errors: [] } as const;
+const blockedBy = (blocked: string) => ({ ...unready, timing: { blocked, recurring: [], followsClock: false } });
+const failingWith = (error: string) => step(`ERROR ${error}\n`.repeat(3)).ending;
+const [server, job] = [{ image: 'db:1' }, { image: 'load:1', completedJob: 'load' }];
+const ofJob = /^Job load .* simulated.*exitAfter: never/;
+
+it.each([
+  ['no error', unready, [server], [/--requeue-wait/, /^Its pods are simulated.*--run db:1=/]],
+  ['a slow reconcile', blockedBy('is in a reconcile'), [], [/--requeue-wait/]],
+  ['a hanging connection', blockedBy(`${connectingText} to port 1`), [server], [/^It cannot connect/]],
+  ['a failed connection and no pod', failingWith(refused), [], [/^Start the server/]],
+  ['a failed connection and a Job', failingWith(refused), [job], [ofJob, /--run load:1=/]],
+  ['a failed connection, a Job and a server', failingWith(refused), [job, server], [/--run db:1=/, ofJob]],
+  ['no error and a Job', unready, [job], [ofJob, /--requeue-wait/, /--run load:1=/]],
+  ['a denied request', failingWith('pods is forbidden: User "a" cannot list'), [job], [/RBAC/, ofJob]],
+  ['an invalid update', failingWith('spec: Forbidden: updates to statefulset spec'), [], [/--requeue-wait/]],
+])('orders its advice for a stuck step with %s', (_, ending, simulatedPods, expected) => {
+  const { cures } = diagnose(scenario(), [[{ ...step(), ending, simulatedPods }]]);
+  expect(cures).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
 });
 
 it('asks about the namespace only if the idle operator got no events', () => {

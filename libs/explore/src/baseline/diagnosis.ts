@@ -42,7 +42,7 @@ export function diagnose(scenario: Scenario, runs: readonly (readonly ObservedSt
     return {
       doubts,
       warnings,
-      cures: [...new Set(stuck.flatMap(({ observed }) => curesOfStuck(observed, scenario.containers)))],
+      cures: [...new Set(stuck.flatMap(({ observed }) => curesOfStuck(observed, scenario)))],
     };
   }
   if (steps.length === 0 || steps.some(({ check }) => check) || !runs.some((run) => isIdle(scenario, run)))
@@ -52,7 +52,7 @@ export function diagnose(scenario: Scenario, runs: readonly (readonly ObservedSt
     warnings: [
       'the baseline looks idle: in a whole run, the operator creates nothing, and changes at most its custom resources',
     ],
-    cures: curesOfIdle(runs[0]?.[0]),
+    cures: curesOfIdle(runs[0]?.[0], scenario),
   };
 }
 

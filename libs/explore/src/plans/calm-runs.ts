@@ -1,3 +1,4 @@
+import type { SimulatedPod } from '../baseline/simulated-pods.ts';
 import { type Baseline, baselineOf, type State } from '../state/comparison.ts';
 import type { Change, LiveObject } from '../state/live-objects.ts';
 import type { StepEnding } from '../state/step-ending.ts';
@@ -25,6 +26,7 @@ export interface ObservedStep {
   readonly ending: StepEnding;
   /** What was created or changed, as it is afterwards. */
   readonly objects: readonly Pick<LiveObject, 'key' | 'object'>[];
+  readonly simulatedPods: readonly SimulatedPod[];
   /** The sentences of `orrery why`, if the step looks stuck. */
   readonly problems?: readonly string[] | undefined;
   /** The first of `objects` that is a Pending pod, unless the scenario means that. */

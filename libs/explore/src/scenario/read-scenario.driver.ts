@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { type ManifestDocument, ManifestError, readManifestPath } from '@orrery/manifests';
 import { decodeText } from '@orrery/runtime';
+import { isGoBinary } from './go-binary.driver.ts';
 import { planScenario } from './plan-scenario.ts';
 import type { DeployOptions, ReadDeployment } from './read-deployment.driver.ts';
 import { ExploreError, type Scenario } from './scenario.ts';
@@ -26,6 +27,11 @@ const kubebuilderDeployment = 'config/default';
 
 /** Throws `ManifestError` and `ExploreError`. */
 export async function readScenario(input: ScenarioInput): Promise<Scenario> {
+  return { ...(await placedScenario(input)), isGoBinary: await isGoBinary(input.command[0] ?? '') };
+}
+
+/** With the operator in its pod or on the host. */
+async function placedScenario(input: ScenarioInput): Promise<Scenario> {
   const { deploy, stepsFile, manifests } = input;
   const written = stepsFile === undefined ? {} : readStepsFile(stepsFile);
   const file = { ...written, manifests: [...(written.manifests ?? []), ...manifests.flatMap(readManifestPath)] };

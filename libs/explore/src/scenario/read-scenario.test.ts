@@ -145,3 +145,9 @@ it.each([
 ])('rejects a deployment with "%s"', async (message, input, options) => {
   await expect(read(input, { isRequired: true, ...options })).rejects.toThrow(message);
 });
+
+it('tells a Go binary from an interpreter', async () => {
+  writeFileSync('manager', '\x7fELF\x04\0\0\0Go\0\0', { mode: 0o755 });
+  expect(await read({ command: ['./manager'], deploy: undefined })).toMatchObject({ isGoBinary: true });
+  expect(await read({ deploy: undefined })).toMatchObject({ isGoBinary: false });
+});

@@ -46,6 +46,8 @@ export interface DeployedOperator {
 /** All that a trial needs to know of the user's input. */
 export interface Scenario {
   readonly command: readonly string[];
+  /** `orrery go-clock` could build it. */
+  readonly isGoBinary?: boolean;
   readonly env: Readonly<Record<string, string>>;
   /** Left out: the operator is a process of the host. */
   readonly deployed?: DeployedOperator | undefined;

@@ -24,6 +24,9 @@ export interface StepEnding {
   readonly timing?: StepTiming;
 }
 
+/** How `blocked` begins while a connection hangs. */
+export const connectingText = 'is connecting';
+
 const errorsMax = 3;
 /** An operator may log a harmless error in each reconcile, and one or two of them follow its last write. */
 const repeatsMin = 3;
@@ -40,6 +43,11 @@ export function stepEnding(objects: readonly LiveObject[], log: string, lateLog:
     isDeleting: objects.some(({ object }) => object.metadata.deletionTimestamp),
     errors: loggedErrors(log).filter(isLasting).slice(0, errorsMax),
   };
+}
+
+/** It has logged a failed connection, or still waits for one. */
+export function isConnecting({ errors, timing }: StepEnding): boolean {
+  return errors.some(({ isOfConnection }) => isOfConnection) || !!timing?.blocked?.startsWith(connectingText);
 }
 
 /** Why the operator seems not to have finished the step; empty if it has. */

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { request } from 'node:http';
 import { ifAlive, type Milliseconds } from '@orrery/runtime';
 import { boundedRequest } from '@orrery/runtime/http';
+import { connectingText } from '../state/step-ending.ts';
 
 /** As in `/proc/net/tcp`. */
 const [synSent, listening] = ['02', '0A'];
@@ -21,7 +22,7 @@ export class BlockedWork {
     for (const pid of pids) {
       const sockets = socketsOf(pid);
       const dial = sockets.find(({ state }) => state === synSent);
-      if (dial) return `is connecting to port ${portOf(dial.remote)}`;
+      if (dial) return `${connectingText} to port ${portOf(dial.remote)}`;
       const port = metricsPortOf(pid);
       const isOwn = sockets.some(
         ({ state, local }) => state === listening && anyOrLoopback.test(local) && portOf(local) === port,

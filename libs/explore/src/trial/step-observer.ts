@@ -1,5 +1,6 @@
 import { storageKeyOf } from '@orrery/api/objects';
 import { ClusterSnapshot } from '@orrery/testing';
+import { simulatedPods } from '../baseline/simulated-pods.ts';
 import { countId, type ObservedStep } from '../plans/calm-runs.ts';
 import { hasRealOperands } from '../scenario/scenario.ts';
 import type { Change } from '../state/live-objects.ts';
@@ -29,6 +30,7 @@ export async function observeStep(
     objects: objects.all
       .filter(({ object }) => uids.has(object.metadata.uid))
       .map(({ key, object }) => ({ key, object })),
+    simulatedPods: await simulatedPods(scenario, changes),
     snapshot,
   };
   // With a check, the user means the step to end as it does; without nodes, its pods to be Pending.
