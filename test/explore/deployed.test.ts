@@ -1,5 +1,6 @@
 /** @needs linux, helm, openssl, kubectl, unshare, nsenter, ip, mount, hostname */
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, jest } from '@jest/globals';
 import { freePort } from '@orrery/testing';
@@ -8,14 +9,17 @@ import { Explorer, operatorsDirectory, quorum, stepsOf } from './explorer.ts';
 
 jest.setTimeout(600_000);
 
-const user = new Explorer();
+// Only an inherited variable names it, and the pod has a temporary directory of its own.
+const templates = mkdtempSync(join(tmpdir(), 'orrery-templates-'));
+writeFileSync(join(templates, 'signature'), 'Regards');
+const user = new Explorer([`TEMPLATES=${templates}`]);
 cpSync(join(operatorsDirectory, 'charted'), user.home, { recursive: true });
 cpSync(join(operatorsDirectory, 'quorum/config'), join(user.home, 'config'), { recursive: true });
 afterEach(() => expect(user.leftovers).toEqual([]));
-afterAll(() => user.leave());
+afterAll(() => user.leave().finally(() => rmSync(templates, { recursive: true })));
 
 const memo = { apiVersion: 'example.com/v2', kind: 'Memo', metadata: { name: 'hello' }, spec: { body: 'converted' } };
-const data = JSON.stringify({ text: 'converted', goCache: join(user.home, '.cache/go-build') });
+const data = JSON.stringify({ text: 'converted', goCache: join(user.home, '.cache/go-build'), signature: 'Regards' });
 const memos = stepsOf(
   memo,
   `objects["ConfigMap memos-system/hello"].data == ${data} && !objects.exists(key, key.startsWith("Pod "))`,

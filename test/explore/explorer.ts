@@ -12,7 +12,8 @@ export const create = { name: 'create', apply: 'note.yaml' };
 
 /** A user with the CRD and a sample of Notes in the home directory. */
 export class Explorer extends User {
-  constructor() {
+  /** `variables` are those of the user's shell, as `NAME=VALUE`. */
+  constructor(private readonly variables: readonly string[] = []) {
     super();
     for (const file of ['crd.yaml', 'note.yaml']) cpSync(join(operatorsDirectory, file), join(this.home, file));
   }
@@ -29,6 +30,8 @@ export class Explorer extends User {
       JSON.stringify({ manifests: ['crd.yaml'], nodes: 0, steps: [create], ...file }),
     );
     return this.start(
+      'env',
+      ...this.variables,
       orreryScript,
       'explore',
       '--steps',

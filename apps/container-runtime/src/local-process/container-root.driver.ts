@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
-import { isExecutable } from './binary-files.driver.ts';
+import { isExecutable, isFile } from './binary-files.driver.ts';
 import { createPlace } from './container-files.driver.ts';
 import { isWithin, normalizePath, placeOf } from './container-paths.ts';
 import { withNeighbours } from './host-code.ts';
+import { needsShowing, pathsIn } from './inherited-paths.ts';
 import { formatFstab, type HostEntry, planRoot, privateDirectories } from './plan-root.ts';
 import type { ContainerSetup } from './process-launcher.ts';
 
@@ -14,7 +15,7 @@ export function prepareRoot(setup: ContainerSetup, files: Readonly<Record<string
   const { root, workingDir } = setup;
   const plan = planRoot({
     volumes: setup.mounts,
-    hostPaths: hostPathsOf(setup),
+    hostPaths: [...hostPathsOf(setup), ...inheritedPathsOf(setup)],
     ownPaths: [...Object.keys(files), ...(workingDir === undefined || existsSync(workingDir) ? [] : [workingDir])],
     list,
   });
@@ -63,7 +64,22 @@ function createPlaces(
 /** The code, and all that the owner has named, such as `GOCOVERDIR`. */
 export function hostPathsOf({ build: { mapping, argv, codePaths } }: ContainerSetup): HostEntry[] {
   const values = Object.values(mapping.env).flatMap((value) => value.split(':'));
-  return [...withNeighbours(codePaths), mapping.directory, ...argv, ...values]
+  return entriesAt([...withNeighbours(codePaths), mapping.directory, ...argv, ...values]);
+}
+
+/** What the process would not see of the files and directories that its inherited variables name, such as `PYTHONPATH`. */
+export function inheritedPathsOf({ build: { mapping }, mounts, workingDir }: ContainerSetup): HostEntry[] {
+  const own = mounts.map(({ containerPath }) => containerPath);
+  if (workingDir !== undefined && !existsSync(workingDir)) own.push(workingDir);
+  return entriesAt(Object.values(mapping.inheritedEnv ?? {}).flatMap(pathsIn)).filter(
+    // Sockets and terminals stay the host's.
+    ({ path, isFile: isLeaf }) => needsShowing(path, own) && (!isLeaf || isFile(path)),
+  );
+}
+
+/** Those that exist, also with their symlinks resolved. */
+function entriesAt(paths: readonly string[]): HostEntry[] {
+  return paths
     .filter((path) => isAbsolute(path) && !/^\/(proc|dev\/(std|fd))/.test(path) && existsSync(path))
     .flatMap((path) => [normalizePath(path), realpathSync(path)])
     .filter((path) => path !== '/' && !privateDirectories.includes(path) && existsSync(path))

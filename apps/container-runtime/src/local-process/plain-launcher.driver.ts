@@ -4,7 +4,7 @@ import { familyVariable, killFamily, type Reaper } from '@orrery/runtime';
 import { isFile } from './binary-files.driver.ts';
 import { createPlace } from './container-files.driver.ts';
 import { isWithin, outermostFirst, placeOf } from './container-paths.ts';
-import { hostPathsOf } from './container-root.driver.ts';
+import { hostPathsOf, inheritedPathsOf } from './container-root.driver.ts';
 import { HostProcess } from './host-process.driver.ts';
 import { rewrite, withoutLeaderElection } from './plain-rewrites.ts';
 import type { ContainerSetup, ProcessLauncher } from './process-launcher.ts';
@@ -37,9 +37,10 @@ export function createPlainLauncher(setup: ContainerSetup, pod: PlainPod, reaper
     ...build.mapping.env,
     [familyVariable]: family,
   };
-  const hostPaths = hostPathsOf(setup);
+  const [hostPaths, inheritedPaths] = [hostPathsOf(setup), inheritedPathsOf(setup)];
   const isOfHost = (path: string) =>
-    placeOf(path, mounts, root).base === root && hostPaths.some((own) => isWithin(path, own.path));
+    inheritedPaths.some((own) => isWithin(path, own.path)) ||
+    (placeOf(path, mounts, root).base === root && hostPaths.some((own) => isWithin(path, own.path)));
   const onHost = (text: string) => rewrite(text, pod.ip, (path) => (isOfHost(path) ? path : hostPathOf(path, setup)));
   return {
     spawn: ({ args, env, workingDir }) => {

@@ -39,10 +39,8 @@ export async function prepareLaunch(scenario: Scenario, cluster: TestCluster, di
     text.replace(/\{(port|kubeconfig|certDir)\}/g, (_, name: 'port' | 'kubeconfig' | 'certDir') =>
       name === 'port' ? String(unused.shift()) : { kubeconfig, certDir }[name],
     );
-  const { KUBERNETES_SERVICE_HOST: _, KUBERNETES_SERVICE_PORT: __, KUBERNETES_MASTER: ___, ...inherited } = process.env;
   const env = {
-    ...toolchainEnv(process.platform, homedir(), process.env),
-    ...inherited,
+    ...hostEnv(),
     ...Object.fromEntries(['HOME', 'USERPROFILE', 'TMPDIR', 'TMP'].map((name) => [name, directory])),
     ...Object.fromEntries(Object.entries(scenario.env).map(([name, value]) => [name, expand(value)])),
     KUBECONFIG: kubeconfig,
@@ -50,6 +48,12 @@ export async function prepareLaunch(scenario: Scenario, cluster: TestCluster, di
   };
   const wrapper = scenario.containers ? withClusterDns(scenario.serviceAccount.namespace, directory) : [];
   return { command: scenario.command.map(expand), wrapper, env, directory };
+}
+
+/** The user's variables, without the address of a cluster in which this process may run. */
+export function hostEnv(): NodeJS.ProcessEnv {
+  const { KUBERNETES_SERVICE_HOST: _, KUBERNETES_SERVICE_PORT: __, KUBERNETES_MASTER: ___, ...inherited } = process.env;
+  return { ...toolchainEnv(process.platform, homedir(), process.env), ...inherited };
 }
 
 async function kubeconfigOf({ serviceAccount: { namespace, name } }: Scenario, cluster: TestCluster): Promise<string> {

@@ -4,6 +4,7 @@ import type { ApiClient } from '@orrery/client';
 import { familyVariable, type Milliseconds, type Timers, unlessAborted } from '@orrery/runtime';
 import type { ImageMapping, SupervisedContainer } from '@orrery/service';
 import { type DeployedOperator, isPodOf } from '../scenario/scenario.ts';
+import { inheritedEnv } from './inherited-env.ts';
 
 /** A little more than that for which a kubelet reuses a Secret. */
 const secretCacheAge: Milliseconds = 1050;
@@ -20,9 +21,15 @@ export class OperatorPod {
   constructor(
     readonly deployed: DeployedOperator,
     directory: string,
+    hostEnv: NodeJS.ProcessEnv,
   ) {
     const env = { ...deployed.mapping.env, [familyVariable]: directory };
-    this.mapping = { ...deployed.mapping, env, supervise: (container) => this.take(container) };
+    this.mapping = {
+      ...deployed.mapping,
+      env,
+      inheritedEnv: inheritedEnv(hostEnv),
+      supervise: (container) => this.take(container),
+    };
   }
 
   get isRunning(): boolean {

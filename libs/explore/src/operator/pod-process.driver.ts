@@ -4,14 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { errorMessage, familyOf, isRunnable, killFamily, type Milliseconds } from '@orrery/runtime';
 import type { SupervisedContainer, SupervisedProcess } from '@orrery/service';
+import { inheritedEnv } from './inherited-env.ts';
 import type { Launch } from './operator-home.driver.ts';
 import type { OperatorLife } from './operator-life.ts';
 import { OperatorOutput } from './operator-output.ts';
 import type { OperatorPod } from './operator-pod.ts';
 
 const pollInterval: Milliseconds = 25;
-/** The pod has its own. A proxy would get the requests for the cluster's addresses. */
-const hostOnlyVariable = /^(KUBECONFIG|HOME|USERPROFILE|TMPDIR|TMP|(https?|all)_proxy)$/i;
 
 /** One life of the operator in its pod, with all that it forks. */
 export class PodProcess implements OperatorLife {
@@ -91,12 +90,7 @@ export class PodProcess implements OperatorLife {
 }
 
 function envOf(container: SupervisedContainer, { env }: Launch): Record<string, string> {
-  const inherited = Object.entries(env).filter(([name, value]) => value !== undefined && !hostOnlyVariable.test(name));
-  return {
-    ...(Object.fromEntries(inherited) as Record<string, string>),
-    ...container.env,
-    ...(env.PATH && { PATH: env.PATH }),
-  };
+  return { ...inheritedEnv(env), ...container.env, ...(env.PATH && { PATH: env.PATH }) };
 }
 
 /** Completes a TLS handshake, because servers log a bare connection as an error. It sends no data, so any certificate will do. */

@@ -9,6 +9,7 @@ import {
   type TestClusterOptions,
   type TestClusterParts,
 } from '@orrery/testing';
+import { hostEnv } from '../operator/operator-home.driver.ts';
 import { OperatorPod } from '../operator/operator-pod.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { acquireRealNodes } from './real-nodes.driver.ts';
@@ -56,7 +57,7 @@ async function startOn(
   const { deployed, operands, kubernetesVersion: version } = scenario;
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const pod = deployed && new OperatorPod(deployed, directory);
+  const pod = deployed && new OperatorPod(deployed, directory, hostEnv());
   // Pods are simulated on purpose.
   const ofNodes = scenario.nodes === 0 && !deployed ? {} : ({ kubelet: { runChecks: 'off' } } as const);
   // Samples request production sizes.

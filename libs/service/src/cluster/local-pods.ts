@@ -12,6 +12,8 @@ export interface ImageMapping {
   readonly env: Readonly<Record<string, string>>;
   /** Starts the binary in place of the container, as often as it likes. The kubelet sees a container that keeps running. */
   readonly supervise?: (container: SupervisedContainer) => void;
+  /** The host's variables that `supervise` passes on. The files and directories that they name are visible, except at the pod's volumes. */
+  readonly inheritedEnv?: Readonly<Record<string, string>>;
 }
 
 /** A running container whose process its mapping's owner starts and kills. */

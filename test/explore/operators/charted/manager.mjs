@@ -13,6 +13,7 @@ const { values: flags } = parseArgs({
   options: { port: text, certificates: text, credentials: text, rotate: text, bug: text },
 });
 const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port, WATCH_NAMESPACE: namespace } = process.env;
+const signature = readFileSync(`${process.env.TEMPLATES}/signature`, 'utf8');
 const base64 = (value) => Buffer.from(value).toString('base64');
 
 function send(method, path, body) {
@@ -64,7 +65,7 @@ async function convert(incoming, outgoing) {
 async function reconcile({ apiVersion, kind, metadata: { name, uid }, spec }) {
   const { reason } = await write('POST', `/api/v1/namespaces/${namespace}/configmaps`, {
     metadata: { name, ownerReferences: [{ apiVersion, kind, name, uid, controller: true }] },
-    data: { text: spec.text, goCache: process.env.GOCACHE },
+    data: { text: spec.text, goCache: process.env.GOCACHE, signature },
   });
   if (reason === 'AlreadyExists' && flags.bug === 'crash') throw new Error(`${name} exists already`);
 }
