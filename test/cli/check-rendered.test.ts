@@ -39,6 +39,7 @@ cows: {{ .Values.cows }}
   'farm/templates/hook.yaml': `apiVersion: v1
 kind: ConfigMap
 metadata: {generateName: feed-, annotations: {helm.sh/hook: pre-install}}`,
+  'farm/templates/nameless.yaml': 'apiVersion: v1\nkind: Secret\nmetadata:\n  name: {{ .Values.absent }}',
   'probed.yaml':
     'apiVersion: v1\nkind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c, image: c, ports: null, livenessProbe: {tcpSocket: {port: web}}}]}',
   'large.yaml': 'memory: 8GB',
@@ -81,6 +82,7 @@ it('renders what helm install would, with -f, -n and each file of ci', async () 
   expect(ofKind('ConfigMap')[0].findings).toMatchObject([
     { verdict: 'rejected', message: expect.stringContaining('generateName') },
   ]);
+  expect(ofKind('Secret')[0].findings).toMatchObject([{ verdict: 'rejected', message: 'metadata.name not set' }]);
 });
 
 it.each([

@@ -60,6 +60,30 @@ it("warns of an object that is defined twice, and names Helm's templates", async
   });
 });
 
+it('rejects each object whose name or type is missing or no string, and checks the others', async () => {
+  const secret = { apiVersion: 'v1', kind: 'Secret' };
+  const items = [
+    secret,
+    { ...secret, metadata: { name: 7 } },
+    { ...secret, metadata: { name: 'a', namespace: ['shop'] } },
+    { kind: 'Secret', metadata: { name: 'b' } },
+    { apiVersion: 'v1', metadata: { name: 'c' } },
+    { ...secret, metadata: { name: 'd' }, colour: 'red' },
+  ];
+  write('defects.json', { kind: 'List', items });
+  const { exitCode, stdout } = await check('defects.json --kubernetes-version 1.35');
+  expect(stdout.match(/(?<=^ {2})\w+ on .*/gm)).toEqual([
+    'rejected on 1.35: metadata.name not set',
+    'rejected on 1.35: metadata.name must be a string, not a number: put it in quotes',
+    'rejected on 1.35: metadata.namespace must be a string, not an array: put it in quotes',
+    'rejected on 1.35: apiVersion not set',
+    'rejected on 1.35: kind not set',
+    'dropped on 1.35: unknown field "colour"',
+  ]);
+  expect(stdout).toContain('Secret (no name) (defects.json:1, document 1, items[0])');
+  expect(exitCode).toBe(1);
+});
+
 it('prints no control character of the input', async () => {
   write('odd.json', { apiVersion: 'v1', kind: 'Pod\u001b[2J', metadata: { name: 'a\u001b[2J' } });
   const { stdout } = await check('odd.json --kubernetes-version 1.35');

@@ -1,14 +1,16 @@
 /** Reads users' manifests, charts, kustomizations and dumps. */
 
 export { readDumps, readUnpackedDump } from './dump/read-dump.driver.ts';
-export { parseWithTemplates } from './manifests/helm-output.ts';
-export { readManifestPath } from './manifests/manifest-files.driver.ts';
+export { parseWithTemplates, scanWithTemplates } from './manifests/helm-output.ts';
+export { readManifestPath, scanManifestPath } from './manifests/manifest-files.driver.ts';
 export {
   type ManifestDocument,
   ManifestError,
   manifestsIn,
   parseDocuments,
   parseManifests,
+  type ScannedDocument,
+  withoutDefects,
 } from './manifests/parse-manifests.ts';
-export { type ChartRelease, ciValuesOf, isChart, renderChart } from './manifests/render-chart.driver.ts';
-export { isKustomization, renderKustomization } from './manifests/render-kustomization.driver.ts';
+export { type ChartRelease, ciValuesOf, isChart, renderChart, scanChart } from './manifests/render-chart.driver.ts';
+export { isKustomization, renderKustomization, scanKustomization } from './manifests/render-kustomization.driver.ts';

@@ -45,10 +45,14 @@ export async function check({ values, operands, terminal }: Call<typeof checkFla
       api,
       namespace,
     );
-    const checked = documents.map((each, index) => ({
-      ...each,
-      findings: [...(found[index] ?? []), ...each.findings],
-    }));
+    const checked = documents.map(
+      (each, index): CheckedDocument => ({
+        ...each,
+        findings: each.defect
+          ? [{ verdict: 'rejected', message: each.defect }]
+          : [...(found[index] ?? []), ...each.findings],
+      }),
+    );
     results.set(chosenVersion(api), [...failedCharts, ...withSuspectReferences(checked, namespace)]);
   }
   terminal.progress('');

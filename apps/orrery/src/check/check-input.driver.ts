@@ -7,10 +7,10 @@ import {
   isChart,
   isKustomization,
   ManifestError,
-  renderChart,
-  renderKustomization,
+  scanChart,
+  scanKustomization,
 } from '@orrery/manifests';
-import { manifestsAt } from '../user-files/manifests-at.driver.ts';
+import { scanManifestsAt } from '../user-files/manifests-at.driver.ts';
 import { withDuplicates } from './duplicates.ts';
 import type { CheckedDocument } from './finding.ts';
 
@@ -38,8 +38,8 @@ export async function readInputs(
   if (flags.withCiValues && charts.flatMap(ciValuesOf).length === 0)
     throw new UsageError('--ci-values needs a chart directory with files named ci/*-values.yaml');
   const others = paths.filter((path) => !charts.includes(path));
-  const files = await manifestsAt(others.filter((path) => !isKustomization(path))).catch(explainNested);
-  const documents = [files, ...others.filter(isKustomization).map(renderKustomization)].flatMap(withDuplicates);
+  const files = await scanManifestsAt(others.filter((path) => !isKustomization(path))).catch(explainNested);
+  const documents = [files, ...others.filter(isKustomization).map(scanKustomization)].flatMap(withDuplicates);
   const inputs = apis.map((api): VersionInput => ({ api, documents, failedCharts: [] }));
   for (const chart of charts) {
     const files = flags.withCiValues ? ciValuesOf(chart) : [];
@@ -57,7 +57,7 @@ function addChart(path: string, inputs: readonly VersionInput[], given: ChartFla
   let failures = 0;
   for (const input of inputs) {
     try {
-      const rendered = withDuplicates(renderChart(path, releaseFor(input.api, flags)));
+      const rendered = withDuplicates(scanChart(path, releaseFor(input.api, flags)));
       input.documents = input.documents.concat(rendered.map(withNameCheck).map(marked));
     } catch (error) {
       failures += 1;

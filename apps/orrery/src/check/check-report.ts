@@ -77,7 +77,7 @@ function cellOf({ versions, findings }: CheckedObject, version: KubernetesVersio
 }
 
 function titleOf({ kind, namespace, name }: CheckedObject): string {
-  return `${kind} ${namespace ? `${namespace}/` : ''}${name}`;
+  return `${kind || '(no kind)'} ${namespace ? `${namespace}/` : ''}${name || '(no name)'}`;
 }
 
 function findingLine({ verdict, message, versions }: SharedFinding): string {

@@ -1,9 +1,9 @@
 import { type ApiObject, parseApiVersion } from '@orrery/api/objects';
-import type { ManifestDocument } from '@orrery/manifests';
+import type { ScannedDocument } from '@orrery/manifests';
 import type { CheckedDocument } from './finding.ts';
 
 /** Warns of each object that an earlier one of `documents` also defines. */
-export function withDuplicates(documents: readonly ManifestDocument[]): CheckedDocument[] {
+export function withDuplicates(documents: readonly ScannedDocument[]): CheckedDocument[] {
   const origins = new Map<string, string>();
   return documents.map((document) => {
     const { apiVersion, kind } = document.object;

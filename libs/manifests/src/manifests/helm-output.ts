@@ -1,17 +1,28 @@
 import { decodeText } from '@orrery/runtime';
-import { type ManifestDocument, manifestsIn, parseDocuments } from './parse-manifests.ts';
+import {
+  type ManifestDocument,
+  parseDocuments,
+  type ScannedDocument,
+  scanValue,
+  withoutDefects,
+} from './parse-manifests.ts';
 
 /** As `parseManifests`, with the template that Helm's `# Source:` comment names in each origin. */
-export function parseWithTemplates(
+export function parseWithTemplates(...input: Parameters<typeof scanWithTemplates>): ManifestDocument[] {
+  return withoutDefects(scanWithTemplates(...input));
+}
+
+/** As `parseWithTemplates`, with the objects that have a defect. */
+export function scanWithTemplates(
   bytes: Uint8Array,
   name: string,
   originOf = (template: string, place: string) => `${place}, from ${template}`,
-): ManifestDocument[] {
+): ScannedDocument[] {
   const templates = templatesByLine(decodeText(bytes));
   const documents = parseDocuments(bytes, name, { isGenerated: templates.length > 0 });
   return documents.flatMap(({ value, line }, index) => {
     const [template, place] = [templates[line - 1], `${name}:${line}, document ${index + 1}`];
-    return manifestsIn(value, template === undefined ? place : originOf(template, place));
+    return scanValue(value, template === undefined ? place : originOf(template, place));
   });
 }
 

@@ -1,8 +1,14 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { isRecord } from '@orrery/api/objects';
-import { parseWithTemplates } from './helm-output.ts';
-import { type ManifestDocument, ManifestError, parseDocuments } from './parse-manifests.ts';
+import { scanWithTemplates } from './helm-output.ts';
+import {
+  type ManifestDocument,
+  ManifestError,
+  parseDocuments,
+  type ScannedDocument,
+  withoutDefects,
+} from './parse-manifests.ts';
 
 const fileBytesMax = 64 * 1024 * 1024;
 const manifestName = /\.(ya?ml|json)$/i;
@@ -15,17 +21,22 @@ const plainKustomizationFields = ['apiVersion', 'kind', 'metadata', 'resources',
  * gives what that lists. Synchronous, so that no virtual time passes meanwhile. Throws `ManifestError`.
  */
 export function readManifestPath(path: string): ManifestDocument[] {
+  return withoutDefects(scanManifestPath(path));
+}
+
+/** As `readManifestPath`, with the objects that have a defect. */
+export function scanManifestPath(path: string): ScannedDocument[] {
   return readPath(path, []);
 }
 
 /** `ancestors`: real paths of the directories that have led here. */
-function readPath(path: string, ancestors: readonly string[]): ManifestDocument[] {
+function readPath(path: string, ancestors: readonly string[]): ScannedDocument[] {
   if (isDirectory(path)) return readDirectory(path, ancestors);
   if (kustomizationNames.includes(basename(path))) return readDirectory(dirname(path), ancestors);
-  return parseWithTemplates(readFile(path), path);
+  return scanWithTemplates(readFile(path), path);
 }
 
-function readDirectory(path: string, ancestors: readonly string[]): ManifestDocument[] {
+function readDirectory(path: string, ancestors: readonly string[]): ScannedDocument[] {
   const real = attempt(path, () => realpathSync(path));
   if (ancestors.includes(real)) throw new ManifestError(path, 'the directory includes itself');
   return entriesOf(path).flatMap((entry) => readPath(entry, [...ancestors, real]));

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { CustomResourceDefinition } from '@orrery/api/objects';
-import { parseWithTemplates } from './helm-output.ts';
-import { attempt, readManifestPath } from './manifest-files.driver.ts';
-import { type ManifestDocument, ManifestError } from './parse-manifests.ts';
+import { scanWithTemplates } from './helm-output.ts';
+import { attempt, scanManifestPath } from './manifest-files.driver.ts';
+import { type ManifestDocument, ManifestError, type ScannedDocument, withoutDefects } from './parse-manifests.ts';
 import { findTool, runTool } from './render-tool.driver.ts';
 
 export interface ChartRelease {
@@ -35,6 +35,11 @@ export function ciValuesOf(path: string): string[] {
 
 /** What the user's `helm install` would render, with CRDs and hooks. Each origin is a template. Throws `ManifestError`. */
 export function renderChart(path: string, release: ChartRelease): ManifestDocument[] {
+  return withoutDefects(scanChart(path, release));
+}
+
+/** As `renderChart`, with the objects that have a defect. */
+export function scanChart(path: string, release: ChartRelease): ScannedDocument[] {
   const chart = chartAt(path);
   const helm = findTool('helm');
   if (helm === undefined) throw new ManifestError(chart, 'needs helm, which is not on PATH');
@@ -42,14 +47,14 @@ export function renderChart(path: string, release: ChartRelease): ManifestDocume
   const seeing = (apis: readonly string[]) =>
     template(helm, chart, { ...release, apiVersions: [...release.apiVersions, ...apis] });
   // An install creates the CRDs of `crds` before it reads the cluster's APIs.
-  let documents: ManifestDocument[];
+  let documents: ScannedDocument[];
   try {
     documents = seeing([]);
   } catch (error) {
     // The chart may insist on those APIs.
     const own = join(chart, 'crds');
     if (!existsSync(own)) throw error;
-    documents = seeing(apisOf(readManifestPath(own)));
+    documents = seeing(apisOf(scanManifestPath(own)));
   }
   const isOfCrds = ({ origin }: ManifestDocument) =>
     /^(charts[/\\][^/\\]+[/\\])*crds[/\\]/.test(relative(chart, origin));
@@ -66,7 +71,7 @@ function apisOf(documents: readonly ManifestDocument[]): string[] {
   });
 }
 
-function template(helm: string, chart: string, release: ChartRelease): ManifestDocument[] {
+function template(helm: string, chart: string, release: ChartRelease): ScannedDocument[] {
   const { output, command } = runTool(chart, helm, [
     ...['template', release.name, resolve(chart), `--namespace=${release.namespace ?? 'default'}`, '--include-crds'],
     `--kube-version=${release.kubernetesVersion}.0`,
@@ -75,7 +80,7 @@ function template(helm: string, chart: string, release: ChartRelease): ManifestD
     ...release.set.map((assignment) => `--set=${assignment}`),
   ]);
   // Helm begins the path with the chart's name, which need not be its directory's.
-  return parseWithTemplates(output, command, (source) => join(chart, source.replace(/^[^/]*\//, '')));
+  return scanWithTemplates(output, command, (source) => join(chart, source.replace(/^[^/]*\//, '')));
 }
 
 function chartAt(path: string): string {

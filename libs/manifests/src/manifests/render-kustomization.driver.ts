@@ -2,8 +2,14 @@ import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { type ApiObject, isRecord } from '@orrery/api/objects';
-import { kustomizationNames, readManifestPath } from './manifest-files.driver.ts';
-import { type ManifestDocument, ManifestError, parseDocuments, parseManifests } from './parse-manifests.ts';
+import { kustomizationNames, readManifestPath, scanManifestPath } from './manifest-files.driver.ts';
+import {
+  type ManifestDocument,
+  ManifestError,
+  parseDocuments,
+  parseManifests,
+  type ScannedDocument,
+} from './parse-manifests.ts';
 import { findTool, runTool } from './render-tool.driver.ts';
 
 /** A kustomization's directory or file. */
@@ -14,11 +20,20 @@ export function isKustomization(path: string): boolean {
 
 /** What the user's kustomize or kubectl prints. A kustomization that only lists files needs neither. Throws `ManifestError`. */
 export function renderKustomization(path: string): ManifestDocument[] {
+  return render(path, readManifestPath);
+}
+
+/** As `renderKustomization`, with the objects that have a defect if it only lists files. kustomize builds no such object. */
+export function scanKustomization(path: string): ScannedDocument[] {
+  return render(path, scanManifestPath);
+}
+
+function render(path: string, read: (directory: string) => ScannedDocument[]): ScannedDocument[] {
   const directory = kustomizationNames.includes(basename(path)) ? dirname(path) : path;
   const kustomize = findTool('kustomize');
   const tool = kustomize ?? findTool('kubectl');
   try {
-    return readManifestPath(directory);
+    return read(directory);
   } catch (error) {
     // With a cause, a file is missing or malformed.
     if (!(error instanceof ManifestError) || (error.cause && !tool)) throw error;
