@@ -18,7 +18,7 @@ const write = (target: string, effect: ObservedWrite['effect'], more = {}) => ({
   ...more,
 });
 const observed = (exists: boolean, ...writes: ObservedWrite[]): ObservedStep => ({
-  ...{ writes, counts: new Map(), watched: [], snapshot: new Uint8Array() },
+  ...{ writes, counts: new Map(), watched: [], simulatedPods: [], snapshot: new Uint8Array() },
   ending: { conditions: [], errors: [] },
   state: new Map(exists ? [[key, []]] : []),
   objects: exists ? [{ key, object }] : [],
