@@ -1,8 +1,9 @@
 /** @needs linux, helm, openssl, kubectl, unshare, nsenter, ip, mount, hostname */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
 import { freePort } from '@orrery/testing';
 import { orreryScript } from '../support/command-user.ts';
 import { Explorer, operatorsDirectory, quorum, stepsOf } from './explorer.ts';
@@ -10,11 +11,14 @@ import { Explorer, operatorsDirectory, quorum, stepsOf } from './explorer.ts';
 jest.setTimeout(600_000);
 
 // Only an inherited variable names it, and the pod has a temporary directory of its own.
-const templates = mkdtempSync(join(tmpdir(), 'orrery-templates-'));
-writeFileSync(join(templates, 'signature'), 'Regards');
+const templates = join(tmpdir(), `orrery-templates-${randomUUID()}`);
 const user = new Explorer([`TEMPLATES=${templates}`]);
 cpSync(join(operatorsDirectory, 'charted'), user.home, { recursive: true });
 cpSync(join(operatorsDirectory, 'quorum/config'), join(user.home, 'config'), { recursive: true });
+beforeAll(() => {
+  mkdirSync(templates);
+  writeFileSync(join(templates, 'signature'), 'Regards');
+});
 afterEach(() => expect(user.leftovers).toEqual([]));
 afterAll(() => user.leave().finally(() => rmSync(templates, { recursive: true })));
 
