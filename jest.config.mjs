@@ -24,6 +24,8 @@ const settings = {
       },
     ],
   },
+  // Each run has a temporary directory of its own.
+  cacheDirectory: '<rootDir>/node_modules/.cache/jest',
   modulePathIgnorePatterns: ['/dist/'],
   roots: ['<rootDir>/apps', '<rootDir>/libs', '<rootDir>/test', '<rootDir>/tools'],
   testPathIgnorePatterns: ['/node_modules/', '/dist/'],

@@ -5,6 +5,7 @@ import { RunMeter } from './file-meter.ts';
 import { memoryBytes, workersFor } from './host.ts';
 import { readJestReport } from './jest-report.ts';
 import { nodeOnlyEnvironment } from './node-only.ts';
+import { RunTmpdir } from './run-tmpdir.ts';
 import { runStep, type StepOutcome } from './step.ts';
 
 /**
@@ -61,8 +62,10 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
     ...['--json', `--outputFile=${report}`, ...jestOptions, '--runTestsByPath', ...files],
   ];
   const meter = new RunMeter(join(directory, 'costs'));
+  const temporary = new RunTmpdir();
   const env = {
     ...process.env,
+    TMPDIR: temporary.path,
     ...meter.variables,
     ORRERY_TEST_BUNDLED: '1',
     ORRERY_TEST_STEP: name,
@@ -84,6 +87,8 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
     });
   } finally {
     rmSync(directory, { recursive: true, force: true });
+    const kept = temporary.remove();
+    if (kept !== undefined) process.stderr.write(`${kept}\n`);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Repetitions, matrices, installers and campaigns take a share that the run's seed chooses. They run whole in the long tier, and with
- * `ORRERY_TEST_ROTATION=off`. What is the only test of a feature never rotates.
+ * `ORRERY_TEST_ROTATION=off`. The only test of a feature rotates only if it is too costly for every run.
  *
  *   tests or blocks   `[2 of NAME]` in their titles: two of the file's with that name run
  *   one variation     `[1 in 4]` in the title of a test or block: it runs for one seed in four
