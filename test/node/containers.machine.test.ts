@@ -56,6 +56,8 @@ async function start(draft: ReturnType<typeof pod>, status = '"running"'): Promi
 
 beforeAll(async () => {
   await machine.start();
+  // The mount point for pods in user namespaces stays in /run.
+  await machine.shell('mount -t tmpfs tmpfs /run');
   untouched = await machine.state();
   const apiVersion = 'credentialprovider.kubelet.k8s.io/v1';
   const auth = { [registry]: { username: 'me', password: 'secret' } };

@@ -90,7 +90,7 @@ export class TestMachine {
   }
 
   get environment(): NodeJS.ProcessEnv {
-    return { PATH: process.env.PATH, KUBECONFIG: join(this.data, 'kubeconfig'), HOME: this.folder };
+    return { PATH: process.env.PATH, KUBECONFIG: join(this.data, 'kubeconfig'), HOME: this.folder, TMPDIR: tmpdir() };
   }
 
   get networkNamespace(): string {
