@@ -27,16 +27,7 @@ function partExporting(name: string): string {
 }
 
 it('loads no service before a command needs one', () => {
-  expect(packagesLoadedWith('commands.js')).toEqual(['apps/orrery', 'libs/api', 'libs/cluster', 'libs/runtime']);
-  // The specification's fields parse versions and feature gates, and need none of the API's tables.
-  const ofApi = captured(loadedWith('commands.js'), /^\/\/ libs\/api\/(?:src|dist)\/(\S+)\.[jt]s$/gm);
-  expect([...new Set(ofApi)].sort()).toEqual([
-    'release/feature-gate-warnings',
-    'release/feature-gates',
-    'release/missing-gates',
-    'release/release-choice',
-    'version/versioned-fact',
-  ]);
+  expect(packagesLoadedWith('commands.js')).toEqual(['apps/orrery', 'libs/cluster', 'libs/runtime']);
 });
 
 it.each([

@@ -19,7 +19,7 @@ export async function buildRelease(commit: string, parent: string): Promise<stri
   const folder = join(parent, commit);
   await shell(`mkdir "$1"; git archive ${commit} | tar -x -C "$1"`, folder);
   linkPackages(folder);
-  await shell('cd "$1"; node tools/generate/messages.ts; node tools/generate/api.ts; tsc -b', folder);
+  await shell('cd "$1"; for lib in proto api; do npm run -s generate --prefix libs/$lib; done; tsc -b', folder);
   if (commit !== firstRelease)
     await shell('cd "$1"; node tools/bundle/bundle-packages.ts; node tools/bundle/bundle-programs.ts', folder);
   return realpathSync(folder);

@@ -1,7 +1,6 @@
-/** The Kubernetes versions that a cluster can serve, oldest first. `npm run api-facts` reads the API of each. */
-export const kubernetesVersions = ['1.33', '1.34', '1.35', '1.36', '1.37', '1.38'] as const;
+import { type KubernetesVersion, kubernetesVersions } from '@orrery/runtime';
 
-export type KubernetesVersion = (typeof kubernetesVersions)[number];
+export { type KubernetesVersion, kubernetesVersions };
 
 /** The version that upstream's conformance suite has judged. */
 export const defaultKubernetesVersion: KubernetesVersion = '1.36';

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
-import { parseFeatureGates, parseKubernetesVersion, ReleaseChoiceError } from '@orrery/api/basics';
-import { parseStartTime } from '@orrery/runtime';
+import { parseFeatureGates, parseKubernetesVersion, parseStartTime, ReleaseChoiceError } from '@orrery/runtime';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import { absoluteNatsUrl } from '../external-nats/nats-url.ts';
 import {
