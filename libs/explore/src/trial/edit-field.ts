@@ -17,6 +17,7 @@ import { EditedSample } from './edited-sample.ts';
 import { type Judgement, passedUnless, skipped, unjudged } from './judgement.ts';
 import { RecoveryCheck } from './recovery-check.ts';
 import { liveObjectOf } from './step-actions.ts';
+import { keepingUnjudged } from './trial-over.ts';
 import type { TrialParts } from './trial-parts.ts';
 import { UpdateCheck } from './update-check.ts';
 
@@ -67,7 +68,8 @@ export async function editField(parts: TrialParts, { object, field, edits }: Fie
   const differences = isReverted ? remaining() : [];
   if (!verdict.isComparable || (differences.length > 0 && verdict.isDisconnected)) return unjudged;
   verdict.checksInvariants = false;
-  const finding = await firstFinding(parts, sample, baseline, { field, accepted, refused, isReverted, differences });
+  const checks = firstFinding(parts, sample, baseline, { field, accepted, refused, isReverted, differences });
+  const finding = await keepingUnjudged(checks, () => sample.hasOutlastedDeletion);
   return sample.hasOutlastedDeletion ? { kind: 'unjudged', finding } : passedUnless(finding);
 }
 

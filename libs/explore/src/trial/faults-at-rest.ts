@@ -7,6 +7,7 @@ import type { LiveObject } from '../state/live-objects.ts';
 import { type Judgement, passed, skipped } from './judgement.ts';
 import type { Rest } from './rest.ts';
 import type { TrialContext } from './trial-order.ts';
+import { keepingUnjudged } from './trial-over.ts';
 import type { Verdict } from './verdict.ts';
 
 /** An operator may retry for as long as its caches are stale. */
@@ -23,9 +24,14 @@ export class FaultsAtRest {
 
   /** Returns the judgement of a restart, the only fault with a comparison of its own. */
   async strike(): Promise<Judgement> {
-    const { record, objects } = this.context;
-    const ofRestart = record.strikes('restart') ? await this.restart() : skipped;
+    const ofRestart = this.context.record.strikes('restart') ? await this.restart() : skipped;
     if (ofRestart.kind === 'failed') return ofRestart;
+    await keepingUnjudged(this.strikeOthers(), () => ofRestart.kind === 'unjudged');
+    return ofRestart;
+  }
+
+  private async strikeOthers(): Promise<void> {
+    const { objects } = this.context;
     await this.restartOnOldState();
     for (const one of objects.all) {
       const disturb = this.disturbanceOf(one);
@@ -35,7 +41,6 @@ export class FaultsAtRest {
       await objects.catchUp();
       await this.judge();
     }
-    return ofRestart;
   }
 
   /** Compared with the trial's own state, so that a new random value shows. */

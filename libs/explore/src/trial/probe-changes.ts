@@ -5,8 +5,8 @@ import type { SampleChange } from '../updates/sample-changes.ts';
 import { edited } from '../updates/sample-content.ts';
 import { halves, type ScreeningResult, withChanges } from '../updates/screening.ts';
 import { passed, skipped, unjudged } from './judgement.ts';
-import { TrialOver } from './rest.ts';
 import type { ScreenedSample, ScreeningOutcome } from './screened-sample.ts';
+import { TrialOver } from './trial-over.ts';
 import type { TrialParts } from './trial-parts.ts';
 
 /**
@@ -32,6 +32,7 @@ export class ChangeProbe {
     private readonly parts: TrialParts,
     private readonly sample: ScreenedSample,
     changes: readonly SampleChange[],
+    private readonly hasUnjudgedStep: boolean,
   ) {
     this.home = parts.context.objects.state;
     this.unprobed = changes.filter(({ effects }) => !effects);
@@ -59,7 +60,7 @@ export class ChangeProbe {
   }
 
   private get isUnjudged(): boolean {
-    return this.hasLeftOut || this.sample.hasOutlastedDeletion;
+    return this.hasUnjudgedStep || this.hasLeftOut || this.sample.hasOutlastedDeletion;
   }
 
   private outcome(isCutShort: boolean): ScreeningOutcome {

@@ -6,6 +6,7 @@ import { BlockedWork } from '../time/blocked-work.driver.ts';
 import { RecurringChanges } from '../time/recurring-changes.ts';
 import { Silence } from '../time/silence.ts';
 import type { TrialContext } from './trial-order.ts';
+import { TrialOver } from './trial-over.ts';
 import { TrialTime } from './trial-time.ts';
 
 const pollInterval: Milliseconds = 20;
@@ -24,9 +25,6 @@ const horizonsUntilRecurring = 4;
 const excusedMax = 5;
 /** An operand is often ready before it accepts the operator's next request. */
 const operandWaitFactor = 3;
-
-/** Unwinds a trial that has a finding. */
-export class TrialOver extends Error {}
 
 /** Waits until operator and cluster are idle, and skips what it can of that. Throws `TrialOver`. */
 export class Rest {

@@ -2,9 +2,10 @@ import { ApiError, keyOf } from '@orrery/api/objects';
 import { isAtRest } from '../plans/trial-plan.ts';
 import { type Baseline, differencesFrom } from '../state/comparison.ts';
 import type { LiveObject } from '../state/live-objects.ts';
-import { Rest, TrialOver } from './rest.ts';
+import { Rest } from './rest.ts';
 import { act, liveObjectOf } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
+import { TrialOver } from './trial-over.ts';
 
 /**
  * Takes a cluster that an earlier trial has used to a state of the baseline. Returns the step with which the plan can begin there, or `undefined`.

@@ -9,6 +9,7 @@ import { contentOf, manifestWith } from '../updates/sample-content.ts';
 import { failed, type Judgement, passed, skipped, unjudged } from './judgement.ts';
 import { act, actAtRest, liveObjectOf } from './step-actions.ts';
 import type { TrialContext } from './trial-order.ts';
+import { keepingUnjudged } from './trial-over.ts';
 import type { TrialParts } from './trial-parts.ts';
 
 /** The copy's name or namespace. */
@@ -51,7 +52,8 @@ export async function tryCopy(
   if (operator.writes.observed.length === 0 || record.hasNewDenial)
     return ofCreation.kind === 'unjudged' ? ofCreation : skipped;
 
-  const ofDeletion = await deleteCopy(parts, sample, kind === 'other-name' ? copies : [namespace], differences);
+  const deletion = deleteCopy(parts, sample, kind === 'other-name' ? copies : [namespace], differences);
+  const ofDeletion = await keepingUnjudged(deletion, () => ofCreation.kind === 'unjudged');
   return ofDeletion.kind === 'passed' ? ofCreation : ofDeletion;
 }
 

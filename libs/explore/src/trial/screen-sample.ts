@@ -4,13 +4,17 @@ import { patchBetween } from '../updates/sample-content.ts';
 import { halves, type Screening, type ScreeningResult, withChanges } from '../updates/screening.ts';
 import { passed, skipped, unjudged } from './judgement.ts';
 import { ChangeProbe } from './probe-changes.ts';
-import { TrialOver } from './rest.ts';
 import { ScreenedSample, type ScreeningOutcome } from './screened-sample.ts';
 import { liveObjectOf } from './step-actions.ts';
+import { TrialOver } from './trial-over.ts';
 import type { TrialParts } from './trial-parts.ts';
 
 /** A probe is skipped if the API server accepts no change. */
-export async function screenSample(parts: TrialParts, { object, changes, goal }: Screening): Promise<ScreeningOutcome> {
+export async function screenSample(
+  parts: TrialParts,
+  { object, changes, goal }: Screening,
+  hasUnjudgedStep: boolean,
+): Promise<ScreeningOutcome> {
   const { objects, record, expectations } = parts.context;
   const live = liveObjectOf(objects, object);
   const baseline = expectations?.[record.step]?.baseline;
@@ -18,7 +22,9 @@ export async function screenSample(parts: TrialParts, { object, changes, goal }:
   parts.verdict.learnNoise();
   parts.verdict.checksInvariants = false;
   const sample = new ScreenedSample(parts, live, baseline);
-  return goal === 'combine' ? combine(parts, sample, changes) : new ChangeProbe(parts, sample, changes).run();
+  return goal === 'combine'
+    ? combine(parts, sample, changes)
+    : new ChangeProbe(parts, sample, changes, hasUnjudgedStep).run();
 }
 
 /** Makes all changes at once, and bisects where that is rejected, removes an object, or does not end ready. */

@@ -9,7 +9,7 @@ import type { Content } from '../updates/sample-content.ts';
 import type { ScreeningResult } from '../updates/screening.ts';
 import { EditedSample } from './edited-sample.ts';
 import type { Judgement } from './judgement.ts';
-import { TrialOver } from './rest.ts';
+import { TrialOver } from './trial-over.ts';
 import type { TrialParts } from './trial-parts.ts';
 
 export interface ScreeningOutcome {

@@ -6,13 +6,14 @@ import { clusterProblems } from './cluster-problems.ts';
 import { editField } from './edit-field.ts';
 import { FaultsAtRest } from './faults-at-rest.ts';
 import { type Judgement, skipped, unjudged } from './judgement.ts';
-import { Rest, TrialOver } from './rest.ts';
+import { Rest } from './rest.ts';
 import { screenSample } from './screen-sample.ts';
 import type { ScreeningOutcome } from './screened-sample.ts';
 import { trySituation } from './situations.ts';
 import { act, actAtRest, liveObjectOf } from './step-actions.ts';
 import { observeStep } from './step-observer.ts';
 import type { TrialContext, TrialOutcome } from './trial-order.ts';
+import { TrialOver, UnjudgedTrialOver } from './trial-over.ts';
 import { Verdict } from './verdict.ts';
 import { WriteLoops } from './write-loops.ts';
 
@@ -52,7 +53,7 @@ export class Trial {
       last = await this.afterSteps();
     } catch (error) {
       if (!(error instanceof TrialOver)) throw error;
-      last = { judgement: plan.screening ? unjudged : skipped };
+      last = { judgement: plan.screening || error instanceof UnjudgedTrialOver ? unjudged : skipped };
     }
     this.enter(last.judgement);
     return { ...(await this.outcome(last)), initial, isReused };
@@ -65,7 +66,11 @@ export class Trial {
     const { field, situation, screening } = context.plan;
     if (field) return { judgement: await editField(parts, field) };
     if (situation) return { judgement: await trySituation(parts, situation) };
-    return screening ? screenSample(parts, screening) : { judgement: skipped };
+    return screening ? screenSample(parts, screening, this.isUnjudged) : { judgement: skipped };
+  }
+
+  private get isUnjudged(): boolean {
+    return this.judgements.some(({ kind }) => kind === 'unjudged');
   }
 
   private enter(judgement: Judgement): void {
@@ -76,7 +81,7 @@ export class Trial {
   private async outcome({ judgement, result: screened, isCutShort = false }: ScreeningOutcome) {
     const { plan, record, operator, cluster } = this.context;
     const { lines, step, remarks, finding, noise } = record;
-    const isUnjudged = this.judgements.some(({ kind }) => kind === 'unjudged');
+    const { isUnjudged } = this;
     const { staleMark } = operator.writes;
     // Its object has not come back, so that restart has not happened.
     const struck = record.struck.filter(({ fault }) => fault !== staleMark?.fault);
