@@ -114,11 +114,13 @@ describe('Debian’s etcdctl with a storage cluster of three [ordered]', () => {
       /, started, storage-2, http:\/\/storage-2:2380, http:\/\/127\.0\.0\.1:\d+, false/,
     );
     const status = JSON.parse(await run('endpoint', 'status', '--cluster', '-w', 'json')) as {
-      Status: { leader: number; header: { member_id: number }; dbSize: number };
+      Status: { leader: number; header: { member_id: number; revision: number }; dbSize: number };
     }[];
     expect(new Set(status.map(({ Status }) => Status.leader)).size).toBe(1);
     expect(status.every(({ Status }) => Status.dbSize > 0)).toBe(true);
-    const hashes = (await run('endpoint', 'hashkv', '--cluster'))
+    // A lease of an earlier step may expire between the members' answers.
+    const revision = Math.min(...status.map(({ Status }) => Status.header.revision));
+    const hashes = (await run('endpoint', 'hashkv', '--cluster', `--rev=${revision}`))
       .trim()
       .split('\n')
       .map((line) => line.split(', ')[1]);
