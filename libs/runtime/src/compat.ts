@@ -96,20 +96,33 @@ const untilSecond = {
   },
 } as const;
 
+/** Where 0.3.0 and 0.4.0 do. */
+const untilThird = {
+  sendsAsPromise: {
+    now: "A service's `client.send` emits every response of the handler, and fails with the object of an `RpcException`, [as on Nest](own-service.md#compared-with-nests-nats-transport).",
+    earlier: 'It emits only the last response, and fails with an `Error`.',
+    instead: '`client.sendAsync`',
+  },
+} as const;
+
+type Behaviour = keyof typeof untilFirst | keyof typeof untilSecond | keyof typeof untilThird;
+
 /** What `ORRERY_COMPAT` restores, by the last release that behaved so. The upgrade guide's tables are generated from it. */
-export const earlierBehaviours = { '0.2.0': untilSecond, '0.1.0': untilFirst };
+export const earlierBehaviours = { '0.3.0': untilThird, '0.2.0': untilSecond, '0.1.0': untilFirst };
 
 /** The values of the variable, oldest first. A release also has the behaviours that later ones still had. */
 const releases = [
-  { names: /^(v?0\.1(\.0)?|fef783f5?)$/, behaviours: { ...untilFirst, ...untilSecond } },
-  { names: /^(v?0\.2(\.0)?|f18ee052?)$/, behaviours: untilSecond },
-  { names: /^(v?0\.[34](\.0)?|a5dd8dab?)$/, behaviours: {} },
+  { names: /^(v?0\.1(\.0)?|fef783f5?)$/, behaviours: { ...untilFirst, ...untilSecond, ...untilThird } },
+  { names: /^(v?0\.2(\.0)?|f18ee052?)$/, behaviours: { ...untilSecond, ...untilThird } },
+  { names: /^(v?0\.3(\.0)?|a5dd8dab?)$/, behaviours: untilThird },
+  { names: /^(v?0\.4(\.0)?|320aacd4?)$/, behaviours: {} },
+  { names: /^v?0\.5(\.0)?$/, behaviours: {} },
 ];
 
 let warnedOf: string | undefined;
 
 /** Whether the release that `ORRERY_COMPAT` names had this behaviour. */
-export function keepsEarlier(behaviour: keyof typeof untilFirst | keyof typeof untilSecond): boolean {
+export function keepsEarlier(behaviour: Behaviour): boolean {
   const name = process.env.ORRERY_COMPAT;
   if (!name) return false;
   const release = releases.find(({ names }) => names.test(name));
