@@ -4,7 +4,7 @@ import { loadUserServices, UsageError, type UserService } from '@orrery/cluster'
 import { ORRERY_VERSION } from '@orrery/service';
 
 /** A service gets this process's bus and host, whose interfaces have only grown since the first of these. */
-const compatibleVersions = ['0.2.0', '0.3.0', ORRERY_VERSION];
+const compatibleVersions = ['0.2.0', '0.3.0', '0.4.0', ORRERY_VERSION];
 
 /** Imports the files of `--service` into this process. Throws `UsageError`. */
 export function importUserServices(files: readonly string[] = []): Promise<UserService[]> {
