@@ -18,6 +18,7 @@ export * from './collections/bounded-map.ts';
 export * from './collections/packed-bytes.ts';
 export * from './collections/small-map.ts';
 export * from './compat.ts';
+export * from './disk/damage-file.ts';
 export * from './disk/disk.ts';
 export * from './disk/file-disk.ts';
 export * from './disk/memory-disk.ts';
