@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { cpuSecondsBudget, rotatedFiles, rotatingFiles } from './rotated-files.ts';
+import { describe, expect, it } from '@jest/globals';
+import { cpuSecondsBudget, drawPeriod, type RotatingFile, rotatedFiles, rotatingFiles } from './rotated-files.ts';
 import { subjects } from './subjects.ts';
 import { testFiles } from './tiers.ts';
 
 const files = rotatingFiles(testFiles(), (path) => readFileSync(path, 'utf8'));
 const paths = files.map(({ path }) => path);
+const [apiServer, raft] = ['apps/apiserver/src/registry/object-creator.ts', 'libs/raft/src/ready.ts'];
 
 /** What each of many seeds runs. */
 const runsAfter = (changed: readonly string[], length = 50) =>
@@ -14,22 +15,39 @@ const runsAfter = (changed: readonly string[], length = 50) =>
     return files.filter(({ path }) => !left.includes(path));
   });
 
-it.each([
+const costOf = (run: readonly RotatingFile[]) => run.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
+
+describe.each([
   ['nothing', []],
-  ['every subject', paths],
-])('where a change touches %s, each run deploys and keeps to the budget, and each file has a seed', (_, changed) => {
-  const runs = runsAfter(changed, 600);
-  for (const run of runs) {
-    const budgeted = run.filter(({ subject }) => subject !== 'deployments');
-    expect(budgeted).toHaveLength(run.length - 1);
-    if (budgeted.length > 1)
-      expect(budgeted.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0)).toBeLessThanOrEqual(cpuSecondsBudget);
-  }
-  expect(new Set(runs.flat())).toEqual(new Set(files));
+  ['the API server', [apiServer]],
+  ['Raft', [raft]],
+  ['one rotating file of each subject', [...new Map(files.map(({ subject, path }) => [subject, path])).values()]],
+  ['every rotating file', paths],
+])('where a change touches %s', (_, changed) => {
+  const runs = runsAfter(changed, drawPeriod * files.length);
+
+  it('each file has a seed', () => {
+    expect(new Set(runs.flat())).toEqual(new Set(files));
+  });
+
+  it('each run deploys, and has a costly file', () => {
+    for (const run of runs) {
+      expect(run).toContainEqual(expect.objectContaining({ subject: 'deployments' }));
+      expect(run.some((file) => file.subject !== 'deployments' && file.cpuSeconds > cpuSecondsBudget)).toBe(true);
+    }
+  });
+
+  it('the runs keep to the bounds that CONTRIBUTING.md states', () => {
+    const costs = runs.map(costOf);
+    expect(Math.max(...costs)).toBeLessThanOrEqual(1070);
+    expect(costs.filter((cost) => cost > 670).length).toBeLessThan(runs.length / 5);
+  });
 });
 
 it.each([
-  ['libs/raft/src/ready.ts', { subject: 'storage campaigns' }],
+  [raft, { subject: 'storage campaigns' }],
+  [raft, { path: 'test/resilience/high-availability/real-faults.machine.test.ts' }],
+  [apiServer, { subject: 'Go operators' }],
   ['apps/orrery/src/envtest/envtest-options.ts', { subject: 'Go operators' }],
   ['apps/orrery/go-clock/time/orrery_clock.go.txt', { subject: 'Go clock' }],
   ['tools/pack/from-git.system.test.ts', { path: 'tools/pack/from-git.system.test.ts' }],

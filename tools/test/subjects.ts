@@ -8,13 +8,21 @@ export interface Subject {
 /** The subjects under which test files rotate (`rotated-files.ts`). */
 export const subjects: Readonly<Record<string, Subject>> = {
   'storage campaigns': { sources: /^(apps\/storage|libs\/(raft|kv|registry-log)|test\/resilience\/storage)\// },
-  'cluster campaigns': { sources: /^(apps\/storage|libs\/(bus|cluster|registry-log|service))\/|\/src\/launcher\// },
+  'cluster campaigns': {
+    sources: /^(apps\/storage|libs\/(bus|cluster|kv|raft|registry-log|service))\/|\/src\/(join|launcher)\//,
+  },
   "users' services": { sources: /^libs\/(bus|operator|service)\/|\/src\/(events|new-controller|user-services)\// },
   instruments: { sources: /^(apps\/recorder|libs\/(control|history))\/|\/src\/(control|time|upgrade)\// },
-  'Go operators': { sources: /^(clients\/go|examples\/controller-runtime)\/|\/(envtest|local-pods)\/|go-operator/ },
+  'Go operators': {
+    sources:
+      /^(apps\/apiserver|libs\/custom-resource|clients\/go|examples\/controller-runtime)\/|\/(envtest|local-pods)\/|go-operator/,
+  },
   'seeded clusters': { sources: /^(clients|examples\/seeded-shop)\/|\/(real-cluster|volume-data)\/|seeded/ },
   'Go clock': { sources: /go-clock|clock-followers/ },
-  'other clients': { sources: /^(clients|examples\/fabric8|libs\/api\/(facts|src\/protobuf))\/|other-languages/ },
+  'other clients': {
+    sources:
+      /^(apps\/apiserver\/src\/(negotiation|server-info)|clients|examples\/fabric8|libs\/api\/(facts|src\/protobuf))\/|other-languages/,
+  },
   'generic containers': { sources: /^apps\/orrery\/(docker|src\/container)\/|generic-containers|container-privileges/ },
   'explore with Go operators': { sources: /\/explore\// },
   'scenarios of explore': { sources: /\/explore\// },
