@@ -31,6 +31,43 @@ describe('services of etcd’s API that etcdctl does not use', () => {
     await servers?.stop();
   });
 
+  describe('RangeStream', () => {
+    const large = { key: bytes('large/'), rangeEnd: bytes('large0') };
+    const chunksOf = async (request: Partial<etcdserverpb.RangeRequest>) => {
+      const stream = client(etcdserverpb.KVClient).rangeStream(etcdserverpb.RangeRequest.fromPartial(request));
+      return (await stream.toArray()).map(({ rangeResponse }) => rangeResponse as etcdserverpb.RangeResponse);
+    };
+
+    it('sends the keys in chunks, and the header and the count with the last one', async () => {
+      const kv = client(etcdserverpb.KVClient);
+      let revision: number | undefined;
+      for (const name of 'abcd') {
+        const put = etcdserverpb.PutRequest.fromPartial({ key: bytes(`large/${name}`), value: Buffer.alloc(600_000) });
+        revision = (await answer<etcdserverpb.PutResponse>((done) => kv.put(put, done))).header?.revision;
+      }
+      const chunks = await chunksOf({ ...large, limit: 3 });
+      expect(
+        chunks.map(({ header, kvs, more, count }) => [
+          kvs.map(({ key, value }) => `${key} ${value.length}`),
+          header?.revision,
+          more,
+          count,
+        ]),
+      ).toEqual([
+        [['large/a 600000', 'large/b 600000'], undefined, false, 0],
+        [['large/c 600000'], revision, true, 4],
+      ]);
+    });
+
+    it.each([
+      [{ sortOrder: etcdserverpb.RangeRequest_SortOrder.DESCEND }, status.UNIMPLEMENTED],
+      [{ minModRevision: 2 }, status.UNIMPLEMENTED],
+      [{ revision: 1_000_000 }, status.OUT_OF_RANGE],
+    ])('rejects %j as etcd does', async (request, code) => {
+      await expect(chunksOf({ ...large, ...request })).rejects.toMatchObject({ code });
+    });
+  });
+
   describe('locks', () => {
     it('are held by one, until it lets go or its lease ends', async () => {
       const locks = client(v3lockpb.LockClient);

@@ -19,6 +19,7 @@ import { forLearners } from './services/learner-guard.ts';
 import { leaseService } from './services/lease.service.ts';
 import { lockService } from './services/lock.service.ts';
 import { type Backup, maintenanceService } from './services/maintenance.service.ts';
+import { rangeStreamService } from './services/range-stream.service.ts';
 import { WatchService } from './services/watch.service.ts';
 import { alarmName } from './translation/alarms.ts';
 import type { MemberWatches } from './watch/member-watches.ts';
@@ -123,6 +124,7 @@ export class EtcdFace {
     });
     const methods = [
       ...kvService(requests),
+      ...rangeStreamService(requests),
       ...this.#watches.methods(),
       ...leaseService(requests),
       ...clusterService(requests),
