@@ -1,4 +1,5 @@
 import type { Bus, Subjects } from '@orrery/bus';
+import { type ServeGrpc, serveGrpc } from '@orrery/grpc';
 import type { Watching, WatchRequest, WatchSink } from '@orrery/kv';
 import type { raftv1 } from '@orrery/proto';
 import { decodeMessage, encodedEntry, encodeMessage, Raft, type RaftStatus, votersOnly } from '@orrery/raft';
@@ -70,6 +71,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
     private readonly subjects: Subjects,
     private readonly observer: MemberObserver = {},
     private readonly registry = new MetricsRegistry(),
+    private readonly serveEtcd: ServeGrpc = serveGrpc,
   ) {
     this.#traffic = new PeerTraffic(registry);
   }
@@ -276,6 +278,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       bus,
       subjects,
       registry: this.registry,
+      serveEtcd: this.serveEtcd,
       node,
       state: replicatedState(state, timers),
       store: state.store,

@@ -65,7 +65,15 @@ export class CommandRun {
   }
 
   #run({ succeeded, operations, nested }: TxnPath): storagev1.TxnResponse {
-    const results = operations.map(({ operation }, at) => this.#operate(operation, nested[at]));
+    const results: storagev1.OperationResult[] = [];
+    let unmarked = 0;
+    for (const [at, { operation }] of operations.entries()) {
+      const before = this.state.revision;
+      results.push(this.#operate(operation, nested[at]));
+      if (this.state.revision === before) continue;
+      for (const earlier of results.slice(unmarked, at)) earlier.revision = before;
+      unmarked = at;
+    }
     return { succeeded, results, revision: this.state.revision };
   }
 

@@ -111,7 +111,7 @@ describe('the store', () => {
   it('revokes a lease with the keys that still hang on it', () => {
     const store = new KvStore({ leaseTtlMinSeconds: 2 });
     const granted = store.apply({ $case: 'leaseGrant', value: { id: '9007199254740993', ttlSeconds: 1 } }, at(0));
-    expect(granted.result.value).toEqual({ id: '9007199254740993', ttlSeconds: 2 });
+    expect(granted.result.value).toEqual({ id: '9007199254740993', ttlSeconds: 2, revision: 1 });
     store.apply(put('a', '1', '9007199254740993'), at(0));
     store.apply(put('b', '1', '9007199254740993'), at(0));
     store.apply(put('b', '2'), at(0)); // No longer on the lease.
@@ -127,7 +127,7 @@ describe('the store', () => {
     const grant = (id: string) =>
       store.apply({ $case: 'leaseGrant', value: { id, ttlSeconds: 9 } }, at(0)).result.value;
     grant('1');
-    expect(grant('0')).toEqual({ id: '2', ttlSeconds: 9 });
+    expect(grant('0')).toEqual({ id: '2', ttlSeconds: 9, revision: 1 });
     expect(() => grant('2')).toThrow(LeaseExistsError);
     expect(() => store.apply({ $case: 'leaseGrant', value: { id: '3', ttlSeconds: 9e9 + 1 } }, at(0))).toThrow(
       LeaseTtlTooLargeError,

@@ -4,8 +4,13 @@ import type { Applied, ApplyContext, Command, CommandResult } from './command.ts
 import { CommandRun } from './command-run.ts';
 import { hashVersions, type StoreHash } from './hash/store-hash.ts';
 import { revisionOlderThan } from './history/aged-revision.ts';
-import { type Change, type ChangesChoice, type ChangesUpTo, changesBetween, standingSince } from './history/changes.ts';
-import type { KeyRange } from './key.ts';
+import {
+  type Change,
+  type ChangesChoice,
+  type ChangesUpTo,
+  changesAtCompaction,
+  changesBetween,
+} from './history/changes.ts';
 import { CompactedError, FutureRevisionError, InvalidCommandError } from './kv-errors.ts';
 import { type Lease, type LeaseId, LeaseTable } from './leases/lease-table.ts';
 import { StoreRestoration, StoreSnapshot } from './snapshot/store-snapshot.ts';
@@ -113,9 +118,10 @@ export class KvStore {
     return changesBetween(this.#state.versions, Math.max(from, this.#state.compactRevision + 1), to, choice);
   }
 
-  /** Keys of the range that were put at `revision`, which history may no longer tell, and still stood there as it was over. */
-  standingSince(range: KeyRange, revision: number): readonly Change[] {
-    return standingSince(this.#state.versions, range, revision);
+  /** The changes made at `compactRevision`, in order and without their previous values; `undefined` if some may be missing. */
+  changesAtCompaction(): readonly Change[] | undefined {
+    const { versions, compactRevision, lacksDeletionsAtCompaction } = this.#state;
+    return lacksDeletionsAtCompaction ? undefined : changesAtCompaction(versions, compactRevision);
   }
 
   /** The revision up to which all changes since the last compaction were made more than `age` apart from the newest one; 0: there is none. */
@@ -220,14 +226,14 @@ export class KvStore {
         return { $case: 'txn', value: run.txn(command.value) };
       case 'compact':
         this.#compact(command.value.revision);
-        return { $case: 'compact', value: {} };
+        return { $case: 'compact', value: { revision: this.revision } };
       case 'leaseGrant': {
         const { id, ttlSeconds } = this.#state.leases.grant(command.value.id, command.value.ttlSeconds);
-        return { $case: 'leaseGrant', value: { id, ttlSeconds } };
+        return { $case: 'leaseGrant', value: { id, ttlSeconds, revision: this.revision } };
       }
       case 'leaseRevoke':
         run.revoke(command.value.id);
-        return { $case: 'leaseRevoke', value: {} };
+        return { $case: 'leaseRevoke', value: { revision: this.revision } };
       case 'revokeLeases':
         for (const id of command.ids) if (this.#state.leases.find(id) !== undefined) run.revoke(id);
         return { $case: 'leaseRevoke', value: {} };
@@ -257,6 +263,7 @@ export class KvStore {
   #forgetBefore(revision: number): void {
     for (const listener of this.#compactionListeners) listener();
     this.#state.compactRevision = revision;
+    this.#state.lacksDeletionsAtCompaction = false;
     this.#state.versions.compact(revision);
   }
 }

@@ -16,6 +16,8 @@ export interface StoreState {
   revision: number;
   /** States before it are gone; 0: all are there. */
   compactRevision: number;
+  /** True after loading a snapshot from before 0.5.0, which omits the deletions made at `compactRevision`. */
+  lacksDeletionsAtCompaction?: boolean;
 }
 
 /** Throws `CompactedError`, `FutureRevisionError` and `InvalidCommandError`. */

@@ -1,4 +1,4 @@
-import { type GrpcHandler, type GrpcServer, serveGrpc } from '@orrery/grpc';
+import type { GrpcHandler, GrpcServer, ServeGrpc } from '@orrery/grpc';
 import { storagev1 } from '@orrery/proto';
 import { type Clock, type Logger, type Milliseconds, type Random, sleepOrStop, type Timers } from '@orrery/runtime';
 import { counted } from '../metrics/counted-handler.ts';
@@ -26,6 +26,7 @@ import type { MemberWatches } from './watch/member-watches.ts';
 
 export interface EtcdFaceParts {
   readonly config: EtcdFaceConfig;
+  readonly serve: ServeGrpc;
   /** Name of the storage cluster: its identifier is made of it. */
   readonly cluster: string;
   readonly member: string;
@@ -90,7 +91,7 @@ export class EtcdFace {
   /** Rejects when the port cannot be had. */
   async start(): Promise<void> {
     const { config, metrics, logger } = this.parts;
-    this.#server = await serveGrpc({
+    this.#server = await this.parts.serve({
       listen: config.listen,
       tls: config.tls,
       handlers: this.#handlers(),

@@ -59,7 +59,11 @@ export class LocalEtcd {
     const watching = this.#watches.watch(
       { range: keyRange(key, rangeEnd), startRevision },
       {
-        changes: ({ changes }) => send({ events: changes.map((change) => eventOf(change, prevKv)) }),
+        changes: ({ revision, changes }) =>
+          send({
+            header: this.#requests.header(revision, 0),
+            events: changes.map((change) => eventOf(change, prevKv)),
+          }),
         progress: () => undefined,
         compacted: (compactRevision) => send({ canceled: true, compactRevision }),
       },

@@ -1,4 +1,5 @@
 import type { Bus, Subjects } from '@orrery/bus';
+import type { ServeGrpc } from '@orrery/grpc';
 import { type FrozenStore, type KvStore, Quota } from '@orrery/kv';
 import type { Host, Logger, Milliseconds } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
@@ -25,6 +26,7 @@ export interface MemberFacesParts {
   readonly bus: Bus;
   readonly subjects: Subjects;
   readonly registry: MetricsRegistry;
+  readonly serveEtcd: ServeGrpc;
   readonly node: Consensus;
   readonly state: ReplicatedState;
   readonly store: KvStore;
@@ -63,6 +65,7 @@ export class MemberFaces {
       clock,
       timers,
       random: host.random,
+      ids: host.ids,
       quota: this.#quota,
     });
     this.#bus = new KeyValueService({
@@ -79,6 +82,7 @@ export class MemberFaces {
     if (config.etcd === undefined) return;
     this.#etcd = new EtcdFace({
       config: config.etcd,
+      serve: parts.serveEtcd,
       cluster: subjects.cluster,
       member,
       executor: this.#executor,

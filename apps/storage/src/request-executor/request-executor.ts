@@ -1,13 +1,15 @@
 import { checkRequest, isKvError, mayChange, NoSpaceError, type Quota } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
-import { awaited, type Task, taskPromise } from '@orrery/runtime';
+import { awaited, type Ids, type Task, taskPromise } from '@orrery/runtime';
 import { ReadUnavailableError, TooManyReadsError } from '../consensus/raft-node-errors.ts';
+import { AnsweredRequests } from '../state-machine/answered-requests.ts';
 import { encodeRequest } from '../state-machine/log-command.ts';
 import { encodeStorageRequest } from '../state-machine/put-request.ts';
 import {
   errorResult,
   kvErrorResult,
   notLeader,
+  revisionOfChange,
   type StorageResult,
   tooLarge,
   tooManyRequests,
@@ -25,6 +27,7 @@ export interface RequestExecutorParts extends LeaderCallParts {
   readonly state: ReplicatedState;
   readonly leases: LeaseTimes;
   readonly quota: Quota;
+  readonly ids: Ids;
   /** A compaction never goes beyond it: what the registry log has not got must stay. */
   readonly publishedRevision: () => number;
 }
@@ -41,6 +44,9 @@ type Operation = NonNullable<storagev1.Request['operation']>;
 
 /** Bytes of one request: a value of etcd's default maximum of 1.5 MiB with its key and room to spare. */
 export const REQUEST_BYTES_MAX = 2 * 1024 * 1024;
+
+/** Results of membership changes and leadership transfers that are remembered. */
+const RECONFIGURATIONS_MAX = 64;
 
 export interface ExecuteOptions {
   /** False for what another member has forwarded, so that no request goes in circles. */
@@ -59,6 +65,7 @@ export class RequestExecutor {
   readonly #membership: Membership;
   /** By request id. A client that repeats a request while the disk is slow must not double the disk's work. */
   readonly #proposed = new Map<string, Promise<StorageResult>>();
+  readonly #reconfigured = new AnsweredRequests(RECONFIGURATIONS_MAX);
 
   constructor(private readonly parts: RequestExecutorParts) {
     this.#leader = new LeaderCall(parts, this.#stopping.signal);
@@ -89,20 +96,25 @@ export class RequestExecutor {
       return this.#response(errorResult(storagev1.Error_Code.CODE_INVALID_ARGUMENT, 'the request has no operation'));
     }
     const read = this.#asRead(operation);
-    if (read !== undefined) return this.#response(yield* awaited(this.#read(read)));
-    const here = async (): Promise<storagev1.Response> =>
-      this.#response(await this.#atLeader(request, operation, options));
-    if (!options.mayForward) return this.parts.node.isLeader ? yield* awaited(here()) : this.#response(notLeader());
+    if (read !== undefined) return yield* awaited(this.#read(read));
     if (this.parts.node.isLeader) {
       // The short way of most requests: nobody to look for, nothing to repeat.
-      const answer = this.#response(yield* awaited(this.#atLeader(request, operation, options)));
-      if (!isUnavailable(answer) || request.requestId === '') return answer;
-    }
-    const encoded = (): Uint8Array => options.encoded ?? encodeStorageRequest(request);
-    const answer = yield* awaited(
-      this.#leader.answer(encoded, here, request.requestId !== '' || isHarmless(operation)),
-    );
+      const answer = yield* awaited(this.#atLeader(request, operation, options.encoded));
+      if (!options.mayForward || !isUnavailable(answer) || request.requestId === '') return answer;
+    } else if (!options.mayForward) return this.#response(notLeader());
+    const repeatable = request.requestId !== '' || isHarmless(operation);
+    // The bus may deliver a request twice, and only an id tells the leader that it is the same one.
+    const forwarded = repeatable ? request : { ...request, requestId: this.#newRequestId() };
+    const original = repeatable ? options.encoded : undefined;
+    const encoded = (): Uint8Array => original ?? encodeStorageRequest(forwarded);
+    const here = (): Promise<storagev1.Response> => this.#atLeader(forwarded, operation, original);
+    const answer = yield* awaited(this.#leader.answer(encoded, here, repeatable));
     return answer.header === undefined ? this.#response(answer.result) : answer;
+  }
+
+  /** With the revision, because seeded ids may begin anew after a restart. */
+  #newRequestId(): string {
+    return `${this.parts.state.revision}/${this.parts.ids.uuid()}`;
   }
 
   // Reads.
@@ -143,49 +155,69 @@ export class RequestExecutor {
     }
   }
 
-  async #read({ barrier, answer }: Read): Promise<StorageResult> {
+  async #read({ barrier, answer }: Read): Promise<storagev1.Response> {
     try {
       if (barrier) await this.parts.node.readBarrier();
-      return await answer();
+      // Taken with the content: more entries may be applied during any `await`.
+      const { revision } = this.parts.state;
+      const result = await answer();
+      return this.#response(result, revision);
     } catch (error) {
-      if (error instanceof ReadUnavailableError) return unavailable('etcdserver: request timed out');
-      if (error instanceof TooManyReadsError) return tooManyRequests();
-      if (isKvError(error)) return kvErrorResult(error);
+      if (error instanceof ReadUnavailableError) return this.#response(unavailable('etcdserver: request timed out'));
+      if (error instanceof TooManyReadsError) return this.#response(tooManyRequests());
+      if (isKvError(error)) return this.#response(kvErrorResult(error));
       throw error;
     }
   }
 
   // At the leader.
 
-  #atLeader(request: storagev1.Request, operation: Operation, options: ExecuteOptions): Promise<StorageResult> {
+  #atLeader(request: storagev1.Request, operation: Operation, encoded?: Uint8Array): Promise<storagev1.Response> {
+    if (operation.$case === 'leaseTimeToLive') return this.#timeToLive(operation.value);
+    const result = this.#proposed.get(request.requestId) ?? this.#change(request, operation, encoded);
+    return result.then((done) => this.#response(done, revisionOfChange(done)));
+  }
+
+  #change(request: storagev1.Request, operation: Operation, encoded?: Uint8Array): Promise<StorageResult> {
     switch (operation.$case) {
       case 'leaseKeepAlive':
         return this.#keepAlive(operation.value.id);
-      case 'leaseTimeToLive':
-        return this.#timeToLive(operation.value);
       case 'memberChange':
-        return this.#membership.change(operation.value);
+        return this.#once(request.requestId, () => this.#membership.change(operation.value));
       case 'moveLeader':
-        return this.#membership.moveLeader(operation.value.target);
+        return this.#once(request.requestId, () => this.#membership.moveLeader(operation.value.target));
       case 'compact':
         return this.#compact(request, operation.value.revision);
       case 'txn':
       case 'leaseGrant':
-        return refused(operation) ?? this.#withinQuota(operation) ?? this.#propose(request, options.encoded);
+        return refused(operation) ?? this.#withinQuota(operation) ?? this.#propose(request, encoded);
       default:
-        return this.#propose(request, options.encoded);
+        return this.#propose(request, encoded);
     }
+  }
+
+  /** For changes that the state machine does not deduplicate: a repeated request gets the result of the first. */
+  #once(requestId: string, change: () => Promise<StorageResult>): Promise<StorageResult> {
+    const known = this.#reconfigured.get(requestId);
+    if (known !== undefined) return Promise.resolve(known);
+    const result = change().then((done) => {
+      if (done.$case !== 'error') this.#reconfigured.remember(requestId, done);
+      return done;
+    });
+    return this.#pending(requestId, result);
   }
 
   #propose(request: storagev1.Request, encoded?: Uint8Array): Promise<StorageResult> {
     const { node, clock } = this.parts;
-    const { requestId } = request;
-    const earlier = this.#proposed.get(requestId);
-    if (earlier) return earlier;
-    const result = node.propose(encodeRequest(clock.now(), encoded ?? encodeStorageRequest(request)));
+    const data = encodeRequest(clock.now(), encoded ?? encodeStorageRequest(request));
+    return this.#pending(request.requestId, node.propose(data));
+  }
+
+  #pending(requestId: string, result: Promise<StorageResult>): Promise<StorageResult> {
     if (requestId === '') return result;
     this.#proposed.set(requestId, result);
-    void result.then(() => this.#proposed.delete(requestId));
+    const forget = (): boolean => this.#proposed.delete(requestId);
+    result.then(forget, forget);
     return result;
   }
 
@@ -206,11 +238,11 @@ export class RequestExecutor {
   async #keepAlive(id: string): Promise<StorageResult> {
     const { node, leases } = this.parts;
     if (!node.isLeader) return unavailable('etcdserver: not leader');
-    const behind = await this.#read({ barrier: true, answer: () => OF_NO_CONCERN });
-    return behind.$case === 'error' ? behind : leases.renew(id);
+    const { result: behind } = await this.#read({ barrier: true, answer: () => OF_NO_CONCERN });
+    return behind?.$case === 'error' ? behind : leases.renew(id);
   }
 
-  #timeToLive({ id, keys }: storagev1.LeaseTimeToLiveRequest): Promise<StorageResult> {
+  #timeToLive({ id, keys }: storagev1.LeaseTimeToLiveRequest): Promise<storagev1.Response> {
     const { state, leases } = this.parts;
     const answer = (): StorageResult => {
       const lease = state.lease(id);
@@ -231,9 +263,10 @@ export class RequestExecutor {
     return this.#propose({ ...request, operation: { $case: 'compact', value: { revision } } });
   }
 
-  #response(result: storagev1.Response['result']): storagev1.Response {
-    const { member, node, state } = this.parts;
-    return { header: { member, term: node.term, revision: state.revision }, result };
+  /** `revision`: at which the result was produced. */
+  #response(result: storagev1.Response['result'], revision = this.parts.state.revision): storagev1.Response {
+    const { member, node } = this.parts;
+    return { header: { member, term: node.term, revision }, result };
   }
 }
 

@@ -11,7 +11,7 @@ const TAG = { requestId: 0x0a, txn: 0x1a, success: 0x12, put: 0x12, key: 0x0a, v
 /** Like the generated code. */
 export function encodeStorageRequest(request: storagev1.Request): Uint8Array {
   const put = onlyPut(request);
-  return put === undefined ? encodeMessage(storagev1.Request, request) : encodePutRequest(put);
+  return put === undefined ? encodeMessage(storagev1.Request, request) : encodePutRequest(request.requestId, put);
 }
 
 /** Like the generated code, whose errors it throws; keys and values are parts of `bytes`. */
@@ -32,8 +32,8 @@ export function decodePut(bytes: Uint8Array): storagev1.Put {
 }
 
 /** `undefined` where the request is more than a put of a key and a value. */
-function onlyPut({ requestId, operation }: storagev1.Request): storagev1.Put | undefined {
-  if (requestId !== '' || operation?.$case !== 'txn') return undefined;
+function onlyPut({ operation }: storagev1.Request): storagev1.Put | undefined {
+  if (operation?.$case !== 'txn') return undefined;
   const { compare, success, failure } = operation.value;
   const [first] = success;
   if (compare.length > 0 || failure.length > 0 || success.length !== 1) return undefined;
@@ -42,12 +42,14 @@ function onlyPut({ requestId, operation }: storagev1.Request): storagev1.Put | u
   return put.lease === '0' && !put.prevKv && !put.ignoreValue && !put.ignoreLease ? put : undefined;
 }
 
-function encodePutRequest({ key, value }: storagev1.Put): Uint8Array {
+function encodePutRequest(requestId: string, { key, value }: storagev1.Put): Uint8Array {
+  const id = requestId === '' ? NO_BYTES : Buffer.from(requestId);
   const putBytes = fieldBytes(key) + fieldBytes(value);
   const operationBytes = 1 + lengthBytes(putBytes) + putBytes;
   const txnBytes = 1 + lengthBytes(operationBytes) + operationBytes;
-  const bytes = Buffer.allocUnsafe(1 + lengthBytes(txnBytes) + txnBytes);
-  let at = writeHead(bytes, 0, TAG.txn, txnBytes);
+  const bytes = Buffer.allocUnsafe(fieldBytes(id) + 1 + lengthBytes(txnBytes) + txnBytes);
+  let at = writeField(bytes, 0, TAG.requestId, id);
+  at = writeHead(bytes, at, TAG.txn, txnBytes);
   at = writeHead(bytes, at, TAG.success, operationBytes);
   at = writeHead(bytes, at, TAG.put, putBytes);
   at = writeField(bytes, at, TAG.key, key);

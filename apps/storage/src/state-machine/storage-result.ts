@@ -24,6 +24,19 @@ export function notLeader(): StorageResult {
   return errorResult(storagev1.Error_Code.CODE_NOT_LEADER, 'etcdserver: not leader');
 }
 
+/** The store's revision right after the change was applied; `undefined` for other results. */
+export function revisionOfChange(result: storagev1.Response['result']): number | undefined {
+  switch (result?.$case) {
+    case 'txn':
+    case 'compact':
+    case 'leaseGrant':
+    case 'leaseRevoke':
+      return result.value.revision;
+    default:
+      return undefined;
+  }
+}
+
 /** The one place where errors of the store become answers. */
 export function kvErrorResult(error: KvError): StorageResult {
   return errorResult(codeOf(error), error.message, error instanceof CompactedError ? error.compactRevision : 0);

@@ -1,4 +1,5 @@
 import { type LogEntry, MemoryBroker, type MemoryBus, Subjects } from '@orrery/bus';
+import { MemoryGrpcServer } from '@orrery/grpc';
 import { keyBytes } from '@orrery/kv';
 import { registryv1, storagev1 } from '@orrery/proto';
 import type { RaftStatus } from '@orrery/raft';
@@ -12,6 +13,7 @@ interface Place {
   readonly host: VirtualHost;
   bus: MemoryBus;
   member: StorageMember | undefined;
+  etcd?: MemoryGrpcServer;
 }
 
 /** Nothing is allocated ahead, so that a full disk shows with the next write. */
@@ -41,7 +43,7 @@ export class StorageCluster {
       const place = this.#place(name);
       place.bus = this.broker.connect();
       const config = { member: name, members: this.members, ...this.config };
-      place.member = new StorageMember(config, place.host, place.bus, this.subjects);
+      place.member = this.#newMember(config, place);
       await place.member.start();
     }
     await this.time.settle();
@@ -53,7 +55,7 @@ export class StorageCluster {
     const place = this.#place(name);
     place.bus = this.broker.connect();
     const config = { member: name, members: [], join: true, ...this.config };
-    place.member = new StorageMember(config, place.host, place.bus, this.subjects);
+    place.member = this.#newMember(config, place);
     await place.member.start();
     await this.time.settle();
   }
@@ -102,6 +104,11 @@ export class StorageCluster {
     const local = this.#place(name).member?.localEtcd();
     if (local === undefined) throw new Error(`${name} does not run`);
     return local;
+  }
+
+  /** The etcd API of the member's latest start; it serves if the configuration has `etcd`. */
+  etcd(name: string): MemoryGrpcServer {
+    return this.#place(name).etcd ?? new MemoryGrpcServer();
   }
 
   raftStatus(name: string): RaftStatus | undefined {
@@ -197,6 +204,11 @@ export class StorageCluster {
       if (entry.position === last) break;
     }
     return entries;
+  }
+
+  #newMember(config: StorageConfig, place: Place): StorageMember {
+    place.etcd = new MemoryGrpcServer();
+    return new StorageMember(config, place.host, place.bus, this.subjects, {}, undefined, place.etcd.serve);
   }
 
   #newPlace(name: string): Place {

@@ -67,3 +67,6 @@ export interface GrpcServer {
   /** Ends all calls. May be called twice. */
   stop(): Promise<void>;
 }
+
+/** Starts a server. Rejects if it cannot listen. */
+export type ServeGrpc = (options: GrpcServerOptions) => Promise<GrpcServer>;

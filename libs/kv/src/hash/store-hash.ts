@@ -59,7 +59,7 @@ function* rowsOf(versions: VersionStore, compactRevision: number, revision: numb
   return rows;
 }
 
-/** Returns where the next slice begins. */
+/** Returns where the next slice begins. As in etcd, deletions at the compaction are not hashed, because older members do not keep them. */
 function addBaseRows(
   versions: VersionStore,
   rows: number[],

@@ -1,6 +1,5 @@
 import type { storagev1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
-import type { KeyRange } from '../key.ts';
 import type { VersionStore } from '../versions/version-store.ts';
 import { NONE } from '../versions/version-table.ts';
 
@@ -27,7 +26,7 @@ export interface ChangesUpTo {
   readonly to: number;
 }
 
-/** See `KvStore.changesBetween`; nothing of what is asked for may be compacted. */
+/** See `KvStore.changesBetween`; `from` must not be before the compaction. */
 export function changesBetween(versions: VersionStore, from: number, to: number, choice: ChangesChoice): ChangesUpTo {
   const { wanted, versionsMax = Number.POSITIVE_INFINITY, bytesMax = Number.POSITIVE_INFINITY } = choice;
   const changes: Change[] = [];
@@ -49,14 +48,10 @@ export function changesBetween(versions: VersionStore, from: number, to: number,
   return { changes, to: reached };
 }
 
-/** See `KvStore.standingSince`. */
-export function standingSince(versions: VersionStore, range: KeyRange, revision: number): readonly Change[] {
-  const changes: Change[] = [];
-  versions.visit(range, revision, false, (row) => {
-    if (versions.modRevision(row) === revision) changes.push(changeOf(versions, row));
-    return true;
-  });
-  return changes;
+/** See `KvStore.changesAtCompaction`. Previous values are omitted even if they are not freed yet, so that all members agree. */
+export function changesAtCompaction(versions: VersionStore, compactRevision: number): readonly Change[] {
+  const { changes } = changesBetween(versions, compactRevision, compactRevision, {});
+  return changes.map((change) => ({ ...change, previous: undefined }));
 }
 
 function changeOf(versions: VersionStore, row: number): Change {

@@ -14,8 +14,11 @@ const KIND_HEAD = 1;
 const KIND_LEASE = 2;
 const KIND_VERSION = 3;
 const KIND_END = 4;
-/** Format version (u8), revision, compact revision, last chosen lease (f64 each). */
-const HEAD_BYTES = 25;
+/** Format version (u8), revision, compact revision, last chosen lease (f64 each), flags (u8). */
+const HEAD_BYTES = 26;
+/** Releases before 0.5.0 neither write nor read the flags. */
+const FLAGS_AT = 25;
+const HAS_DELETIONS_AT_COMPACTION = 1;
 /** Identifier (i64), time to live in seconds (f64). */
 const LEASE_BYTES = 16;
 /** Revision (f64), position in it (u32), time (f64), deletion (u8); the record of the version follows. */
@@ -40,12 +43,13 @@ export class StoreSnapshot implements IterableIterator<Uint8Array> {
   #isDone = false;
   #count = 0;
 
-  constructor({ versions, leases, revision, compactRevision }: StoreState) {
+  constructor(state: StoreState) {
+    const { versions, leases, revision, compactRevision } = state;
     this.#versions = versions;
     this.#revision = revision;
     this.#compactRevision = compactRevision;
     this.#unpin = versions.pin();
-    this.#writer.add(KIND_HEAD, headContent(revision, compactRevision, leases.lastChosen));
+    this.#writer.add(KIND_HEAD, headContent(state));
     for (const { id, ttlSeconds } of leases.all()) this.#writer.add(KIND_LEASE, leaseContent(id, ttlSeconds));
   }
 
@@ -91,7 +95,7 @@ export class StoreSnapshot implements IterableIterator<Uint8Array> {
     const kept = this.#waiting;
     let row = versions.versionAt(newest, this.#revision);
     for (; row !== NONE && versions.modRevision(row) > this.#compactRevision; row = versions.older(row)) kept.push(row);
-    if (row !== NONE && !versions.isDeletion(row)) kept.push(row);
+    if (versions.outlivesCompaction(row, this.#compactRevision)) kept.push(row);
     this.#count += kept.length;
     this.#addWaiting();
   }
@@ -112,6 +116,7 @@ export class StoreRestoration {
   readonly #leases: LeaseTable;
   #revision = 0;
   #compactRevision = 0;
+  #flags = 0;
   #count = 0;
   #expected: number | undefined;
 
@@ -151,6 +156,7 @@ export class StoreRestoration {
       leases: this.#leases,
       revision: this.#revision,
       compactRevision: this.#compactRevision,
+      lacksDeletionsAtCompaction: this.#compactRevision > 0 && (this.#flags & HAS_DELETIONS_AT_COMPACTION) === 0,
     };
   }
 
@@ -162,6 +168,7 @@ export class StoreRestoration {
     this.#revision = view.getFloat64(1);
     this.#compactRevision = view.getFloat64(9);
     this.#leases.restoreLastChosen(view.getFloat64(17));
+    this.#flags = view.byteLength > FLAGS_AT ? view.getUint8(FLAGS_AT) : 0;
   }
 
   #readVersion(view: DataView, content: Uint8Array): void {
@@ -188,12 +195,13 @@ export class StoreRestoration {
   }
 }
 
-function headContent(revision: number, compactRevision: number, lastChosenLease: number): Uint8Array {
+function headContent({ revision, compactRevision, leases, lacksDeletionsAtCompaction }: StoreState): Uint8Array {
   const bytes = Buffer.alloc(HEAD_BYTES);
   bytes[0] = FORMAT_VERSION;
   bytes.writeDoubleBE(revision, 1);
   bytes.writeDoubleBE(compactRevision, 9);
-  bytes.writeDoubleBE(lastChosenLease, 17);
+  bytes.writeDoubleBE(leases.lastChosen, 17);
+  bytes[FLAGS_AT] = lacksDeletionsAtCompaction ? 0 : HAS_DELETIONS_AT_COMPACTION;
   return bytes;
 }
 

@@ -22,7 +22,7 @@ function contents(frozen: ReturnType<KvStore['freeze']>): string[] {
 }
 
 describe('frozen versions', () => {
-  it('come in order of revision, with deletions, and of what was compacted only what still stood', () => {
+  it('come in order of revision, with deletions, and of what was compacted what still stood or was deleted at that revision', () => {
     const store = new KvStore();
     put(store, 'b', '1');
     put(store, 'a', '1');
@@ -34,7 +34,7 @@ describe('frozen versions', () => {
     remove(store, 'b');
     const frozen = store.freeze();
     for (const _ of frozen.prepare());
-    expect(contents(frozen)).toEqual(['3 a 1', '4 b 2', '7 a 2', '8 b deleted']);
+    expect(contents(frozen)).toEqual(['3 a 1', '4 b 2', '6 gone deleted', '7 a 2', '8 b deleted']);
     frozen.release();
   });
 

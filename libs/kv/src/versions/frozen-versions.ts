@@ -75,12 +75,12 @@ export class FrozenVersions {
     return { run: Int32Array.from(rows), next };
   }
 
-  /** Of what compaction covers only the newest version counts, and that only if it is no deletion: etcd's `keyIndex.compact`. */
+  /** Of what compaction covers only the newest version can count: etcd's `keyIndex.compact`. */
   #gatherKey(newest: number, rows: number[]): void {
     const { store, compactRevision } = this;
     let row = store.versionAt(newest, this.revision);
     for (; row !== NONE && store.modRevision(row) > compactRevision; row = store.older(row)) rows.push(row);
-    if (row !== NONE && !store.isDeletion(row)) rows.push(row);
+    if (store.outlivesCompaction(row, compactRevision)) rows.push(row);
   }
 }
 

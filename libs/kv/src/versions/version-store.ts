@@ -30,10 +30,12 @@ export class VersionStore implements RecordMoves {
   readonly #table = new VersionTable();
   readonly #arena = new SlabArena();
   readonly #index = new KeyIndex();
-  /** Versions after the last compaction that was carried out to the end, and those that it has still to look at. */
+  /** Versions from the compacted revision on, and older ones that compaction has still to look at. */
   readonly #log = new RevisionLog();
   /** Versions up to here may go where a newer one up to here replaces them. */
   #compactTo = 0;
+  /** Versions of revision `#compactTo`, at the front of the log, whose predecessors are freed. */
+  #settled = 0;
   #pins = 0;
 
   /** Keys that exist now. */
@@ -212,9 +214,15 @@ export class VersionStore implements RecordMoves {
 
   // Compaction.
 
-  /** What is not needed to tell the states from `revision` on may be freed. */
+  /** What is not needed for the states and changes from `revision` on may be freed. */
   compact(revision: number): void {
     this.#compactTo = revision;
+    this.#settled = 0;
+  }
+
+  /** Does a compaction at `compactRevision` keep this version, its key's newest up to there? As in etcd, a watch from that revision gets its deletions. */
+  outlivesCompaction(row: number, compactRevision: number): boolean {
+    return row !== NONE && (!this.isDeletion(row) || this.modRevision(row) === compactRevision);
   }
 
   /** Until the returned function is called nothing is freed, so that what is kept now can be read bit by bit. */
@@ -251,16 +259,21 @@ export class VersionStore implements RecordMoves {
 
   /**
    * The first version in the log, if compaction covers it: the one that it replaced goes; and where it is a deletion that nothing followed, itself and its
-   * key. A deletion that was followed goes with its successor, which hides it until then.
+   * key. A deletion that was followed goes with its successor, which hides it until then. Versions of the compacted revision stay in the log.
    */
   #freeNext(): boolean {
-    if (this.#log.length === 0) return false;
-    const row = this.#log.at(0);
-    if ((this.#table.modRevision[row] as number) > this.#compactTo) return false;
-    this.#log.shift();
+    if (this.#log.length === this.#settled) return false;
+    const row = this.#log.at(this.#settled);
+    const revision = this.#table.modRevision[row] as number;
+    if (revision > this.#compactTo) return false;
     const older = this.#table.older[row] as number;
     if (older !== NONE) this.#free(older);
     this.#table.older[row] = NONE;
+    if (revision === this.#compactTo) {
+      this.#settled++;
+      return true;
+    }
+    this.#log.shift();
     const id = this.#table.key[row] as number;
     if (this.#table.isDeletion(row) && this.#index.newest(id) === row) {
       this.#index.delete(id);

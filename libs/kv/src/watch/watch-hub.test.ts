@@ -46,6 +46,9 @@ function begin(hub: WatchHub, request: Partial<WatchRequest> = {}): { notes: Not
   return { notes, watching: hub.watch({ range: everything, startRevision: 0, ...request }, notes) };
 }
 
+/** What release 0.4.0 writes for `deletedAndCompacted`. */
+const SNAPSHOT_OF_0_4_0 = '0000001a010140100000000000004010000000000000000000000000000000000009040000000000000000';
+
 /** So that everything that has a bound meets it. */
 const TINY = { watchersMax: 5, catchUpWatchers: 1, catchUpVersions: 2, catchUpBytes: 40_000, batchBytes: 2 };
 
@@ -159,11 +162,11 @@ describe('the watch hub', () => {
     expect([live.notes.compactedAt, early.notes.compactedAt]).toEqual([undefined, 5]);
     put(store, 'd');
     hub.wake();
-    expect(atCompaction.notes.seen).toEqual(['6 +d']);
+    expect(atCompaction.notes.seen).toEqual(['5 -c', '6 +d']);
     expect(hub.watchers).toBe(2);
   });
 
-  it('gives a watch that begins at the compaction what was put there and still stands', () => {
+  it('gives a watch that begins at the compaction what was put there', () => {
     const store = new KvStore();
     const hub = new WatchHub(store);
     for (const key of ['a', 'b']) put(store, key);
@@ -171,6 +174,44 @@ describe('the watch hub', () => {
     const { notes } = begin(hub, { startRevision: 3 });
     hub.wake();
     expect(notes.seen).toEqual(['3 +b']);
+  });
+
+  it.each(['the same store', 'a restored store'])('keeps the deletions of the compacted revision in %s', (which) => {
+    const source = deletedAndCompacted();
+    const store = which === 'the same store' ? source : new KvStore();
+    if (store !== source) copy(source, store);
+    while (store.freeSlice());
+    const hub = new WatchHub(store);
+    const { notes } = begin(hub, { startRevision: 4 });
+    hub.wake();
+    expect(notes.seen).toEqual(['4 -a', '4 -b']);
+  });
+
+  it('frees the values of those deletions at once, and the deletions with the next compaction', () => {
+    const store = deletedAndCompacted();
+    while (store.freeSlice());
+    expect(store.bytesUsed).toBeLessThan(1_000);
+    store.apply({ $case: 'skipRevisions', revision: 4 }, at);
+    while (store.freeSlice());
+    expect(store.bytesUsed).toBe(0);
+  });
+
+  it("cancels a watch from the compacted revision of an earlier release's snapshot, which lacks its deletions", () => {
+    const [first, store] = [new KvStore(), new KvStore()];
+    const restoration = first.restoration();
+    for (const frame of new FrameReader().read(Buffer.from(SNAPSHOT_OF_0_4_0, 'hex'))) restoration.add(frame);
+    first.restore(restoration);
+    copy(first, store);
+    expect(store.hash()).toEqual(deletedAndCompacted().hash());
+    const hub = new WatchHub(store);
+    const { notes } = begin(hub, { startRevision: 4 });
+    hub.wake();
+    expect(notes.compactedAt).toBe(5);
+    put(store, 'c');
+    store.apply({ $case: 'compact', value: { revision: 5 } }, at);
+    const later = begin(hub, { startRevision: 5 });
+    hub.wake();
+    expect(later.notes.seen).toEqual(['5 +c']);
   });
 
   it('reports progress only to those who have everything', () => {
@@ -273,10 +314,10 @@ describe('the watch hub', () => {
               (current === undefined ? !request.noDelete : !request.noPut),
           );
           const whole = wanted.map(shown);
-          if (notes.compactedAt === undefined && first !== firstAtCompaction(first, model, notes)) {
+          if (notes.compactedAt === undefined) {
             expect(notes.seen).toEqual(whole);
           } else {
-            expect(whole.filter((line) => notes.seen.includes(line))).toEqual(notes.seen);
+            expect(notes.seen).toEqual(whole.slice(0, notes.seen.length));
           }
           const fragments = request.fragmentBytesMax !== undefined;
           const ends = notes.batches.map(({ revision }) => revision);
@@ -289,9 +330,13 @@ describe('the watch hub', () => {
   });
 });
 
-/** A watch that began exactly at a compaction may lack what that revision deleted, as in etcd. */
-function firstAtCompaction(first: number, model: ObviousStore, notes: Notebook): number | undefined {
-  return model.compactions.includes(first) && notes.compactedAt === undefined ? first : undefined;
+/** Puts two keys, deletes both at revision 4, and compacts to it. */
+function deletedAndCompacted(): KvStore {
+  const store = new KvStore();
+  for (const key of ['a', 'b']) put(store, key, 10_000);
+  doStep(store, new ObviousStore(), deletion('a', 'c'));
+  store.apply({ $case: 'compact', value: { revision: 4 } }, at);
+  return store;
 }
 
 function copy(from: KvStore, to: KvStore): void {

@@ -59,6 +59,7 @@ export class WatchHub {
         watcher.wantsProgress = true;
         if (!this.#behind.has(watcher)) this.#tellProgress(watcher);
       },
+      progress: () => this.#progressOf(watcher),
     };
   }
 
@@ -141,17 +142,26 @@ export class WatchHub {
     const { store, limits } = this;
     const { compactRevision } = store;
     if (watcher.next < compactRevision || (watcher.next === compactRevision && watcher.hasBegun)) {
-      this.#end(watcher);
-      watcher.sink.compacted(compactRevision);
+      this.#endAsCompacted(watcher, compactRevision);
       return;
     }
-    // As in etcd, a watch may begin at the compaction itself: of that revision it gets what still stands there.
-    const standing = watcher.next === compactRevision ? store.standingSince(watcher.range, compactRevision) : [];
+    // As in etcd, a watch may begin at the compaction itself.
+    const first = watcher.next === compactRevision ? store.changesAtCompaction() : [];
+    if (first === undefined) {
+      // A client that resumes at the reported revision must not be cancelled again.
+      this.#endAsCompacted(watcher, compactRevision + 1);
+      return;
+    }
     const wanted = (key: string): boolean => rangeHolds(watcher.range, key);
     const bounds = { versionsMax: limits.catchUpVersions, bytesMax: limits.catchUpBytes };
     const slice = store.changesBetween(watcher.next, this.#revision, { wanted, ...bounds });
-    const changes = [...standing, ...slice.changes].filter((change) => watcher.wants(change));
+    const changes = [...first, ...slice.changes].filter((change) => watcher.wants(change));
     watcher.deliver(changes, slice.to);
+  }
+
+  #endAsCompacted(watcher: Watcher, compactRevision: number): void {
+    this.#end(watcher);
+    watcher.sink.compacted(compactRevision);
   }
 
   #caughtUp(watcher: Watcher): void {
@@ -161,7 +171,14 @@ export class WatchHub {
 
   #tellProgress(watcher: Watcher): void {
     watcher.wantsProgress = false;
-    if (!watcher.isOver) watcher.sink.progress(this.#revision);
+    const revision = this.#progressOf(watcher);
+    if (revision !== undefined) watcher.sink.progress(revision);
+  }
+
+  /** As in etcd, a watch has no progress before its start revision: its client would resume too early. */
+  #progressOf(watcher: Watcher): number | undefined {
+    if (watcher.isOver || this.#behind.has(watcher)) return undefined;
+    return this.#revision < Math.max(watcher.startRevision, watcher.next - 1) ? undefined : this.#revision;
   }
 
   #end(watcher: Watcher): void {

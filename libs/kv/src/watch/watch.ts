@@ -37,8 +37,10 @@ export interface Watching {
   cancel(): void;
   /** The sink has room again. */
   resume(): void;
-  /** Asks for `progress`: at once, or as soon as the watcher has caught up. */
+  /** Asks for `progress`: at once, or as soon as the watcher has caught up. Ignored while the store is before the start revision. */
   requestProgress(): void;
+  /** What `progress` would report now; `undefined` while the watcher is behind, or the store is before the start revision. */
+  progress(): number | undefined;
 }
 
 /** What a hub does at most; small in tests. */

@@ -5,6 +5,7 @@ import type { WatchRequest, WatchSink } from './watch.ts';
 /** One watcher, and how far it has got. */
 export class Watcher {
   readonly range: KeyRange;
+  readonly startRevision: number;
   /** The first revision that it has not got. */
   next: number;
   isPaused = false;
@@ -20,6 +21,7 @@ export class Watcher {
     private readonly batchBytesMax: number,
   ) {
     this.range = request.range;
+    this.startRevision = request.startRevision;
     this.next = next;
   }
 

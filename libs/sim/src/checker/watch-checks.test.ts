@@ -49,7 +49,7 @@ describe('watches', () => {
   it('may begin at a compaction, where what was before is gone', () => {
     const begun = stretch([{ revision: 4, key: 'g/a', held: two, previous: undefined }, ...told.slice(2)], [4]);
     checked({ ...begun, from: 4 });
-    checked({ ...stretch(told.slice(3), [5]), from: 5 });
+    expect(() => checked({ ...stretch(told.slice(3), [5]), from: 5 })).toThrow('watches have no gaps');
   });
 
   it.each<[string, readonly WatchedChange[], string]>([

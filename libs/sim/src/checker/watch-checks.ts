@@ -28,7 +28,6 @@ function checkWhole({ from, to, changes, beginnings }: WatchedStretch, history: 
     if (revision < from || revision > to) continue;
     const change = changes[at];
     if (change === undefined || change.revision > revision) {
-      if (held === undefined && beginnings.has(revision)) continue;
       throw new Violation(
         'watches have no gaps',
         `revision ${revision} of ${key} is missing between ${from} and ${to}`,

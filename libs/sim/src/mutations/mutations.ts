@@ -261,6 +261,21 @@ export const MUTATIONS: readonly Mutation[] = [
     replace:
       '      if (watcher.isOver || watcher.isPaused || watcher.deliver(changes, to) || watcher.next > 0) continue;\n',
   },
+  // The etcd API.
+  {
+    name: 'header-after-read',
+    breaks: "a list holds every write up to its header's revision",
+    file: 'apps/storage/src/request-executor/request-executor.ts',
+    find: '      return this.#response(result, revision);\n',
+    replace: '      for (let turn = 0; turn < 4; turn++) await undefined;\n      return this.#response(result);\n',
+  },
+  {
+    name: 'progress-before-cancellation',
+    breaks: 'a watch is not told of progress past events that it never got',
+    file: 'apps/storage/src/etcd-face/watch/watch-stream.ts',
+    find: '  #tellCompacted(watch: Watch, compactRevision: number): void {\n',
+    replace: '  #tellCompacted(watch: Watch, compactRevision: number): void {\n    this.#forget(watch);\n',
+  },
   // The registry log.
   {
     name: 'publisher-leaves-out',

@@ -23,8 +23,8 @@ export interface WatchedStretch {
   to: number;
   readonly changes: WatchedChange[];
   /**
-   * Revisions with which a watch began. Where one is that of the compaction, a watch gets what still stands there, as in etcd: no deletion, and
-   * nothing of what was before.
+   * Revisions with which a watch began. Where one is that of the compaction, a watch gets its changes without their previous
+   * values, as in etcd.
    */
   readonly beginnings: Set<number>;
 }

@@ -102,7 +102,7 @@ export class WaitingLine {
         failure: [],
       },
     });
-    return { succeeded: value.succeeded, header: { ...header, revision: value.revision } };
+    return { succeeded: value.succeeded, header };
   }
 
   /** The lease may have gone while its owner waited. */

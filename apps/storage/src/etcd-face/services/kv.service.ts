@@ -47,7 +47,7 @@ export class KvService {
 
   async txn(request: etcdserverpb.TxnRequest): Promise<etcdserverpb.TxnResponse> {
     const { value, header } = await this.requests.ask({ $case: 'txn', value: txn(request) });
-    return txnResponse(value, { ...header, revision: value.revision });
+    return txnResponse(value, header);
   }
 
   /** `physical` needs no wait: what a compaction leaves behind in memory is given back without anybody's help. */
@@ -59,12 +59,12 @@ export class KvService {
     return { header };
   }
 
-  /** A change by itself is a transaction of one operation. Clients take the header's revision for that of their change. */
+  /** A change by itself is a transaction of one operation. */
   async #change(operation: storagev1.Operation['operation']) {
     const { value, header } = await this.requests.ask({
       $case: 'txn',
       value: { compare: [], success: [{ operation }], failure: [] },
     });
-    return { result: value.results[0]?.result, header: { ...header, revision: value.revision } };
+    return { result: value.results[0]?.result, header };
   }
 }

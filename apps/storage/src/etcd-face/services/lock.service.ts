@@ -18,11 +18,11 @@ export function lockService(line: WaitingLine, requests: MemberRequests): Method
     unary(`${path}/Unlock`, UnlockRequest, UnlockResponse, async ({ key }) => {
       if (key.length === 0) throw new GrpcError(GrpcCode.invalidArgument, 'etcdserver: key is not provided');
       const deletion = storagev1.DeleteRange.fromPartial({ key });
-      const { header, value } = await requests.ask({
+      const { header } = await requests.ask({
         $case: 'txn',
         value: { compare: [], success: [{ operation: { $case: 'deleteRange', value: deletion } }], failure: [] },
       });
-      return { header: { ...header, revision: value.revision } };
+      return { header };
     }),
   ];
 }

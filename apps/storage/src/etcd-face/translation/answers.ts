@@ -24,7 +24,8 @@ export function txnResponse(txn: storagev1.TxnResponse, header: Header): etcdser
 }
 
 /** Answers inside a transaction say nothing in their headers but the revision. */
-function responseOp({ result }: storagev1.OperationResult, revision: number): etcdserverpb.ResponseOp {
+function responseOp(operation: storagev1.OperationResult, txnRevision: number): etcdserverpb.ResponseOp {
+  const { result, revision = txnRevision } = operation;
   const header = { clusterId: '0', memberId: '0', revision, raftTerm: 0 };
   switch (result?.$case) {
     case 'range':

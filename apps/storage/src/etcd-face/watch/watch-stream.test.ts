@@ -37,6 +37,10 @@ class Client {
     this.stream.take({ requestUnion: { $case: 'createRequest', value } });
   }
 
+  requestProgress(): void {
+    this.stream.take({ requestUnion: { $case: 'progressRequest', value: {} } });
+  }
+
   wake(): void {
     while (this.hub.wake());
   }
@@ -116,11 +120,64 @@ describe('the watches of one stream', () => {
     client.put('k', '1');
     client.wake();
     client.put('k', '2');
-    client.stream.take({ requestUnion: { $case: 'progressRequest', value: {} } });
+    client.requestProgress();
     client.wake();
     expect(client.got.filter(({ watchId }) => watchId === -1)).toEqual([]);
     await client.catchUp();
     expect(client.got.at(-1)).toMatchObject({ watchId: -1, header: { revision: 3 }, events: [] });
+  });
+
+  it('cancels a compacted watch before it answers a progress request', async () => {
+    const client = new Client();
+    client.create({});
+    client.isFull = true;
+    for (const value of ['1', '2', '3']) {
+      client.put('k', value);
+      client.wake();
+    }
+    client.store.apply({ $case: 'compact', value: { revision: 4 } }, { time: 0 });
+    client.requestProgress();
+    await client.catchUp();
+    expect(client.got.slice(2)).toMatchObject([{ watchId: 0, compactRevision: 4 }, { watchId: -1 }]);
+  });
+
+  it('never reports progress below an event that it has sent, or past a watch that was created meanwhile', async () => {
+    const client = new Client();
+    client.put('old', 'a');
+    client.create({});
+    client.create({ key: Buffer.from('quiet') });
+    client.isFull = true;
+    client.put('k', '1');
+    client.wake();
+    client.requestProgress();
+    client.put('k', '2');
+    client.create({ key: Buffer.from('old'), startRevision: 2 });
+    await client.catchUp();
+    expect(client.values.sort()).toEqual(['1', '2', 'a']);
+    expect(client.got.filter(({ watchId }) => watchId === -1)).toEqual([client.got.at(-1)]);
+    expect(client.got.at(-1)?.header?.revision).toBe(4);
+  });
+
+  it('reports no progress before the start revision of a watch', () => {
+    const client = new Client();
+    client.create({ key: Buffer.from('quiet'), startRevision: 3, progressNotify: true });
+    const progressAfterPut = (): unknown[] => {
+      client.put('k', 'value');
+      client.wake();
+      client.requestProgress();
+      client.stream.notifyProgress();
+      client.stream.notifyProgress();
+      return client.got.slice(1).map(({ header }) => header?.revision);
+    };
+    expect(progressAfterPut()).toEqual([]);
+    expect(new Set(progressAfterPut())).toEqual(new Set([3]));
+  });
+
+  it('rejects a negative start revision', () => {
+    const client = new Client();
+    client.create({ startRevision: -1 });
+    const cancelReason = 'etcdserver: mvcc: required revision has been compacted';
+    expect(client.got).toMatchObject([{ watchId: -1, created: true, canceled: true, cancelReason }]);
   });
 
   it('tells a quiet watch that asked for it how far it is', () => {

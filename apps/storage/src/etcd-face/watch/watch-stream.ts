@@ -1,6 +1,5 @@
 import { keyRange, keyText, TooManyWatchersError, type WatchBatch, type WatchHub, type Watching } from '@orrery/kv';
 import { etcdserverpb } from '@orrery/proto/etcd';
-import { ProgressRound } from './progress-round.ts';
 import { FRAGMENT_BYTES, type WatchHead, type WatchMessages } from './watch-messages.ts';
 
 export interface WatchStreamParts {
@@ -38,7 +37,8 @@ const { NOPUT, NODELETE } = etcdserverpb.WatchCreateRequest_FilterType;
 export class WatchStream {
   readonly #watches = new Map<number, Watch>();
   #nextId = 0;
-  #round: ProgressRound<Watch> | undefined;
+  /** Does a progress request wait for its response? */
+  #isProgressDue = false;
   #isBehind = false;
   #unreadAnswers = 0;
 
@@ -53,7 +53,9 @@ export class WatchStream {
         this.#cancel(requestUnion.value.watchId);
         break;
       case 'progressRequest':
-        this.#askProgress();
+        this.#isProgressDue = true;
+        this.#answerProgress();
+        this.parts.wakeHub();
         break;
       case undefined:
         break;
@@ -109,7 +111,7 @@ export class WatchStream {
       watch.watching = this.parts.hub.watch(
         {
           range: keyRange(key, request.rangeEnd),
-          startRevision: Math.max(0, startRevision),
+          startRevision,
           noPut: filters.includes(NOPUT),
           noDelete: filters.includes(NODELETE),
           ...(fragment && { fragmentBytesMax: FRAGMENT_BYTES }),
@@ -134,7 +136,8 @@ export class WatchStream {
   }
 
   /** In etcd's words. */
-  #refusalOf({ key, rangeEnd, watchId }: etcdserverpb.WatchCreateRequest): string | undefined {
+  #refusalOf({ key, rangeEnd, watchId, startRevision }: etcdserverpb.WatchCreateRequest): string | undefined {
+    if (startRevision < 0) return 'etcdserver: mvcc: required revision has been compacted';
     if (watchId > 0 && this.#watches.has(watchId)) return 'mvcc: duplicate watch ID provided on the WatchStream';
     const isOpen = rangeEnd.length === 0 || (rangeEnd.length === 1 && rangeEnd[0] === 0);
     return !isOpen && keyText(key) >= keyText(rangeEnd) ? 'mvcc: watcher range is empty' : undefined;
@@ -149,14 +152,14 @@ export class WatchStream {
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
     watch.watching?.cancel();
-    this.#forget(watch);
     this.#send({ header: this.#header(), watchId: id, canceled: true });
+    this.#forget(watch);
   }
 
-  #tell(watch: Watch, { changes, fragment }: WatchBatch): boolean {
+  #tell(watch: Watch, { revision, changes, fragment }: WatchBatch): boolean {
     this.parts.countEvents(changes.length);
     watch.active = true;
-    const head = { header: this.#header(), watchId: watch.id, fragment };
+    const head = { header: this.parts.header(revision), watchId: watch.id, fragment };
     const { messages, send } = this.parts;
     if (!send(messages.encode(head, changes, watch.withPrevious))) void this.#waitForClient();
     return !this.#isBehind;
@@ -173,30 +176,37 @@ export class WatchStream {
   }
 
   #tellCompacted(watch: Watch, compactRevision: number): void {
-    this.#forget(watch);
     this.#send({ header: this.#header(), watchId: watch.id, canceled: true, compactRevision });
+    this.#forget(watch);
   }
 
-  /** The client takes the answer for the whole stream: up to that revision it has seen everything. */
-  #askProgress(): void {
-    const watches = [...this.#watches.values()];
-    this.#round = new ProgressRound(watches, this.parts.revision(), (revision) =>
-      this.#send({ header: this.parts.header(revision), watchId: NO_WATCH_ID }),
-    );
-    for (const { watching } of watches) watching?.requestProgress();
-    this.parts.wakeHub();
+  /** The client applies the response to every watch of the stream, so all must be at that revision at the same moment. */
+  #answerProgress(): void {
+    if (!this.#isProgressDue) return;
+    let revision = this.parts.revision();
+    for (const { watching } of this.#watches.values()) {
+      const reached = watching?.progress();
+      if (reached === undefined) {
+        watching?.requestProgress();
+        return;
+      }
+      revision = Math.min(revision, reached);
+    }
+    this.#isProgressDue = false;
+    this.#send({ header: this.parts.header(revision), watchId: NO_WATCH_ID });
   }
 
   #tellProgress(watch: Watch, revision: number): void {
-    this.#round?.reached(watch, revision);
+    this.#answerProgress();
     if (!watch.notifyDue) return;
     watch.notifyDue = false;
     this.#send({ header: this.parts.header(revision), watchId: watch.id });
   }
 
+  /** Call it after sending the cancellation: the progress that may follow does not hold for this watch. */
   #forget(watch: Watch): void {
     this.#watches.delete(watch.id);
-    this.#round?.without(watch);
+    this.#answerProgress();
   }
 
   #header(): etcdserverpb.ResponseHeader {
