@@ -73,6 +73,7 @@ spec:
                           - disk-slow
                           - disk-full
                           - disk-no-sync
+                          - disk-corrupt
                           - evict
                           - error
                           - api-errors
@@ -188,6 +189,14 @@ spec:
                         minimum: 1
                         maximum: 2048
                         description: Default 256.
+                      damage:
+                        type: string
+                        enum:
+                          - flip
+                          - truncate
+                          - zero
+                          - remove
+                        description: "What happens to the file. Default: chosen from the seed."
                       after:
                         type: string
                         pattern: ^-?([0-9]+(\.[0-9]+)?(ms|s|m|h))+$

@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { BusServer } from '@orrery/bus/nest';
 import { CONFIG, CONTEXT, METRICS, provide, provideClass, type Token } from '@orrery/service';
 import { BackupController } from './backup/backup.controller.ts';
+import { MemberCopy } from './disk-corrupt/member-copy.ts';
 import { PeerProber } from './metrics/peer-prober.ts';
 import type { StorageConfig } from './storage-config.ts';
 import { StorageMember } from './storage-member.ts';
@@ -21,6 +22,11 @@ const STORAGE_CONFIG: Token<StorageConfig> = CONFIG;
       (config, { host, bus, subjects }, server, registry) =>
         new StorageMember(config, host, bus, subjects, { failed: () => void server.leaveQueues() }, registry),
     ),
+    provide(MemberCopy, [StorageMember, CONTEXT], (member, context) => {
+      const copy = new MemberCopy(member, context);
+      context.keepsCopy?.(copy);
+      return copy;
+    }),
     provideClass(PeerProber, [StorageMember, CONTEXT, METRICS]),
   ],
 })

@@ -17,7 +17,7 @@ export { NatsAccount } from './nats-account/nats-account.ts';
 export type { BrokerCertificates } from './nats-server/broker-certificates.ts';
 export * from './nats-server/bus-service.ts';
 export type { EventReplica, JetStreamReport, StreamReplica } from './nats-server/jet-stream-report.ts';
-export { JetStreamStore } from './nats-server/jet-stream-store.ts';
+export { blocksPath, JetStreamStore } from './nats-server/jet-stream-store.ts';
 export * from './nats-server/nats-server.ts';
 export * from './nats-server/nats-server-configuration.ts';
 export * from './nats-server/nats-server-errors.ts';

@@ -4,6 +4,7 @@ import type { Bus, BusService, Subjects } from '@orrery/bus';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ApiRights, PlannedCluster, PlannedInstance } from './cluster/planned-cluster.ts';
 import type { ActiveFaults } from './faults/active-faults.ts';
+import type { DataCopy } from './faults/disk-corruption.ts';
 import type { Injector } from './faults/fault-effects.ts';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
 import type { TracingConfig } from './tracing/tracing-config.ts';
@@ -27,6 +28,8 @@ export interface ServiceContext {
   faults?(): Pick<ActiveFaults, 'strikingClients'> | undefined;
   /** For a container runtime: names what injects the faults of its pods. `startService` provides it. */
   injectsPodFaults?(injector: Injector): void;
+  /** For storage: names what the fault `disk-corrupt` damages. `startService` provides it. */
+  keepsCopy?(copy: DataCopy): void;
 }
 
 /** A project's own Nest packages, as `import * as core from '@nestjs/core'` gives them. */

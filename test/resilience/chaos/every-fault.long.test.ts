@@ -5,8 +5,8 @@ import { faultSeeds } from '../faults/fault-seeds.ts';
 
 const services = ['storage', 'apiserver', 'controller-manager', 'scheduler', 'kubelet', 'container-runtime'];
 
-/** A storage member whose disk has failed a sync waits for its operator, as it should; the others are no fault of a service's code. */
-const leftOut = ['disk-no-sync', 'evict', 'memory', 'api-lost', 'stale-list', 'dns-error'];
+/** A storage member whose disk has failed a sync waits for its operator, as it should; a sole one has no other copy; the others are no fault of a service's code. */
+const leftOut = ['disk-no-sync', 'disk-corrupt', 'evict', 'memory', 'api-lost', 'stale-list', 'dns-error'];
 
 const faults = (Object.keys(faultKinds) as ChaosFault['kind'][])
   .filter((kind) => !leftOut.includes(kind))

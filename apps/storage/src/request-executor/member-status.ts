@@ -20,11 +20,12 @@ export function memberStatus({
   quota,
   publishedRevision,
 }: MemberStatusParts): storagev1.StatusResponse {
-  const { leader, term, commit, applied, configuration } = node.status();
+  const { leader, term, commit, applied, configuration, followers } = node.status();
   return {
     leader,
     raftIndex: commit,
     raftApplied: applied,
+    ...(followers.length > 0 && { raftReplicated: Math.min(...followers.map(({ match }) => match)) }),
     raftTerm: term,
     compactRevision: state.compactRevision,
     publishedRevision: publishedRevision(),

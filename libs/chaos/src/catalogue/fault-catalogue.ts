@@ -115,6 +115,11 @@ export const faultCatalogue = {
   'disk-slow': { effect: 'writes and syncs take longer', ids: { chaos: 'disk-slow' } },
   'disk-full': { effect: 'writes fail with ENOSPC', ids: { chaos: 'disk-full' } },
   'disk-no-sync': { effect: 'syncs and durable writes fail with EIO', ids: { chaos: 'disk-no-sync' } },
+  'disk-corrupt': {
+    effect: 'a storage member or NATS server restarts with a damaged file',
+    ids: { chaos: 'disk-corrupt' },
+    note: 'It is rejected unless [intact other copies](../guides/chaos.md#damaged-files) exist',
+  },
   'bad-disk': { effect: "a storage member's disk is slow, full or failing", ids: { simulator: 'bad-disk' } },
 
   'edit-owned': {

@@ -4,7 +4,7 @@ import { Request, Response } from '@orrery/proto/chaos';
 import { ChaosError } from '../description/chaos-error.ts';
 import type { ChaosCluster, ServiceInstance } from './chaos-cluster.ts';
 
-type Order = NonNullable<Request['order']>;
+export type Order = NonNullable<Request['order']>;
 
 /** `undefined` where the instance is silent. Throws `ChaosError` where it refuses. */
 export async function tryOrder(

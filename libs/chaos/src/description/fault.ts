@@ -1,6 +1,6 @@
 import { parseLabelSelector } from '@orrery/api/objects';
 import { field } from '@orrery/operator';
-import type { Milliseconds } from '@orrery/runtime';
+import { damageKinds, type Milliseconds } from '@orrery/runtime';
 import { faultLimits } from '@orrery/service';
 import { type FaultId, faultIds, faultName, faultSpellings } from '../catalogue/fault-names.ts';
 import { ChaosError, messageOf } from './chaos-error.ts';
@@ -16,6 +16,7 @@ const parameters = [
   'verb',
   'offset',
   'megabytes',
+  'damage',
   'duration',
 ] as const;
 type Parameter = (typeof parameters)[number];
@@ -54,6 +55,7 @@ export const faultKinds = {
   'disk-slow': { takes: ['rate', 'delay', 'duration'] },
   'disk-full': { takes: ['rate', 'duration'] },
   'disk-no-sync': { takes: ['rate', 'duration'] },
+  'disk-corrupt': { takes: ['damage'] },
   clock: { takes: ['offset', 'duration'] },
   memory: { takes: ['megabytes', 'duration'] },
   cpu: { takes: ['rate', 'duration'], rate: 0.8 },
@@ -100,6 +102,7 @@ export const faultField = field.object({
   verb: textField('Only requests with one of these RBAC verbs: update,patch.'),
   offset: durationField('How far the clock is ahead; negative for behind. Default 5m.'),
   megabytes: amount(faultLimits.megabytesMax, 'Default 256.'),
+  damage: field.enum(damageKinds).optional().describe('What happens to the file. Default: chosen from the seed.'),
   after: durationField('When the fault begins. Default: at once.'),
   duration: durationField('How long it lasts. Default 30s, at most 1h.'),
   every: durationField('From the beginning of one round to that of the next. Default: one follows the other.'),

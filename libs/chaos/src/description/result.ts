@@ -18,12 +18,14 @@ export interface FaultRound {
   readonly strikes: number;
   /** `strikes` lacks those of an instance that has restarted or did not respond at the end. */
   readonly isLowerBound?: boolean;
+  /** What `disk-corrupt` has done to which file of its target. */
+  readonly damage?: string;
 }
 
-export type StrikeCount = Pick<FaultRound, 'strikes' | 'isLowerBound'>;
+export type StrikeCount = Pick<FaultRound, 'strikes' | 'isLowerBound' | 'damage'>;
 
-export function strikesText({ strikes, isLowerBound }: StrikeCount): string {
-  return `${strikes}${isLowerBound ? ' or more' : ''} struck`;
+export function strikesText({ strikes, isLowerBound, damage }: StrikeCount): string {
+  return `${strikes}${isLowerBound ? ' or more' : ''} struck${damage ? `: ${damage}` : ''}`;
 }
 
 /** `failing` may heal; `violated` is a promise broken for good; `unknown`: the API did not tell. */

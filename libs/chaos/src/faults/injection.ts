@@ -5,7 +5,8 @@ import { millisecondsOf } from '../description/check-value.ts';
 import { durationOf } from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
 import type { FaultRound } from '../description/result.ts';
-import { type Round, strike } from './strike.ts';
+import type { Round } from './round.ts';
+import { strike } from './strike.ts';
 import { checkTargets } from './targets.ts';
 
 /** Told of each round when it has begun, and again with its strikes when it is over. */

@@ -5,35 +5,16 @@ import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts'
 import { endFaults, giveOrder, strikesIn, tryOrder } from '../cluster/instance-orders.ts';
 import { patiently } from '../cluster/patiently.ts';
 import { millisecondsOf } from '../description/check-value.ts';
-import {
-  durationOf,
-  type Fault,
-  type FaultKind,
-  faultKinds,
-  isForClients,
-  isForPods,
-  kindOf,
-} from '../description/fault.ts';
+import { durationOf, type FaultKind, faultKinds, isForClients, isForPods, kindOf } from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
 import type { StrikeCount } from '../description/result.ts';
+import { corruptDisk } from './corrupt-disk.ts';
 import { type HookRule, hookRules } from './hook-rules.ts';
 import { podRules, runtimeOf } from './pod-rules.ts';
 import { requestFilter } from './request-filter.ts';
+import type { Round } from './round.ts';
 import { instancesOf, peersOf, podsOf } from './targets.ts';
 import { warnOfMissed } from './within-reach.ts';
-
-/** One round of a fault that is to begin. */
-export interface Round {
-  readonly fault: Fault;
-  /** Unique, and no prefix of another one. */
-  readonly id: string;
-  readonly seed: string;
-  /** Of pods, unless the fault names one. */
-  readonly namespace: string;
-  /** Ends it early. */
-  readonly signal: AbortSignal;
-  warn(warning: string): void;
-}
 
 /** A round that has begun. */
 export interface Strike {
@@ -75,6 +56,7 @@ export async function strike(cluster: ChaosCluster, round: Round): Promise<Strik
     instancesOf(cluster, aim, new SeededRandom(seed), round.warn),
   );
   const targets = instances.map(({ unit }) => unit);
+  if (kind === 'disk-corrupt') return { targets, ...(await corruptDisk(cluster, round, instances)) };
   if (kind !== 'kill' && kind !== 'crash-loop')
     return { targets, ...(await hooking(cluster, round, hookRules(cluster, fault, instances))) };
   const kill = async (instance: ServiceInstance, isFirst: boolean): Promise<number> =>

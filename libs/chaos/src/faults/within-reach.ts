@@ -39,7 +39,8 @@ export function obstacleTo(
   if (!host) return undefined;
   if (isExcused) return 'is not healthy';
   if ((kind === 'kill' || kind === 'crash-loop') && !ownProcess) return 'runs without --processes';
-  return kind === 'cut' && service.name === 'nats' && !host.isServer ? 'has no peers' : undefined;
+  const needsPeers = kind === 'cut' || kind === 'disk-corrupt';
+  return needsPeers && service.name === 'nats' && !host.isServer ? 'has no peers' : undefined;
 }
 
 /** Each of `missed` names a target, and says why. */

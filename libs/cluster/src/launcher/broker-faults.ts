@@ -3,6 +3,8 @@ import { CommandNotFoundError, type Host, type Milliseconds, type Processes, sle
 import {
   type ActiveFault,
   ActiveFaults,
+  type DataCopy,
+  DiskCorruption,
   FaultEffects,
   faultLimits,
   OrderRefusedError,
@@ -18,9 +20,11 @@ const pausePeriod: Milliseconds = 1_000;
 export class BrokerFaults {
   private readonly faults: ActiveFaults;
   private readonly effects: FaultEffects;
+  private readonly corruption: DiskCorruption;
 
   constructor(
     private readonly unit: BrokerUnit,
+    copy: DataCopy,
     private readonly hasPeers: boolean,
     private readonly host: Host,
     private readonly processes: Processes,
@@ -28,6 +32,7 @@ export class BrokerFaults {
     const logger = host.logger.child({ instance: unit.instance });
     this.faults = new ActiveFaults({ ...host, logger }, () => undefined);
     this.effects = new FaultEffects(this.faults, logger);
+    this.corruption = new DiskCorruption(copy, this.effects, logger);
   }
 
   /** Takes an `orrery.chaos.v1.Request`. Throws `OrderRefusedError`. */
@@ -37,8 +42,9 @@ export class BrokerFaults {
     if (order?.$case === 'kill' && this.unit.server.processId === undefined) return undefined;
     if (order?.$case === 'kill') await this.unit.kill();
     if (order?.$case === 'begin') await this.begin(order.value);
+    const damage = order?.$case === 'corrupt' ? await this.corruption.corrupt(order.value) : undefined;
     const faults = order?.$case === 'end' ? await this.effects.end(order.value.idPrefix) : this.faults.states();
-    return Response.encode({ faults, containersKilled: 0 }).finish();
+    return Response.encode({ faults, containersKilled: 0, damage }).finish();
   }
 
   async close(): Promise<void> {
@@ -46,7 +52,10 @@ export class BrokerFaults {
   }
 
   private begin(order: Fault): Promise<void> {
-    if (this.faults.size > 0) throw new OrderRefusedError('a NATS server takes one fault at a time');
+    const isCorruption = order.kind === 'disk-corrupt';
+    if (this.faults.size > 0 && !(isCorruption && this.faults.has(order.id)))
+      throw new OrderRefusedError('a NATS server takes one fault at a time');
+    if (isCorruption) return this.corruption.begin(order);
     return this.effects.begin(
       { ...order, durationMs: Math.min(order.durationMs, faultLimits.durationMax) },
       async (fault) => {
@@ -64,7 +73,7 @@ export class BrokerFaults {
     if (kind === 'disk-full' && rate === 1) return this.fillDisk();
     if (kind === 'cut' && inbound && outbound) return this.isolate();
     throw new OrderRefusedError(
-      'NATS takes kill, crash-loop, pause, cpu, and without rate or direction cut and disk-full',
+      'NATS takes kill, crash-loop, pause, cpu, disk-corrupt, and without rate or direction cut and disk-full',
     );
   }
 

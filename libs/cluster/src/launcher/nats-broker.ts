@@ -11,6 +11,7 @@ import {
 } from '@orrery/bus';
 import { FileDisk, type Host, type Processes } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
+import { BrokerCopy } from './broker-copy.ts';
 import { BrokerFaults } from './broker-faults.ts';
 import type { BrokerCare } from './broker-health/broker-care.ts';
 import { LocalCare } from './broker-health/local-care.ts';
@@ -142,7 +143,11 @@ export class NatsBroker {
     const isClustered = places[0]?.member !== undefined;
     this.units = units;
     this.faults = new Map(
-      units.map((unit) => [unit.instance, new BrokerFaults(unit, isClustered, host, childProcesses)]),
+      units.map((unit, index) => {
+        const disk = new FileDisk(places[index]?.folder ?? folder);
+        const copy = new BrokerCopy(unit, disk, () => ({ ...host, ...this.credentials(streamKeeper.name) }));
+        return [unit.instance, new BrokerFaults(unit, copy, isClustered, host, childProcesses)];
+      }),
     );
     const shared = { ...parts, processes: privately(childProcesses) };
     if (!placement || !isClustered || !units[0]) return new LocalCare({ ...shared, units, places });

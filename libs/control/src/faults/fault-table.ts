@@ -12,6 +12,8 @@ export interface FaultStatus {
   targets: readonly string[];
   /** Of all rounds so far. */
   strikes: number;
+  /** For each round of `disk-corrupt` that is over: the instance, the file and what was done to it. */
+  damage?: readonly string[];
   message?: string;
   /** Its resource is unknown, or it has ended without a strike. */
   warnings?: readonly string[];
@@ -59,7 +61,10 @@ export class FaultTable {
           Object.assign(status, { phase: 'Active', targets });
           begun.resolve();
         },
-        ended: ({ strikes }) => Object.assign(status, { phase: 'Pending', strikes: status.strikes + strikes }),
+        ended: ({ strikes, targets, damage }) => {
+          Object.assign(status, { phase: 'Pending', strikes: status.strikes + strikes });
+          if (damage) status.damage = [...(status.damage ?? []), `${targets.join(', ')}: ${damage}`];
+        },
         warned: (warning) => Object.assign(status, { warnings: [...(status.warnings ?? []), warning] }),
       });
       entry.over = played.then(

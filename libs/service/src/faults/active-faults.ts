@@ -20,6 +20,7 @@ export const hookKinds = [
   'disk-slow',
   'disk-full',
   'disk-no-sync',
+  'disk-corrupt',
   'clock',
   'memory',
   'cpu',

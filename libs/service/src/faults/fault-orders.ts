@@ -3,6 +3,7 @@ import { holdTime, type Milliseconds, sleepOrStop, type Timer } from '@orrery/ru
 import { OrderRefusedError } from '../order-refused-error.ts';
 import type { ProcessControl } from '../service.ts';
 import { type ActiveFault, ActiveFaults, hookKinds } from './active-faults.ts';
+import { DiskCorruption } from './disk-corruption.ts';
 import { ExperimentMetrics } from './experiment-metrics.ts';
 import { FaultEffects } from './fault-effects.ts';
 import { FaultHooks } from './fault-hooks.ts';
@@ -19,6 +20,7 @@ export class FaultOrders {
   private readonly faults: ActiveFaults;
   private readonly effects: FaultEffects;
   private unskipped: Timer | undefined;
+  private corruption: DiskCorruption | undefined;
   private experiments: ExperimentMetrics | undefined;
 
   constructor(private readonly seams: FaultSeams) {
@@ -66,6 +68,8 @@ export class FaultOrders {
         const { killContainers } = await holdTime(plain.host.timers, import('./kill-containers.ts'));
         return { containersKilled: await killContainers(config, order.value) };
       }
+      case 'corrupt':
+        return { damage: await this.diskCorruption().corrupt(order.value) };
       case 'progress':
         this.experiments ??= new ExperimentMetrics(this.seams.metrics, plain.host.clock);
         this.experiments.note(order.value);
@@ -79,10 +83,18 @@ export class FaultOrders {
     const order = { ...given, durationMs: Math.min(given.durationMs, faultLimits.durationMax) };
     const isNew = !this.faults.has(order.id);
     if (isNew) this.check(order);
-    if (order.podUids.length === 0) this.beginOwn(order, isNew, control);
+    if (order.kind === 'disk-corrupt') await this.diskCorruption().begin(order);
+    else if (order.podUids.length === 0) this.beginOwn(order, isNew, control);
     else if (this.seams.podInjector) await this.effects.begin(order, this.seams.podInjector);
     else throw new OrderRefusedError('this service runs no containers');
     return this.faults.states().filter(({ id }) => id === order.id);
+  }
+
+  private diskCorruption(): DiskCorruption {
+    const { copy, plain } = this.seams;
+    if (!copy) throw new OrderRefusedError('it has no replicated data for disk-corrupt to damage');
+    this.corruption ??= new DiskCorruption(copy, this.effects, plain.host.logger.child({ instance: plain.instance }));
+    return this.corruption;
   }
 
   private beginOwn(order: Fault, isNew: boolean, control: ProcessControl | undefined): void {

@@ -6,6 +6,7 @@ import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { RegistryLogMetrics } from '../metrics/registry-log-metrics.ts';
 import type { ServiceContext } from '../service.ts';
 import { TrafficCounter } from '../traffic/traffic-counter.ts';
+import type { DataCopy } from './disk-corruption.ts';
 import type { Injector } from './fault-effects.ts';
 import type { FaultHooks } from './fault-hooks.ts';
 import type { FaultOrders } from './fault-orders.ts';
@@ -21,6 +22,8 @@ export class FaultSeams {
   hooks: FaultHooks | undefined;
   /** Of a container runtime. */
   podInjector: Injector | undefined;
+  /** Of a storage member. */
+  copy: DataCopy | undefined;
   /** What the service gets in place of the plain context. */
   readonly context: ServiceContext;
   readonly traffic = new TrafficCounter();
@@ -64,6 +67,9 @@ export class FaultSeams {
       faults: () => this.hooks?.faults,
       injectsPodFaults: (injector) => {
         this.podInjector = injector;
+      },
+      keepsCopy: (copy) => {
+        this.copy = copy;
       },
       bus: this.busOn(bus),
       host: { ...host, clock: skewed, disk: this.diskOn(host.disk) },
