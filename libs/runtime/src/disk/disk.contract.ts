@@ -57,6 +57,15 @@ export function describeDisk(name: string, makeDisk: () => Promise<{ disk: Disk;
       expect(text(await disk.readFile('log'))).toBe('abXYef\0\0Z!');
     });
 
+    it('shows overwritten bytes to others at once', async () => {
+      const file = await disk.open('log');
+      await file.append(bytes('abcdef'));
+      file.overwrite(2, bytes('XY'));
+      expect(text(await disk.readFile('log'))).toBe('abXYef');
+      await file.close();
+      expect(() => file.overwrite(0, bytes('Z'))).toThrow('closed');
+    });
+
     it('allocates zeros behind the end, and leaves what is there', async () => {
       const file = await disk.open('log');
       await file.append(bytes('abc'));

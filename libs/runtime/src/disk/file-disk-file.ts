@@ -62,6 +62,15 @@ export class FileDiskFile implements DiskFile {
     this.end = Math.max(this.end, offset + data.length);
   }
 
+  overwrite(offset: number, data: Uint8Array): void {
+    invariant(!this.closed, `${this.path} is closed`);
+    try {
+      writeAllHere(this.handle.fd, offset, data);
+    } catch (error) {
+      throw this.fullOr(error);
+    }
+  }
+
   async allocate(size: number): Promise<void> {
     const before = this.end;
     try {

@@ -96,6 +96,12 @@ export class MemoryFile {
       this.file.syncRange(offset, data.length);
     }
 
+    overwrite(offset: number, data: Uint8Array): void {
+      this.mustBeOpen();
+      this.claim(0);
+      this.file.write(offset, data);
+    }
+
     async allocate(size: number): Promise<void> {
       this.mustBeOpen();
       this.claimTo(size);

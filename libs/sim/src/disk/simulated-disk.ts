@@ -128,6 +128,9 @@ export class SimulatedDisk {
         this.#failWhereDue(path, file);
         file.keepRegion(offset, end);
       },
+      overwrite: (offset, data) => {
+        if (ready() === undefined) file.write(offset, data);
+      },
       allocate: async (size) => {
         await ready();
         this.#claim(path, Math.max(0, size - file.size));
