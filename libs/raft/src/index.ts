@@ -9,6 +9,7 @@ export {
   isVoter,
   votersOnly,
 } from './membership/configuration.ts';
+export { votersInRepair } from './membership/repairs.ts';
 export { majority } from './quorum/quorum.ts';
 export { Raft } from './raft.ts';
 export * from './raft-error.ts';

@@ -3,6 +3,7 @@ import { invariant } from '@orrery/runtime';
 import { RaftLog } from './log/raft-log.ts';
 import { isMember, isVoter, NOBODY } from './membership/configuration.ts';
 import { candidateName, incarnationOf } from './membership/incarnations.ts';
+import { votersInRepair } from './membership/repairs.ts';
 import { DEFAULT_LIMITS, type RaftLimits, type RaftOptions } from './raft-options.ts';
 import type { ReadState, SnapshotRead } from './ready.ts';
 import { WIRE_VERSION } from './wire/wire.ts';
@@ -14,6 +15,7 @@ export class MemberState {
   readonly incarnation: number;
   /** This life began when the cluster was there already: it believes only who knows it. */
   readonly joined: boolean;
+  #repairs: boolean;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly limits: RaftLimits;
@@ -54,6 +56,7 @@ export class MemberState {
     this.id = id;
     this.incarnation = options.incarnation ?? 0;
     this.joined = options.joined ?? false;
+    this.#repairs = options.repairs ?? false;
     this.electionTicks = electionTicks;
     this.heartbeatTicks = heartbeatTicks;
     this.limits = { ...DEFAULT_LIMITS, ...options };
@@ -93,6 +96,14 @@ export class MemberState {
   }
   get isMember(): boolean {
     return isMember(this.configuration, this.id) && this.#isMeantBy(this.configuration);
+  }
+
+  /** A repair ends when this life has applied the entry that gives it the role of the one before. */
+  get isRepairing(): boolean {
+    if (!this.#repairs) return false;
+    const applied = this.log.configurationAt(this.log.applied);
+    this.#repairs = !this.#isMeantBy(applied) || votersInRepair(applied).includes(this.id);
+    return this.#repairs;
   }
 
   #isVoterOf(configuration: raftv1.Configuration): boolean {

@@ -91,3 +91,25 @@ export class TransfereeError extends Error {
     super(`${member} is no voter and cannot lead`);
   }
 }
+
+/** The log lacks an entry that this member has acknowledged. This incarnation must not take part any more. */
+export class LostEntriesError extends Error {
+  override readonly name = 'LostEntriesError';
+  constructor(readonly index: number) {
+    super(`the log lacks entry ${index}, which this member has acknowledged to the leader`);
+  }
+}
+
+/** The leader has another entry where this member has a committed one: one side has lost data. This member must not take part any more. */
+export class DivergedError extends Error {
+  override readonly name = 'DivergedError';
+  constructor(
+    readonly index: number,
+    readonly leaderTerm: number,
+    readonly committed: number,
+  ) {
+    super(
+      `the leader's entry ${index} of term ${leaderTerm} contradicts this member's log, which is committed up to ${committed}`,
+    );
+  }
+}

@@ -12,6 +12,8 @@ export interface RaftOptions extends Partial<RaftLimits> {
   readonly incarnation?: number;
   /** Did this life join a cluster that there was already? Kept with the data folder, since the configuration may come from the log later. Default false. */
   readonly joined?: boolean;
+  /** Did this life, which has `joined`, begin because the one before lost data? It then asks for that one's place (repairs.ts). Default false. */
+  readonly repairs?: boolean;
 
   /**
    * The first members of a new cluster, the same at all of them and again after each restart: it is what the log begins with, until a snapshot or

@@ -5,6 +5,7 @@ import { answerVoteRequest, standsByLeader } from './election/voting.ts';
 import type { RaftLog } from './log/raft-log.ts';
 import { MemberState } from './member-state.ts';
 import { type ConfigurationChange, membersOf } from './membership/configuration.ts';
+import { isGreeting } from './membership/greeting.ts';
 import { incarnationOf, NEWCOMER } from './membership/incarnations.ts';
 import { NotLeaderError } from './raft-error.ts';
 import type { RaftOptions } from './raft-options.ts';
@@ -12,6 +13,7 @@ import type { RaftStatus, Role } from './raft-status.ts';
 import type { DurableWrite, Ready, SnapshotChunk, SnapshotRead } from './ready.ts';
 import { Following } from './replication/following.ts';
 import { Leadership } from './replication/leadership.ts';
+import { mustAgreeWithLeader } from './replication/log-checks.ts';
 
 const Type = raftv1.Message_Type;
 
@@ -81,6 +83,15 @@ export class Raft {
   /** Is this member part of the configuration in force, as voter or learner? One that joins is not before it is told so. */
   get isMember(): boolean {
     return this.#me.isMember;
+  }
+
+  /** Could others elect a leader that repairs this member, as far as the voters go? */
+  get hasOtherVoters(): boolean {
+    return !this.isMember || this.configuration.voters.some((voter) => voter !== this.id);
+  }
+  /** Has this life begun after a loss of data, and not yet got the role of the one before? */
+  get isRepairing(): boolean {
+    return this.#me.isRepairing;
   }
 
   status(): RaftStatus {
@@ -235,7 +246,10 @@ export class Raft {
 
   // In: messages.
 
-  /** Ignored are messages for others, and those of types that this code does not know: they come from newer members. */
+  /**
+   * Ignored are messages for others, and those of types that this code does not know: they come from newer members. Throws `LostEntriesError` and
+   * `DivergedError`, after which this object must not be used.
+   */
   step(message: raftv1.Message): void {
     if (message.to !== this.id || !KNOWN_TYPES.has(message.type)) return;
     if (!this.#isMeant(message) || !this.#believes(message)) return;
@@ -279,7 +293,11 @@ export class Raft {
         this.#leadership?.reads.accept(message.from, message.context, this.leadsWithCommit);
         return;
       case Type.TYPE_READ_INDEX_RESPONSE:
+        mustAgreeWithLeader(this.log, { index: message.logIndex, term: message.logTerm });
         this.#me.reads.push({ context: message.context, index: message.logIndex });
+        return;
+      case Type.TYPE_REPAIR:
+        this.#leadership?.onRepair(message);
         return;
       case Type.TYPE_TIMEOUT_NOW:
         // 3.10: the leader wants it, so there is nothing to find out before.
@@ -307,6 +325,12 @@ export class Raft {
     term,
     context,
   }: raftv1.Message): void {
+    // A leader that has not recorded the lost life would take any other answer for that one's.
+    if (this.isRepairing && !(type === Type.TYPE_HEARTBEAT && isGreeting(context))) {
+      if (type === Type.TYPE_HEARTBEAT)
+        this.#me.send({ type: Type.TYPE_REPAIR, to, toIncarnation, term, lostIncarnation: meant });
+      return;
+    }
     if (type === Type.TYPE_HEARTBEAT && meant === 0) {
       this.#me.send({ type: Type.TYPE_HEARTBEAT_RESPONSE, to, toIncarnation, term, context });
     }
@@ -323,7 +347,8 @@ export class Raft {
     const { configuration, heardOf } = this.#me;
     const known = this.#leadership?.replicator.incarnationOf(from) ?? incarnationOf(configuration, from);
     if (known !== NEWCOMER) {
-      if (known === undefined) this.#leadership?.heardOf(from, fromIncarnation);
+      // An answer of an earlier term may be that of a life which an undone change had added.
+      if (known === undefined && message.term >= this.term) this.#leadership?.heardOf(from, fromIncarnation);
       return known === undefined || known === fromIncarnation;
     }
     this.#leadership?.onNewcomer(message);
@@ -503,4 +528,5 @@ const KNOWN_TYPES: ReadonlySet<raftv1.Message_Type> = new Set([
   Type.TYPE_TIMEOUT_NOW,
   Type.TYPE_SNAPSHOT,
   Type.TYPE_SNAPSHOT_RESPONSE,
+  Type.TYPE_REPAIR,
 ]);

@@ -5,8 +5,14 @@
  * Other heartbeats carry the round of the reads, which is shorter.
  */
 export function encodeGreeting(term: number, since: number): Uint8Array {
-  const bytes = Buffer.alloc(16);
+  const bytes = Buffer.alloc(GREETING_BYTES);
   bytes.writeDoubleBE(term, 0);
   bytes.writeDoubleBE(since, 8);
   return bytes;
 }
+
+export function isGreeting(context: Uint8Array): boolean {
+  return context.length === GREETING_BYTES;
+}
+
+const GREETING_BYTES = 16;

@@ -44,7 +44,8 @@ export class ReadIndex {
 
   #send(to: string, context: Uint8Array, logIndex: number): void {
     const toIncarnation = incarnationOf(this.me.configuration, to) ?? 0;
-    this.me.send({ type: raftv1.Message_Type.TYPE_READ_INDEX_RESPONSE, to, toIncarnation, context, logIndex });
+    const logTerm = this.me.log.term(logIndex) ?? 0;
+    this.me.send({ type: raftv1.Message_Type.TYPE_READ_INDEX_RESPONSE, to, toIncarnation, context, logIndex, logTerm });
   }
 
   #answerConfirmed(): void {

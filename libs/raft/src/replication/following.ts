@@ -3,6 +3,7 @@ import { invariant } from '@orrery/runtime';
 import type { MemberState } from '../member-state.ts';
 import type { SnapshotChunk } from '../ready.ts';
 import { SnapshotReceiving } from '../snapshot/snapshot-receiving.ts';
+import { mustAgreeWithLeader, mustHaveAcknowledged } from './log-checks.ts';
 
 const Type = raftv1.Message_Type;
 
@@ -22,8 +23,10 @@ export class Following {
     const { log } = this.me;
     const { logIndex, logTerm } = message;
     const answer = { type: Type.TYPE_APPEND_RESPONSE, to: message.from, toIncarnation: message.fromIncarnation };
+    mustAgreeWithLeader(log, { index: logIndex, term: logTerm });
     if (logIndex < log.committed) {
-      this.me.promise({ ...answer, logIndex: log.committed });
+      for (const entry of message.entries) mustAgreeWithLeader(log, entry);
+      this.me.promise({ ...answer, ...this.#committedPoint });
       return;
     }
     const last = log.maybeAppend({ index: logIndex, term: logTerm }, message.entries);
@@ -36,8 +39,11 @@ export class Following {
     this.me.promise({ ...answer, logIndex: last });
   }
 
-  onHeartbeat({ from, fromIncarnation, commit, context }: raftv1.Message): void {
-    if (!this.isInstalling) this.me.log.commitTo(commit);
+  onHeartbeat({ from, fromIncarnation, commit, logTerm, context }: raftv1.Message): void {
+    if (!this.isInstalling) {
+      mustHaveAcknowledged(this.me.log, { index: commit, term: logTerm });
+      this.me.log.commitTo(commit);
+    }
     this.me.send({ type: Type.TYPE_HEARTBEAT_RESPONSE, to: from, toIncarnation: fromIncarnation, context });
   }
 
@@ -46,9 +52,10 @@ export class Following {
   onSnapshot({ from, snapshot: part }: raftv1.Message): void {
     const snapshot = part?.meta;
     if (part === undefined || snapshot === undefined || this.isInstalling) return;
+    mustAgreeWithLeader(this.me.log, snapshot);
     if (this.#hasAlready(snapshot)) {
       this.#receiving.forgetWaiting();
-      this.me.promise({ type: Type.TYPE_APPEND_RESPONSE, ...this.#leader, logIndex: this.me.log.committed });
+      this.me.promise({ type: Type.TYPE_APPEND_RESPONSE, ...this.#leader, ...this.#committedPoint });
       return;
     }
     const offset = this.#receiving.take(from, part, snapshot);
@@ -89,6 +96,12 @@ export class Following {
     const { log } = this.me;
     if (index > log.committed && log.term(index) === term) log.commitTo(index);
     return index <= log.committed;
+  }
+
+  /** Acknowledges more than the leader has sent, so it has the term for the leader to compare. */
+  get #committedPoint(): { readonly logIndex: number; readonly logTerm: number } {
+    const { log } = this.me;
+    return { logIndex: log.committed, logTerm: log.term(log.committed) ?? 0 };
   }
 
   /** Whom answers go to that come later than the message. */

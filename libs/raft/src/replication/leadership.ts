@@ -17,6 +17,7 @@ import {
   unknownVoters,
   withIncarnation,
 } from '../membership/incarnations.ts';
+import { keepingRepairs, withRepair } from '../membership/repairs.ts';
 import { majorityValue } from '../quorum/quorum.ts';
 import {
   ConfigurationPendingError,
@@ -131,10 +132,25 @@ export class Leadership {
     if (change.kind === 'promote' && !this.replicator.isInSync(change.member)) {
       throw new LearnerNotInSyncError(change.member);
     }
+    return this.#change(change.member, keepingRepairs(configuration, next));
+  }
+
+  /** A member that has lost its data repeats this after each heartbeat, so one that comes at a bad time is dropped. A life that still answers keeps its place. */
+  onRepair({ from, lostIncarnation }: raftv1.Message): void {
+    const { configuration } = this.me;
+    const known = incarnationOf(configuration, from);
+    const isLost = known !== NEWCOMER && (known ?? 0) === lostIncarnation && !this.replicator.isActive(from);
+    const mayChange = this.knowsCommit && !this.#changeIsPending && this.#transfer === undefined;
+    if (isLost && mayChange && from !== this.me.id && isMember(configuration, from)) {
+      this.#change(from, withRepair(configuration, from));
+    }
+  }
+
+  #change(member: string, next: raftv1.Configuration): number {
     const index = this.#append(EntryType.TYPE_CONFIGURATION, [encodeConfiguration(next)]);
     this.replicator.followConfiguration();
     // What it was before has nothing to do with what it becomes.
-    this.#heardOf.delete(change.member);
+    this.#heardOf.delete(member);
     return index;
   }
 

@@ -123,6 +123,13 @@ export class Progress {
     this.#become('probe');
   }
 
+  /** The follower has acknowledged what the leader does not have. The next append begins after `index`, and shows it the contradiction. */
+  contradicted(index: number): void {
+    this.next = Math.max(index, this.match) + 1;
+    this.#become('probe');
+    this.#probeSent = true;
+  }
+
   #become(state: 'probe' | 'replicate' | 'snapshot'): void {
     this.#state = state;
     this.#probeSent = false;

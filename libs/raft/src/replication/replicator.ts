@@ -3,7 +3,7 @@ import type { MemberState } from '../member-state.ts';
 import { CatchUp } from '../membership/catch-up.ts';
 import { isLearner, isMember, membersOf } from '../membership/configuration.ts';
 import { encodeGreeting } from '../membership/greeting.ts';
-import { incarnationOf } from '../membership/incarnations.ts';
+import { incarnationOf, NEWCOMER } from '../membership/incarnations.ts';
 import { majorityHolds } from '../quorum/quorum.ts';
 import type { FollowerStatus } from '../raft-status.ts';
 import type { SnapshotRead } from '../ready.ts';
@@ -34,9 +34,11 @@ export class Replicator {
     for (const member of membersOf(configuration)) {
       if (member === id) continue;
       const known = this.#progress.get(member);
-      // One that was removed and comes back may come with an empty disk: what it once had counts no more.
-      const progress = known === undefined || known.leavingTicks !== undefined ? this.#newProgress() : known;
-      progress.incarnation = incarnationOf(configuration, member);
+      const incarnation = incarnationOf(configuration, member);
+      // One that is repaired, or was removed and comes back, may come with an empty disk: what it once had counts no more.
+      const isAnother = known?.leavingTicks !== undefined || (incarnation === NEWCOMER && known?.isNewcomer === false);
+      const progress = known === undefined || isAnother ? this.#newProgress() : known;
+      progress.incarnation = incarnation;
       this.#progress.set(member, progress);
     }
     for (const [member, progress] of this.#progress) {
@@ -72,6 +74,11 @@ export class Replicator {
   /** Known to be on the member's disk. */
   match(member: string): number {
     return this.#progress.get(member)?.match ?? 0;
+  }
+
+  /** Was the life that the configuration means heard of in the last one or two election timeouts? */
+  isActive(member: string): boolean {
+    return this.#progress.get(member)?.isActive === true;
   }
 
   isInSync(member: string): boolean {
@@ -117,8 +124,13 @@ export class Replicator {
     for (const [to, { match, incarnation, isNewcomer, since }] of this.#progress) {
       const address = { type: Type.TYPE_HEARTBEAT, to, toIncarnation: incarnation ?? 0 };
       if (isNewcomer) this.me.send({ ...address, context: encodeGreeting(this.me.term, since) });
-      else this.me.send({ ...address, commit: Math.min(match, this.me.log.committed), context });
+      else this.me.send({ ...address, ...this.#commitFor(match), context });
     }
+  }
+
+  #commitFor(match: number): { readonly commit: number; readonly logTerm: number } {
+    const commit = Math.min(match, this.me.log.committed);
+    return { commit, logTerm: this.me.log.term(commit) ?? 0 };
   }
 
   /** Was this said by who was added, in answer to a greeting since then? */
@@ -226,6 +238,11 @@ export class Replicator {
     if (message.reject) {
       const hint = log.findConflictByTerm(message.rejectHintIndex, message.rejectHintTerm);
       progress.rejected(message.logIndex, hint.index);
+      return false;
+    }
+    const { logIndex, logTerm } = message;
+    if (logIndex > log.lastIndex || (logTerm !== 0 && (log.term(logIndex) ?? logTerm) !== logTerm)) {
+      progress.contradicted(Math.min(logIndex, log.lastIndex));
       return false;
     }
     const before = progress.match;

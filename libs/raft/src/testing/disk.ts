@@ -15,6 +15,7 @@ export class MemberDisk {
   constructor(
     readonly incarnation = 0,
     readonly joined = false,
+    readonly repairs = false,
   ) {}
 
   hardState: raftv1.HardState | undefined;
@@ -39,6 +40,11 @@ export class MemberDisk {
       while ((this.entries.at(-1)?.index ?? 0) >= entry.index) this.entries.pop();
       this.entries.push(entry);
     }
+  }
+
+  /** Damage that the member does not notice: the log ends after `index`. */
+  shorten(index: number): void {
+    while ((this.entries.at(-1)?.index ?? 0) > index) this.entries.pop();
   }
 
   addSnapshot(file: SnapshotFile): void {

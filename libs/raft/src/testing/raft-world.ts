@@ -67,8 +67,13 @@ export class RaftWorld {
     this.#create(id, this.#newDisk(false));
   }
 
-  #newDisk(joined: boolean): MemberDisk {
-    return new MemberDisk(this.hasIncarnations ? ++this.#incarnations : 0, joined);
+  /** The member has found its disk damaged, and begins a new life. */
+  repair(id: string): void {
+    this.#create(id, this.#newDisk(true, true));
+  }
+
+  #newDisk(joined: boolean, repairs = false): MemberDisk {
+    return new MemberDisk(this.hasIncarnations ? ++this.#incarnations : 0, joined, repairs);
   }
 
   crash(id: string): void {
@@ -211,7 +216,7 @@ export class RaftWorld {
   }
 
   #create(id: string, disk: MemberDisk): void {
-    const { hardState, entries, snapshot, incarnation, joined } = disk;
+    const { hardState, entries, snapshot, incarnation, joined, repairs } = disk;
     const isFirst = this.#firstMembers.includes(id) && !joined;
     const raft = new Raft({
       ...LIMITS,
@@ -219,6 +224,7 @@ export class RaftWorld {
       id,
       incarnation,
       joined,
+      repairs,
       ...(isFirst ? { configuration: votersOnly(this.#firstMembers) } : {}),
       electionTicks: 10,
       heartbeatTicks: 2,

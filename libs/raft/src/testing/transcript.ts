@@ -11,7 +11,8 @@ const names = new Map(
  * are written anew. A command that is refused shows the error.
  *
  * Cluster: `cluster a b c limit=number …` (before all others; three members without it; with `incarnations=1` the first lives have the numbers from 1 on),
- * `start d` (a new one, empty, that joins), `crash a`, `forget a` (its disk is emptied, and it starts as one of the first).
+ * `start d` (a new one, empty, that joins), `crash a`, `forget a` (its disk is emptied, and it starts as one of the first),
+ * `repair a` (it has found its disk damaged), `shorten a 3` (it restarts with a log that ends at 3, and does not notice).
  * Members: `tick a 3`, `campaign a`, `propose a text`, `read a name`, `add-learner a d`, `add-voter a d`, `promote a d`, `remove a b`,
  * `transfer a b`, `snapshot a keep`, `stepdown a`.
  * Disk: `slow a` (does nothing from now on), `fast a`, `damage a` (the next part of a snapshot).
@@ -69,6 +70,13 @@ class Stage {
         return [];
       case 'forget':
         world.forget(id);
+        return [];
+      case 'repair':
+        world.repair(id);
+        return [];
+      case 'shorten':
+        world.being(id).disk.shorten(Number(rest[0]));
+        world.crash(id);
         return [];
       case 'tick':
         for (let n = 0; n < Number(rest[0] ?? 1); n++) raft?.tick();

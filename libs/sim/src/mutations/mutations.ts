@@ -121,8 +121,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'heartbeat-commits-unmatched',
     breaks: 'a follower commits what it has from this leader (3.5)',
     file: 'libs/raft/src/replication/replicator.ts',
-    find: 'commit: Math.min(match, this.me.log.committed), context',
-    replace: 'commit: this.me.log.committed, context',
+    find: 'const commit = Math.min(match, this.me.log.committed);',
+    replace: 'const commit = this.me.log.committed;',
   },
   {
     name: 'apply-before-commit',
