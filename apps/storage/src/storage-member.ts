@@ -10,18 +10,20 @@ import {
   type Leader,
   MetricsRegistry,
   type Replica,
-  Startup,
+  type Startup,
 } from '@orrery/service';
 import { GradualFreeing } from './compaction/gradual-freeing.ts';
 import { TAKEN_FOR_ANOTHER } from './consensus/mistaken-identity.ts';
 import { RaftNode } from './consensus/raft-node.ts';
 import { SnapshotKeeper } from './consensus/snapshot-keeper.ts';
+import type { FolderOwner } from './data-folder/data-format.ts';
 import { type DataFolder, openDataFolder } from './data-folder/open-data-folder.ts';
 import type { LocalEtcd } from './etcd-face/local-etcd.ts';
 import { MemberFaces } from './faces/member-faces.ts';
 import { LeaderDuties } from './leader-duties/leader-duties.ts';
 import { measuredApply, measuredLog } from './metrics/measured-log.ts';
 import { PeerTraffic } from './metrics/peer-traffic.ts';
+import { MemberRepair } from './repair/member-repair.ts';
 import { replicatedState } from './request-executor/replicated-state.ts';
 import { StateMachine } from './state-machine/state-machine.ts';
 import {
@@ -55,12 +57,14 @@ export interface MemberObserver {
   leads?(): void;
   /** It has stopped for good. */
   failed?(error: Error): void;
+  /** It serves nothing while it is damaged, and again once it is repaired. */
+  serves?(isServing: boolean): void;
 }
 
 /** One member of the storage cluster, from disk to bus. */
 export class StorageMember implements HealthCheck, Leader, Replica, CertificateHolder<Pick<StorageConfig, 'etcd'>> {
   readonly checkName = 'storage';
-  #startup = new Startup();
+  #repair: MemberRepair | undefined;
   #running: Running | undefined;
   readonly #traffic: PeerTraffic;
 
@@ -84,18 +88,38 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
     return this.stop({ handOver: true });
   }
 
-  /** Resolves when the member answers requests. Throws `DataFormatError`, `ForeignDataError`, `WalCorruptedError` and `WalGapError`. */
+  /** Resolves when the member answers requests, or waits for its repair. Throws `DataFormatError`, `ForeignDataError` and `UnrepairableError`. */
   async start(): Promise<void> {
-    const { config, host } = this;
+    const { config, host, bus, subjects, observer } = this;
     checkStorageConfig(config);
-    this.#startup = new Startup();
+    const repair: MemberRepair = new MemberRepair({
+      config,
+      host,
+      bus,
+      subjects,
+      owner: this.#owner,
+      run: (startup) => this.#run(startup, repair),
+      onInterrupted: () => {
+        this.#running = undefined;
+      },
+      onServing: (isServing) => observer.serves?.(isServing),
+      onFailure: (error) => observer.failed?.(error),
+    });
+    this.#repair = repair;
+    await repair.start();
+  }
+
+  async #run(startup: Startup, repair: MemberRepair): Promise<void> {
+    const { config, host } = this;
     const state = new StateMachine();
-    const data = await this.#startup.open(() => this.#openData(state), closeData);
+    const data = await startup.open(() => this.#openData(state), closeData);
+    if (!(await repair.mayRun(data.repair))) return;
     const tickMs = (config.heartbeatMs ?? HEARTBEAT_MS) / TICKS_PER_HEARTBEAT;
     const raft = new Raft({
       id: config.member,
       incarnation: data.incarnation,
       joined: data.joined,
+      repairs: data.repair !== undefined,
       configuration: data.recovered.firstConfiguration,
       electionTicks: Math.ceil((config.electionTimeoutMs ?? ELECTION_TIMEOUT_MS) / tickMs),
       heartbeatTicks: TICKS_PER_HEARTBEAT,
@@ -104,8 +128,12 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       snapshot: data.snapshot,
       entries: data.recovered.entries,
     });
-    this.#running = this.#assemble(raft, data, state, tickMs);
-    await this.#bringUp(this.#running, this.#startup);
+    data.wal.notePeers(raft.hasOtherVoters);
+    const running = this.#assemble(raft, data, state, tickMs, repair);
+    this.#running = running;
+    await this.#bringUp(running, startup);
+    await repair.serve(() => running.faces.start());
+    if (!raft.isRepairing) repair.caughtUp();
   }
 
   async #bringUp({ node, snapshots, faces, duties, freeing }: Running, startup: Startup): Promise<void> {
@@ -120,7 +148,6 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
     await startup.run(freeing);
     await startup.run(duties);
     await startup.run(node);
-    await startup.run({ start: () => faces.start() });
   }
 
   #receive(node: RaftNode, data: Uint8Array): void {
@@ -139,7 +166,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
   async stop({ handOver = false } = {}): Promise<void> {
     if (handOver) await this.#running?.node.handOver();
     this.#running = undefined;
-    await this.#startup.stop();
+    await this.#repair?.stop();
   }
 
   async leaveLeadership(): Promise<void> {
@@ -153,6 +180,8 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
   }
 
   health(): string | undefined {
+    const damage = this.#repair?.problem(this.leader !== '');
+    if (damage !== undefined) return damage;
     if (this.#running === undefined) return 'not running';
     const { node, duties } = this.#running;
     if (node.failure !== undefined) return node.failure.message;
@@ -190,15 +219,25 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
     return this.#running?.faces.etcdAddress;
   }
 
+  /** What runs, unless it is still being repaired. */
+  get #serving(): Running | undefined {
+    return this.#repair?.problem(true) === undefined ? this.#running : undefined;
+  }
+
+  get #owner(): FolderOwner {
+    const { member, dataFolder } = this.config;
+    return { cluster: this.subjects.cluster, member, folder: dataFolder ?? `of storage member ${member}` };
+  }
+
   #openData(state: StateMachine): Promise<DataFolder> {
-    const { config, host, subjects } = this;
-    const { member, members, dataFolder, log = {} } = config;
+    const { config, host } = this;
+    const { member, members, log = {} } = config;
     const { segmentBytesMax, allocateBytes } = log;
     return openDataFolder({
       disk: host.disk,
       random: host.random,
       logger: host.logger.child({ member }),
-      owner: { cluster: subjects.cluster, member, folder: dataFolder ?? `of storage member ${member}` },
+      owner: this.#owner,
       wal: {
         encodeEntry: encodedEntry,
         ...(segmentBytesMax !== undefined && { segmentBytesMax }),
@@ -211,7 +250,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
 
   /** A watch of this member's store from within its process; `undefined` while it does not run. Ends with `stop`. Throws `TooManyWatchersError`. */
   watch(request: WatchRequest, sink: WatchSink): Watching | undefined {
-    return this.#running?.faces.watches.watch(request, sink);
+    return this.#serving?.faces.watches.watch(request, sink);
   }
 
   /** etcd's API from within the process of a member that runs. Close it before `stop`. */
@@ -222,11 +261,11 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
 
   /** A backup with all that was acknowledged before the call; `undefined` while the member does not run. Throws what `BackupService.stream` throws. */
   backup(): AsyncIterable<Uint8Array> | undefined {
-    return this.#running?.faces.backups.stream();
+    return this.#serving?.faces.backups.stream();
   }
 
   /** Starts nothing. */
-  #assemble(raft: Raft, data: DataFolder, state: StateMachine, tickMs: number): Running {
+  #assemble(raft: Raft, data: DataFolder, state: StateMachine, tickMs: number, repair: MemberRepair): Running {
     const { config, host, bus, subjects } = this;
     const { clock, timers } = host;
     const logger = host.logger.child({ member: config.member });
@@ -262,10 +301,12 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
         duties.wake();
         faces.wake();
         freeing.wake();
+        wal.notePeers(raft.hasOtherVoters);
+        if (!raft.isRepairing) repair.caughtUp();
       },
       onLead: () => this.observer.leads?.(),
       onFailure: (error) => {
-        this.observer.failed?.(error);
+        repair.failed(error);
         // Whoever asks is to find another member. Health tells why.
         void faces.stop();
       },

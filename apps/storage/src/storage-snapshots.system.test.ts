@@ -100,6 +100,7 @@ describe('snapshots of one member', () => {
     cluster.disk('storage-1').damage(`snapshots/${newer}`, 5_000);
     await cluster.start();
     expect(loggedBy('storage-1', 'a damaged snapshot is left out')).toBe(1);
+    expect(await cluster.disk('storage-1').list('damaged/1/snapshots')).toEqual([`${newer}.damaged`]);
     expect(values(await cluster.read('/k'))).toEqual(newest(400));
   });
 
@@ -109,7 +110,7 @@ describe('snapshots of one member', () => {
     await write(0, 400);
     await cluster.kill('storage-1');
     for (const name of await snapshotsOf('storage-1')) cluster.disk('storage-1').damage(`snapshots/${name}`, 100);
-    await expect(cluster.start()).rejects.toMatchObject({ name: 'WalGapError', snapshotIndex: 0 });
+    await expect(cluster.start()).rejects.toMatchObject({ cause: { name: 'WalGapError', snapshotIndex: 0 } });
     expect((await snapshotsOf('storage-1')).length).toBe(2);
   });
 
@@ -304,7 +305,7 @@ describe('members that come and go', () => {
     expect(await cluster.read('/k')).toEqual({ '/k': 'v' });
   });
 
-  it('do not start on a log that rotted, and come back as the message says: removed, emptied, added as learner', async () => {
+  it('do not start on a log that rotted with ORRERY_COMPAT=0.4.0, and come back as the message says: removed, emptied, added as learner', async () => {
     cluster = new StorageCluster(members, 1, { log });
     await cluster.start();
     const leader = await cluster.untilLed();
@@ -314,10 +315,12 @@ describe('members that come and go', () => {
     const [segment] = await cluster.disk(rotten).list('log');
     const offset = await offsetOfBatch(rotten, `log/${segment}`);
     cluster.disk(rotten).damage(`log/${segment}`, offset + 24);
-    await expect(cluster.start(rotten)).rejects.toMatchObject({
-      name: 'WalCorruptedError',
-      segment: `log/${segment}`,
-      offset,
+    process.env.ORRERY_COMPAT = '0.4.0';
+    const refusal = await cluster.start(rotten).catch((error: unknown) => error);
+    delete process.env.ORRERY_COMPAT;
+    expect(refusal).toMatchObject({
+      message: expect.stringContaining('etcdctl member add --learner'),
+      cause: { name: 'WalCorruptedError', segment: `log/${segment}`, offset },
     });
 
     expect(await change(Action.ACTION_REMOVE, rotten)).toMatchObject({ $case: 'memberChange' });

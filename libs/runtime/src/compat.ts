@@ -105,17 +105,33 @@ const untilThird = {
   },
 } as const;
 
-type Behaviour = keyof typeof untilFirst | keyof typeof untilSecond | keyof typeof untilThird;
+/** Where 0.4.0 and 0.5.0 do. */
+const untilFourth = {
+  damagedMemberStops: {
+    now: 'A storage member with a damaged WAL [repairs itself](storage.md#damaged-disks) from the other members.',
+    earlier: 'It stops, and must be replaced by hand.',
+    instead: 'nothing: the damaged files are kept',
+  },
+} as const;
+
+const fromThird = { ...untilThird, ...untilFourth };
+
+type Behaviour = keyof typeof untilFirst | keyof typeof untilSecond | keyof typeof fromThird;
 
 /** What `ORRERY_COMPAT` restores, by the last release that behaved so. The upgrade guide's tables are generated from it. */
-export const earlierBehaviours = { '0.3.0': untilThird, '0.2.0': untilSecond, '0.1.0': untilFirst };
+export const earlierBehaviours = {
+  '0.4.0': untilFourth,
+  '0.3.0': untilThird,
+  '0.2.0': untilSecond,
+  '0.1.0': untilFirst,
+};
 
 /** The values of the variable, oldest first. A release also has the behaviours that later ones still had. */
 const releases = [
-  { names: /^(v?0\.1(\.0)?|fef783f5?)$/, behaviours: { ...untilFirst, ...untilSecond, ...untilThird } },
-  { names: /^(v?0\.2(\.0)?|f18ee052?)$/, behaviours: { ...untilSecond, ...untilThird } },
-  { names: /^(v?0\.3(\.0)?|a5dd8dab?)$/, behaviours: untilThird },
-  { names: /^(v?0\.4(\.0)?|320aacd4?)$/, behaviours: {} },
+  { names: /^(v?0\.1(\.0)?|fef783f5?)$/, behaviours: { ...untilFirst, ...untilSecond, ...fromThird } },
+  { names: /^(v?0\.2(\.0)?|f18ee052?)$/, behaviours: { ...untilSecond, ...fromThird } },
+  { names: /^(v?0\.3(\.0)?|a5dd8dab?)$/, behaviours: fromThird },
+  { names: /^(v?0\.4(\.0)?|320aacd4?)$/, behaviours: untilFourth },
   { names: /^v?0\.5(\.0)?$/, behaviours: {} },
 ];
 

@@ -33,14 +33,17 @@ export async function resetQuorum({ values, terminal }: Call): Promise<void> {
     throw new UsageError(
       `the server ${ownServer(running)?.node} is running, and the cluster would split; stop it with orrery down, or start this one`,
     );
-  // First, so that the new storage never meets the old members.
+  const member = `storage-${own.number}`;
+  // Before anything changes: the member's directory may be damaged.
+  await prepareStorage(root, member);
+  // Before the new storage is in place, so that it never meets the old members.
   const list = {
     ...note.list,
     generation: note.list.generation + generationJump,
     servers: [{ ...own, state: 'member' as const }],
   };
   await writeServerNote(root, { ...note, list });
-  await replaceStorage(root, `storage-${own.number}`);
+  await replaceStorage(root, member);
   lock.release();
   const lost = others.map(({ node }) => node);
   terminal.warn('writes and events that had not reached this server are lost');
@@ -50,11 +53,10 @@ export async function resetQuorum({ values, terminal }: Call): Promise<void> {
   );
 }
 
-/** The member's earlier directory stays in `quorum-reset/old`. */
-async function replaceStorage(root: string, member: string): Promise<void> {
+/** Writes `quorum-reset/new`. Without the member's directory, an interrupted reset has done so. */
+async function prepareStorage(root: string, member: string): Promise<void> {
   const disk = new FileDisk(root);
-  const live = `services/${member}`;
-  const folder = join(root, live);
+  const folder = join(root, 'services', member);
   if (existsSync(folder)) {
     const file = join(root, `${work}.db`);
     await Promise.all([disk.remove(work), disk.remove(`${work}.db`)]);
@@ -67,7 +69,13 @@ async function replaceStorage(root: string, member: string): Promise<void> {
       skipHashCheck: false,
     });
     await disk.remove(`${work}.db`);
-    await disk.rename(live, `${work}/old`);
   }
+}
+
+/** The member's earlier directory stays in `quorum-reset/old`. */
+async function replaceStorage(root: string, member: string): Promise<void> {
+  const disk = new FileDisk(root);
+  const live = `services/${member}`;
+  if (existsSync(join(root, live))) await disk.rename(live, `${work}/old`);
   await disk.rename(`${work}/new`, live);
 }

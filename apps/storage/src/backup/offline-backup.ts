@@ -2,11 +2,20 @@ import type { Host } from '@orrery/runtime';
 import type { FolderOwner } from '../data-folder/data-format.ts';
 import { openDataFolder } from '../data-folder/open-data-folder.ts';
 import { StateMachine } from '../state-machine/state-machine.ts';
+import { WalDamageError } from '../wal/wal-errors.ts';
 import { Backup } from './backup.ts';
+
+/** A member that lacks writes which it has acknowledged is no source for a new cluster. */
+class IncompleteMemberError extends Error {
+  override readonly name = 'IncompleteMemberError';
+  constructor(member: string, damage: string) {
+    super(`${member} lacks acknowledged writes (${damage}); use an intact member, or restore a backup`);
+  }
+}
 
 /**
  * A backup of a stopped member, for a cluster that has lost its quorum. It includes the entries that the member does not know to be committed, because
- * the leader may have acknowledged them. Throws what `openDataFolder` throws.
+ * the leader may have acknowledged them. Throws `IncompleteMemberError`, and what else `openDataFolder` throws.
  */
 export async function* offlineBackup(
   host: Pick<Host, 'disk' | 'random' | 'logger'>,
@@ -14,15 +23,18 @@ export async function* offlineBackup(
 ): AsyncGenerator<Uint8Array> {
   const state = new StateMachine();
   const restore = (chunks: AsyncIterable<Uint8Array>) => state.restore(chunks);
-  const { wal, snapshots, recovered } = await openDataFolder({
+  const { wal, snapshots, recovered, repair } = await openDataFolder({
     ...host,
     owner,
     wal: {},
     firstConfiguration: undefined,
     restore,
+  }).catch((error: unknown) => {
+    throw error instanceof WalDamageError ? new IncompleteMemberError(owner.member, error.message) : error;
   });
   await snapshots.close();
   await wal.close();
+  if (repair) throw new IncompleteMemberError(owner.member, `its repair has not finished: ${repair.cause}`);
   for (const entry of recovered.entries) state.applyEntry(entry);
   yield* (await Backup.plan(state.store.freeze(), async () => undefined)).chunks();
 }

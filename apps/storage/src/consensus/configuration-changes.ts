@@ -1,4 +1,4 @@
-import { type ConfigurationChange, NotLeaderError, type Raft } from '@orrery/raft';
+import { type ConfigurationChange, NotLeaderError, type Raft, votersInRepair } from '@orrery/raft';
 import type { Logger } from '@orrery/runtime';
 import { NoSnapshotError } from './raft-node-errors.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
@@ -55,10 +55,11 @@ export class ConfigurationChanges {
     }
   }
 
-  /** Makes one learner a voter that has caught up (4.2.1). */
-  promoteWhoCaughtUp(): void {
+  /** Makes one learner a voter that has caught up (4.2.1): any, or only one that was a voter before its repair. */
+  promoteWhoCaughtUp(anyLearner: boolean): void {
     const { raft, logger } = this.parts;
-    const member = raft.configuration.learners.find((learner) => raft.isInSync(learner));
+    const learners = anyLearner ? raft.configuration.learners : votersInRepair(raft.configuration);
+    const member = learners.find((learner) => raft.isInSync(learner));
     if (member === undefined || this.areUnderWay) return;
     this.propose({ kind: 'promote', member }).catch((error: unknown) => {
       logger.debug('a learner was not promoted', { error, member });

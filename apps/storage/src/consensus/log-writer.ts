@@ -20,13 +20,14 @@ export interface LogWriterParts {
 
 /** Before a write is tried again that a full disk refused. */
 const DISK_FULL_BACKOFF = { initialMs: 100, maxMs: 500 };
-/** A log that had nothing to write for so long is sealed: what was written last can then not be taken for a torn write. */
+/** A write is sealed after this long: from then on its loss is noticed also after a power cut. */
 const SEAL_AFTER_MS = 250;
 
 /** Brings to the disk what the Raft core wants to be safe, and lives with a disk that is full. The core gives out one write at a time. */
 export class LogWriter {
   #sealTimer: Timer | undefined;
   #retryTimer: Timer | undefined;
+  #isSealDue = false;
   #stopped = false;
   #diskIsFull = false;
   #isRetrying = false;
@@ -57,8 +58,7 @@ export class LogWriter {
   }
 
   async write(write: DurableWrite): Promise<void> {
-    const { wal, timers, onWritten, onFailure } = this.parts;
-    this.#sealTimer?.cancel();
+    const { wal, onWritten, onFailure } = this.parts;
     try {
       await wal.append(write);
       this.#diskIsFull = false;
@@ -71,14 +71,22 @@ export class LogWriter {
       return;
     }
     if (this.#stopped) return;
-    // Before the next write can begin, which puts the seal off.
-    this.#sealTimer = timers.after(SEAL_AFTER_MS, () => void this.#seal());
+    this.#sealSoon();
     onWritten(write);
+  }
+
+  /** One seal at a time, for all writes before it. */
+  #sealSoon(): void {
+    this.#isSealDue = true;
+    this.#sealTimer ??= this.parts.timers.after(SEAL_AFTER_MS, () => void this.#seal());
   }
 
   async #seal(): Promise<void> {
     try {
+      this.#isSealDue = false;
       await this.parts.wal.seal();
+      this.#sealTimer = undefined;
+      if (this.#isSealDue && !this.#stopped) this.#sealSoon();
     } catch (error) {
       if (!this.#stopped) this.parts.onFailure(error);
     }

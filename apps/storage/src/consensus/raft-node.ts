@@ -254,7 +254,7 @@ export class RaftNode {
     this.#proposals.giveUpAt(this.#ticks, unavailable('no majority confirmed the change in time'));
     this.#reads.giveUpAt(this.#ticks);
     for (const context of this.#reads.unanswered()) this.#askLeader(context);
-    if (this.parts.autoPromote && this.leadsUpToDate) this.#changes.promoteWhoCaughtUp();
+    if (this.leadsUpToDate) this.#changes.promoteWhoCaughtUp(this.parts.autoPromote);
     const taking = this.parts.snapshots.takeIfNeeded();
     if (taking !== undefined) void this.#guarded(taking);
     this.#pump();

@@ -83,6 +83,21 @@ describe('a data folder', () => {
     expect(await everything(disk)).toEqual(before);
   });
 
+  it.each(['format.json', 'format.copy.json'])('keeps its identity whichever byte of %s is damaged', async (path) => {
+    const disk = new MemoryDisk();
+    const { wal, incarnation } = await open(disk, { join: true });
+    await wal.close();
+    const intact = (await disk.readFile(path)) ?? new Uint8Array(0);
+    for (let at = 0; at < intact.length; at++) {
+      disk.damage(path, at, 1 << (at % 3));
+      expect(await open(disk)).toMatchObject({ incarnation, joined: true });
+      expect(await disk.readFile(path)).toEqual(intact);
+    }
+    expect(await disk.list('damaged/1')).toEqual([`${path}.damaged`]);
+    await disk.remove(path);
+    expect(await open(disk)).toMatchObject({ incarnation, joined: true });
+  });
+
   it.each([
     [
       'of a newer release',
@@ -94,6 +109,7 @@ describe('a data folder', () => {
     const disk = new MemoryDisk();
     await (await open(disk)).wal.close();
     await disk.writeFile('format.json', Buffer.from(format));
+    await disk.writeFile('format.copy.json', Buffer.from('{"format'));
     const before = await everything(disk);
     await expect(open(disk)).rejects.toThrow(message);
     expect(await everything(disk)).toEqual(before);
@@ -140,7 +156,7 @@ describe('a data folder of format version 1', () => {
     const first = await open(disk);
     expect(first.recovered).toMatchObject(recovered);
     await first.wal.close();
-    expect(await disk.list('')).toEqual(['format.json', 'log']);
+    expect(await disk.list('')).toEqual(['format.copy.json', 'format.json', 'log', 'log-end']);
     expect((await open(disk)).recovered).toMatchObject(recovered);
   });
 

@@ -1,12 +1,14 @@
 import type { raftv1 } from '@orrery/proto';
-import type { Disk, Logger, Random } from '@orrery/runtime';
+import { type Disk, DiskFullError, type Logger, type Random } from '@orrery/runtime';
 import { SnapshotDamagedError } from '../snapshot/snapshot-errors.ts';
 import { SnapshotFiles } from '../snapshot/snapshot-files.ts';
+import { LOG_END_FILE } from '../wal/log-end-mark.ts';
 import { WalCorruptedError } from '../wal/wal-errors.ts';
 import { segmentPath, WAL_FOLDER } from '../wal/wal-segment.ts';
 import { type Recovered, type WalOptions, type WalWrite, WriteAheadLog } from '../wal/write-ahead-log.ts';
-import { type FolderOwner, readDataFormat, writeDataFormat } from './data-format.ts';
-import { type DataIdentity, incarnationOf } from './data-identity.ts';
+import { setAllAside, setAside } from './damaged-files.ts';
+import { type CurrentFormat, type FolderOwner, type Repair, readDataFormat, writeDataFormat } from './data-format.ts';
+import { type DataIdentity, incarnationOf, newIdentity } from './data-identity.ts';
 import { readVersion1Log, VERSION_1_FOLDER } from './version-1-log.ts';
 
 export interface DataFolder {
@@ -18,6 +20,8 @@ export interface DataFolder {
   /** As Raft takes it: which life of the member the folder is, and whether that one joined. */
   readonly incarnation: number;
   readonly joined: boolean;
+  /** Present while the folder may lack what the damaged one before it had. */
+  readonly repair: Repair | undefined;
 }
 
 export interface DataFolderParts {
@@ -39,7 +43,8 @@ export interface DataFolderParts {
 export async function openDataFolder(parts: DataFolderParts): Promise<DataFolder> {
   const { disk, logger, owner } = parts;
   const format = await readDataFormat(disk, owner);
-  const identity = format.kind === 'current' ? format.identity : newIdentity(parts);
+  const identity = format.kind === 'current' ? format.identity : newIdentity(owner, parts.random);
+  const repair = format.kind === 'current' ? await clearedForRepair(disk, format) : undefined;
   if (format.kind === 'version-1') await upgrade(parts, identity);
   const begun = format.kind === 'version-1' || (format.kind === 'current' && format.begun);
   if (format.kind === 'none') await writeDataFormat(disk, identity, false);
@@ -51,10 +56,11 @@ export async function openDataFolder(parts: DataFolderParts): Promise<DataFolder
   const options: WalOptions = { ...parts.wal, identity, ...(snapshot && { snapshot }) };
   const { wal, recovered } = await WriteAheadLog.open(disk, logger, options);
   return closedOnFailure(wal, async () => {
-    for (const path of damaged) await disk.remove(path);
-    const folder = { wal, snapshots, snapshot, incarnation: incarnationOf(identity) };
+    await setAside(disk, damaged).catch(unlessFull);
+    if (format.kind === 'current' && begun) await storeFormatTwice(parts, format).catch(unlessFull);
+    const folder = { wal, snapshots, snapshot, incarnation: incarnationOf(identity), repair };
     if (begun) return { ...folder, recovered, joined: identity.joined === true };
-    const firstConfiguration = await begin(parts, identity, wal, recovered);
+    const firstConfiguration = await begin(parts, identity, wal, recovered, repair);
     return { ...folder, recovered: { ...recovered, firstConfiguration }, joined: firstConfiguration === undefined };
   });
 }
@@ -69,8 +75,26 @@ async function closedOnFailure<T>(wal: WriteAheadLog, work: () => Promise<T>): P
   }
 }
 
-function newIdentity({ owner, random }: DataFolderParts): DataIdentity {
-  return { cluster: owner.cluster, member: owner.member, salt: random.integer(2 ** 32) };
+/** For what can wait until the next start. */
+function unlessFull(error: unknown): void {
+  if (!(error instanceof DiskFullError)) throw error;
+}
+
+/** Moves the files of the incarnation that a repair has ended. */
+async function clearedForRepair(disk: Disk, { identity, repair }: CurrentFormat): Promise<Repair | undefined> {
+  if (repair?.isMoving !== true) return repair;
+  await setAllAside(disk, repair.keptIn);
+  await disk.writeFile(`${repair.keptIn}/cause.txt`, new TextEncoder().encode(`${repair.cause}\n`));
+  const cleared = { ...repair, isMoving: false };
+  await writeDataFormat(disk, identity, false, cleared);
+  return cleared;
+}
+
+async function storeFormatTwice({ disk, logger }: DataFolderParts, format: CurrentFormat): Promise<void> {
+  if (format.isStoredTwice) return;
+  for (const path of format.damaged) logger.warn('a damaged file is restored from its copy', { path });
+  await setAside(disk, format.damaged);
+  await writeDataFormat(disk, format.identity, format.begun, format.repair);
 }
 
 /** The state machine holds what the newest readable snapshot says; without one it stays empty. */
@@ -99,10 +123,11 @@ async function begin(
   identity: DataIdentity,
   wal: WriteAheadLog,
   recovered: Recovered,
+  repair: Repair | undefined,
 ): Promise<raftv1.Configuration | undefined> {
-  const firstConfiguration = recovered.firstConfiguration ?? parts.firstConfiguration;
+  const firstConfiguration = repair ? undefined : (recovered.firstConfiguration ?? parts.firstConfiguration);
   if (wal.isEmpty && firstConfiguration !== undefined) await wal.append({ firstConfiguration });
-  await writeDataFormat(parts.disk, { ...identity, joined: firstConfiguration === undefined }, true);
+  await writeDataFormat(parts.disk, { ...identity, joined: firstConfiguration === undefined }, true, repair);
   return firstConfiguration;
 }
 
@@ -110,6 +135,7 @@ async function begin(
 async function upgrade(parts: DataFolderParts, identity: DataIdentity): Promise<void> {
   const { disk, logger, firstConfiguration } = parts;
   logger.info('upgrades the data folder to another format', { folder: parts.owner.folder });
+  await disk.remove(LOG_END_FILE);
   await disk.remove(WAL_FOLDER);
   const { wal } = await WriteAheadLog.open(disk, logger, { ...parts.wal, identity });
   await closedOnFailure(wal, async () => {

@@ -31,6 +31,7 @@ export async function seedDataFolder(disk: Disk, logger: Logger, seed: Seed): Pr
   const { wal } = await WriteAheadLog.open(disk, logger, { identity: seed.identity });
   const { index, term } = meta;
   await wal.append({ restartAfter: { index, term }, hardState: { term, vote: '', commit: index } });
+  wal.notePeers((meta.configuration?.voters.length ?? 0) > 1);
   await wal.close();
   await writeDataFormat(disk, seed.identity, true);
   return meta;

@@ -4,7 +4,7 @@ import { SnapshotDamagedError } from './snapshot-errors.ts';
 import { frameHead, readFrames } from './snapshot-frames.ts';
 import { decodeSnapshotHeader, encodeSnapshotHeader, HEADER_BYTES } from './snapshot-header.ts';
 
-const SNAPSHOT_FOLDER = 'snapshots';
+export const SNAPSHOT_FOLDER = 'snapshots';
 /** A snapshot that is being written here, and one that is being received; what a crash leaves of them is removed. */
 const WRITING = `${SNAPSHOT_FOLDER}/writing.part`;
 const RECEIVING = `${SNAPSHOT_FOLDER}/receiving.part`;

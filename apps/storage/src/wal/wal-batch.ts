@@ -21,7 +21,7 @@ export const SECTOR = 512;
  * A batch is written only after the one before is safe. That is what tells a torn write from rot: where batch n cannot be read,
  * a header of a later batch proves that n was safe once, and the disk has lost it. Without one, n was the last write: it may have been torn
  * by a power cut, and was then acknowledged to nobody; or it has rotted after it was acknowledged, which cannot be told from the
- * log alone. To keep that window small an idle log is sealed with an empty batch, as is one that is closed.
+ * log alone. `log-end-mark.ts` tells the two apart. Releases before 0.5.0 wrote an empty batch to the same end.
  */
 export interface WalBatch {
   readonly number: number;

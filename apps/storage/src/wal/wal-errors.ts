@@ -1,23 +1,23 @@
-/** What an operator does about a member whose disk has lost what it had acknowledged. */
-const REBUILD_ADVICE =
-  'this member must be rebuilt from the others: remove it from the cluster (etcdctl member remove), delete its data folder, ' +
-  'add it again as a learner (etcdctl member add --learner) and start it with "join"; a cluster of one is restored from a backup';
+/** The log lacks something that was durable. Nothing was changed. */
+export class WalDamageError extends Error {}
 
-/** What was safe on disk cannot be read any more. Nothing was changed. */
-export class WalCorruptedError extends Error {
+/** What was safe on disk cannot be read any more. */
+export class WalCorruptedError extends WalDamageError {
   override readonly name = 'WalCorruptedError';
   constructor(
     readonly segment: string,
     /** Of the first byte that cannot be trusted. */
     readonly offset: number,
     readonly reason: string,
+    /** Only the end is lost: without its end mark, the log would open. */
+    readonly isShortened = false,
   ) {
-    super(`the write-ahead log is damaged: ${segment} at byte ${offset}: ${reason}; ${REBUILD_ADVICE}`);
+    super(`the write-ahead log is damaged: ${segment} at byte ${offset}: ${reason}`);
   }
 }
 
-/** The log begins behind what the newest readable snapshot holds. Nothing was changed. */
-export class WalGapError extends Error {
+/** The log begins behind what the newest readable snapshot holds. */
+export class WalGapError extends WalDamageError {
   override readonly name = 'WalGapError';
   constructor(
     /** 0: there is no readable snapshot. */
@@ -25,8 +25,7 @@ export class WalGapError extends Error {
     readonly logStartsAfter: number,
   ) {
     super(
-      `the write-ahead log begins after entry ${logStartsAfter}, but the newest readable snapshot ends at ${snapshotIndex}; ` +
-        REBUILD_ADVICE,
+      `the write-ahead log begins after entry ${logStartsAfter}, but the newest readable snapshot ends at ${snapshotIndex}`,
     );
   }
 }

@@ -8,6 +8,7 @@ import { type Recovered, type WalOptions, WriteAheadLog } from './write-ahead-lo
 const identity: DataIdentity = { cluster: 'test', member: 'storage-1', salt: 7 };
 const FIRST = 'log/0000000000000001.wal';
 const SECOND = 'log/0000000000000002.wal';
+const END_MARK_BYTES = 24;
 
 const open = (disk: Disk, options: Partial<WalOptions> = {}): Promise<{ wal: WriteAheadLog; recovered: Recovered }> =>
   WriteAheadLog.open(disk, new MemoryLogger(), { identity, allocateBytes: 0, ...options });
@@ -60,7 +61,7 @@ describe('the write-ahead log', () => {
     for (let index = 1; index <= 200; index++) await wal.append({ entries: [entry(index, 1, 1_500)] });
     expect((await disk.list('log')).length).toBe(2);
     expect((await disk.readFile(FIRST))?.length).toBe(256 * 1024);
-    expect(wal.bytesOnDisk).toBe(disk.bytesUsed);
+    expect(wal.bytesOnDisk).toBe(disk.bytesUsed - END_MARK_BYTES);
     const { wal: next, recovered } = await open(disk, options);
     expect(recovered.entries).toHaveLength(200);
     await next.append({ entries: [entry(201)] });
@@ -133,7 +134,7 @@ describe('the write-ahead log beside snapshots', () => {
     const before = wal.bytesOnDisk;
     await wal.discardTo(30);
     expect(wal.bytesOnDisk).toBeLessThan(before);
-    expect(wal.bytesOnDisk).toBe(disk.bytesUsed);
+    expect(wal.bytesOnDisk).toBe(disk.bytesUsed - END_MARK_BYTES);
     const again = await open(disk, { ...small, snapshot: { index: 30, term: 1 } });
     expect(points(again.recovered)).toEqual(Array.from({ length: 30 }, (_, at) => [31 + at, 1]));
     expect(again.recovered.hardState).toEqual(hardState(1));
@@ -213,24 +214,52 @@ describe('a damaged write-ahead log', () => {
       expect(error).toBeInstanceOf(WalCorruptedError);
       expect(error).toMatchObject({ segment: FIRST, offset: sector });
       expect(String(error)).toContain(`${FIRST} at byte ${sector}`);
-      expect(String(error)).toContain('etcdctl member add --learner');
       expect(await disk.readFile(FIRST)).toEqual(before);
     }
   });
 
-  it('is refused where the last write has changed after the log was sealed', async () => {
-    const disk = await logOf(3);
+  it.each<[string, (disk: MemoryDisk) => unknown]>([
+    ['has a flipped bit', (disk) => disk.damage(FIRST, 4 * 512 + 40, 1)],
+    ['is cut off between two writes', (disk) => truncate(disk, FIRST, 4 * 512)],
+    ['is cut off within a write', (disk) => truncate(disk, FIRST, 4 * 512 + 20)],
+    ['is zeroed', async (disk) => (await disk.open(FIRST)).writeDurably(4 * 512, new Uint8Array(512))],
+  ])('is refused if its last acknowledged write %s, after kill -9', async (_, damage) => {
+    const disk = await logOf(4);
+    await damage(disk);
+    await expect(open(disk)).rejects.toMatchObject({ segment: FIRST, offset: 4 * 512, isShortened: true });
+    // The refusal has made its evidence durable.
+    disk.crash();
+    await expect(open(disk)).rejects.toThrow('it ends at entry 3, but had been synced up to entry 4');
+  });
+
+  it('notices a lost end after a power cut only as far as it was sealed', async () => {
+    const disk = await logOf(2);
     const { wal } = await open(disk);
+    await wal.append({ entries: [entry(3)] });
+    await wal.seal();
     await wal.append({ entries: [entry(4)] });
-    await wal.seal();
-    const sealed = await disk.readFile(FIRST);
-    await wal.seal();
-    expect(await disk.readFile(FIRST)).toEqual(sealed);
-    disk.damage(FIRST, 4 * 512 + 40);
-    await expect(open(disk)).rejects.toMatchObject({ segment: FIRST, offset: 4 * 512 });
-    // Not sealed, the same damage could as well be a torn write, which nobody was told of.
-    await truncate(disk, FIRST, 5 * 512);
-    expect((await open(disk)).recovered.entries).toHaveLength(3);
+    disk.crash();
+    await truncate(disk, FIRST, 3 * 512);
+    await expect(open(disk)).rejects.toThrow('it ends at entry 2, but had been synced up to entry 3');
+  });
+
+  it('is refused if its last segment is missing', async () => {
+    const disk = await logOf(60, { segmentBytesMax: 4096 });
+    await disk.remove(`log/${(await disk.list('log')).at(-1)}`);
+    await expect(open(disk)).rejects.toThrow('had been synced up to entry 60');
+  });
+
+  it('opens with a damaged or missing end mark, and writes a new one', async () => {
+    for (const damage of [
+      (disk: MemoryDisk) => disk.damage('log-end', 6),
+      (disk: MemoryDisk) => disk.remove('log-end'),
+    ]) {
+      const disk = await logOf(4);
+      await damage(disk);
+      expect((await open(disk)).recovered.entries).toHaveLength(4);
+      await truncate(disk, FIRST, 4 * 512);
+      await expect(open(disk)).rejects.toBeInstanceOf(WalCorruptedError);
+    }
   });
 
   it('is refused where a segment is missing, is of another log, or ends too early', async () => {
@@ -270,6 +299,7 @@ function failingWrites(disk: MemoryDisk, isFailing: () => boolean): Disk {
           isFailing()
             ? Promise.reject(Object.assign(new Error('EIO'), { code: 'EIO' }))
             : file.writeDurably(offset, data),
+        overwrite: (offset, data) => file.overwrite(offset, data),
         allocate: (size) => file.allocate(size),
         read: (offset, length) => file.read(offset, length),
         truncate: (size) => file.truncate(size),

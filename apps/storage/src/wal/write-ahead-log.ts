@@ -6,11 +6,11 @@ import {
   DiskFullError,
   invariant,
   type Logger,
-  runTask,
   type Task,
   taskPromise,
 } from '@orrery/runtime';
 import type { DataIdentity } from '../data-folder/data-identity.ts';
+import { LogEndMark, type MarkedEnd } from './log-end-mark.ts';
 import { alignedUp, encodeBatch, SECTOR } from './wal-batch.ts';
 import { WalCorruptedError, WalGapError } from './wal-errors.ts';
 import { type LogEnd, readSegments, type SegmentStart } from './wal-reader.ts';
@@ -66,7 +66,8 @@ export class WriteAheadLog {
   #allocating: Promise<void> | undefined;
   /** A write failed, and not because the device was full: nothing on the device can be relied on. */
   #failure: unknown;
-  #sealed: boolean;
+  /** Until the member knows better, a copy elsewhere is assumed: waiting for a repair harms nothing. */
+  #hasPeers = true;
   #hardState: raftv1.HardState | undefined;
   #lastIndex: number;
   #bytesSinceStart = 0;
@@ -78,11 +79,11 @@ export class WriteAheadLog {
     private file: DiskFile,
     private end: LogEnd,
     private readonly segments: SegmentStart[],
+    private readonly mark: LogEndMark,
     replay: WalReplay,
   ) {
     this.#hardState = replay.hardState;
     this.#lastIndex = replay.lastIndex;
-    this.#sealed = end.batches === 0;
   }
 
   /**
@@ -96,13 +97,19 @@ export class WriteAheadLog {
   ): Promise<{ wal: WriteAheadLog; recovered: Recovered }> {
     const snapshot = options.snapshot ?? NOTHING;
     const replay = new WalReplay(snapshot);
+    const mark = new LogEndMark(disk, options.identity);
+    const marked = await mark.read(logger);
     const { segments, end } = await readSegments(disk, options.identity, replay);
     if (snapshot.index > 0 && end.batches === 0) throw new WalCorruptedError(segmentPath(1), 0, 'the log is missing');
     if ((replay.logStartsAfter ?? 0) > snapshot.index) {
       throw new WalGapError(snapshot.index, replay.logStartsAfter ?? 0);
     }
+    if (marked !== undefined && end.batches < marked.batches) throw shortened(segments, end, replay, marked);
     const file = await openEnd(disk, options.identity, segments, end, logger);
-    const wal = new WriteAheadLog(disk, options, file, end, segments, replay);
+    const wal = new WriteAheadLog(disk, options, file, end, segments, mark, replay);
+    wal.#hasPeers = marked?.hasPeers ?? true;
+    wal.#moveMark();
+    await mark.sync();
     const fits = replay.logStartsAfter === snapshot.index || replay.termAtSnapshot === snapshot.term;
     if (snapshot.index > 0 && !(fits && replay.lastIndex >= snapshot.index)) {
       logger.info('the log on disk begins anew behind the snapshot', { ...snapshot, lastIndex: replay.lastIndex });
@@ -138,39 +145,43 @@ export class WriteAheadLog {
 
   *#append(write: WalWrite): Task<void> {
     try {
-      yield* awaited(this.#sealing);
       yield* this.#write(recordsOf(write));
+      this.#hardState = write.hardState ?? this.#hardState;
+      this.#lastIndex = write.entries?.at(-1)?.index ?? write.restartAfter?.index ?? this.#lastIndex;
+      this.#moveMark();
     } catch (error) {
       if (!(error instanceof DiskFullError)) this.#failure ??= error;
       throw error;
     } finally {
       this.#writing = false;
     }
-    this.#hardState = write.hardState ?? this.#hardState;
-    this.#lastIndex = write.entries?.at(-1)?.index ?? write.restartAfter?.index ?? this.#lastIndex;
-    this.#sealed = false;
     this.#allocateAhead();
   }
 
-  /** Proves on disk that the last write had been safe, should it rot later. For an idle log; does nothing while a write is under way. */
+  /** Makes the proof that the writes so far were safe survive a power cut, should they rot later. It runs beside the writes. */
   seal(): Promise<void> {
-    if (this.#sealed || this.#writing || this.#sealing !== undefined || this.#failure !== undefined)
-      return Promise.resolve();
-    this.#sealing = this.#seal().finally(() => {
-      this.#sealing = undefined;
-    });
+    if (this.#failure !== undefined) return Promise.resolve();
+    this.#sealing ??= this.mark
+      .sync()
+      .catch((error: unknown) => {
+        this.#failure ??= error;
+        throw error;
+      })
+      .finally(() => {
+        this.#sealing = undefined;
+      });
     return this.#sealing;
   }
 
-  async #seal(): Promise<void> {
-    this.#sealed = true;
-    try {
-      await runTask(this.#write([]));
-    } catch (error) {
-      if (error instanceof DiskFullError) return;
-      this.#failure ??= error;
-      throw error;
-    }
+  /** Records whether other members have a copy, for the day when the log cannot be read. */
+  notePeers(hasPeers: boolean): void {
+    if (hasPeers === this.#hasPeers) return;
+    this.#hasPeers = hasPeers;
+    this.#moveMark();
+  }
+
+  #moveMark(): void {
+    this.mark.move({ batches: this.end.batches, lastIndex: this.#lastIndex, hasPeers: this.#hasPeers });
   }
 
   /** Has the next write begin a new segment, so that `discardTo` can remove this one before it is full. Skipped on a full disk. */
@@ -197,11 +208,13 @@ export class WriteAheadLog {
   async close(): Promise<void> {
     try {
       await this.#written;
-      await (this.#sealing ?? this.seal());
+      await this.#sealing;
+      await this.seal();
       await this.#allocating;
     } catch (error) {
       this.#failure ??= error;
     }
+    await this.mark.close();
     await this.file.close();
   }
 
@@ -296,6 +309,11 @@ function recordsOf({ hardState, entries = [], restartAfter, firstConfiguration }
   return records;
 }
 
+function shortened(segments: SegmentStart[], end: LogEnd, replay: WalReplay, marked: MarkedEnd): WalCorruptedError {
+  const reason = `it ends at entry ${replay.lastIndex}, but had been synced up to entry ${marked.lastIndex}`;
+  return new WalCorruptedError(segmentPath(segments.at(-1)?.sequence ?? 1), end.offset, reason, end.batches > 0);
+}
+
 /** The file to write on; made where there is none. What a crashed process had written is safe when this returns. */
 async function openEnd(
   disk: Disk,
@@ -326,7 +344,9 @@ async function openEnd(
  */
 async function copyOf(file: DiskFile, disk: Disk, sequence: number, end: LogEnd): Promise<DiskFile> {
   // Closed first: Windows cannot replace an open file.
-  const bytes = await file.read(0, end.offset).finally(() => file.close());
+  const read = await file.read(0, end.offset).finally(() => file.close());
+  // A file that has lost only the padding of its last batch gets it back.
+  const bytes = read.length === end.offset ? read : Buffer.concat([read], end.offset);
   try {
     return await writeSegment(disk, sequence, bytes);
   } catch (error) {

@@ -18,6 +18,8 @@ type BusHandler = MessageHandler<Uint8Array, BusContext, unknown>;
 export class BusServer extends Server implements CustomTransportStrategy {
   private served: readonly Served[] = [];
   private isClosed = false;
+  private isListening = false;
+  private hasLeftQueues = false;
   private plainHandlers: PlainHandlers | undefined;
 
   /** `names`: what `{name}` in the subjects of handlers stands for. */
@@ -54,9 +56,20 @@ export class BusServer extends Server implements CustomTransportStrategy {
     await this.end(() => true);
   }
 
-  /** Leaves to others what they answer as well, as an instance does that has failed for good; what only it is asked it still answers. */
+  /** Leaves to others what they answer as well, as an instance does that cannot work; what only it is asked it still answers. */
   leaveQueues(): Promise<void> {
+    this.hasLeftQueues = true;
     return this.end(({ queue }) => queue !== undefined);
+  }
+
+  /** Undoes `leaveQueues`. */
+  rejoinQueues(): void {
+    if (!this.hasLeftQueues) return;
+    this.hasLeftQueues = false;
+    for (const [pattern, handler] of this.messageHandlers) {
+      const { queue, whileStarting } = handler.extras ?? {};
+      if (queue !== undefined && (this.isListening || whileStarting)) this.serve(pattern, handler);
+    }
   }
 
   /** The bus reports its own state to the log; there are no events here. */
@@ -67,6 +80,7 @@ export class BusServer extends Server implements CustomTransportStrategy {
   }
 
   private async serveAll(): Promise<void> {
+    this.isListening = true;
     const plain = new Map<string, PlainHandler>();
     for (const [pattern, handler] of this.messageHandlers) {
       const call = async (message: unknown, context: object) =>
@@ -89,6 +103,7 @@ export class BusServer extends Server implements CustomTransportStrategy {
   }
 
   private serve(pattern: string, handler: BusHandler): void {
+    if (this.hasLeftQueues && handler.extras?.queue !== undefined) return;
     const subscription = this.unlessClosed(this.subscribe(this.subjectOf(pattern), handler));
     // `listen` tells.
     subscription.catch(() => undefined);

@@ -1,0 +1,43 @@
+import type { Repair } from '../data-folder/data-format.ts';
+import { LOG_END_FILE } from '../wal/log-end-mark.ts';
+import { WalCorruptedError, type WalDamageError } from '../wal/wal-errors.ts';
+
+// What an operator is told about damage. `folder` is the member's directory.
+
+/** The member cannot be repaired from others. Nothing was changed. */
+export class UnrepairableError extends Error {
+  override readonly name = 'UnrepairableError';
+  constructor(damage: WalDamageError, cure: string) {
+    super(`${damage.message}; ${cure}`, { cause: damage });
+  }
+}
+
+export function cureOfSoleMember(damage: WalDamageError, folder: string): string {
+  const restore =
+    'no other member has a copy, so restore a backup into a new data directory (orrery restore BACKUP --data NEW)';
+  if (!(damage instanceof WalCorruptedError && damage.isShortened)) return restore;
+  return `${restore}; or, to continue without the lost writes, copy the data folder ${folder} elsewhere, and then delete its file ${LOG_END_FILE}`;
+}
+
+export const cureByHand =
+  'this member must be rebuilt from the others: remove it from the cluster (etcdctl member remove), delete its data folder, ' +
+  'add it again as a learner (etcdctl member add --learner) and start it with "join"; a cluster of one is restored from a backup';
+
+const needsQuorum = 'a quorum of the other members: start them, or see "Damaged disks" in the storage guide';
+
+export function waitingReport(damage: Error): string {
+  return `${damage.message}; it neither votes nor serves, and repairs itself from ${needsQuorum}`;
+}
+
+export function repairReport({ cause, keptIn }: Repair, hasLeader: boolean): string {
+  const state = hasLeader ? 'is catching up from the leader' : `needs ${needsQuorum}`;
+  return `${cause}; the damaged files are kept in its directory ${keptIn}, and the repair ${state}`;
+}
+
+export function divergenceReport(cause: string, folder: string): string {
+  return (
+    `diverged: ${cause}; it may have acknowledged writes that the other members have lost, so it neither votes nor serves; ` +
+    `to take the leader's history, stop this member, move the directory log out of the data folder ${folder}, and start it; ` +
+    'to keep its own, see "Damaged disks" in the storage guide'
+  );
+}
