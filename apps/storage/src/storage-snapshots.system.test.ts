@@ -1,3 +1,4 @@
+import { runInThisContext } from 'node:vm';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { storagev1 } from '@orrery/proto';
 import { SeededRandom } from '@orrery/runtime';
@@ -315,9 +316,11 @@ describe('members that come and go', () => {
     const [segment] = await cluster.disk(rotten).list('log');
     const offset = await offsetOfBatch(rotten, `log/${segment}`);
     cluster.disk(rotten).damage(`log/${segment}`, offset + 24);
-    process.env.ORRERY_COMPAT = '0.4.0';
+    // Other packages run outside of Jest's sandbox, which has a copy of the environment.
+    const env = runInThisContext('process.env');
+    env.ORRERY_COMPAT = '0.4.0';
     const refusal = await cluster.start(rotten).catch((error: unknown) => error);
-    delete process.env.ORRERY_COMPAT;
+    delete env.ORRERY_COMPAT;
     expect(refusal).toMatchObject({
       message: expect.stringContaining('etcdctl member add --learner'),
       cause: { name: 'WalCorruptedError', segment: `log/${segment}`, offset },

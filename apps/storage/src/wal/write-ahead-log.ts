@@ -178,6 +178,8 @@ export class WriteAheadLog {
     if (hasPeers === this.#hasPeers) return;
     this.#hasPeers = hasPeers;
     this.#moveMark();
+    // The next write reports a failure.
+    this.seal().catch(() => undefined);
   }
 
   #moveMark(): void {
