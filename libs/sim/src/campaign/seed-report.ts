@@ -15,6 +15,8 @@ export interface SeedReport {
   readonly revisions: number;
   readonly faults: number;
   readonly undecided: number;
+  readonly damages: readonly string[];
+  readonly repairs: number;
   /** CPU time that the run cost. */
   readonly cpuMs: number;
 }

@@ -7,7 +7,7 @@ const file = fileURLToPath(import.meta.url.replace('seed-workers', 'seed-worker'
 
 function failed({ seed }: SeedOrder, violation: string, isCrash: boolean): SeedReport {
   const nothing = { digest: '', story: [], simulatedMs: 0, operations: 0, answered: 0, revisions: 0, faults: 0 };
-  return { seed, violation, isCrash, ...nothing, undecided: 0, cpuMs: 0 };
+  return { seed, violation, isCrash, ...nothing, undecided: 0, damages: [], repairs: 0, cpuMs: 0 };
 }
 
 export interface CampaignOptions {

@@ -35,8 +35,11 @@ async function liveSeeds(options: SimulatorOptions): Promise<SeedReport[]> {
   const { from, count, say } = options;
   const failures: SeedReport[] = [];
   const total = { done: 0, operations: 0, answered: 0, faults: 0, undecided: 0, simulatedMs: 0, cpuMs: 0 };
+  const damaged = { files: [] as string[], repairs: 0 };
   const report = (run: SeedReport): void => {
     total.done++;
+    damaged.files.push(...run.damages);
+    damaged.repairs += run.repairs;
     for (const key of ['operations', 'answered', 'faults', 'undecided', 'simulatedMs', 'cpuMs'] as const)
       total[key] += run[key];
     if (run.violation !== undefined) {
@@ -58,6 +61,8 @@ async function liveSeeds(options: SimulatorOptions): Promise<SeedReport[]> {
     `${total.done} seeds from ${from}: ${failures.length} failed; ${hours} simulated hours, ${total.faults} faults, ${total.operations} requests ` +
       `(${total.answered} answered), ${total.undecided} histories undecided; ${cpu} s of CPU a seed`,
   );
+  const kinds = [...Map.groupBy(damaged.files.sort(), String)].map(([kind, { length }]) => `${kind} ${length}`);
+  say(`${damaged.files.length} files damaged, ${damaged.repairs} repairs from other members: ${kinds.join(', ')}`);
   if (failures.length > 0) say(`failed: ${failures.map(({ seed }) => seed).join(' ')}`);
   return failures;
 }

@@ -94,13 +94,12 @@ describe('SimulatedDisk', () => {
     expect(await done(file.read(0, 9))).toEqual(bytes('1234'));
   });
 
-  it('rots only where nobody can take it for an unfinished write', async () => {
+  it('keeps damage through a power cut, also while it is full', async () => {
     const file = await done(process().disk.open('f'));
-    await done(file.writeDurably(0, new Uint8Array(100)));
-    expect(machine.rot()).toBeUndefined();
-    for (let at = 1; at < 4; at++) await done(file.writeDurably(at * 100, new Uint8Array(100)));
-    expect(machine.rot()?.offset).toBeLessThan(200);
-    const found = (await done(file.read(0, 400))).reduce((sum, byte) => sum + byte, 0);
-    expect(found).toBeGreaterThan(0);
+    await done(file.writeDurably(0, bytes('x')));
+    machine.limit(0);
+    expect(await machine.damage('f', 'zero', new SeededRandom(1))).toBe('zeroed bytes 0 to 0 of f');
+    machine.crash();
+    expect(await done(process().disk.readFile('f'))).toEqual(new Uint8Array(1));
   });
 });

@@ -1,9 +1,12 @@
 import {
+  type DamageKind,
   type Disk,
   type DiskFile,
   DiskFullError,
+  damageFile,
   invariant,
   type Life,
+  MemoryDisk,
   type Milliseconds,
   never,
   type Random,
@@ -29,13 +32,14 @@ const READ_MS = 0.05;
 
 /**
  * The disk of one machine. It outlives the machine's processes and does what real ones do at their worst: loses and tears what was not synced,
- * fails, fills up, is slow, rots. Creating, replacing, removing and truncating a file is durable at once, as the contract of `Disk` says.
+ * fails, fills up, is slow, is damaged. Creating, replacing, removing and truncating a file is durable at once, as the contract of `Disk` says.
  */
 export class SimulatedDisk {
   readonly #files = new Map<string, SimulatedFile>();
   #bytesFree: number | undefined;
   syncFailure: SyncFailure = 'none';
   slowness = 1;
+  powerCuts = 0;
 
   constructor(
     private readonly time: VirtualTime,
@@ -76,6 +80,7 @@ export class SimulatedDisk {
 
   /** Power cut. */
   crash(): void {
+    this.powerCuts++;
     for (const file of this.#files.values()) file.crash(this.random);
   }
 
@@ -84,13 +89,29 @@ export class SimulatedDisk {
     this.#bytesFree = bytesFree;
   }
 
-  /** A bit flips in what some file has held for a while. Answers where; `undefined` where there is no such file. */
-  rot(): { path: string; offset: number } | undefined {
-    const paths = [...this.#files].filter(([, file]) => file.isSettled).map(([path]) => path);
-    if (paths.length === 0) return undefined;
-    const path = paths[this.random.integer(paths.length)] ?? '';
-    const offset = this.#files.get(path)?.rot(this.random);
-    return offset === undefined ? undefined : { path, offset };
+  get paths(): string[] {
+    return [...this.#files.keys()].sort();
+  }
+
+  isSynced(path: string): boolean {
+    return this.#files.get(path)?.isSynced === true;
+  }
+
+  /** As the kernel does after a while: everything reaches the device. */
+  writeBack(): void {
+    for (const file of this.#files.values()) file.beginSync()();
+  }
+
+  /** As `damageFile`, at once and whatever else is wrong with the disk. */
+  async damage(path: string, kind: DamageKind, random: Random): Promise<string | undefined> {
+    const scratch = new MemoryDisk();
+    await scratch.writeFile(path, this.#files.get(path)?.contents() ?? new Uint8Array(0));
+    const done = await damageFile(scratch, path, kind, random);
+    if (done === undefined) return undefined;
+    const left = await scratch.readFile(path);
+    if (left === undefined) this.#files.delete(path);
+    else this.#put(path, left);
+    return done;
   }
 
   /** As an operator who replaces the device. */
@@ -160,6 +181,10 @@ export class SimulatedDisk {
 
   #replace(path: string, data: Uint8Array): void {
     this.#claim(path, data.length);
+    this.#put(path, data);
+  }
+
+  #put(path: string, data: Uint8Array): void {
     const file = new SimulatedFile();
     file.write(0, data);
     file.beginSync()();

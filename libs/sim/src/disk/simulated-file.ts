@@ -21,17 +21,13 @@ export class SimulatedFile {
   #pending: Region[] = [];
   /** Where the file was cut since the last sync. */
   #cutTo = Number.POSITIVE_INFINITY;
-  /** Ends of the last syncs' writes: what stands before all of them is no unfinished write, whoever looks. */
-  #settledEnds = [0, 0, 0];
-  #lastKeptEnd = 0;
 
   get size(): number {
     return this.#seenLength;
   }
 
-  /** Is there something that has been safe for a while? */
-  get isSettled(): boolean {
-    return Math.min(...this.#settledEnds) > 0;
+  get isSynced(): boolean {
+    return this.#pending.length === 0;
   }
 
   contents(): Uint8Array {
@@ -59,7 +55,6 @@ export class SimulatedFile {
     this.#pending = this.#pending
       .filter(({ offset }) => offset < size)
       .map(({ offset, end }) => ({ offset, end: Math.min(end, size) }));
-    this.#settledEnds = this.#settledEnds.map((end) => Math.min(end, size));
   }
 
   /** Grows with zeros, durably. */
@@ -78,7 +73,6 @@ export class SimulatedFile {
     return () => {
       this.#cutSafely();
       for (const { offset, end } of this.#pending.splice(0, count)) this.#keep(offset, end);
-      this.#settle();
     };
   }
 
@@ -86,7 +80,6 @@ export class SimulatedFile {
   keepRegion(offset: number, end: number): void {
     this.#pending = this.#pending.filter((region) => region.offset !== offset || region.end !== end);
     if (offset <= this.#safeLength) this.#keep(offset, Math.min(end, this.#seenLength));
-    this.#settle();
   }
 
   /** The kernel reports the error once and forgets which pages it was about: some of them will never be written. */
@@ -111,21 +104,6 @@ export class SimulatedFile {
     this.#seenLength = this.#safeLength;
   }
 
-  /** A bit flips in what has been safe for a while. Answers where, or `undefined` where there is nothing. */
-  rot(random: Random): number | undefined {
-    const length = Math.min(...this.#settledEnds);
-    if (length === 0) return undefined;
-    const at = random.integer(length);
-    const flipped = (this.#safe[at] ?? 0) ^ (1 << random.integer(8));
-    this.#safe[at] = flipped;
-    this.#seen[at] = flipped;
-    return at;
-  }
-
-  #settle(): void {
-    this.#settledEnds = [...this.#settledEnds.slice(1), this.#lastKeptEnd];
-  }
-
   #cutSafely(): void {
     if (this.#cutTo < this.#safeLength) {
       this.#safe.fill(0, this.#cutTo, this.#safeLength);
@@ -139,7 +117,6 @@ export class SimulatedFile {
     this.#safe = grown(this.#safe, end);
     this.#safe.set(this.#seen.subarray(offset, end), offset);
     this.#safeLength = Math.max(this.#safeLength, end);
-    this.#lastKeptEnd = end;
   }
 
   #keepTorn(offset: number, end: number, random: Random): void {

@@ -33,8 +33,8 @@ export class Machine<P extends Program> {
   readonly name: string;
   readonly clock: SkewedClock;
   readonly disk: SimulatedDisk;
-  /** Its disk holds damaged data, or did until the last `renew`. */
-  isRotten = false;
+  /** Its disk was damaged, and its program has not been healthy since. */
+  isDamaged = false;
   /** Its disk has been emptied once: what is on it came after that. */
   isRenewed = false;
   /** An operator is at work: nobody else starts it. */
@@ -102,7 +102,6 @@ export class Machine<P extends Program> {
   /** As an operator who has lost a machine: an empty disk, to be filled by the others. Not while it runs. */
   renew(): void {
     this.disk.wipe();
-    this.isRotten = false;
     this.isRenewed = true;
   }
 

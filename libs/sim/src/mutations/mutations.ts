@@ -183,6 +183,20 @@ export const MUTATIONS: readonly Mutation[] = [
     seed: 3,
   },
   {
+    name: 'shortened-log-passes',
+    breaks: 'a log that has lost acknowledged entries is no torn write',
+    file: 'apps/storage/src/wal/write-ahead-log.ts',
+    find: 'end.batches < marked.batches',
+    replace: 'end.batches < 0',
+  },
+  {
+    name: 'repair-keeps-incarnation',
+    breaks: 'a member that has lost data is another server',
+    file: 'apps/storage/src/repair/repair-records.ts',
+    find: '{ ...newIdentity(owner, random), joined: true }',
+    replace: "{ ...(format.kind === 'current' ? format.identity : newIdentity(owner, random)), joined: true }",
+  },
+  {
     name: 'snapshot-without-term',
     breaks: 'a snapshot stands for its last entry (5.1)',
     file: 'libs/raft/src/log/raft-log.ts',

@@ -1,9 +1,10 @@
 import type { Random } from '@orrery/runtime';
 import { BROKER } from '../network/broker-node.ts';
 import { CALM } from '../network/link-weather.ts';
+import { DAMAGE_FAULTS } from './disk-damage.ts';
 import { between, cutLinks, downFor, type Fault, leadingMachine, sides, someMachine } from './fault.ts';
 import { HARD_CASES } from './hard-cases.ts';
-import { grow, rebuild } from './membership.ts';
+import { canLoseOne, grow, rebuild } from './membership.ts';
 import type { StorageWorld } from './storage-world.ts';
 
 /**
@@ -29,13 +30,9 @@ async function shortTerm(world: StorageWorld, random: Random): Promise<void> {
   }
 }
 
-/** A disk may go where the others hold everything that it held. */
-function canLoseOne(world: StorageWorld): boolean {
-  return world.machines.size >= 3 && world.rebuilding.size === 0;
-}
-
 export const FAULTS: readonly Fault[] = [
   ...HARD_CASES,
+  ...DAMAGE_FAULTS,
   {
     kind: 'kill',
     async strike(world, random) {
@@ -199,26 +196,10 @@ export const FAULTS: readonly Fault[] = [
     },
   },
   {
-    kind: 'rot',
-    async strike(world, random) {
-      const machine = world.machines.get(world.scenario.rottenMachine);
-      if (machine === undefined || machine.isRotten || !canLoseOne(world)) return;
-      machine.kill({ power: true });
-      const damage = machine.disk.rot();
-      if (damage !== undefined) machine.isRotten = true;
-      world.story.tell(
-        'fault',
-        `the disk of ${machine.name} rots: ${damage?.path ?? 'nothing'} at ${damage?.offset ?? 0}`,
-      );
-      await world.time.sleep(between(random, 100, 3_000));
-      machine.start();
-    },
-  },
-  {
     kind: 'replace-member',
     async strike(world, random) {
       const machine = random.next() < 0.3 ? leadingMachine(world, random) : someMachine(world, random);
-      if (!canLoseOne(world) || [...world.machines.values()].some(({ isRotten }) => isRotten)) return;
+      if (!canLoseOne(world)) return;
       await rebuild(world, machine);
     },
   },

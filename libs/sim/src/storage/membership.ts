@@ -12,6 +12,11 @@ const RETRY_MS = 500;
  */
 const FORGET_MS = 30_000;
 
+/** A disk may go where the others hold everything that it held, and are a quorum without it. */
+export function canLoseOne({ machines, rebuilding }: StorageWorld): boolean {
+  return machines.size >= 3 && rebuilding.size === 0 && ![...machines.values()].some(({ isDamaged }) => isDamaged);
+}
+
 /**
  * What an operator does about a member whose disk is lost: has the others forget it, gives it an empty disk and adds it again as a learner, which is
  * promoted when it has caught up. Goes on until it is done.

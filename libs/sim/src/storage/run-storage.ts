@@ -26,6 +26,9 @@ export interface StorageRun {
   readonly faults: number;
   /** Groups of keys whose linearizability the bounded search could not decide. */
   readonly undecided: number;
+  /** As in `StorageWorld`. */
+  readonly damages: readonly string[];
+  readonly repairs: number;
 }
 
 /** Time for the first leader. */
@@ -63,6 +66,8 @@ export async function runStorage(
     operations: world.operations.operations.length,
     answered: world.operations.answered,
     revisions: world.followers[0]?.position ?? 0,
+    damages: world.damages,
+    repairs: world.repairs,
     ...tally,
   };
 }
@@ -137,7 +142,8 @@ async function untilComplete(world: StorageWorld): Promise<void> {
   const ask = async (): Promise<void> => {
     isAsking = true;
     const names = await voters(world);
-    isComplete = world.rebuilding.size === 0 && names?.length === world.machines.size;
+    const isIntact = ![...world.machines.values()].some(({ isDamaged }) => isDamaged);
+    isComplete = isIntact && world.rebuilding.size === 0 && names?.length === world.machines.size;
     await world.time.sleep(500);
     isAsking = false;
   };
@@ -145,7 +151,7 @@ async function untilComplete(world: StorageWorld): Promise<void> {
     if (!isAsking) void ask();
     return isComplete;
   };
-  await must(world, 'members that were replaced count again in the end', look, 2 * PROGRESS_MS);
+  await must(world, 'members that were replaced or damaged count again in the end', look, 2 * PROGRESS_MS);
 }
 
 /** All members hold the same, and the registry log tells all of it. */

@@ -23,8 +23,6 @@ export interface StorageScenario {
   readonly electionTimeoutMs: Milliseconds;
   /** Small limits, so that segments and snapshots come and go all the time. */
   readonly log: NonNullable<StorageConfig['log']>;
-  /** The one machine whose disk rots; two could hold what nobody else has any more. */
-  readonly rottenMachine: string;
   /** With faults. */
   readonly safetyMs: Milliseconds;
   /** Without faults; long enough for every lease to end. */
@@ -65,7 +63,6 @@ export function scenarioOf(seed: number, safetyMs = SAFETY_MS): StorageScenario 
       snapshotAfterBytes: pick(4, 16, 64, 1_024) * 1_024,
       keptEntriesMax: pick(0, 10, 100),
     },
-    rottenMachine: `storage-${1 + random.integer(memberCount)}`,
     safetyMs,
     healingMs: HEALING_MS,
     faultPauseMs: pick(3_000, 6_000, 12_000),

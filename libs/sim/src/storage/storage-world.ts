@@ -10,7 +10,6 @@ import { Story } from '../story/story.ts';
 import { StoryLogger } from '../story/story-logger.ts';
 import { GroupClient } from './group-client.ts';
 import { LogFollower } from './log-follower.ts';
-import { rebuild } from './membership.ts';
 import { OperationLog } from './operation-log.ts';
 import { keepSpace } from './space-keeper.ts';
 import { StorageClient } from './storage-client.ts';
@@ -44,6 +43,10 @@ export class StorageWorld {
   readonly #leaderWatchers = new Set<(name: string) => void>();
   /** Machines whose members are being replaced; an operator does one at a time. */
   readonly rebuilding = new Set<string>();
+  /** Each damage that has struck: the kind of file, and what was done to it. */
+  readonly damages: string[] = [];
+  /** How often a member has repaired itself from the others. */
+  repairs = 0;
   /** Of clients and followers. */
   readonly #lives: Life[] = [];
   readonly #raft = new RaftWireCheck((data) => this.#noteProposal(data));
@@ -228,6 +231,13 @@ export class StorageWorld {
     if (error instanceof Error && isBug(error)) {
       this.fail(new Violation('members do not break their own rules', `${who}: ${error.stack ?? error.message}`));
     }
+    if (error instanceof Error && error.name === 'LostEntriesError') {
+      this.fail(new Violation('a member notices its loss before it takes part', `${who}: ${error.message}`));
+    }
+    if (message === 'the member stays out' && this.machines.get(who)?.isDamaged !== true) {
+      this.fail(new Violation('a disk that nobody damaged is readable', `${who}: ${fields.reason}`));
+    }
+    if (message === 'repaired itself from the other members') this.repairs++;
   }
 
   /** A disk that failed to sync is not to be trusted before the machine has been switched off: its cache shows what is not on the device. */
@@ -244,11 +254,6 @@ export class StorageWorld {
       return;
     }
     machine.kill({ power: true });
-    if (reason instanceof Error && isDamage(reason)) {
-      if (machine.isRotten) void rebuild(this, machine);
-      else this.fail(new Violation('a disk that nobody damaged is readable', `${machine.name}: ${text}`));
-      return;
-    }
     this.time.after(RESTART_MS, () => {
       if (machine.disk.syncFailure === 'always') machine.disk.syncFailure = 'none';
       machine.start();
@@ -258,10 +263,5 @@ export class StorageWorld {
 
 /** Errors that an injected fault explains. */
 function isExpected(error: Error): boolean {
-  return ['SimulatedDiskError', 'DiskFullError'].includes(error.name) || isDamage(error);
-}
-
-/** What was safe on the disk cannot be read any more. */
-function isDamage(error: Error): boolean {
-  return ['WalCorruptedError', 'WalGapError', 'SnapshotDamagedError'].includes(error.name);
+  return ['SimulatedDiskError', 'DiskFullError'].includes(error.name);
 }
