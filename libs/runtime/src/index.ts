@@ -22,6 +22,7 @@ export * from './disk/damage-file.ts';
 export * from './disk/disk.ts';
 export * from './disk/file-disk.ts';
 export * from './disk/memory-disk.ts';
+export * from './disk/path-below.ts';
 export * from './disk/remove-tree.ts';
 export * from './disk/sub-disk.ts';
 export * from './disk/sync-folder.ts';

@@ -1,4 +1,4 @@
-import type { Disk } from '@orrery/runtime';
+import { type Disk, staysBelow } from '@orrery/runtime';
 
 /** Unlike a disk in memory, the host has empty directories. The methods throw where a link leads out of the volume. */
 export interface RealFile {
@@ -16,7 +16,8 @@ export interface HostFolder {
   readonly folder: string;
 }
 
-/** Where `path` is on the folder's disk; `undefined` where it is outside. */
+/** Where `path` is on the folder's disk; `undefined` where it is outside, or has a `..` that a disk of files would follow. */
 export function pathOnDisk({ folder }: HostFolder, path: string): string | undefined {
-  return path.startsWith(`${folder}/`) ? path.slice(folder.length + 1).replace(/\/+/g, '/') : undefined;
+  const rest = path.slice(folder.length + 1);
+  return path.startsWith(`${folder}/`) && staysBelow(rest) ? rest.replace(/\/+/g, '/') : undefined;
 }

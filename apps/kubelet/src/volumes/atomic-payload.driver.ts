@@ -1,15 +1,19 @@
 import { chmod, mkdir, mkdtemp, readdir, readFile, readlink, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { staysBelow } from '@orrery/runtime';
 import { changeOwner, isRoot, unlessMissing } from './machine-files.driver.ts';
 import type { PayloadFile } from './volume-driver.ts';
+import { VolumeError } from './volume-error.ts';
 
 const current = '..data';
 
 /**
  * Upstream's layout, which programs watch: files in a dated folder, `..data` links to it and is swapped by rename, visible names link through `..data`.
- * Unchanged files stay where they are: a container may have mounted them by a `subPath`.
+ * Unchanged files stay where they are: a container may have mounted them by a `subPath`. Throws `VolumeError` for a path that leaves `folder`.
  */
 export async function writeAtomically(folder: string, files: readonly PayloadFile[], group?: number): Promise<void> {
+  const escaping = files.find(({ path }) => !staysBelow(path));
+  if (escaping) throw new VolumeError(`invalid path: must name a file, and must not contain '..': ${escaping.path}`);
   await mkdir(folder, { recursive: true });
   const before = await readdir(folder, { withFileTypes: true });
   const present = new Set(before.map(({ name }) => name));

@@ -1,7 +1,7 @@
 import { sep } from 'node:path';
-import type { Processes } from '@orrery/runtime';
+import { type Processes, staysBelow } from '@orrery/runtime';
 import { HostVolumes } from './host-volumes.driver.ts';
-import type { FolderOptions, PathKind } from './volume-driver.ts';
+import type { FolderOptions, PathKind, PayloadFile } from './volume-driver.ts';
 
 /**
  * Volumes of simulated pods whose runtime is another process: files below `folder`, which both see. As with `MemoryVolumes`, every other path counts
@@ -25,6 +25,14 @@ export class SimulatedHostVolumes extends HostVolumes {
 
   /** The runtime creates the directory of a `subPath` with its first file. */
   override async makeFolderInVolume(): Promise<void> {}
+
+  override async copyFolder(from: string, to: string): Promise<void> {
+    if (this.isOurs(from) && this.isOurs(to)) await super.copyFolder(from, to);
+  }
+
+  override async writePayload(folder: string, files: readonly PayloadFile[], group?: number): Promise<void> {
+    if (this.isOurs(folder)) await super.writePayload(folder, files, group);
+  }
 
   override async writeFile(path: string, data: Uint8Array, mode: number): Promise<void> {
     if (this.isOurs(path)) await super.writeFile(path, data, mode);
@@ -59,7 +67,9 @@ export class SimulatedHostVolumes extends HostVolumes {
     if (this.isOurs(path)) await super.remove(path);
   }
 
+  /** A path may come from a snapshot's object, which the API server has not validated. */
   private isOurs(path: string): boolean {
-    return [`${this.folder}/`, this.folder + sep].some((start) => path.startsWith(start));
+    const hasPrefix = [`${this.folder}/`, this.folder + sep].some((start) => path.startsWith(start));
+    return hasPrefix && staysBelow(path.slice(this.folder.length + 1));
   }
 }
