@@ -3,7 +3,7 @@ import { decodeSnapshot, type Snapshot } from '@orrery/control';
 import { errorMessage } from '@orrery/runtime';
 import { ClusterFileError, type FileDecoder } from './file-format.ts';
 import { decodeManifest, type FileManifest, manifestBytesMax, objectsBytesMax } from './file-manifest.ts';
-import { unsafeObject } from './file-objects.ts';
+import { hasUnsafeExecWrite, unsafeObject } from './file-objects.ts';
 
 /** The sections of a snapshot file that are read before anything is written. */
 export interface FileHead {
@@ -35,6 +35,7 @@ export async function readHead(file: FileDecoder): Promise<FileHead> {
   const unsafe = unsafeObject(saved);
   if (unsafe !== undefined)
     throw invalid(`the object ${JSON.stringify(unsafe.slice(0, 200))} has an invalid name or path`);
+  if (hasUnsafeExecWrite(saved)) throw invalid('a file that an exec wrote in a simulated pod has an invalid path');
   // The name of the copy says which snapshot it belongs to.
   const snapshot = { ...saved, origin: undefined, volumes: saved.volumes ? `${manifest.name}_file` : undefined };
   return { manifest, snapshot, layers };
