@@ -2,13 +2,24 @@
  * @needs linux, kubectl
  * @ordered
  */
-import { existsSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { encodeFile, FileDecoder } from '../../apps/orrery/src/cluster-file/file-format.ts';
 import { orreryScript, User, untilRemoved } from '../support/command-user.ts';
+import { eventually } from '../support/eventually.ts';
 
 jest.setTimeout(180_000);
 
@@ -92,6 +103,30 @@ it("ignores up's --owner on a fork, as earlier releases did", async () => {
 
   expect(stderr).toContain('--owner means nothing to orrery fork');
   expect(JSON.parse(stdout)).not.toHaveProperty('owner');
+});
+
+it("makes an existing directory private before it writes, and keeps the user's files when it is repeated", async () => {
+  const data = inHome('open');
+  mkdirSync(data);
+  chmodSync(data, 0o755);
+  // The pipe stays open, so the import waits for the end of the file.
+  const killed = user.start(orreryScript, 'up', '--from=-', '--data=open');
+  killed.child.stdin?.on('error', () => undefined).write(readFileSync(inHome('base.orrery')));
+  await eventually('the import has begun', async () => existsSync(join(data, 'unfinished-import.json')));
+  const { mode } = statSync(data);
+  await killed.stop('SIGKILL');
+  writeFileSync(join(data, 'notes.txt'), 'mine');
+
+  try {
+    await user.orrery('up', '--from=base.orrery', '--data=open', '--port=0');
+    expect([mode & 0o777, readFileSync(join(data, 'notes.txt'), 'utf8')]).toEqual([0o700, 'mine']);
+    renameSync(join(data, 'notes.txt'), inHome('notes.txt'));
+    // This fails for any entry of the cluster that a retry would take for the user's.
+    await user.orrery('down', '--remove', '--data=open');
+    expect(readdirSync(user.home)).not.toContain('open');
+  } finally {
+    await user.orrery('down', '--data=open');
+  }
 });
 
 it('rejects what it cannot start, and leaves nothing', async () => {

@@ -58,7 +58,10 @@ export const commands: readonly Command[] = [
     operands: ['[CLUSTER]'],
     summary: 'stop a cluster and keep its data',
     flags: {
-      remove: { about: 'also delete the data of a named cluster; of another rootless one, its images and volumes' },
+      remove: {
+        about:
+          'also delete the data, but never through a mount; of a rootless cluster without a name, only its images and volumes',
+      },
       timeout: { ...timeoutFlag('30s').timeout, about: 'grace period before services are killed' },
     },
     run: async ({ values, operands, terminal }) => {

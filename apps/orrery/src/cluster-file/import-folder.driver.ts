@@ -1,13 +1,15 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseJson } from '@orrery/api/simulation';
 import { UsageError } from '@orrery/cluster/basics';
 import { entriesOf } from '../clusters/known-clusters.driver.ts';
+import { isClusterEntry } from '../data-folder/cluster-entries.ts';
 import { checkUnlocked, FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
+import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { removeEntries } from '../data-folder/remove-data.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
 import { unfinishedImportFile } from '../launcher/initial-snapshot.ts';
-import { removeDataFolder } from '../rootless/user-namespace.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Of a new file system, and of the lock. */
@@ -26,36 +28,39 @@ export class ImportFolder {
     this.marker = join(root, unfinishedImportFile);
   }
 
-  /** Deletes what a killed import has left. Throws `UsageError` if the directory has anything else, and `FolderLockedError`. */
+  /** Deletes what a killed import has left, and keeps what was added since. Throws `UsageError` for another directory that is not empty, and `FolderLockedError`. */
   async makeRoom(mayHaveImages: boolean): Promise<void> {
-    if (existsSync(this.marker)) {
+    const isRetry = existsSync(this.marker);
+    if (isRetry) {
       checkUnlocked(this.root);
       const before = parseJson(readFileSync(this.marker, 'utf8'));
-      await this.empty(Array.isArray(before) ? before : imageEntries);
+      await this.undo(Array.isArray(before) ? before : imageEntries);
     }
     const allowed = [...harmlessEntries, ...(mayHaveImages ? imageEntries : [])];
-    if (entriesOf(this.root).some((name) => !allowed.includes(name)))
+    if (entriesOf(this.root).some((name) => !allowed.includes(name) && (!isRetry || isClusterEntry(name))))
       throw new UsageError(
         `--from starts a new cluster, but ${this.root} is not empty; choose another name or directory, or omit --from to start what is there`,
       );
   }
 
-  /** Runs `work` with the directory locked. If it fails, the directory is as before. */
+  /** Runs `work` with the directory private and locked. If it fails, what it wrote is deleted. */
   async filledBy<T>(work: () => Promise<T>, isTemporary: boolean): Promise<T> {
     const { root } = this;
     const isNew = isTemporary || !existsSync(root);
     makeDataFolder(root);
+    // Volumes keep their modes, so only the directory keeps others from their data and setuid files.
+    await keepPrivate(root);
     const lock = await FolderLock.acquire(root, 'command');
     const before = entriesOf(root).filter((name) => name !== 'run');
     try {
-      if (before.some((name) => ![...harmlessEntries, ...imageEntries].includes(name)))
+      if (before.some((name) => isClusterEntry(name) && !imageEntries.includes(name)))
         throw new UsageError(`another command has filled ${root} meanwhile`);
       try {
         writeFileSync(this.marker, JSON.stringify(before), { mode: 0o600, flush: true });
         return await work();
       } catch (error) {
-        await this.empty(before);
-        if (isNew) await removeDataFolder(root);
+        await this.undo(before);
+        if (isNew && existsSync(root) && entriesOf(root).length === 0) rmdirSync(root);
         throw error;
       }
     } finally {
@@ -64,12 +69,11 @@ export class ImportFolder {
   }
 
   /** The marker goes last, so that a retry finishes this. */
-  private async empty(kept: readonly string[]): Promise<void> {
+  private async undo(kept: readonly string[]): Promise<void> {
     const { leftovers } = await stopCluster(this.root, this.terminal);
-    // Removing a directory with mounts in it would empty what is mounted there.
     if (leftovers) throw new UsageError(leftovers);
-    for (const name of entriesOf(this.root))
-      if (![...kept, 'lost+found', unfinishedImportFile].includes(name)) await removeDataFolder(join(this.root, name));
+    const isOwn = (name: string) => isClusterEntry(name) && ![...kept, unfinishedImportFile].includes(name);
+    await removeEntries(this.root, entriesOf(this.root).filter(isOwn));
     rmSync(this.marker, { force: true });
   }
 }

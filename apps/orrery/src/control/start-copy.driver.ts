@@ -11,6 +11,7 @@ import { writeOwnConfig } from '../config/own-config.driver.ts';
 import { markVersion } from '../data-folder/data-folder.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
+import { removeDataFolder } from '../data-folder/remove-data.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
 import { containerApiPort } from '../driver-link/container-layout.ts';
 import { isInDriverContainer } from '../driver-link/relay-client.driver.ts';
@@ -22,7 +23,6 @@ import { withoutServicePods } from '../launcher/service-pods/without-service-pod
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { announceMappings } from '../local-binaries/mapping-texts.ts';
 import { type RunChoice, writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
-import { removeDataFolder } from '../rootless/user-namespace.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { copyResult } from './named-copy.ts';
 

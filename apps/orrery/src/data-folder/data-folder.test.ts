@@ -20,7 +20,7 @@ describe('the data folder', () => {
     await expect(claim).rejects.toThrow(DataFolderVersionError);
     await expect(claim).rejects.toThrow(
       `the data directory /data has format ${found}; this version of orrery reads format 1. Start the version that wrote it, ` +
-        'choose another directory with --data, or delete this one to start over',
+        'choose another directory with --data, or start over with orrery down --remove --data /data',
     );
   });
 });

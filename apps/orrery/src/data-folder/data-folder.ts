@@ -1,4 +1,5 @@
 import type { Disk } from '@orrery/runtime';
+import { removalCommand } from './removal-command.ts';
 
 /** Layout of the data folder; a number that this code does not know is refused instead of guessed at. */
 const FORMAT = 1;
@@ -13,7 +14,7 @@ export class DataFolderVersionError extends Error {
   ) {
     super(
       `the data directory ${folder} has format ${found}; this version of orrery reads format ${FORMAT}. ` +
-        'Start the version that wrote it, choose another directory with --data, or delete this one to start over',
+        `Start the version that wrote it, choose another directory with --data, or start over with ${removalCommand(folder)}`,
     );
   }
 }

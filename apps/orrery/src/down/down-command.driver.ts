@@ -6,10 +6,11 @@ import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { entriesOf, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
+import { clusterMarks, isClusterEntry, isKnownEntry } from '../data-folder/cluster-entries.ts';
 import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
+import { checkUnmounted, removeDataFolder, removeEntries } from '../data-folder/remove-data.driver.ts';
 import { removeNodes } from '../launcher/remove-nodes.driver.ts';
-import { removeDataFolder } from '../rootless/user-namespace.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const exitTimeoutMs = 30_000;
@@ -29,7 +30,7 @@ export async function down(
     // The note of an ephemeral cluster goes with its directory, and rewriting it would need disk space.
     if (!ephemeral || leftovers) writeStartNote(root, { ephemeral });
   }
-  // Removing a folder with mounts in it would empty what is mounted there.
+  // Containers that are left may still use it.
   const removed = (ephemeral || remove) && !leftovers && existsSync(root);
   if (removed) await removeCluster(root, terminal);
   else if (stopped) handOver(root);
@@ -39,16 +40,26 @@ export async function down(
   terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);
 }
 
-/** Deletes the data of a stopped cluster: its directory, and its streams on the user's own NATS. */
+/** Deletes the data of a stopped cluster: its directory, and its streams on the user's own NATS. Throws `MountedError`. */
 export async function removeCluster(root: string, terminal: Terminal): Promise<void> {
+  await checkUnmounted(root);
   const natsUrl = lastOptions(clusterLayout(root))?.natsUrl;
   const left =
     natsUrl && (await (await import('../external-nats/cluster-account.driver.ts')).releaseAccount(root, natsUrl));
   if (left) terminal.warn(left);
+  // First these, in case `root` is a symbolic link. The marks go last, so that an interrupted removal can be repeated.
+  await removeEntries(
+    root,
+    entriesOf(root).filter((name) => isClusterEntry(name) && !clusterMarks.includes(name)),
+  );
+  await removeEntries(root, clusterMarks);
   await removeDataFolder(root);
 }
 
-/** `down --remove` for a directory that a person has chosen, which may hold other files. It deletes only what they cannot. Throws `UsageError`. */
+/**
+ * `down --remove` for a directory that a person has chosen, which may hold other files. Of a rootless cluster it deletes only what they cannot. Throws
+ * `UsageError` and `MountedError`.
+ */
 export async function downUnnamed(root: string, terminal: Terminal, timeoutMs: number): Promise<void> {
   // A failed `rm -r` has left only the nodes.
   const nodes = entriesOf(join(root, 'nodes')).filter(
@@ -60,10 +71,28 @@ export async function downUnnamed(root: string, terminal: Terminal, timeoutMs: n
   );
   const last = lastStart(root);
   const isRootless = last ? last.rootless : nodes.length > 0 && process.getuid?.() !== 0;
-  if (!isRootless) throw new UsageError('--remove needs the name of a cluster');
+  if (!isRootless) {
+    checkOnlyCluster(root, nodes.length > 0);
+    return down(root, true, terminal, timeoutMs);
+  }
   await down(root, false, terminal, timeoutMs);
-  for (const name of nodes) await removeDataFolder(join(root, 'nodes', name));
+  // In the whole directory, because of the advice.
+  await checkUnmounted(root);
+  await removeEntries(join(root, 'nodes'), nodes);
   terminal.note('its images and volumes are deleted; rm -r deletes the rest');
+}
+
+/** In a directory that is shared with other files, `logs` or `services` may be the user's too. Throws `UsageError`. */
+function checkOnlyCluster(root: string, hasNodes: boolean): void {
+  const entries = entriesOf(root);
+  const needs = '--remove needs the name of a cluster, or its data directory';
+  if (!hasNodes && !clusterMarks.some((name) => entries.includes(name)))
+    throw new UsageError(`${needs}; ${root} contains no cluster`);
+  const others = entries.filter((name) => !isKnownEntry(name));
+  if (others.length > 0)
+    throw new UsageError(
+      `${needs} without other files; move your own out of ${root}, such as ${others.slice(0, 3).join(', ')}`,
+    );
 }
 
 /** Takes away everything on the machine but the data folder; also what a killed cluster has left. `stopped` is false where none ever ran. */

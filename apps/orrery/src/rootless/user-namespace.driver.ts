@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { removeTreeSync, systemProcesses } from '@orrery/runtime';
+import { systemProcesses } from '@orrery/runtime';
 import { mustRun } from '../host/network-commands.ts';
 import { rootlessFacts } from '../host/rootless-facts.driver.ts';
 import { idMapArguments } from '../host/subordinate-ids.ts';
@@ -79,14 +79,4 @@ export async function runInUserNamespace(command: readonly string[]): Promise<vo
   const { child, exited } = await spawnInUserNamespace(command);
   const [errors, exitCode] = await Promise.all([text(child.stderr as Readable), exited]);
   if (exitCode !== 0) throw new RootlessError(errors.trim().split('\n')[0] || `${command[0]} exited with ${exitCode}`);
-}
-
-/** Removes a data directory, also one in which rootless containers have left files. */
-export async function removeDataFolder(root: string): Promise<void> {
-  try {
-    removeTreeSync(root);
-  } catch (error) {
-    if (process.getuid?.() === 0 || rootlessFacts().uids.length === 0) throw error;
-    await runInUserNamespace(['rm', '-rf', '--one-file-system', '--', root]);
-  }
 }
