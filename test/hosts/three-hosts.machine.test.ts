@@ -3,6 +3,7 @@
  * @ordered
  */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { claim, claimed, podWith } from '../node/volumes/volume-objects.ts';
 import { eventually } from '../support/eventually.ts';
 import type { Outcome } from '../support/orrery-command.ts';
 import { webPod } from '../support/web.fixture.ts';
@@ -34,6 +35,31 @@ const untilShutDown = (host: Host) =>
     `${host.name} has shut down`,
     async () => !/node|nats-server|runc|httpd/.test(await host.shell('ps -eo exe')),
   );
+
+/** Runs a pod that has written `volume/part/table` in the host's home directory, through a local PV and a `subPath`. */
+async function mountLocalVolume(host: Host): Promise<void> {
+  const path = await host.shell('mkdir volume; realpath volume');
+  const hostname = { key: 'kubernetes.io/hostname', operator: 'In', values: [host.nodeName] };
+  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [hostname] }] } };
+  const spec = { local: { path }, nodeAffinity, capacity: { storage: '16Mi' }, accessModes: ['ReadWriteOnce'] };
+  const volumeMounts = [{ name: 'data', mountPath: '/data', subPath: 'part' }];
+  await client.apply(
+    { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'retained' }, spec },
+    claim('retained', { storageClassName: '', volumeName: 'retained' }),
+    podWith('retained', claimed('retained'), {}, { volumeMounts }),
+  );
+  await client.kubectl('wait', '--for=condition=Ready', 'pod/retained', '--timeout=120s');
+  await client.inPod('retained', 'echo rows > /data/table');
+}
+
+const mountsOfCluster = (host: Host) =>
+  host.shell('cut -d" " -f5 /proc/self/mountinfo | grep -F "$1/" || true', host.data);
+
+/** Runs the command that `orrery host remove` has printed. */
+async function deleteAsAdvised(host: Host, { stdout }: Outcome): Promise<void> {
+  await host.shell(/orrery down.*/.exec(stdout)?.[0] ?? 'false');
+  expect(await host.shell('ls -A')).not.toContain('.orrery');
+}
 
 let failedStep: string | undefined;
 
@@ -124,9 +150,14 @@ step('a worker that lost power runs its new pod again, with --foreground until i
   const foreground = third.run(['orrery', 'join', `${first.address}:6443`, '--foreground'], '', 200_000);
   const served = eventually('the pod serves again', isServing);
   expect(await Promise.race([foreground, served])).toBeUndefined();
+  await mountLocalVolume(third);
 
-  await cluster.removeHost(third);
+  const removal = await cluster.removeHost(third);
 
+  expect(await mountsOfCluster(third)).toBe('');
+  expect(await third.shell('ps -eo comm')).not.toMatch(/httpd|sleep/);
+  await deleteAsAdvised(third, removal);
+  expect(await third.shell('cat volume/part/table')).toBe('rows');
   expect(await foreground).toMatchObject({ exitCode: 0 });
   await untilShutDown(third);
 });
@@ -148,8 +179,13 @@ step('refuses to remove a server that the quorum needs', async () => {
 });
 
 step('shrinks to one server, by removing a dead one and a live one', async () => {
-  await cluster.removeHost(first);
-  await cluster.removeHost(second);
+  expect((await cluster.removeHost(first)).stderr).toContain('may still have containers and mounted volumes');
+  const stray = `${second.data}/nodes/stray`;
+  await second.shell('mkdir "$1"; mount -t tmpfs tmpfs "$1"', stray);
+  const removal = await cluster.removeHost(second, { hasLeftovers: true });
+  expect([errorOf(removal), await mountsOfCluster(second)]).toEqual([expect.stringContaining(stray), stray]);
+  await second.shell('umount "$1"', stray);
+  await deleteAsAdvised(second, removal);
   await Promise.all([untilShutDown(second), cluster.untilHealthy(), load.untilSteady()]);
 });
 

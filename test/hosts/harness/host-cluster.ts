@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserProject } from '../../../tools/pack/user-project.ts';
 import { eventually } from '../../support/eventually.ts';
-import { repository, succeeded } from '../../support/orrery-command.ts';
+import { type Outcome, repository, succeeded } from '../../support/orrery-command.ts';
 import { addressOf, type Host } from './host.ts';
 import { type HostNetwork, loadBalancerCidr } from './host-network.ts';
 
@@ -86,9 +86,12 @@ export class HostCluster {
     succeeded(await host.orrery(...this.entryOf(host).restart));
   }
 
-  async removeHost(host: Host): Promise<void> {
-    succeeded(await this.server(host).orrery('host', 'remove', host.nodeName));
+  /** The command fails for a host that `hasLeftovers`, but removes it all the same. */
+  async removeHost(host: Host, { hasLeftovers = false } = {}): Promise<Outcome> {
+    const outcome = await this.server(host).orrery('host', 'remove', host.nodeName);
+    if (!hasLeftovers) succeeded(outcome);
     this.hosts.delete(host);
+    return outcome;
   }
 
   /** Resolves when the nodes are exactly the members, each is Ready since its last boot, and all services are healthy. */

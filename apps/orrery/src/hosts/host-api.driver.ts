@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { KeyPair } from '@orrery/certificates';
@@ -18,8 +19,13 @@ export interface HostApiOptions {
   readonly anonymous?: AdminHandler;
 }
 
+interface HostApi {
+  /** Requests in progress get `graceMs` to finish. Default: none. */
+  stop(graceMs?: number): Promise<void>;
+}
+
 /** Serves a launcher's requests to other hosts, with mutual TLS. The CSR API signs no certificate for `system:masters`. */
-export async function serveHostApi(options: HostApiOptions, handler: AdminHandler): Promise<{ stop(): Promise<void> }> {
+export async function serveHostApi(options: HostApiOptions, handler: AdminHandler): Promise<HostApi> {
   const context = () => {
     const { authority: ca, serving } = options.credentials();
     return { ca, cert: serving.certificate, key: serving.key, minVersion: 'TLSv1.3' as const };
@@ -48,7 +54,12 @@ export async function serveHostApi(options: HostApiOptions, handler: AdminHandle
     server.setSecureContext(current);
   });
   await once(server.listen(hostApiPort, '0.0.0.0'), 'listening');
-  return { stop: () => closeAdmin(server) };
+  return {
+    async stop(graceMs) {
+      if (graceMs) await Promise.race([once(server.close(), 'close'), sleep(graceMs)]);
+      await closeAdmin(server);
+    },
+  };
 }
 
 export async function deny(): Promise<never> {

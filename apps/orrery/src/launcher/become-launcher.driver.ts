@@ -63,8 +63,13 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
   if (!isShared) await records.endLeftovers();
   await keepPrivate(root);
   if (!isShared) await records.note('launcher', process.pid);
-  const exit = async (): Promise<void> => {
+  /** `last` runs when other commands no longer take this process for the launcher. */
+  const exit = async (last?: () => Promise<void>): Promise<void> => {
     await records.note('launcher', undefined).catch((error: unknown) => logger.warn('exit not recorded', { error }));
+    if (last) {
+      lock?.release();
+      await last();
+    }
     await helper?.stop();
     process.exit(0);
   };

@@ -204,7 +204,7 @@ export async function runCluster(
     await servers?.launched();
   };
   const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
-  await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, {
+  const lastStep = await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, {
     servicePods,
     control,
     binaries,
@@ -215,7 +215,7 @@ export async function runCluster(
   await control.saveClock();
   releasing.cancel();
   certificates.stop();
-  await exit();
+  await exit(lastStep);
 }
 
 /** Ends the launcher that runs. Services in its process end with it; others are the predecessor. Containers run on in either case. */

@@ -91,8 +91,8 @@ export async function runNode(root: string, own: ClusterSpec, helper: HelperProc
   const readiness = new Readiness(launcher, host, { nodes, startedAt, kubeconfig: layout.kubeconfig });
   const hostApi = { credentials: () => current.credentials };
   releaseMemoryWhenIdle(host.timers, host.logger);
-  await serveUntilStopped(launcher, readiness, layout, lock, host, async () => repeat(follow, host), { hostApi });
-  await exit();
+  const afterStart = async () => repeat(follow, host);
+  await exit(await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, { hostApi }));
 }
 
 async function warnOfSkew(

@@ -10,6 +10,7 @@ import type { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
 import { type HostApiOptions, serveHostApi } from '../hosts/host-api.driver.ts';
 import type { ImageReceiver } from '../image/image-receiver.ts';
+import { Departure } from './departure.driver.ts';
 import type { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
 import type { LocalBinaries } from './local-binaries.ts';
@@ -20,6 +21,8 @@ import { type RunningCluster, respond } from './verbs/verb-table.ts';
 
 /** How often a cluster that is not ready says why. */
 const progressInterval: Milliseconds = 10_000;
+/** For the response that reports a departure. */
+const lastResponseTimeout: Milliseconds = 3_000;
 
 /** What only some launchers have. */
 interface OptionalParts {
@@ -31,7 +34,10 @@ interface OptionalParts {
   readonly binaries?: LocalBinaries;
 }
 
-/** Starts the cluster and answers the `orrery` command from the first moment on. Throws what keeps a service from starting. */
+/**
+ * Starts the cluster and answers the `orrery` command from the first moment on. Throws what keeps a service from starting. On a host that is being
+ * removed, it returns the last step of the launcher's exit.
+ */
 export async function serveUntilStopped(
   launcher: ClusterLauncher,
   readiness: Readiness,
@@ -40,7 +46,7 @@ export async function serveUntilStopped(
   host: Host,
   afterStart: () => Promise<void>,
   { servicePods, control, binaries, hostApi, servers }: OptionalParts = {},
-): Promise<void> {
+): Promise<(() => Promise<void>) | undefined> {
   const { root, adminSocket, kubeconfig } = layout;
   const time = control?.time;
   const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
@@ -71,6 +77,7 @@ export async function serveUntilStopped(
   const sessions = new ServeSessions(launcher, host);
   const clock = time ?? host.clock;
   let receiver: Promise<ImageReceiver> | undefined;
+  const departure = new Departure(root, host, stop);
   const parts: RunningCluster = {
     layout,
     hosts,
@@ -82,6 +89,7 @@ export async function serveUntilStopped(
     readiness,
     ready,
     stop,
+    departure,
     kubeconfig,
     scrapes,
     time,
@@ -122,8 +130,10 @@ export async function serveUntilStopped(
   await attending.stop();
   await scrapes.stop();
   await launcher.stop();
-  await remote?.stop();
+  const { isRequested } = departure;
+  if (!isRequested) await remote?.stop();
   await admin.stop();
+  return isRequested ? () => departure.complete().then(() => remote?.stop(lastResponseTimeout)) : undefined;
 }
 
 /** A host whose port is taken still works as a node. */

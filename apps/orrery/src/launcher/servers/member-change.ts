@@ -1,10 +1,12 @@
 import { Node } from '@orrery/api/objects';
 import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import { resizeMembers } from '@orrery/storage';
-import { askAdmin } from '../../admin/admin-socket.driver.ts';
+import { type AdminTarget, askAdmin } from '../../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../../admin/wait-timeout.ts';
 import type { Server } from '../../hosts/server-list.ts';
 import { ownServer } from '../../hosts/server-note.driver.ts';
+import type { DepartureReport } from '../departure.driver.ts';
+import type { HostCleanup } from './host-cleanup.ts';
 import { removalProblem, withState } from './membership-rules.ts';
 import { natsNameOf } from './server-placement.ts';
 import { askServers, launcherOf } from './server-requests.ts';
@@ -13,6 +15,10 @@ import type { ServerRoster } from './server-roster.ts';
 const retryDelay: Milliseconds = 300;
 const reportAfter: Milliseconds = 10_000;
 const resizeTimeout: Milliseconds = 3_000;
+/** For a host's services to stop, and for the removal of its containers. */
+const departureTimeout: Milliseconds = 180_000;
+
+const unreachable: HostCleanup = { state: 'unknown', cause: 'unreachable' };
 
 type OtherHost = Server | Pick<Server, 'node' | 'address'>;
 
@@ -37,7 +43,7 @@ export class MemberChange {
   }
 
   /** Of another host, dead or alive. */
-  async remove(node: string): Promise<void> {
+  async remove(node: string): Promise<HostCleanup> {
     const { roster } = this;
     const list = await this.withQuorum();
     const server = list.servers.find((one) => one.node === node);
@@ -47,7 +53,7 @@ export class MemberChange {
           ? `${node} is this host; run the command on another server`
           : `${node} is the only server; orrery down stops the cluster`,
       );
-    await (server ? this.removeServer(server) : this.removeWorker(node));
+    return server ? this.removeServer(server) : this.removeWorker(node);
   }
 
   /** The loss of a host may have begun an election just now. */
@@ -64,15 +70,16 @@ export class MemberChange {
     });
   }
 
-  private async removeWorker(node: string): Promise<void> {
+  private async removeWorker(node: string): Promise<HostCleanup> {
     const found = await this.until(() => this.roster.api.get(Node, { namespace: '', name: node }));
     if (!found) throw new Error(`the cluster has no host ${node}; orrery status lists the hosts`);
     const address = found.status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
-    if (address) await this.shutDown({ node, address });
+    const cleanup = address ? await this.shutDown({ node, address }) : unreachable;
     await this.deleteNode(node);
+    return cleanup;
   }
 
-  private async removeServer(server: Server): Promise<void> {
+  private async removeServer(server: Server): Promise<HostCleanup> {
     const { roster } = this;
     const { node, number } = server;
     const healthy = await roster.healthy();
@@ -89,30 +96,46 @@ export class MemberChange {
       // Its services would wait for that member while they stop.
       await this.ask(server, `/stop/storage-${number}`);
     }
-    await this.shutDown(server);
+    const cleanup = await this.shutDown(server);
     await leaveStorage();
     await this.deleteNode(node);
     await this.until(() => roster.change((list) => withState(list, number, 'removed')));
     await this.untilReplicated(healthy.filter((one) => one !== number));
+    return cleanup;
   }
 
   /** Before its Node is deleted, which a running kubelet would register again. */
-  private async shutDown(host: OtherHost): Promise<void> {
-    if (!(await this.ask(host, '/leave')))
-      return this.report(`${host.node} does not respond; if it still runs, run orrery down on it`);
+  private async shutDown(host: OtherHost): Promise<HostCleanup> {
+    if (!(await this.ask(host, '/now'))) {
+      this.report(`${host.node} does not respond; if it still runs, run orrery down on it`);
+      return unreachable;
+    }
+    const report = await askAdmin<Partial<DepartureReport>>(
+      this.launcherOf(host),
+      '/leave/wait',
+      departureTimeout,
+    ).catch((error: unknown) => this.report(`${host.node} has not reported its stop: ${errorMessage(error)}`));
+    if (!report) return unreachable;
     await this.until(async () => {
       if (await this.ask(host, '/now')) throw new Error(`${host.node} is still stopping`);
     });
+    const { data, leftovers } = report;
+    if (data === undefined) return { state: 'unknown', cause: 'unreported' };
+    if (leftovers !== undefined) return { state: 'incomplete', data, leftovers };
     this.report(`${host.node} has stopped`);
+    return { state: 'complete', data };
   }
 
   /** Whether the host has carried the request out. */
   private ask(host: OtherHost, path: string): Promise<boolean> {
-    const target = launcherOf(host, this.roster.parts.certificates(), 'number' in host);
-    return askAdmin(target, path, responseTimeoutMs).then(
+    return askAdmin(this.launcherOf(host), path, responseTimeoutMs).then(
       () => true,
       () => false,
     );
+  }
+
+  private launcherOf(host: OtherHost): AdminTarget {
+    return launcherOf(host, this.roster.parts.certificates(), 'number' in host);
   }
 
   private deleteNode(name: string): Promise<void> {

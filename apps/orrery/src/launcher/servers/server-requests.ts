@@ -4,6 +4,7 @@ import { type AdminTarget, askAdmin } from '../../admin/admin-socket.driver.ts';
 import { remoteLauncher } from '../../hosts/remote-launcher.driver.ts';
 import type { Server, ServerList } from '../../hosts/server-list.ts';
 import type { ServerNote } from '../../hosts/server-note.driver.ts';
+import type { HostCleanup } from './host-cleanup.ts';
 import type { Applicant } from './membership-rules.ts';
 
 const peerTimeout: Milliseconds = 10_000;
@@ -13,8 +14,11 @@ export type ServerRequest =
   | { readonly kind: 'report' }
   /** Responds once the server has adapted to this list. */
   | { readonly kind: 'adopt'; readonly list: ServerList }
-  /** Responds with an `AdminStream` of the steps, and `null` when it is complete. */
+  /** Responds with an `AdminStream` of `RemovalLine`s. */
   | { readonly kind: 'remove'; readonly node: string };
+
+/** The steps, then `null` when the removal is complete, and then what the host has left. Release 0.4.0 neither sends nor reads past `null`. */
+export type RemovalLine = string | null | HostCleanup;
 
 export interface ServerReport {
   readonly number: number;

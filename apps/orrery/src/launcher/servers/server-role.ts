@@ -7,7 +7,7 @@ import { admitMachines, nodeFactsOf } from '../node-bootstrap/admit-machines.ts'
 import { type AdmittingServer, admitServer } from './admit-server.ts';
 import { leaveCluster } from './leave-cluster.ts';
 import { MemberChange } from './member-change.ts';
-import type { ServerRequest } from './server-requests.ts';
+import type { RemovalLine, ServerRequest } from './server-requests.ts';
 import { type RosterParts, ServerRoster } from './server-roster.ts';
 
 /** In a larger pool, each Raft entry and cached object would keep alive the messages to other hosts that were encoded beside it. */
@@ -81,9 +81,10 @@ export class ServerRole {
     const { roster } = this;
     const request: ServerRequest = JSON.parse(json);
     if (request.kind === 'remove')
-      return new AdminStream<string | null>(async ({ send, signal }) => {
-        await new MemberChange(roster, send, signal).remove(request.node);
+      return new AdminStream<RemovalLine>(async ({ send, signal }) => {
+        const cleanup = await new MemberChange(roster, send, signal).remove(request.node);
         send(null);
+        send(cleanup);
       });
     if (request.kind === 'adopt') await roster.adopt(request.list);
     return roster.report();

@@ -1,6 +1,7 @@
 import { type ClusterCertificates, type ClusterSpec, checkModes, clusterLayout, UsageError } from '@orrery/cluster';
 import type { Processes } from '@orrery/runtime';
 import { lastOptions } from '../../clusters/known-clusters.driver.ts';
+import { removalCommand } from '../../data-folder/removal-command.ts';
 import { ownServer, type ServerNote, writeServerNote } from '../../hosts/server-note.driver.ts';
 import { natsProblem } from './membership-rules.ts';
 import { newestList } from './server-requests.ts';
@@ -17,7 +18,9 @@ export async function checkedNote(
   if (note.list !== stored.list) await writeServerNote(root, note);
   const own = ownServer(note);
   if (!own)
-    throw new UsageError(`this server was removed from its cluster; to join again, run orrery down and delete ${root}`);
+    throw new UsageError(
+      `this server was removed from its cluster; to join again, first delete its data with ${removalCommand(root)}`,
+    );
   checkModes(spec, ['server']);
   const [address] = spec.nodeIps ?? [];
   const { list } = note;

@@ -13,6 +13,7 @@ import type { ServiceLogRequest } from '../../logs/service-log-feed.ts';
 import { fullDisks } from '../../status/full-disks.ts';
 import { writeNewFile } from '../../storage/backup-file.driver.ts';
 import { ownBuild } from '../../version/own-build.ts';
+import type { Departure } from '../departure.driver.ts';
 import { type Replacement, replaceInstance, withReplacement } from '../instance-builds.ts';
 import type { LauncherControl } from '../launcher-control.ts';
 import type { LocalBinaries } from '../local-binaries.ts';
@@ -41,6 +42,7 @@ export interface RunningCluster {
   readonly layout: ClusterLayout;
   readonly hosts: ClusterHosts;
   readonly sessions: ServeSessions;
+  readonly departure: Departure;
   images(): Promise<ImageReceiver>;
   isStarted(): boolean;
   stop(): void;
@@ -71,7 +73,7 @@ const verbs: Readonly<Record<string, Verb>> = {
   upgrade: withJson<string[]>(({ layout }, flags) => beginCommand(layout.root, 'upgrade', flags)),
   'upgrade-outcome': ({ layout }) => outcomeOf(layout.root, 'upgrade'),
   replace: withJson<Replacement>(({ launcher, host }, wanted) => replaceInstance(launcher, host.timers, wanted)),
-  leave: ({ layout }) => beginCommand(layout.root, 'down'),
+  leave: ({ layout, departure }, mode) => (mode === 'wait' ? departure.request() : beginCommand(layout.root, 'down')),
 
   serve: ({ sessions }, service) => sessions.open(service),
   'serve-build': withJson<ServedBuild>(({ sessions }, build) => sessions.run(build)),
