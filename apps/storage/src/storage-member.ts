@@ -16,6 +16,7 @@ import { GradualFreeing } from './compaction/gradual-freeing.ts';
 import { TAKEN_FOR_ANOTHER } from './consensus/mistaken-identity.ts';
 import { RaftNode } from './consensus/raft-node.ts';
 import { SnapshotKeeper } from './consensus/snapshot-keeper.ts';
+import { setAside } from './data-folder/damaged-files.ts';
 import type { FolderOwner } from './data-folder/data-format.ts';
 import { type DataFolder, openDataFolder } from './data-folder/open-data-folder.ts';
 import type { LocalEtcd } from './etcd-face/local-etcd.ts';
@@ -279,6 +280,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       afterBytes: config.log?.snapshotAfterBytes ?? SNAPSHOT_AFTER_BYTES,
       keptEntriesMax: config.log?.keptEntriesMax ?? KEPT_ENTRIES_MAX,
       newest: data.snapshot,
+      setAside: (path) => setAside(host.disk, [path]),
       bytesBefore: data.recovered.entries.reduce((sum, { data: { length } }) => sum + length, 0),
     });
     const node: RaftNode = new RaftNode({

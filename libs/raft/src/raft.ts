@@ -215,7 +215,7 @@ export class Raft {
   snapshotTaken(meta: raftv1.SnapshotMeta, keepAfterIndex: number): void {
     const { applied } = this.log;
     invariant(meta.index <= applied, `${this.id} has a snapshot of ${meta.index}, but applied only ${applied}`);
-    if (meta.index > (this.#me.snapshot?.index ?? 0)) this.#me.snapshot = meta;
+    if (meta.index >= (this.#me.snapshot?.index ?? 0)) this.#me.snapshot = meta;
     this.log.discardTo(Math.min(keepAfterIndex, meta.index));
   }
 

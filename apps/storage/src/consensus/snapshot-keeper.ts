@@ -30,6 +30,8 @@ export interface SnapshotKeeperParts {
   readonly newest: raftv1.SnapshotMeta | undefined;
   /** Bytes of log that were there already when the member started. */
   readonly bytesBefore: number;
+  /** Moves a damaged file out of the way, and keeps it. */
+  setAside(path: string): Promise<void>;
 }
 
 /** What became of a part that was received. */
@@ -145,9 +147,17 @@ export class SnapshotKeeper {
   async send(read: SnapshotRead): Promise<void> {
     const { raft, files } = this.parts;
     const { snapshot, offset } = read;
-    const data = await files.readPart(snapshot, offset, read.bytesMax);
-    if (data === undefined) raft.snapshotReadFailed(read);
-    else raft.sendSnapshotChunk(read, data, offset + data.length >= snapshot.bytes);
+    const data = await files.readPart(snapshot, offset, read.bytesMax).catch((error) => this.#giveUpFile(error));
+    if (data !== undefined) return raft.sendSnapshotChunk(read, data, offset + data.length >= snapshot.bytes);
+    // The state in memory is intact, and nobody could catch up before the next snapshot.
+    if (snapshot.index === this.#last.index && !this.#stopped) await this.take();
+    raft.snapshotReadFailed(read);
+  }
+
+  async #giveUpFile(error: unknown): Promise<undefined> {
+    if (!(error instanceof SnapshotDamagedError)) throw error;
+    this.parts.logger.warn('a damaged snapshot is replaced', { path: error.path, offset: error.offset });
+    await this.parts.setAside(error.path);
   }
 
   /** Takes a part that the leader has sent; after the last one state, snapshots and log are what it says. */

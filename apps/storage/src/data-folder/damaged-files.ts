@@ -1,4 +1,4 @@
-import type { Disk } from '@orrery/runtime';
+import { type Disk, DiskFullError } from '@orrery/runtime';
 import { SNAPSHOT_FOLDER } from '../snapshot/snapshot-files.ts';
 import { LOG_END_FILE } from '../wal/log-end-mark.ts';
 import { WAL_FOLDER } from '../wal/wal-segment.ts';
@@ -17,16 +17,20 @@ export async function nextDamagedFolder(disk: Disk): Promise<string> {
   }
 }
 
-/** Moves single files that the member can do without. */
+/** Moves single files that the member can do without. One that is gone already is skipped, and on a full disk all may stay. */
 export async function setAside(disk: Disk, paths: readonly string[]): Promise<void> {
   if (paths.length === 0) return;
   const folder = await nextDamagedFolder(disk);
-  for (const path of paths) await disk.rename(path, `${folder}/${path}.damaged`);
+  for (const path of paths) {
+    await disk.rename(path, `${folder}/${path}.damaged`).catch((error: unknown) => {
+      if (!(error instanceof DiskFullError) && (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    });
+  }
 }
 
 /** Moves the log, the snapshots and what describes them. It can be repeated after a crash. */
 export async function setAllAside(disk: Disk, folder: string): Promise<void> {
-  const paths = (await disk.list('')).filter((name) => name === LOG_END_FILE || name === DIVERGED_FILE);
+  const paths: string[] = (await disk.list('')).filter((name) => name === LOG_END_FILE || name === DIVERGED_FILE);
   for (const from of [WAL_FOLDER, SNAPSHOT_FOLDER]) {
     paths.push(...(await disk.list(from)).map((name) => `${from}/${name}`));
   }

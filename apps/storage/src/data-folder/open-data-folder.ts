@@ -56,7 +56,7 @@ export async function openDataFolder(parts: DataFolderParts): Promise<DataFolder
   const options: WalOptions = { ...parts.wal, identity, ...(snapshot && { snapshot }) };
   const { wal, recovered } = await WriteAheadLog.open(disk, logger, options);
   return closedOnFailure(wal, async () => {
-    await setAside(disk, damaged).catch(unlessFull);
+    await setAside(disk, damaged);
     if (format.kind === 'current' && begun) await storeFormatTwice(parts, format).catch(unlessFull);
     const folder = { wal, snapshots, snapshot, incarnation: incarnationOf(identity), repair };
     if (begun) return { ...folder, recovered, joined: identity.joined === true };

@@ -1,6 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { storagev1 } from '@orrery/proto';
+import { damageFile, damageKinds, SeededRandom } from '@orrery/runtime';
 import { offlineBackup } from '../backup/offline-backup.ts';
 import { StorageCluster } from '../testing/storage-cluster.ts';
 
@@ -160,6 +161,26 @@ describe('a member whose log has lost acknowledged writes', () => {
     await cluster.disk(member).remove('log-end');
     await cluster.start();
     expect(await keysAt(member)).toBe(2);
+  });
+});
+
+describe('a snapshot that is damaged while its leader runs', () => {
+  it.each(damageKinds)('is taken again for a member that needs it: %s', async (kind) => {
+    cluster = new StorageCluster(three, 1, { log: { snapshotAfterBytes: 8_192, keptEntriesMax: 0 } });
+    await cluster.start();
+    const leader = await cluster.untilLed();
+    const lagging = three.find((name) => name !== leader) as string;
+    await cluster.kill(lagging);
+    await cluster.time.advance('3s');
+    const disk = cluster.disk(leader);
+    let count = 0;
+    while ((await disk.list('snapshots')).length === 0) await write(count, ++count);
+    const [name] = await disk.list('snapshots');
+    expect(await damageFile(disk, `snapshots/${name}`, kind, new SeededRandom(1))).toBeDefined();
+    await cluster.start(lagging);
+    await cluster.time.advance('2s');
+    expect(await keysAt(lagging)).toBe(count);
+    expect(await disk.list('damaged/1/snapshots')).toEqual(kind === 'remove' ? [] : [`${name}.damaged`]);
   });
 });
 

@@ -80,20 +80,26 @@ export class SnapshotFiles {
     }
   }
 
-  /** At most `bytesMax` bytes of the body, for another member. `undefined` where there is no such snapshot any more. */
+  /**
+   * At most `bytesMax` bytes of the body, for another member. `undefined` where there is no such snapshot any more. The whole
+   * file is checked before its first part, because nothing else reads it while the member runs. Throws `SnapshotDamagedError`.
+   */
   readPart(meta: raftv1.SnapshotMeta, offset: number, bytesMax: number): Promise<Uint8Array | undefined> {
     return this.#inTurn(() => this.#readPart(meta, offset, bytesMax));
   }
 
   async #readPart(meta: raftv1.SnapshotMeta, offset: number, bytesMax: number): Promise<Uint8Array | undefined> {
     const path = pathOf(meta);
-    if (this.#sending?.path !== path) {
+    if (this.#sending?.path !== path || offset === 0) {
       await this.#stopSending();
       if (!(await this.#names()).includes(nameOf(meta))) return undefined;
+      if (offset === 0) for await (const _ of this.read(meta));
       this.#sending = { path, file: await this.disk.open(path) };
     }
-    const data = await this.#sending.file.read(HEADER_BYTES + offset, Math.min(bytesMax, meta.bytes - offset));
-    if (offset + data.length >= meta.bytes) await this.#stopSending();
+    const length = Math.min(bytesMax, meta.bytes - offset);
+    const data = await this.#sending.file.read(HEADER_BYTES + offset, length);
+    if (offset + length >= meta.bytes || data.length < length) await this.#stopSending();
+    if (data.length < length) throw new SnapshotDamagedError(path, HEADER_BYTES + offset + data.length);
     return data;
   }
 
