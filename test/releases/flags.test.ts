@@ -30,7 +30,7 @@ it.each(releases)('has every command and flag in the help of release %s', (relea
 });
 
 describe('flags of other commands', () => {
-  /** Those that would change a command's result. The list may only shrink. */
+  /** Those that would change a command's result. The list grows only with a release's new commands and flags. */
   const refused = flagsByCommand(new URL('refused-flags.txt', import.meta.url));
   const all = flagsOfAll(commands);
   // Libraries are loaded outside Jest's sandbox, which has a copy of the environment.

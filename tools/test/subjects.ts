@@ -27,6 +27,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
   'explore with Go operators': { sources: /\/explore\// },
   'scenarios of explore': { sources: /\/explore\// },
   'the generator of API facts': { sources: /^(libs\/api\/facts|tools\/api-facts)\// },
+  'stored formats': { sources: /^(apps\/storage|test\/releases)\/|\/src\/(clusters|data-folder|docker|hosts)\// },
   installers: { sources: /^tools\/(bundle|pack|setup)\/|^package(-lock)?\.json$/ },
   'large clusters': { sources: /^(apps\/(apiserver|controller-manager|scheduler)|libs\/(deploy|monitoring))\// },
   'unusual hosts': { sources: /^apps\/(container-runtime|kubelet|pod-network)\/|\/src\/(data-folder|host|rootless)\// },

@@ -11,22 +11,34 @@ import { openSample } from './open-sample.ts';
 
 jest.setTimeout(400_000);
 
+const versions: Record<string, string> = { a5dd8dab: '0.3.0', '320aacd4': '0.4.0' };
+
 let session: Session;
 afterEach(() => session.orrery('down port').finally(() => session.close()));
 
 it.each(releases.filter((release) => isSince(release, eventsRelease)))(
-  'has the events, dead letters, consumer position and written files of release %s',
+  'has the events, dead letters, consumer position and written files of release %s [1 of releases]',
   async (release) => {
     session = openSample(release);
     const project = new UserProject(join(session.directory, 'project'));
     await project.installOrrery();
     // The command must not refuse a project whose package has the release's version.
     const manifest = join(project.folder, 'node_modules/orrery/package.json');
-    writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), version: '0.3.0' }));
+    writeFileSync(
+      manifest,
+      JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), version: versions[release] }),
+    );
     const cluster = new EventCluster(session);
     await cluster.up(installPrograms(project, eventsRelease));
     expect(await cluster.tonsIn('cargo')).toEqual([11, 99, 12]);
     expect(await cluster.tonsIn('customs-dead')).toEqual([99]);
+    if (release !== eventsRelease) {
+      expect(await cluster.orrery('events events.customs-dead')).toMatch(/was #2, failed at .*too heavy/);
+      await expect(cluster.orrery('events replay customs')).rejects.toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining('too heavy'),
+      });
+    }
 
     await cluster.emit(13);
     const cleared = async () => (await cluster.orrery('logs customs')).match(/cleared \d+ tons as number \d+/g);

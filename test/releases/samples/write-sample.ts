@@ -1,22 +1,23 @@
 import { rejects } from 'node:assert/strict';
-import { globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UserProject } from '../../../tools/pack/user-project.ts';
 import { installPrograms } from '../released-programs.ts';
 import { isSince, keptOf } from '../releases.ts';
 import { freePort, type Session, until } from '../session.ts';
 import { EventCluster, eventsRelease } from './event-cluster.ts';
-import { archiveOf } from './sample-archive.ts';
+import { archiveOf, filesIn } from './sample-archive.ts';
 import { core, deployments, storedObjects } from './stored-objects.ts';
+import { specificationRelease, writeSpecifiedCluster } from './write-specified-cluster.ts';
 
 /** Not the process records, kubeconfig, log files and pods' directories, which name paths of this host. */
 const keptFiles = [
   '{.orrery,state/orrery/*}/{orrery,cluster,certificates,clock,up-flags,local-binaries,kind}.json',
   '{.orrery,state/orrery/*}/services/{storage,recorder,log-collector}-*/**',
-  '{.orrery,state/orrery/*}/{snapshots,loaded-images}/*',
-  'state/orrery/*/nats/jetstream/**',
-  'backup/*',
-  '{objects.json,revision.txt,storage.db,run.orrery}',
+  '{.orrery,state/orrery/*}/{snapshots,loaded-images,config-files}/*',
+  'state/orrery/*/nats/{jetstream/**,event-streams.json}',
+  '{backup,yard-backup}/*',
+  '{objects.json,revision.txt,storage.db,run.orrery,yard.orrery,yard.yaml,admission.yaml}',
 ];
 
 /** Tests do not repeat it, so only a cluster that remembers it has its effect. */
@@ -44,8 +45,9 @@ export async function writeSample(session: Session, release: string, project: Us
   if (has('recording save')) await session.orrery('recording save run.orrery');
   await session.orrery('down');
   if (hasKind) await leaveKindCluster(session);
+  if (isSince(release, specificationRelease)) await writeSpecifiedCluster(session);
   if (isSince(release, eventsRelease)) await leaveEvents(session, project);
-  writeFileSync(keptOf(release, 'sample.br'), archiveOf(filesOf(session)));
+  writeFileSync(keptOf(release, 'sample.br'), archiveOf(filesIn(session.directory, keptFiles)));
 }
 
 function templateOf(image: string): object {
@@ -156,11 +158,4 @@ async function leaveEvents(session: Session, project: UserProject): Promise<void
   await cluster.up();
   await cluster.orrery('down');
   rmSync(join(session.directory, 'state/orrery/port/certificates.json'));
-}
-
-function filesOf({ directory }: Session): Map<string, Buffer> {
-  const paths = globSync(keptFiles, { cwd: directory }).filter((path) => statSync(join(directory, path)).isFile());
-  const files = new Map(paths.sort().map((path) => [path, readFileSync(join(directory, path))]));
-  for (const [path, content] of files) if (content.includes(directory)) throw new Error(`${path} names ${directory}`);
-  return files;
 }
