@@ -66,8 +66,12 @@ export class LeaseExpiry {
   /** Whole seconds left, by this member's clock; only the leader knows. A lease that is not known yet has just been granted. */
   remainingSeconds(id: LeaseId): number {
     this.#followLeadership();
-    const left = this.#clock.remaining(id, this.parts.clock.monotonic());
-    return left === undefined ? (this.parts.state.store.lease(id)?.ttlSeconds ?? -1) : Math.floor(left / 1000);
+    const lease = this.parts.state.store.lease(id);
+    if (lease === undefined) return -1;
+    const now = this.parts.clock.monotonic();
+    this.#clock.takeUp(now, lease);
+    const left = this.#clock.remaining(id, now);
+    return left === undefined ? lease.ttlSeconds : Math.floor(left / 1000);
   }
 
   /** Is this member the one that keeps the time? */

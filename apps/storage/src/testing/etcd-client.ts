@@ -11,7 +11,12 @@ export async function startEtcdCluster(
   log: { snapshotAfterBytes?: number; keptEntriesMax?: number } = {},
 ) {
   const names = Array.from({ length: size }, (_, index) => `storage-${index + 1}`);
-  const cluster = new StorageCluster(names, 1, { etcd: { listen: 'memory:2379' }, log });
+  const cluster = new StorageCluster(names, 1, {
+    etcd: { listen: 'memory:2379' },
+    electionTimeoutMs: 500,
+    heartbeatMs: 100,
+    log,
+  });
   await cluster.start();
   const leader = await cluster.untilLed();
   await cluster.time.advance('1s');
@@ -78,6 +83,19 @@ export class EtcdClient {
       stream.ended.catch(reject);
       stream.send({ ID });
     });
+  }
+
+  /** Fills a small Raft log with entries that change nothing, until snapshots have replaced what it held. */
+  async outgrowLog(): Promise<void> {
+    for (let count = 0; count < 6; count++) {
+      await this.delete('absent'.repeat(500));
+      await this.cluster.time.advance('200ms');
+    }
+  }
+
+  async metric(name: string): Promise<number> {
+    const page = await this.server.get('/metrics');
+    return Number(new RegExp(`^${name} (.+)$`, 'm').exec(page?.body ?? '')?.[1]);
   }
 
   hash(): Promise<etcdserverpb.HashKVResponse> {

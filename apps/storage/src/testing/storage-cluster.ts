@@ -1,7 +1,7 @@
 import { type LogEntry, MemoryBroker, type MemoryBus, Subjects } from '@orrery/bus';
 import { MemoryGrpcServer } from '@orrery/grpc';
 import { keyBytes } from '@orrery/kv';
-import { registryv1, storagev1 } from '@orrery/proto';
+import { raftv1, registryv1, storagev1 } from '@orrery/proto';
 import type { RaftStatus } from '@orrery/raft';
 import { type MemoryDisk, type VirtualHost, VirtualTime, virtualHost } from '@orrery/runtime';
 import type { LocalEtcd } from '../etcd-face/local-etcd.ts';
@@ -27,6 +27,7 @@ export class StorageCluster {
   readonly client: MemoryBus = this.broker.connect();
   private readonly config: Partial<StorageConfig>;
   readonly #places = new Map<string, Place>();
+  readonly #isolated = new Set<string>();
   #requests = 0;
 
   constructor(
@@ -75,6 +76,29 @@ export class StorageCluster {
     await place.bus.close();
     await place.member?.stop();
     place.member = undefined;
+  }
+
+  /** Cuts the power of all members, and starts them again. */
+  async powerCycle(): Promise<void> {
+    for (const name of this.members) await this.kill(name);
+    await this.start();
+    await this.untilLed();
+  }
+
+  /** Drops the member's Raft messages in both directions. The result ends that, and resolves when the member has caught up. */
+  isolate(name: string): (options?: { expectSnapshot?: boolean }) => Promise<void> {
+    this.#isolated.add(name);
+    return async ({ expectSnapshot = false } = {}) => {
+      let gotSnapshot = false;
+      const listening = await this.client.subscribe(this.subjects.raft(name), ({ data }) => {
+        gotSnapshot ||= raftv1.Message.decode(data).type === raftv1.Message_Type.TYPE_SNAPSHOT;
+      });
+      this.#isolated.delete(name);
+      const revisions = () => new Set(this.members.map((member) => this.#place(member).member?.appliedRevision));
+      const hasCaughtUp = () => this.leader !== undefined && revisions().size === 1 && (gotSnapshot || !expectSnapshot);
+      await this.time.runUntil(hasCaughtUp, { limit: '20s' });
+      await listening.stop();
+    };
   }
 
   async stop(): Promise<void> {
@@ -208,6 +232,11 @@ export class StorageCluster {
 
   #newMember(config: StorageConfig, place: Place): StorageMember {
     place.etcd = new MemoryGrpcServer();
+    const publish = place.bus.publish.bind(place.bus);
+    place.bus.publish = (subject, data) => {
+      const isCut = [...this.#isolated].some((name) => name === config.member || subject === this.subjects.raft(name));
+      if (!isCut) publish(subject, data);
+    };
     return new StorageMember(config, place.host, place.bus, this.subjects, {}, undefined, place.etcd.serve);
   }
 

@@ -1,5 +1,5 @@
 import { GrpcCode, GrpcError } from './grpc-error.ts';
-import type { GrpcHandler, GrpcHandlers, ServeGrpc } from './grpc-handlers.ts';
+import type { GrpcHandler, GrpcHandlers, HttpAnswer, HttpHandler, ServeGrpc } from './grpc-handlers.ts';
 import { MessageQueue } from './message-queue.ts';
 
 /** A method of a generated service definition. */
@@ -23,10 +23,12 @@ export interface MemoryStream<Request> {
 /** A gRPC server without sockets, for virtual time: calls go straight to its handlers, with encoded messages. */
 export class MemoryGrpcServer {
   private handlers: GrpcHandlers | undefined;
+  private http: HttpHandler | undefined;
   private readonly stopping = new AbortController();
 
   /** In place of `serveGrpc`, once. */
-  readonly serve: ServeGrpc = async ({ handlers, listen }) => {
+  readonly serve: ServeGrpc = async ({ handlers, http, listen }) => {
+    this.http = http;
     this.handlers = handlers;
     const stop = async (): Promise<void> => {
       this.handlers = undefined;
@@ -37,6 +39,11 @@ export class MemoryGrpcServer {
 
   get isServing(): boolean {
     return this.handlers !== undefined;
+  }
+
+  /** Plain HTTP on the same port. */
+  async get(path: string): Promise<HttpAnswer | undefined> {
+    return this.http?.('GET', path);
   }
 
   /** The handler begins before this returns. Rejects as it does. */

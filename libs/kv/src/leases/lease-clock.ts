@@ -2,6 +2,8 @@ import type { Milliseconds } from '@orrery/runtime';
 import type { Lease, LeaseId } from './lease-table.ts';
 
 interface Running {
+  /** A client may revoke a lease and grant its identifier again between two calls of `follow`. */
+  readonly lease: Lease;
   readonly ttlMs: Milliseconds;
   expiresAt: Milliseconds;
 }
@@ -43,7 +45,7 @@ export class LeaseClock {
 
   /** Has the lease begin now, unless its time runs already. */
   takeUp(now: Milliseconds, lease: Lease): void {
-    if (this.#leases?.has(lease.id) === false) this.#begin(lease, now);
+    if (this.#leases?.get(lease.id)?.lease !== lease) this.#begin(lease, now);
   }
 
   /** Gives the lease its whole time again. False: it is over, or unknown, and cannot be saved any more. */
@@ -68,8 +70,8 @@ export class LeaseClock {
     return over.slice(0, countMax).map(([id]) => id);
   }
 
-  #begin({ id, ttlSeconds }: Lease, now: Milliseconds): void {
-    const ttlMs = ttlSeconds * 1000;
-    this.#leases?.set(id, { ttlMs, expiresAt: now + ttlMs });
+  #begin(lease: Lease, now: Milliseconds): void {
+    const ttlMs = lease.ttlSeconds * 1000;
+    this.#leases?.set(lease.id, { lease, ttlMs, expiresAt: now + ttlMs });
   }
 }
