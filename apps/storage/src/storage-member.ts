@@ -1,6 +1,5 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { type ServeGrpc, serveGrpc } from '@orrery/grpc';
-import type { Watching, WatchRequest, WatchSink } from '@orrery/kv';
 import type { raftv1 } from '@orrery/proto';
 import { decodeMessage, encodedEntry, encodeMessage, Raft, type RaftStatus, votersOnly } from '@orrery/raft';
 import { type Host, invariant } from '@orrery/runtime';
@@ -247,11 +246,6 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       firstConfiguration: joins(config) ? undefined : votersOnly(members),
       restore: (chunks) => state.restore(chunks),
     });
-  }
-
-  /** A watch of this member's store from within its process; `undefined` while it does not run. Ends with `stop`. Throws `TooManyWatchersError`. */
-  watch(request: WatchRequest, sink: WatchSink): Watching | undefined {
-    return this.#serving?.faces.watches.watch(request, sink);
   }
 
   /** etcd's API from within the process of a member that runs. Close it before `stop`. */

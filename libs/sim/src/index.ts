@@ -6,6 +6,7 @@ export * from './checker/violation.ts';
 export { Machine, type MachineParts, type Program } from './machine/machine.ts';
 export { CALM, type LinkWeather } from './network/link-weather.ts';
 export { SimulatedNetwork } from './network/simulated-network.ts';
+export { askEtcd, type EtcdCall } from './storage/ask-etcd.ts';
 export { GROUP_PREFIX, GroupClient } from './storage/group-client.ts';
 export { LogFollower, type LoggedChange } from './storage/log-follower.ts';
 export { type GroupOperation, OperationLog } from './storage/operation-log.ts';

@@ -1,8 +1,14 @@
-import { type ChannelOptions, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
-import { storagev1 } from '@orrery/proto';
-import { etcdserverpb } from '@orrery/proto/etcd';
+import { type ChannelOptions, Client, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import type { Random } from '@orrery/runtime';
-import { type Asked, type AskOptions, NO_ANSWER, type Operation, type StorageAccess } from '@orrery/sim';
+import {
+  type Asked,
+  type AskOptions,
+  askEtcd,
+  type EtcdCall,
+  NO_ANSWER,
+  type Operation,
+  type StorageAccess,
+} from '@orrery/sim';
 
 /** Members come back within a second, and a connection into a cut network must not count as one. */
 export const channelOptions: ChannelOptions = {
@@ -14,14 +20,9 @@ export const channelOptions: ChannelOptions = {
   'grpc.keepalive_timeout_ms': 1_000,
 };
 
-interface Clients {
-  readonly kv: InstanceType<typeof etcdserverpb.KVClient>;
-  readonly lease: InstanceType<typeof etcdserverpb.LeaseClient>;
-}
-
 /** Storage's requests through etcd's gRPC API. That API has no request ids: what got no answer is not asked again. */
 export class EtcdAccess implements StorageAccess {
-  readonly #clients: ReadonlyMap<string, Clients>;
+  readonly #clients: ReadonlyMap<string, Client>;
 
   constructor(
     endpoints: ReadonlyMap<string, string>,
@@ -29,18 +30,15 @@ export class EtcdAccess implements StorageAccess {
   ) {
     const insecure = credentials.createInsecure();
     this.#clients = new Map(
-      [...endpoints].map(([member, endpoint]) => {
-        const kv = new etcdserverpb.KVClient(endpoint, insecure, channelOptions);
-        return [member, { kv, lease: new etcdserverpb.LeaseClient(endpoint, insecure, channelOptions) }];
-      }),
+      [...endpoints].map(([member, endpoint]) => [member, new Client(endpoint, insecure, channelOptions)]),
     );
   }
 
   async ask(operation: Operation, { member = this.#anyMember(), timeoutMs }: AskOptions): Promise<Asked> {
-    const clients = this.#clients.get(member);
-    if (clients === undefined) throw new Error(`there is no member ${member}`);
+    const client = this.#clients.get(member);
+    if (client === undefined) throw new Error(`there is no member ${member}`);
     try {
-      return { ...(await this.#ask(clients, operation, Date.now() + timeoutMs)), member };
+      return { ...(await askEtcd(operation, callOf(client, Date.now() + timeoutMs))), member };
     } catch (error) {
       if (!isServiceError(error)) throw error;
       return NO_ANSWER;
@@ -48,64 +46,7 @@ export class EtcdAccess implements StorageAccess {
   }
 
   close(): void {
-    for (const { kv, lease } of this.#clients.values()) {
-      kv.close();
-      lease.close();
-    }
-  }
-
-  async #ask({ kv, lease }: Clients, operation: Operation, deadline: number): Promise<Omit<Asked, 'member'>> {
-    const pb = etcdserverpb;
-    switch (operation.$case) {
-      case 'range': {
-        const { sortOrder, sortTarget, ...range } = storagev1.RangeRequest.fromPartial(operation.value);
-        const request = pb.RangeRequest.fromPartial(range);
-        const { header, kvs, more, count } = await answer<etcdserverpb.RangeResponse>((done) =>
-          kv.range(request, ...withDeadline(deadline), done),
-        );
-        const revision = revisionOf(header);
-        const value = storagev1.RangeResponse.fromPartial({ kvs, more, count, revision });
-        return { revision, result: { $case: 'range', value } };
-      }
-      case 'txn': {
-        const request = txnRequest(storagev1.TxnRequest.fromPartial(operation.value));
-        const told = await answer<etcdserverpb.TxnResponse>((done) => kv.txn(request, ...withDeadline(deadline), done));
-        const revision = revisionOf(told.header);
-        const results = told.responses.map(operationResult);
-        return { revision, result: { $case: 'txn', value: { succeeded: told.succeeded, results, revision } } };
-      }
-      case 'leaseGrant': {
-        const { id, ttlSeconds } = storagev1.LeaseGrantRequest.fromPartial(operation.value);
-        const request = pb.LeaseGrantRequest.fromPartial({ ID: id, TTL: ttlSeconds });
-        const { header, ID, TTL } = await answer<etcdserverpb.LeaseGrantResponse>((done) =>
-          lease.leaseGrant(request, ...withDeadline(deadline), done),
-        );
-        return { revision: revisionOf(header), result: { $case: 'leaseGrant', value: { id: ID, ttlSeconds: TTL } } };
-      }
-      case 'leaseRevoke': {
-        const request = pb.LeaseRevokeRequest.fromPartial({ ID: operation.value.id });
-        const { header } = await answer<etcdserverpb.LeaseRevokeResponse>((done) =>
-          lease.leaseRevoke(request, ...withDeadline(deadline), done),
-        );
-        return { revision: revisionOf(header), result: { $case: 'leaseRevoke', value: {} } };
-      }
-      case 'leaseKeepAlive': {
-        const calls = lease.leaseKeepAlive({ deadline });
-        calls.write(pb.LeaseKeepAliveRequest.fromPartial({ ID: operation.value.id }));
-        try {
-          for await (const { header, TTL } of calls as AsyncIterable<etcdserverpb.LeaseKeepAliveResponse>) {
-            const value = { ttlSeconds: TTL };
-            return { revision: revisionOf(header), result: { $case: 'leaseKeepAlive', value } };
-          }
-          return { revision: 0, result: undefined };
-        } finally {
-          calls.on('error', () => {});
-          calls.cancel();
-        }
-      }
-      default:
-        throw new Error(`${operation.$case} is not asked through etcd's API here`);
-    }
+    for (const client of this.#clients.values()) client.close();
   }
 
   #anyMember(): string {
@@ -127,38 +68,21 @@ export function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && 'code' in error && 'details' in error;
 }
 
-function withDeadline(deadline: number): [Metadata, { deadline: number }] {
-  return [new Metadata(), { deadline }];
-}
-
-function revisionOf(header: etcdserverpb.ResponseHeader | undefined): number {
-  return header?.revision ?? 0;
-}
-
-/** Only what this campaign's clients ask for: comparisons of versions, puts and deletions of single keys. */
-function txnRequest({ compare, success }: storagev1.TxnRequest): etcdserverpb.TxnRequest {
-  const { Compare_CompareResult: Result, Compare_CompareTarget: Target } = etcdserverpb;
-  return etcdserverpb.TxnRequest.fromPartial({
-    compare: compare.map(({ key, number }) => ({
-      key,
-      target: Target.VERSION,
-      result: Result.EQUAL,
-      targetUnion: { $case: 'version' as const, value: number },
-    })),
-    success: success.map(({ operation }) => {
-      if (operation?.$case === 'put') return { request: { $case: 'requestPut' as const, value: operation.value } };
-      if (operation?.$case !== 'deleteRange') throw new Error(`${operation?.$case} in a transaction`);
-      return { request: { $case: 'requestDeleteRange' as const, value: operation.value } };
-    }),
-  });
-}
-
-function operationResult({ response }: etcdserverpb.ResponseOp): storagev1.OperationResult {
-  if (response?.$case === 'responsePut') {
-    return { result: { $case: 'put', value: storagev1.PutResult.fromPartial({ previous: response.value.prevKv }) } };
-  }
-  if (response?.$case !== 'responseDeleteRange') throw new Error(`${response?.$case} in a transaction's answer`);
-  const { deleted: count, prevKvs: deleted } = response.value;
-  const value = storagev1.DeleteRangeResult.fromPartial({ count, deleted });
-  return { result: { $case: 'deleteRange', value } };
+function callOf(client: Client, deadline: number): EtcdCall {
+  return async ({ path, requestStream, requestSerialize, responseDeserialize }, request) => {
+    if (!requestStream) {
+      return answer((done) =>
+        client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, { deadline }, done as never),
+      );
+    }
+    const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, { deadline });
+    stream.write(request);
+    try {
+      for await (const response of stream) return response;
+      throw Object.assign(new Error('the stream ended without a response'), { code: status.UNAVAILABLE, details: '' });
+    } finally {
+      stream.on('error', () => {});
+      stream.cancel();
+    }
+  };
 }

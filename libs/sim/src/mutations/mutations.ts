@@ -290,6 +290,20 @@ export const MUTATIONS: readonly Mutation[] = [
     find: '  #tellCompacted(watch: Watch, compactRevision: number): void {\n',
     replace: '  #tellCompacted(watch: Watch, compactRevision: number): void {\n    this.#forget(watch);\n',
   },
+  {
+    name: 'forwarded-write-without-id',
+    breaks: 'a write that a follower forwards is applied once',
+    file: 'apps/storage/src/request-executor/request-executor.ts',
+    find: 'requestId: this.#newRequestId() }',
+    replace: "requestId: '' }",
+  },
+  {
+    name: 'compaction-drops-its-deletions',
+    breaks: 'a watch from the compacted revision gets its deletions',
+    file: 'libs/kv/src/versions/version-store.ts',
+    find: 'if (revision === this.#compactTo) {',
+    replace: 'if (revision === this.#compactTo && this.#settled < 0) {',
+  },
   // The registry log.
   {
     name: 'publisher-leaves-out',

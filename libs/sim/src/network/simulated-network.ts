@@ -23,6 +23,8 @@ export interface SimulatedNetworkParts {
   readonly random: Random;
   /** Sees all messages that members and clients send, also those that get lost. */
   readonly watch?: (sent: Sent) => void;
+  /** Called just before a machine gets a message, in the same turn. */
+  readonly beforeDelivery?: (node: string) => void;
 }
 
 const NO_HEADERS: WireHeaders = {};
@@ -133,7 +135,9 @@ export class SimulatedNetwork {
     const delays = arrivals(this.weather, this.parts.random).map((after) => after + extra);
     for (const after of this.#inOrder(message.subject, delays)) {
       this.parts.time.after(after, () => {
-        if (this.#broker.isRunning && !this.isCut(from, receiver.node)) receiver.deliver(message);
+        if (!this.#broker.isRunning || this.isCut(from, receiver.node)) return;
+        this.parts.beforeDelivery?.(receiver.node);
+        receiver.deliver(message);
       });
     }
   }

@@ -8,6 +8,7 @@ import { Machine } from '../machine/machine.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
 import { Story } from '../story/story.ts';
 import { StoryLogger } from '../story/story-logger.ts';
+import { EtcdPorts } from './etcd-ports.ts';
 import { GroupClient } from './group-client.ts';
 import { LogFollower } from './log-follower.ts';
 import { OperationLog } from './operation-log.ts';
@@ -50,6 +51,7 @@ export class StorageWorld {
   /** Of clients and followers. */
   readonly #lives: Life[] = [];
   readonly #raft = new RaftWireCheck((data) => this.#noteProposal(data));
+  readonly #etcd = new EtcdPorts(this.time);
   #violation: Error | undefined;
 
   constructor(readonly scenario: StorageScenario) {
@@ -58,10 +60,11 @@ export class StorageWorld {
       time: this.time,
       random: new SeededRandom(`${seed}/network`),
       watch: ({ from, subject, data }) => this.#watch(from, subject, data),
+      beforeDelivery: (node) => this.#etcd.beforeMessage(node),
     });
     for (const name of scenario.members) this.addMachine(name);
     this.operator = new StorageClient(this.#connect('operator'), this.subjects);
-    for (let at = 1; at <= scenario.clients; at++) this.clients.push(this.#client(`c${at}`));
+    for (let at = 1; at <= scenario.clients; at++) this.clients.push(this.#client(`c${at}`, at % 2 === 0));
     for (let at = 1; at <= scenario.watchers; at++) this.watchers.push(this.#watcher(`watcher-${at}`));
     for (let at = 1; at <= scenario.followers; at++) this.followers.push(this.#follower(`follower-${at}`));
   }
@@ -90,10 +93,11 @@ export class StorageWorld {
       network,
       program: (host, bus, machine) => {
         const config = this.#config(name, machine.isRenewed);
-        return new StorageMember(config, host, bus, subjects, {
+        const observer = {
           leads: () => this.#leads(name),
-          failed: (error) => void time.after(0, () => this.#died(machine, error)),
-        });
+          failed: (error: Error) => void time.after(0, () => this.#died(machine, error)),
+        };
+        return new StorageMember(config, host, bus, subjects, observer, undefined, this.#etcd.open(name, host));
       },
       log: (who, level, message, fields) => this.#log(who, level, message, fields),
       died: (dead, reason) => this.#died(dead, reason),
@@ -112,6 +116,7 @@ export class StorageWorld {
       electionTimeoutMs,
       log,
       autoPromote,
+      etcd: { listen: `${member}:2379` },
       ...(quotaBytes > 0 && { quotaBytes }),
       ...(joins && { join: true }),
     };
@@ -165,12 +170,16 @@ export class StorageWorld {
     return this.#violation === undefined && condition();
   }
 
-  #client(name: string): GroupClient {
+  #client(name: string, usesEtcdApi: boolean): GroupClient {
     const { scenario, subjects, story, operations: log } = this;
+    const client = usesEtcdApi
+      ? this.#etcd.access(new SeededRandom(`${scenario.seed}/${name}/etcd`), (id) => this.proposed.add(id))
+      : new StorageClient(this.#connect(name), subjects);
     return new GroupClient({
       name,
       scenario,
-      client: new StorageClient(this.#connect(name), subjects),
+      client,
+      ...(usesEtcdApi && { attemptsMax: 1 }),
       random: new SeededRandom(`${scenario.seed}/${name}`),
       timers: this.time,
       now: () => this.time.monotonic(),
@@ -196,7 +205,7 @@ export class StorageWorld {
       name,
       random: new SeededRandom(`${this.scenario.seed}/${name}`),
       timers: this.time,
-      members: () => [...this.machines.values()].flatMap(({ program }) => program ?? []),
+      members: () => this.#etcd.servers,
       now: () => this.time.monotonic(),
       report: (error) => this.fail(error),
     });

@@ -1,11 +1,10 @@
-import type { Change, WatchBatch, Watching } from '@orrery/kv';
-import { keyBytes, keyRange } from '@orrery/kv';
+import { GrpcError, type MemoryGrpcServer, type MemoryStream } from '@orrery/grpc';
+import { etcdserverpb, mvccpb } from '@orrery/proto/etcd';
 import type { Milliseconds, Random, Timers } from '@orrery/runtime';
-import type { StorageMember } from '@orrery/storage';
 import type { Held } from '../checker/key-group-model.ts';
 import { Violation } from '../checker/violation.ts';
 import { GROUP_PREFIX } from './group-client.ts';
-import { uidOf } from './storage-client.ts';
+import { keyName, uidOf } from './storage-client.ts';
 
 /** One change, as a watcher was told of it. */
 export interface WatchedChange {
@@ -34,24 +33,25 @@ export interface StoreWatcherParts {
   readonly random: Random;
   readonly timers: Timers;
   readonly now: () => Milliseconds;
-  /** Those whose processes run now. */
-  readonly members: () => readonly StorageMember[];
+  /** The etcd APIs of those whose processes run now. */
+  readonly members: () => readonly MemoryGrpcServer[];
   readonly report: (error: unknown) => void;
 }
 
-const RANGE = keyRange(keyBytes(GROUP_PREFIX), keyBytes(`${GROUP_PREFIX.slice(0, -1)}0`));
+const RANGE = { key: Buffer.from(GROUP_PREFIX), rangeEnd: Buffer.from(`${GROUP_PREFIX.slice(0, -1)}0`) };
 const LOOK_MS = 500;
 /** How long a watcher stays with one member at most. */
 const STAY_MS_MAX = 60_000;
+const BEHIND_MS_MAX = 30_000;
 
 /**
- * Watches all groups, now at this member, now at that one, and goes on each time where it was, as the caches of API servers do when a connection
+ * Watches all groups through etcd's API, now at this member, now at that one, and goes on each time where it was, as the caches of API servers do when a connection
  * breaks. Insists on order; that nothing is missing is checked in the end.
  */
 export class StoreWatcher {
   /** Where one ends and the next begins, history had been compacted away. */
   readonly stretches: WatchedStretch[] = [newStretch(1)];
-  #watching: Watching | undefined;
+  #stream: MemoryStream<etcdserverpb.WatchRequest> | undefined;
   #isStopped = false;
   /** The first revision that it has not been told of. */
   #next = 1;
@@ -74,10 +74,10 @@ export class StoreWatcher {
       if (chosen !== undefined) {
         const until = now() + random.next() * STAY_MS_MAX;
         this.#begin(chosen);
-        while (this.#watching !== undefined && now() < until) {
+        while (this.#stream !== undefined && now() < until) {
           await timers.sleep(LOOK_MS);
           if (!members().includes(chosen)) break;
-          if (random.next() < 0.1) this.#watching?.requestProgress();
+          if (random.next() < 0.1) this.#stream?.send({ requestUnion: { $case: 'progressRequest', value: {} } });
         }
         this.#end();
       }
@@ -85,75 +85,79 @@ export class StoreWatcher {
     }
   }
 
-  #begin(member: StorageMember): void {
-    const { timers, random } = this.parts;
+  #begin(member: MemoryGrpcServer): void {
     const startRevision = this.#next;
     this.#stretch.beginnings.add(startRevision);
-    let isOver = false;
-    const guarded = (step: () => void): void => {
+    const stream = member.open(etcdserverpb.WatchService.watch, (response) => {
       // What a member says after the watcher has left it, or after its process died, reaches nobody.
-      if (isOver || this.#watching !== watching) return;
+      if (this.#stream !== stream) return;
       try {
-        step();
+        this.#take(response, startRevision);
       } catch (error) {
         this.parts.report(error);
       }
-    };
-    const watching = member.watch(
-      { range: RANGE, startRevision },
-      {
-        changes: (batch) => {
-          guarded(() => this.#take(batch));
-          if (random.next() > 0.05) return true;
-          void timers.sleep(random.next() * 3_000).then(() => guarded(() => watching?.resume()));
-          return false;
-        },
-        progress: (revision) => guarded(() => this.#reach(revision)),
-        compacted: (revision) =>
-          guarded(() => {
-            this.#skipTo(revision, startRevision);
-            isOver = true;
-            this.#watching = undefined;
-          }),
-      },
-    );
-    this.#watching = watching;
+    });
+    this.#stream = stream;
+    stream.ended.catch((error: unknown) => {
+      // A learner rejects watches.
+      if (!(error instanceof GrpcError)) this.parts.report(error);
+      if (this.#stream === stream) this.#end();
+    });
+    const value = etcdserverpb.WatchCreateRequest.fromPartial({ ...RANGE, startRevision, prevKv: true });
+    stream.send({ requestUnion: { $case: 'createRequest', value } });
   }
 
   #end(): void {
-    this.#watching?.cancel();
-    this.#watching = undefined;
+    this.#stream?.close();
+    this.#stream = undefined;
   }
 
-  #take({ revision, changes }: WatchBatch): void {
+  #take({ header, created, compactRevision, events }: etcdserverpb.WatchResponse, startRevision: number): void {
+    if (created) return;
+    if (compactRevision > 0) {
+      this.#skipTo(compactRevision, startRevision);
+      return;
+    }
+    const revision = header?.revision ?? 0;
+    if (events.length > 0) this.#takeEvents(events, revision);
+    else if (revision < Math.max(startRevision, this.position)) {
+      const detail = `${this.parts.name} began at ${startRevision}, was at ${this.position}, and got ${revision}`;
+      throw new Violation('progress does not go back', detail);
+    }
+    this.#next = Math.max(this.#next, revision + 1);
+    this.#stretch.to = this.position;
+  }
+
+  #takeEvents(events: readonly mvccpb.Event[], revision: number): void {
     const stretch = this.#stretch;
-    for (const change of changes) {
-      const last = stretch.changes.at(-1);
-      if (change.revision < this.#next || (last !== undefined && change.revision <= last.revision)) {
-        const detail = `${this.parts.name} got ${change.revision} after ${Math.max(this.#next - 1, last?.revision ?? 0)}`;
+    for (const change of events.map(watched)) {
+      const last = Math.max(this.position, stretch.changes.at(-1)?.revision ?? 0);
+      if (change.revision <= last || change.revision > revision) {
+        const detail = `${this.parts.name} got ${change.revision} after ${last}, in a response up to ${revision}`;
         throw new Violation('watches are in order and repeat nothing', detail);
       }
-      stretch.changes.push(watched(change));
+      stretch.changes.push(change);
     }
-    const highest = changes.at(-1)?.revision ?? 0;
-    if (highest > revision) {
-      throw new Violation('watches are in order and repeat nothing', `${highest} in a batch up to ${revision}`);
-    }
-    this.#reach(revision);
+    if (this.parts.random.next() < 0.05) this.#fallBehind();
   }
 
-  #reach(revision: number): void {
-    this.#next = Math.max(this.#next, revision + 1);
-    this.#stretch.to = this.#next - 1;
+  /** Stops reading, sometimes for long enough that a compaction overtakes it. */
+  #fallBehind(): void {
+    const { timers, random } = this.parts;
+    const stream = this.#stream;
+    stream?.pause();
+    timers.after(random.next() * (random.next() < 0.5 ? 3_000 : BEHIND_MS_MAX), () => stream?.resume());
   }
 
+  /** Goes on with the compacted revision itself, whose changes a watch still gets. */
   #skipTo(compactRevision: number, startRevision: number): void {
     if (compactRevision < startRevision) {
       const detail = `${this.parts.name} began at ${startRevision}, and the compaction is said to be at ${compactRevision}`;
       throw new Violation('only what is compacted is kept from a watch', detail);
     }
-    this.#next = Math.max(this.#next, compactRevision + 1);
+    this.#next = Math.max(this.#next, compactRevision);
     this.stretches.push(newStretch(this.#next));
+    this.#end();
   }
 
   get #stretch(): WatchedStretch {
@@ -165,10 +169,15 @@ function newStretch(from: number): WatchedStretch {
   return { from, to: from - 1, changes: [], beginnings: new Set() };
 }
 
-function watched({ revision, key, current, previous }: Change): WatchedChange {
-  return { revision, key: key.slice(GROUP_PREFIX.length), held: heldOf(current), previous: heldOf(previous) };
+function watched({ type, kv, prevKv }: mvccpb.Event): WatchedChange {
+  return {
+    revision: kv?.modRevision ?? 0,
+    key: keyName(kv?.key ?? new Uint8Array()).slice(GROUP_PREFIX.length),
+    held: type === mvccpb.Event_EventType.DELETE ? undefined : heldOf(kv),
+    previous: heldOf(prevKv),
+  };
 }
 
-function heldOf(kv: Change['current']): Held | undefined {
+function heldOf(kv: mvccpb.KeyValue | undefined): Held | undefined {
   return kv === undefined ? undefined : { value: uidOf(kv.value), version: kv.version };
 }
