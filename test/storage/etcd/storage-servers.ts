@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MemoryBroker, Subjects } from '@orrery/bus';
-import { createLogger, type Disk, FileDisk, SystemTimers, systemHost } from '@orrery/runtime';
+import { createLogger, type Disk, FileDisk, SystemTimers, systemHost, type Timers } from '@orrery/runtime';
 import { type StorageConfig, StorageMember } from '@orrery/storage';
 
 /** Storage members of one process in real time, with etcd's face on ports of their own and their data in a folder of the test. */
@@ -15,6 +15,7 @@ export class StorageServers {
     private readonly names: readonly string[],
     private readonly folder: string,
     private readonly settings: Partial<StorageConfig>,
+    private readonly timers: Timers,
   ) {}
 
   /** `prepare` may fill the members' folders before they start. */
@@ -22,10 +23,11 @@ export class StorageServers {
     count: number,
     settings: Partial<StorageConfig> = {},
     prepare?: (folders: readonly { member: string; disk: Disk }[], cluster: string) => Promise<unknown>,
+    timers: Timers = new SystemTimers(),
   ): Promise<StorageServers> {
     const names = Array.from({ length: count }, (_, at) => `storage-${at + 1}`);
     const folder = await mkdtemp(join(tmpdir(), 'orrery-etcd-'));
-    const servers = new StorageServers(names, folder, settings);
+    const servers = new StorageServers(names, folder, settings, timers);
     try {
       const folders = names.map((name) => ({ member: name, disk: new FileDisk(join(folder, name)) }));
       await prepare?.(folders, servers.#subjects.cluster);
@@ -40,7 +42,7 @@ export class StorageServers {
 
   async startMember(name: string, settings: Partial<StorageConfig> = {}): Promise<void> {
     const logger = createLogger({ level: 'error' });
-    const host = systemHost({ dataFolder: join(this.folder, name), logger });
+    const host = { ...systemHost({ dataFolder: join(this.folder, name), logger }), timers: this.timers };
     const config: StorageConfig = {
       member: name,
       members: this.names,
