@@ -1,8 +1,8 @@
 /**
- * Kubernetes' storage contract tests, with kube-apiserver's etcd3 store over our etcd API. With `ORRERY_TEST_STORAGE=etcd` they run against the etcd
- * on `PATH` instead. etcd 3.5.24 passes all of them, so none is excused.
+ * Kubernetes' storage contract tests, with kube-apiserver's etcd3 store over our etcd API. etcd 3.5.24 passes all of them, so none is excused.
+ * To run them against the etcd on `PATH`, set `ORRERY_TEST_STORAGE=etcd` and `ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=1s`.
  * @needs linux, go
- * @rotates storage campaigns, 200 CPU-seconds
+ * @rotates storage campaigns, 250 CPU-seconds
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -61,7 +61,6 @@ function functionsIn(file: string, pattern: RegExp): string[] {
 
 async function startEmptyCluster(): Promise<{ endpoints: string[]; stop: () => Promise<void> }> {
   if (process.env.ORRERY_TEST_STORAGE === 'etcd') {
-    process.env.ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL = `${progressIntervalMs}ms`;
     const etcd = await EtcdCluster.start();
     return { endpoints: etcd.endpoints, stop: () => etcd.close() };
   }

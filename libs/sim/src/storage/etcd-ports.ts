@@ -1,10 +1,13 @@
 import { GrpcError, MemoryGrpcServer, type MemoryStream, type ServeGrpc } from '@orrery/grpc';
 import type { Milliseconds, Random, Timer, Timers } from '@orrery/runtime';
+import { checkList } from '../checker/list-check.ts';
 import { askEtcd, type EtcdCall } from './ask-etcd.ts';
 import { NO_ANSWER, type StorageAccess } from './storage-client.ts';
 
 /** How long a request waits for a message to arrive with. */
 const ARRIVAL_MS_MAX = 400;
+/** Few messages make a member apply a write, and clients alone list too seldom to meet one. */
+const MESSAGES_PER_LIST = 23;
 
 interface Port {
   readonly server: MemoryGrpcServer;
@@ -21,8 +24,12 @@ interface Port {
  */
 export class EtcdPorts {
   private readonly ports = new Map<string, Port>();
+  private messages = 0;
 
-  constructor(private readonly time: Timers) {}
+  constructor(
+    private readonly time: Timers,
+    private readonly report: (error: unknown) => void,
+  ) {}
 
   /** For each start of a member. */
   open(member: string, { timers, death }: { timers: Timers; death?: AbortSignal | undefined }): ServeGrpc {
@@ -41,6 +48,8 @@ export class EtcdPorts {
     const port = this.ports.get(machine);
     if (port === undefined) return;
     for (const arrive of port.arriving) port.timers.soon(arrive);
+    if (++this.messages % MESSAGES_PER_LIST > 0) return;
+    port.timers.soon(() => void checkList(port.server, machine).catch(this.report));
   }
 
   /** etcd's API has no request ids, so its client must not repeat a write. `onSend` is given each id, which stays with the client. */

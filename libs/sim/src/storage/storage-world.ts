@@ -51,7 +51,7 @@ export class StorageWorld {
   /** Of clients and followers. */
   readonly #lives: Life[] = [];
   readonly #raft = new RaftWireCheck((data) => this.#noteProposal(data));
-  readonly #etcd = new EtcdPorts(this.time);
+  readonly #etcd = new EtcdPorts(this.time, (error) => this.fail(error));
   #violation: Error | undefined;
 
   constructor(readonly scenario: StorageScenario) {
