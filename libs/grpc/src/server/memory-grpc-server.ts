@@ -24,15 +24,17 @@ export interface MemoryStream<Request> {
 export class MemoryGrpcServer {
   private handlers: GrpcHandlers | undefined;
   private http: HttpHandler | undefined;
-  private readonly stopping = new AbortController();
+  private stopping = new AbortController();
 
-  /** In place of `serveGrpc`, once. */
+  /** In place of `serveGrpc`; again only after `stop`. */
   readonly serve: ServeGrpc = async ({ handlers, http, listen }) => {
     this.http = http;
     this.handlers = handlers;
+    const stopping = new AbortController();
+    this.stopping = stopping;
     const stop = async (): Promise<void> => {
-      this.handlers = undefined;
-      this.stopping.abort();
+      if (!stopping.signal.aborted) this.handlers = undefined;
+      stopping.abort();
     };
     return { address: listen, renewCertificates: () => undefined, stop };
   };

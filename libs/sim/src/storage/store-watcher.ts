@@ -98,11 +98,12 @@ export class StoreWatcher {
       }
     });
     this.#stream = stream;
-    stream.ended.catch((error: unknown) => {
-      // A learner rejects watches.
-      if (!(error instanceof GrpcError)) this.parts.report(error);
-      if (this.#stream === stream) this.#end();
-    });
+    void stream.ended
+      .catch((error: unknown) => {
+        // A learner rejects watches.
+        if (!(error instanceof GrpcError)) this.parts.report(error);
+      })
+      .then(() => this.#stream === stream && this.#end());
     const value = etcdserverpb.WatchCreateRequest.fromPartial({ ...RANGE, startRevision, prevKv: true });
     stream.send({ requestUnion: { $case: 'createRequest', value } });
   }
