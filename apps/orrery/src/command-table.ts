@@ -27,7 +27,7 @@ import { mappingCommands } from './local-binaries/mapping-commands.ts';
 import { isSearch, searchFlags } from './logs/search-flags.ts';
 import { monitoringCommands } from './monitoring/monitoring-commands.ts';
 import { statusCommand } from './status/status-command.ts';
-import { restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
+import { backupFlags, restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
 import { upgradeFlags } from './upgrade/upgrade-flags.ts';
 
 const images = () => import('./image/image-command.driver.ts');
@@ -260,8 +260,9 @@ export const commands: readonly Command[] = [
     name: 'storage backup',
     operands: ['FILE'],
     summary: 'save a snapshot, like etcdctl snapshot save',
+    flags: backupFlags,
     run: async ({ values, operands: [file = ''], terminal }) =>
-      (await storage()).storageBackup(chosenCluster(values), file, terminal),
+      (await storage()).storageBackup(chosenCluster(values), file, terminal, values['from-member']),
   }),
   command({
     name: 'storage restore',

@@ -2,7 +2,7 @@
  * @needs etcd, etcdctl
  * @ordered
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -87,5 +87,16 @@ describe('orrery storage', () => {
     await first.down();
     const outcome = await first.orrery('storage', 'backup', join(folder, 'late.db'));
     expect([outcome.exitCode, outcome.stderr]).toEqual([1, expect.stringContaining('no cluster is listening at')]);
+  });
+
+  it('saves the directory of a stopped member, unless its log has lost writes', async () => {
+    const fromMember = (cluster: CommandLineCluster, name: string) =>
+      cluster.orrery('storage', 'backup', join(folder, name), '--from-member', 'storage-1');
+    expect((await fromMember(second, 'running.db')).stderr).toContain('a cluster is already running');
+    succeeded(await fromMember(first, 'stopped.db'));
+    expect(readFileSync(join(folder, 'stopped.db')).includes('kept-not')).toBe(true);
+    truncateSync(join(first.data, 'services/storage-1/log/0000000000000001.wal'), 4_096);
+    const { exitCode, stderr } = await fromMember(first, 'damaged.db');
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining('storage-1 lacks acknowledged writes')]);
   });
 });

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { clusterName, UsageError } from '@orrery/cluster/basics';
-import { createLogger, FileDisk, systemRandom } from '@orrery/runtime';
-import { offlineBackup } from '@orrery/storage';
+import { UsageError } from '@orrery/cluster/basics';
+import { FileDisk } from '@orrery/runtime';
 import { isRunning } from '../admin/admin-socket.driver.ts';
 import { bumpRevision } from '../backup/cluster-backup.driver.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
@@ -10,7 +9,7 @@ import type { Call } from '../command-line/command.ts';
 import { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { ownServer, readServerNote, writeServerNote } from '../hosts/server-note.driver.ts';
 import { askServers } from '../launcher/servers/server-requests.ts';
-import { writeNewFile } from '../storage/backup-file.driver.ts';
+import { writeOfflineBackup } from '../storage/offline-backup.driver.ts';
 import { restoreMembers } from '../storage/storage-command.driver.ts';
 
 /** More changes than the lost servers can have made without this one, so that they take the new list for the newer. */
@@ -56,12 +55,10 @@ export async function resetQuorum({ values, terminal }: Call): Promise<void> {
 /** Writes `quorum-reset/new`. Without the member's directory, an interrupted reset has done so. */
 async function prepareStorage(root: string, member: string): Promise<void> {
   const disk = new FileDisk(root);
-  const folder = join(root, 'services', member);
-  if (existsSync(folder)) {
+  if (existsSync(join(root, 'services', member))) {
     const file = join(root, `${work}.db`);
     await Promise.all([disk.remove(work), disk.remove(`${work}.db`)]);
-    const host = { disk: new FileDisk(folder), random: systemRandom, logger: createLogger({ level: 'warn' }) };
-    await writeNewFile(file, offlineBackup(host, { cluster: clusterName, member, folder }));
+    await writeOfflineBackup(root, member, file);
     await restoreMembers(join(root, work, 'new'), file, {
       members: [member],
       member,

@@ -1,21 +1,36 @@
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type ClusterLayout, clusterLayout, clusterName } from '@orrery/cluster/basics';
+import { type ClusterLayout, clusterLayout, clusterName, UsageError } from '@orrery/cluster/basics';
 import { createLogger, FileDisk, systemRandom } from '@orrery/runtime';
 import { type BackupStatus, backupStatus, restoreBackup } from '@orrery/storage';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
+import { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { openForReading } from './backup-file.driver.ts';
+import { writeOfflineBackup } from './offline-backup.driver.ts';
 import { snapshotTable } from './snapshot-table.ts';
 import type { RestoreChoices } from './storage-flags.ts';
 
-/** Has the running cluster write its state into a new file, and reads it back. */
-export async function storageBackup(layout: ClusterLayout, file: string, terminal: Terminal): Promise<void> {
+/** Has the running cluster write its state into a new file, or takes that of a stopped `member`, and reads it back. */
+export async function storageBackup(
+  layout: ClusterLayout,
+  file: string,
+  terminal: Terminal,
+  member?: string,
+): Promise<void> {
   const path = resolve(file);
-  await askAdmin(layout.adminSocket, `/backup/${encodeURIComponent(path)}`);
+  if (member !== undefined) await backUpStopped(layout, member, path);
+  else await askAdmin(layout.adminSocket, `/backup/${encodeURIComponent(path)}`);
   const { revision } = await statusOf(path, false);
   terminal.result({ file: path, revision }, `saved ${file} at revision ${revision}`);
+}
+
+async function backUpStopped(layout: ClusterLayout, member: string, path: string): Promise<void> {
+  if (!/^storage-\d+$/.test(member) || !existsSync(layout.service(member)))
+    throw new UsageError(`--from-member names a storage member, such as storage-1; ${layout.root} has no ${member}`);
+  const lock = await FolderLock.acquire(layout.root, 'command');
+  await writeOfflineBackup(layout.root, member, path).finally(() => lock.release());
 }
 
 export async function storageSnapshotStatus(file: string, skipHashCheck: boolean, terminal: Terminal): Promise<void> {

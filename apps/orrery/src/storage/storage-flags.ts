@@ -11,6 +11,13 @@ export interface RestoreChoices {
   readonly skipHashCheck: boolean;
 }
 
+export const backupFlags = {
+  'from-member': {
+    value: 'NAME',
+    about: "read this member's directory while the cluster is stopped; it needs no quorum",
+  },
+} satisfies Flags;
+
 export const snapshotFlags = { 'skip-hash-check': { about: 'accept a database without a checksum' } } satisfies Flags;
 
 export const restoreFlags = {

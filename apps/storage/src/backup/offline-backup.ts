@@ -1,5 +1,5 @@
 import type { Host } from '@orrery/runtime';
-import type { FolderOwner } from '../data-folder/data-format.ts';
+import { type FolderOwner, readDataFormat } from '../data-folder/data-format.ts';
 import { openDataFolder } from '../data-folder/open-data-folder.ts';
 import { StateMachine } from '../state-machine/state-machine.ts';
 import { WalDamageError } from '../wal/wal-errors.ts';
@@ -21,9 +21,11 @@ export async function* offlineBackup(
   host: Pick<Host, 'disk' | 'random' | 'logger'>,
   owner: FolderOwner,
 ): AsyncGenerator<Uint8Array> {
+  if ((await readDataFormat(host.disk, owner)).kind === 'none')
+    throw new IncompleteMemberError(owner.member, 'its directory is empty');
   const state = new StateMachine();
   const restore = (chunks: AsyncIterable<Uint8Array>) => state.restore(chunks);
-  const { wal, snapshots, recovered, repair } = await openDataFolder({
+  const { wal, snapshots, snapshot, recovered, repair } = await openDataFolder({
     ...host,
     owner,
     wal: {},
@@ -35,6 +37,7 @@ export async function* offlineBackup(
   await snapshots.close();
   await wal.close();
   if (repair) throw new IncompleteMemberError(owner.member, `its repair has not finished: ${repair.cause}`);
+  if (!snapshot && recovered.entries.length === 0) throw new IncompleteMemberError(owner.member, 'its log is empty');
   for (const entry of recovered.entries) state.applyEntry(entry);
   yield* (await Backup.plan(state.store.freeze(), async () => undefined)).chunks();
 }
