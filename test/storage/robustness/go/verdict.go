@@ -1,0 +1,121 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+	"go.etcd.io/etcd/tests/v3/robustness/model"
+	"go.etcd.io/etcd/tests/v3/robustness/report"
+	"go.etcd.io/etcd/tests/v3/robustness/validate"
+	"go.uber.org/zap"
+)
+
+const (
+	passed       = "passed"
+	rejected     = "rejected"
+	inconclusive = "inconclusive"
+
+	linearizationTimeout = 30 * time.Second
+)
+
+type history struct {
+	Reports   []report.ClientReport
+	Committed []model.EtcdRequest
+}
+
+// verdict is documented as Verdict in ../traffic.ts.
+type verdict struct {
+	Outcome string `json:"outcome"`
+	Reason  string `json:"reason"`
+	Counts  counts `json:"counts"`
+}
+
+type counts struct {
+	Operations    int            `json:"operations"`
+	PastReads     int            `json:"pastReads"`
+	RejectedReads int            `json:"rejectedReads"`
+	FailedWrites  int            `json:"failedWrites"`
+	Watches       int            `json:"watches"`
+	Events        int            `json:"events"`
+	Unjudged      map[string]int `json:"unjudged"`
+}
+
+func (h history) judge(uniqueRevisions bool) verdict {
+	outcome, err := h.validate(uniqueRevisions)
+	if err == nil {
+		return verdict{outcome, "", h.count()}
+	}
+	return verdict{outcome, err.Error(), h.count()}
+}
+
+func (h history) validate(uniqueRevisions bool) (outcome string, err error) {
+	// The watch validators panic at an event whose revision the log does not reach.
+	defer func() {
+		if cause := recover(); cause != nil {
+			outcome, err = rejected, fmt.Errorf("a validator panicked: %v", cause)
+		}
+	}()
+	logger := zap.Must(zap.NewDevelopment(zap.IncreaseLevel(zap.ErrorLevel), zap.AddStacktrace(zap.FatalLevel)))
+	config := validate.Config{ExpectRevisionUnique: uniqueRevisions}
+	result := validate.ValidateAndReturnVisualize(logger, config, h.Reports, h.Committed, linearizationTimeout)
+	switch status := result.Linearization.Status; {
+	case status == validate.Timeout || status == validate.DeadlineExceeded:
+		return inconclusive, result.Error()
+	case result.Error() != nil:
+		return rejected, result.Error()
+	case result.Watch.Status != validate.Success || result.Serializable.Status != validate.Success:
+		return inconclusive, errors.New("the validators skipped the watches or the reads of past revisions")
+	}
+	if err := validateRejectedReads(h.operations()); err != nil {
+		return rejected, err
+	}
+	return passed, nil
+}
+
+func (h history) count() counts {
+	total := counts{Unjudged: map[string]int{}}
+	for _, client := range h.Reports {
+		total.Watches += len(client.Watch)
+		total.Events += client.WatchEventCount()
+	}
+	for _, operation := range h.operations() {
+		request, response := partsOf(operation)
+		switch {
+		case response.Error == "":
+			total.Operations++
+			if request.Type == model.Range && request.Range.Revision != 0 {
+				total.PastReads++
+			}
+		case isRejectedRead(request, response):
+			total.RejectedReads++
+		case request.IsRead():
+			total.Unjudged[response.Error]++
+		default:
+			total.FailedWrites++
+		}
+	}
+	return total
+}
+
+func (h history) operations() (all []porcupine.Operation) {
+	for _, client := range h.Reports {
+		all = append(all, client.KeyValue...)
+	}
+	return all
+}
+
+func (h history) save(path string) error {
+	text, err := json.Marshal(h)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, text, 0o600)
+}
+
+func partsOf(operation porcupine.Operation) (model.EtcdRequest, model.MaybeEtcdResponse) {
+	return operation.Input.(model.EtcdRequest), operation.Output.(model.MaybeEtcdResponse)
+}
