@@ -2,7 +2,7 @@ import type { Timers } from '@orrery/runtime';
 import { BusClosedError, NoResponderError, NotPermittedError, RequestTimeoutError } from '../bus-errors.ts';
 import { METADATA_HEADER } from '../messaging/reply-headers.ts';
 import { mustFit } from '../messaging/requester.ts';
-import type { WireMessage } from '../messaging/wire.ts';
+import type { WireHeaders, WireMessage } from '../messaging/wire.ts';
 import { jetStreamName, parseAckSubject, streamSubjects } from '../streams/stream-subjects.ts';
 import {
   type Acknowledgement,
@@ -32,6 +32,8 @@ const nanoseconds = 1_000_000;
 /** The broker ends a pull after so long. One that it has forgotten, as in a restart, is noticed a little later. */
 const pullMs = 2_000;
 const pullTimeoutMs = 2 * pullMs;
+/** About a second. Then the event is published under another id, and so may be stored twice. */
+const proposalChecksMax = 7;
 /** A dead letter's `Failure`, as JSON in base64, since a header cannot hold every character. */
 const failureHeader = 'Orrery-Failure';
 
@@ -87,17 +89,12 @@ export class NatsStreams implements Streams {
       ...(failure && { [failureHeader]: Buffer.from(JSON.stringify(failure)).toString('base64') }),
       ...(metadata && { [METADATA_HEADER]: metadata }),
     };
-    const publish = () =>
-      this.api
-        .publish(subject, data, { ...headers })
-        .catch((error: unknown) => {
-          if (!isJetStreamError(error, 'storeFailed') || !error.description.includes('maximum bytes')) throw error;
-          return undefined;
-        })
-        .finally(() => {
-          // nats-server may remember the id of a message that it has rejected, and acknowledge the retry without storing it.
-          headers['Nats-Msg-Id'] += '+';
-        });
+    const publish = async (): Promise<number | undefined> => {
+      const sequence = await this.publish(subject, data, { ...headers });
+      // nats-server may remember the id of a message that it has not stored, and acknowledge the retry without storing it.
+      headers['Nats-Msg-Id'] += '+';
+      return sequence === 0 ? publish() : sequence;
+    };
     const bytes = data.length + Buffer.byteLength(subject + JSON.stringify(headers));
     const guarded = () => this.guard.ifFits(jetStreamName(key), bytes, () => this.info(key), publish);
     const attempt = canOverflow(this.wire.serverVersion) ? guarded : publish;
@@ -191,6 +188,22 @@ export class NatsStreams implements Streams {
 
   async deleteConsumer(key: ConsumerKey): Promise<void> {
     await this.api.call(streamSubjects.consumer(key, 'DELETE'));
+  }
+
+  /**
+   * `undefined`: the stream is full. 0: nats-server 2.10 has proposed a message with this id to its replicas, and has not stored it. It never will if
+   * the stream's leader or its replicas have changed meanwhile.
+   */
+  private async publish(subject: string, data: Uint8Array, headers: WireHeaders): Promise<number | undefined> {
+    const backoff = this.api.backoff();
+    for (let attempt = 1; ; attempt++) {
+      const sequence = await this.api.publish(subject, data, headers).catch((error: unknown) => {
+        if (!isJetStreamError(error, 'storeFailed') || !error.description.includes('maximum bytes')) throw error;
+        return undefined;
+      });
+      if (sequence !== 0 || attempt === proposalChecksMax) return sequence;
+      await this.timers.sleep(backoff.next());
+    }
   }
 
   private pull(subject: string, signal: AbortSignal): Promise<WireMessage | undefined> {
