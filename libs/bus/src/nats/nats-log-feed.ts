@@ -119,7 +119,18 @@ export class NatsLogFeed {
       failed: (error) => (isTransient(error) ? this.retry() : this.fail(error)),
     });
     this.become({ kind: 'consuming', consumer });
-    consumer.start(() => this.stream.find());
+    consumer.start(async () => (await Promise.all([this.stream.find(), this.takeBacklog(consumer)]))[0]);
+  }
+
+  /** nats-server passes over an entry that it cannot read from its disk, which with a filter no position shows. So the writer supplies what it can. */
+  private async takeBacklog(consumer: PushConsumer): Promise<void> {
+    for (let hasMore = !this.takesAll; hasMore; ) {
+      const after = this.position;
+      const batch = await this.poller.request(after).catch(() => undefined);
+      if (batch === undefined || batch.upTo <= after || consumer !== this.consumer) return;
+      this.takeBatch(batch, after);
+      hasMore = batch.upTo < batch.last;
+    }
   }
 
   /** Something has changed that makes a new consumer likely to work. */

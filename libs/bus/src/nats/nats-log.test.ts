@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { systemProcesses } from '@orrery/runtime';
 import type { Log, LogEntry } from '../bus.ts';
 import { LogExpiredError, WrongPredecessorError } from '../bus-errors.ts';
+import { serveCatchUp } from '../catch-up/catch-up.ts';
 import { askAboutLog, type NatsTestServer, natsTestServer } from '../testing/nats-test-server.ts';
 import type { NatsBus } from './nats-bus.ts';
 
@@ -65,6 +66,28 @@ function purge(log: string): Promise<unknown> {
 }
 
 describe('a follower with a filter', () => {
+  it('gets an entry from the writer that the broker cannot read from its disk', async () => {
+    const entries = [1, 2, 3].map((position) => ({ ...entry(position), data: Buffer.from(`entry ${position}`) }));
+    const writer = await openLog(bus);
+    for (const one of entries) await writer.append(one, one.position - 1);
+    await server.server.stop();
+    const streams = 'jetstream/jetstream/$G/streams';
+    const { disk } = server.host;
+    const block = `${streams}/${(await disk.list(streams)).find((stream) => stream.startsWith(`${name}-`))}/msgs/1.blk`;
+    const data = Buffer.from((await disk.readFile(block)) ?? []);
+    data.write('E', data.indexOf('entry 2'));
+    await disk.writeFile(block, data);
+    await server.server.start();
+    await Promise.all([bus.close(), other.close()]);
+    [bus, other] = await Promise.all([server.connect('tester'), server.connect('tester')]);
+    await serveCatchUp(bus, name, (after) => ({ entries: entries.slice(after), upTo: 3, last: 3 }));
+
+    const reader = follow(await openLog(other), 0, `${name}.pods.>`);
+    await until(() => reader.positions.includes(3));
+    reader.abort.abort();
+    expect(reader.positions).toEqual([1, 2, 3]);
+  });
+
   it('is told when entries go that were on their way to it', async () => {
     const writer = await openLog(bus);
     await writer.append(entry(1), 0);
