@@ -48,7 +48,7 @@ async function launcherMetrics(): Promise<string> {
 const modes = ['--bus=nats', ...['--bus=memory', '--processes'].filter((mode) => hasTurn(`consumers ${mode}`, 4))];
 
 it.each(modes)(
-  'commands show backlogs, replay dead letters and delete a consumer, with %s',
+  'commands show backlogs, replay dead letters, delete a consumer and acknowledge a loss, with %s',
   async (mode) => {
     cluster = new CommandLineCluster();
     const flags = [
@@ -80,7 +80,15 @@ it.each(modes)(
     if (mode === '--bus=memory') return;
 
     await cluster.down();
+    const block = join(cluster.data, 'nats/jetstream/jetstream/$G/streams/orrery_events_clerk-dead/msgs/1.blk');
+    writeFileSync(block, readFileSync(block, 'latin1').replace('bad', 'bat'), 'latin1');
     await cluster.up(...flags);
+    expect(await attempt('status --check')).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringMatching(/lost events from #1 to #1; .* orrery events acknowledge-loss clerk-dead/),
+    });
+    expect(await orrery('events acknowledge-loss clerk-dead')).toContain('from #1 to #1');
+    await eventually('status passes', async () => (await orrery('status --check')).includes('healthy'));
     expect(await orrery('status')).toMatch(/idler +jobs +abandoned +2 /);
     expect(await orrery('events delete-consumer idler jobs')).toContain('with a backlog of 2');
     expect(await orrery('status')).not.toContain('idler');

@@ -98,7 +98,7 @@ it('dead letters keep their failures through a rebuild, and replayed ones neithe
 it('a stream whose files are deleted reports that, and its sequences go on', async () => {
   rmSync(path('one/jetstream'), { recursive: true });
   await start('one');
-  expect(await statusMessage()).toBe('the stream orders has lost events from #1 to #3');
+  expect(await statusMessage()).toMatch(/^the stream orders has lost events from #1 to #3;/);
   expect(await emit('d')).toBe(4);
 });
 
@@ -106,7 +106,7 @@ it('a stream whose end is cut off reports that, and its consumer skips no new ev
   const block = path('one', messages, '1.blk');
   truncateSync(block, statSync(block).size - 5);
   await start('one');
-  expect(await statusMessage()).toBe('the stream orders has lost events from #3 to #3');
+  expect(await statusMessage()).toMatch(/^the stream orders has lost events from #3 to #3;/);
   await emit('d');
   expect(await consume(3)).toEqual(['1a', '2b', '4d']);
 });
@@ -124,5 +124,7 @@ it('copies that have made room and disagree are merged, and an unreadable one is
   await start('three', 3);
   expect(new Set(await consume(3))).toEqual(new Set(['4d', '5e', '6x']));
   expect(await emit('f')).toBe(7);
-  expect(readdirSync(path('three/nats-3/jetstream'))).toEqual([expect.stringMatching(/^damaged-/), 'jetstream']);
+  expect(readdirSync(path('three/nats-3/jetstream'), { recursive: true })).toContainEqual(
+    expect.stringMatching(/^damaged-.*msgs.2\.blk$/),
+  );
 }, 180_000);

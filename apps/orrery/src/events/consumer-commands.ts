@@ -45,6 +45,16 @@ export const consumerCommands: readonly Command[] = [
       );
     },
   }),
+  command({
+    name: 'events acknowledge-loss',
+    operands: ['STREAM'],
+    summary: 'accept that the events which orrery status reports as lost are gone',
+    examples: ['orrery events acknowledge-loss orders'],
+    run: ({ values, operands: [stream = ''], terminal }) =>
+      import('./acknowledge-loss.ts').then(({ acknowledgeLoss }) =>
+        acknowledgeLoss(chosenCluster(values), stream, terminal),
+      ),
+  }),
 ];
 
 async function replay(adminSocket: string, request: ReplayRequest, terminal: Terminal): Promise<void> {

@@ -9,15 +9,17 @@ const timeoutMs = 8_000;
 /** The consumers of the users' events, and sentences on what needs attention. Never rejects. */
 export async function consumerStatus(
   adminSocket: string,
-): Promise<{ consumers: readonly ConsumerReport[]; problems: string[] }> {
+): Promise<{ consumers: readonly ConsumerReport[]; problems: string[]; isUnreadable: boolean }> {
   try {
-    const { consumers, unreadable } = await askAdmin<EventSurvey>(adminSocket, '/event-survey', timeoutMs);
+    const survey = () => askAdmin<EventSurvey>(adminSocket, '/event-survey', timeoutMs);
+    // NATS drops a request during an election.
+    const { consumers, unreadable } = await survey().then((first) => (first.unreadable.length > 0 ? survey() : first));
     const problems = [...unreadable.map(({ text }) => text), ...consumers.flatMap((one) => one.problems)];
-    return { consumers, problems: problems.map((text) => plain(text)) };
+    return { consumers, problems: problems.map((text) => plain(text)), isUnreadable: unreadable.length > 0 };
   } catch (error) {
     // The launcher is still starting, or is of a release that does not know the request.
     const problems = error instanceof AdminError ? [] : [`Events were not checked: ${errorMessage(error)}.`];
-    return { consumers: [], problems };
+    return { consumers: [], problems, isUnreadable: false };
   }
 }
 

@@ -147,7 +147,7 @@ export async function runCluster(
     processes: options.processes,
     nodeProcesses: options.nodeProcesses,
     ha,
-    placement: note && placementOf(note, made),
+    placement: note && placementOf(note, () => made),
     predecessor,
     time: control.time,
     afterApiServers: async () => {

@@ -16,7 +16,7 @@ import { hostSection, statusTable } from './status-table.ts';
 
 class UnhealthyError extends Error {
   override readonly name = 'UnhealthyError';
-  constructor(units: readonly UnitStatus[]) {
+  constructor(units: readonly Pick<UnitStatus, 'instance'>[]) {
     super(`not healthy: ${units.map(({ instance }) => instance).join(', ') || 'the cluster is still starting'}`);
   }
 }
@@ -30,7 +30,7 @@ export const statusCommand = command({
     const cluster = chosenCluster(values, operands[0]);
     const { adminSocket, root } = cluster;
     const hosts = new ClusterHosts(root);
-    const [reported, { consumers, problems }, surveyed] = await Promise.all([
+    const [reported, { consumers, problems, isUnreadable }, surveyed] = await Promise.all([
       askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs),
       consumerStatus(adminSocket),
       isRunning(adminSocket).then((runs) => surveyHosts(runs ? hosts.others() : [])),
@@ -41,7 +41,7 @@ export const statusCommand = command({
     const byService = Map.groupBy(consumers, ({ service }) => service);
     const detailed = judged.map((unit) => ({ ...unit, consumers: byService.get(unit.service) }));
     const sections = [
-      hosts.hasGrown ? hostSection(hosts.own(), all, terminal.paint) : statusTable(units, terminal.paint),
+      hosts.hasGrown ? hostSection(hosts.own(), all, terminal.paint) : statusTable(judged, terminal.paint),
       ...surveyed.map(({ host }) => hostSection(host, all, terminal.paint)),
     ];
     terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : sections.join('\n\n'));
@@ -54,5 +54,8 @@ export const statusCommand = command({
     const unhealthy = judged.filter(({ healthy }) => !healthy);
     const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
+    // Without NATS servers of our own, the account may merely lack a permission.
+    if (values.check && isUnreadable && units.some(({ service }) => service === 'nats'))
+      throw new UnhealthyError([{ instance: 'the event streams' }]);
   },
 });

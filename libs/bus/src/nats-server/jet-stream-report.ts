@@ -29,6 +29,8 @@ export interface StreamReplica {
 
 /** A server's own copy of a stream of users' events. */
 export interface EventReplica extends Omit<StreamReplica, 'peers'> {
+  /** Of its oldest event; after the last one, or 0, where it has none. */
+  readonly firstSequence?: number | undefined;
   /** When its last event was stored; `undefined` where that event may have been removed. */
   readonly lastTime: string | undefined;
   /** Sequences between its first and last without an event. nats-server leaves them where it finds damage. */
@@ -51,6 +53,7 @@ export interface Jsz {
 interface JszStream {
   readonly name: string;
   readonly state?: {
+    readonly first_seq?: number;
     readonly last_seq?: number;
     readonly last_ts?: string;
     readonly messages?: number;
@@ -87,6 +90,7 @@ export function jetStreamReport(jsz: Jsz, memberName: string | undefined): JetSt
       .map((stream) => ({
         stream: stream.name,
         lastSequence: stream.state?.last_seq ?? 0,
+        firstSequence: stream.state?.first_seq,
         gaps: stream.state?.messages && stream.state.num_deleted,
         lastTime: stream.state?.messages && !stream.state.num_deleted ? stream.state.last_ts : undefined,
         leader: leaderOf(stream),

@@ -1,11 +1,17 @@
 import { basename } from 'node:path';
 import { type Disk, formatTime } from '@orrery/runtime';
+import { listStored } from '../stream-files/block-directory.ts';
+import { live } from '../stream-files/live-path.ts';
 import { isEventStream } from '../streams/stream-subjects.ts';
 
-/** All below `jetstream`, which may be a mount point: a rename there needs no free space. */
-const live = 'jetstream/jetstream';
+/** Like the live data, all below `jetstream`, which may be a mount point: a rename there needs no free space. */
 const setAside = 'jetstream/set-aside';
 const removed = 'jetstream/removed';
+/** New blocks while they are written, and by stream once they are complete. */
+const [repairing, repaired] = ['jetstream/repairing', 'jetstream/repaired'];
+
+/** The launcher's record of the live data, in the server's directory. */
+export const checkedEventsFile = 'checked-events';
 
 /** What we use of the configuration that nats-server stores with a stream or a consumer. Empty where it is unreadable. */
 export interface StoredConfig {
@@ -37,8 +43,53 @@ export class JetStreamStore {
     return sum;
   }
 
-  discardAll(): Promise<void> {
-    return this.remove(live);
+  async discardAll(): Promise<void> {
+    await this.disk.remove(checkedEventsFile);
+    await this.remove(live);
+  }
+
+  /** Leaves the server without data. Returns the new path of that, which nothing deletes. */
+  async keepAll(time: number): Promise<string> {
+    const path = await this.newDamagedPath(time);
+    await this.disk.rename(live, path);
+    return path;
+  }
+
+  /** Takes a consumer's position away. Returns the new path of that file, which nothing deletes. */
+  async keepPosition(stream: string, consumer: string, time: number): Promise<string> {
+    const file = `obs/${consumer}/o.dat`;
+    const path = `${streamPath(await this.newDamagedPath(time), stream)}/${file}`;
+    await this.disk.rename(`${streamPath(live, stream)}/${file}`, path);
+    return path;
+  }
+
+  /** `fill` writes all blocks of a stream, for `useRepairedBlocks`. */
+  async stageRepairedBlocks<T>(
+    stream: string,
+    fill: (write: (block: number, data: Uint8Array) => Promise<void>) => Promise<T>,
+  ): Promise<T> {
+    await this.disk.remove(repairing);
+    try {
+      const result = await fill((block, data) => this.disk.writeFile(`${repairing}/${block}.blk`, data));
+      await this.disk.rename(repairing, `${repaired}/${stream}`);
+      return result;
+    } finally {
+      await this.disk.remove(repairing);
+    }
+  }
+
+  /** Also finishes an interrupted call. nats-server writes new indexes. Returns where the former blocks are kept, if there were any. */
+  async useRepairedBlocks(time: number): Promise<string | undefined> {
+    let kept: string | undefined;
+    for (const stream of await this.list(repaired)) {
+      if ((await this.list(streamPath(live, stream))).includes('msgs')) {
+        kept ??= await this.newDamagedPath(time);
+        await this.disk.rename(blocksPath(stream), `${streamPath(kept, stream)}/msgs`);
+      }
+      await this.disk.rename(`${repaired}/${stream}`, blocksPath(stream));
+    }
+    if ((await this.list('jetstream')).includes(basename(repaired))) await this.disk.remove(repaired);
+    return kept;
   }
 
   discardRegistryLog(): Promise<void> {
@@ -89,16 +140,21 @@ export class JetStreamStore {
 
   /** Returns its new path, which nothing deletes. */
   async keepSetAside(time: number): Promise<string> {
-    const path = `jetstream/damaged-${formatTime(time).replaceAll(':', '')}`;
+    const path = await this.newDamagedPath(time);
     await this.disk.rename(setAside, path);
     return path;
   }
 
-  /** A file in place of a directory has no streams. Any other error must not pass for that. */
+  private async newDamagedPath(time: number): Promise<string> {
+    const name = `damaged-${formatTime(time).replaceAll(':', '')}`;
+    const taken = await this.list('jetstream');
+    let unused = name;
+    for (let number = 2; taken.includes(unused); number++) unused = `${name}-${number}`;
+    return `jetstream/${unused}`;
+  }
+
   private list(path: string): Promise<string[]> {
-    return this.disk
-      .list(path)
-      .catch((error: NodeJS.ErrnoException) => (error.code === 'ENOTDIR' ? [] : Promise.reject(error)));
+    return listStored(this.disk, path);
   }
 
   private async eventStreamsIn(root: string): Promise<string[]> {

@@ -102,6 +102,10 @@ export class NatsServer {
     return this.certificates && clientTls(this.options.folder);
   }
 
+  get isClustered(): boolean {
+    return this.member !== undefined;
+  }
+
   get processId(): number | undefined {
     return this.child?.pid;
   }

@@ -14,6 +14,11 @@ interface PlacedStream {
   };
 }
 
+interface ConsumerConfigs {
+  readonly consumers: readonly { readonly name: string; readonly config: object }[] | null;
+  readonly missing?: readonly string[];
+}
+
 /** Reads and changes which servers of a NATS cluster have which stream. */
 export class PeerAdmin {
   private readonly api: JetStreamApi;
@@ -60,6 +65,16 @@ export class PeerAdmin {
       else await this.api.call(`$JS.API.STREAM.LEADER.STEPDOWN.${config.name}`);
     }
     return spread.map(({ config }) => config.name);
+  }
+
+  /** They get all of the stream's events again: JetStream has no call that sets a position. */
+  async restartConsumers(stream: string): Promise<void> {
+    const { consumers, missing } = await this.api.call<ConsumerConfigs>(`$JS.API.CONSUMER.LIST.${stream}`);
+    if (missing?.length) throw new Error(`NATS does not report the consumer ${missing.join(', ')}`);
+    for (const { name, config } of consumers ?? []) {
+      await this.api.call(`$JS.API.CONSUMER.DELETE.${stream}.${name}`);
+      await this.api.call(`$JS.API.CONSUMER.DURABLE.CREATE.${stream}.${name}`, { stream_name: stream, config });
+    }
   }
 
   /** Not on a `Bus`, whose messages have a header: nats-server then drops this request. */

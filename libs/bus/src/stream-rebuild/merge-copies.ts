@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { rangesOf, type SequenceRanges, unionOf } from '../stream-files/sequence-ranges.ts';
 import { deadLetterSuffix } from '../streams/dead-letters.ts';
 import type { RawEvent, StreamAdmin } from './stream-admin.ts';
 
@@ -35,8 +36,8 @@ export function hasNewGaps(stream: string, gaps: number, known: KnownStream): bo
 export interface MergedStream {
   readonly lastSequence: number;
   readonly gaps: number;
-  /** The first and last sequence that no copy has. */
-  readonly lost: { readonly from: number; readonly to: number } | undefined;
+  /** The sequences that no copy has. */
+  readonly lost: SequenceRanges;
 }
 
 type Target = Pick<StreamAdmin, 'stream' | 'store' | 'createConsumer' | 'skip'>;
@@ -76,9 +77,8 @@ export async function mergeCopies(
       await target.skip(consumer, merge.agreed.findLastIndex((one) => one <= position) + 1);
   }
   const { gaps } = merge;
-  const lost = [...(hasNewGaps(target.stream, gaps.length, known) ? gaps : []), ...(last > end ? [end + 1, last] : [])];
-  const [from, to] = [lost[0], lost.at(-1)];
-  return { lastSequence, gaps: gaps.length, lost: from && to ? { from, to } : undefined };
+  const inside = hasNewGaps(target.stream, gaps.length, known) ? rangesOf(gaps) : [];
+  return { lastSequence, gaps: gaps.length, lost: unionOf([...inside, { from: end + 1, to: last }]) };
 }
 
 class Merge {

@@ -14,6 +14,8 @@ export interface StreamRebuildParts extends PrivateServersParts {
   readonly known: ReadonlyMap<string, KnownStream>;
   /** A copy that cannot be read is left out. Otherwise it fails the rebuild, because the cause may pass. */
   readonly skipsUnreadable: boolean;
+  /** The old data is known to be damaged, and is kept even if every event is restored. */
+  readonly keepsOldData?: boolean;
   /** Called before the old data is given up. */
   onRestored(streams: ReadonlyMap<string, MergedStream>): Promise<void>;
 }
@@ -82,7 +84,7 @@ export class StreamRebuild {
       const merged = await mergeCopies(copies, known, target);
       await this.configure(target, holders);
       await servers.untilReplicated(stream, merged.lastSequence);
-      this.isIncomplete ||= merged.lost !== undefined;
+      this.isIncomplete ||= merged.lost.length > 0;
       return merged;
     } finally {
       for (const { server } of readers) await server.stop();
@@ -136,7 +138,7 @@ export class StreamRebuild {
 
   private async finish({ folder, store }: Source): Promise<void> {
     const { clock, logger } = this.parts.host;
-    if (!this.isIncomplete || !(await store.isSetAside())) return store.discardSetAside();
+    if (!(this.isIncomplete || this.parts.keepsOldData) || !(await store.isSetAside())) return store.discardSetAside();
     logger.error('damaged JetStream data kept', { path: `${folder}/${await store.keepSetAside(clock.now())}` });
   }
 }

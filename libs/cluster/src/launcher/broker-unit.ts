@@ -15,7 +15,7 @@ const failedStartsMax = 2;
 export interface StartRequest {
   /** Called with the reason while the start has to wait. */
   onWait(reason: string): void;
-  start(discardsData: boolean): Promise<void>;
+  start(): Promise<void>;
 }
 
 export interface BrokerUnitParts {
@@ -28,6 +28,8 @@ export interface BrokerUnitParts {
   /** What the streams of the running servers may grow to. */
   reservedBytes(): Promise<number>;
   onStarted(): void;
+  /** Before an orderly stop. */
+  onStopping(): Promise<void>;
   /** Called with each new process, and with `undefined` when it has ended. */
   onProcess(processId: number | undefined): Promise<void>;
 }
@@ -84,7 +86,10 @@ export class BrokerUnit implements Unit {
   async stop(): Promise<void> {
     this.wanted = false;
     this.restarts.cancel();
-    if (this.server.processId !== undefined) this.lastExitCode = 0;
+    if (this.server.processId !== undefined) {
+      this.lastExitCode = 0;
+      await this.parts.onStopping();
+    }
     await this.server.stop();
     // A start that had no process yet; its caller gets its error.
     await this.launching?.catch(() => undefined);
@@ -151,16 +156,15 @@ export class BrokerUnit implements Unit {
       this.failure = reason;
     };
     try {
-      await this.parts.admit({ onWait, start: (discardsData) => this.startServer(discardsData) });
+      await this.parts.admit({ onWait, start: () => this.startServer() });
     } catch (error) {
       this.noteFailure(error);
       throw error;
     }
   }
 
-  private async startServer(discardsData: boolean): Promise<void> {
+  private async startServer(): Promise<void> {
     const { server, parts } = this;
-    if (discardsData) await server.discardStreams();
     if (!(await this.hasRoom())) throw new DiskFullError(`the JetStream data of ${this.instance}`);
     const storeBytesMax = await this.storeBytesMax();
     if (!this.wanted) return;

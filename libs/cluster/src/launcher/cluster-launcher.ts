@@ -292,6 +292,11 @@ export class ClusterLauncher {
     await broker?.place(placement).finally(() => units.splice(0, 1, ...broker.units));
   }
 
+  /** The users' events on NATS servers of our own. */
+  get storedEvents(): NatsBroker['events'] | undefined {
+    return this.broker?.events;
+  }
+
   /** While other hosts have NATS servers. */
   get natsPeers(): PeerCare | undefined {
     return this.broker?.peers;

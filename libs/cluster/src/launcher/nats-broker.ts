@@ -79,6 +79,11 @@ export class NatsBroker {
     await this.care.stop();
   }
 
+  /** What the launcher knows of the users' events. */
+  get events(): Pick<BrokerCare, 'known' | 'copies'> {
+    return this.care;
+  }
+
   /** While other hosts have NATS servers. */
   get peers(): PeerCare | undefined {
     return this.care instanceof PeerCare ? this.care : undefined;
@@ -199,6 +204,7 @@ export class NatsBroker {
       admit: (request) => this.care.admit(unit, request),
       reservedBytes: () => this.reservedBytes(),
       onProcess: (processId) => onProcess(name, processId),
+      onStopping: async () => this.care.copies.get(name)?.scrub(),
       onStarted: () => this.care.notice('started'),
     });
     return unit;

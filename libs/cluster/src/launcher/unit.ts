@@ -8,6 +8,8 @@ export interface UnitStatus {
   readonly healthy: boolean;
   /** What is wrong, where something is. */
   readonly message: string;
+  /** Of a NATS server that serves, although `message` names events that are gone. `orrery status` shows it as unhealthy. */
+  readonly hasLostEvents?: boolean;
   readonly version: string;
   /** Starts after the first one, by this launcher. Absent where a process of an earlier launcher still runs. */
   readonly restarts?: number;
@@ -24,7 +26,7 @@ export interface UnitStatus {
 }
 
 /** What a running unit reports of itself. */
-export type UnitHealth = Pick<UnitStatus, 'healthy' | 'message' | 'version' | 'leader' | 'revision'>;
+export type UnitHealth = Pick<UnitStatus, 'healthy' | 'message' | 'hasLostEvents' | 'version' | 'leader' | 'revision'>;
 
 /**
  * One part of a running cluster that can be started and stopped by itself: the broker, or a service in this process or in one of its own.

@@ -134,7 +134,7 @@ export class ServerRoster {
     if (note.list === applied || note.list.lastNumber === 1) return;
     if (ownServer(note)) {
       if (applied.lastNumber === 1) await onGrowth();
-      await launcher.place(placementOf(note, certificates()));
+      await launcher.place(placementOf(note, certificates));
     }
     this.applied = note.list;
     onChange(note);

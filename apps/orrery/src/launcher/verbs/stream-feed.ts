@@ -1,4 +1,4 @@
-import { type ShownEvent, shownEvent } from '@orrery/bus';
+import { isTransient, type ShownEvent, type StoredEvent, shownEvent } from '@orrery/bus';
 import type { ClusterLauncher } from '@orrery/cluster';
 import { beginsWith } from '@orrery/cluster/basics';
 import { type Host, type Milliseconds, sleepOrStop } from '@orrery/runtime';
@@ -9,6 +9,8 @@ export type StreamLine = ShownEvent | 'following';
 
 /** A reader has no consumer, which would keep the stream from making room. */
 const pollInterval: Milliseconds = 250;
+/** For NATS to elect a leader, or to be repaired. */
+const retryTimeout: Milliseconds = 30_000;
 
 /** The launcher's response to `orrery events events`. It has loaded the users' services, and so their messages. */
 export function streamFeed(
@@ -23,10 +25,22 @@ export function streamFeed(
     );
   return new AdminStream(async (sink) => {
     const positions = new Map<string, number>();
+    const { clock, timers } = host.real ?? host;
+    const read = async (name: string, count: number): Promise<StoredEvent[]> => {
+      for (const deadline = clock.monotonic() + retryTimeout; !sink.signal.aborted; ) {
+        try {
+          return (await bus.streams?.read({ cluster, name }, positions.get(name) ?? 0, count)) ?? [];
+        } catch (error) {
+          if (!isTransient(error) || clock.monotonic() >= deadline) throw error;
+        }
+        await sleepOrStop(timers, pollInterval, sink.signal);
+      }
+      return [];
+    };
     const sendLast = async (count: number) => {
       for (const stream of wanted) {
         const { name } = stream;
-        for (const stored of (await bus.streams?.read({ cluster, name }, positions.get(name) ?? 0, count || 1)) ?? []) {
+        for (const stored of await read(name, count || 1)) {
           const event = shownEvent(stream, stored);
           positions.set(name, stored.sequence);
           if (count > 0 && beginsWith(event.subject, pattern)) sink.send(event);
@@ -38,7 +52,7 @@ export function streamFeed(
     if (follow) sink.send('following');
     while (follow && !sink.signal.aborted) {
       await sendLast(Number.POSITIVE_INFINITY);
-      await sleepOrStop((host.real ?? host).timers, pollInterval, sink.signal);
+      await sleepOrStop(timers, pollInterval, sink.signal);
     }
   });
 }

@@ -19,6 +19,7 @@ import type { LauncherControl } from '../launcher-control.ts';
 import type { LocalBinaries } from '../local-binaries.ts';
 import type { ScrapeChoices, ScrapeEndpoint } from '../scrapes/scrape-endpoint.driver.ts';
 import type { ServedBuild, ServeSessions } from '../serve-sessions.ts';
+import { serveCopy } from '../servers/remote-copy.ts';
 import { type EventQuery, eventFeed } from './event-feed.ts';
 import { deleteConsumer, eventSurvey, replayFeed } from './event-verbs.ts';
 import { beginCommand, outcomeOf } from './own-commands.driver.ts';
@@ -103,6 +104,9 @@ const verbs: Readonly<Record<string, Verb>> = {
     eventSurvey(launcher, host, detail === 'identified', readServerNote(layout.root)?.list.servers),
   replay: withJson<ReplayRequest>(({ launcher }, request) => replayFeed(launcher, request)),
   'delete-consumer': ({ launcher, host }, service, stream) => deleteConsumer(launcher, host, service, stream),
+  'acknowledge-loss': async ({ launcher }, stream) =>
+    (await launcher.storedEvents?.known.acknowledgeLoss(stream)) ?? [],
+  'event-copy': ({ launcher }, stream, sequence) => serveCopy(launcher, stream, sequence),
   logs: withJson<RelayedSearch>(async ({ launcher, host, hosts }, search) =>
     (await import('./relay-search.ts')).relaySearch(launcher, host, hosts, search),
   ),

@@ -22,6 +22,8 @@ export interface BrokerObservation {
   /** It has logged a write error from which it does not recover. */
   readonly storeFailure: string | undefined;
   readonly hasRoom: boolean;
+  /** What is wrong with its files of the users' events, which a restart repairs. */
+  readonly damage?: string | undefined;
   /** By an injected partition. */
   readonly isIsolated?: boolean;
 }
@@ -89,7 +91,7 @@ export class BrokerDiagnoser {
       return {
         health: { healthy: message === '', message, version: '', leader: replica?.leader === 'self', revision },
         hasRoom,
-        remedy: isBroken ? 'rebuild' : isSilent ? 'restart' : undefined,
+        remedy: isBroken ? 'rebuild' : isSilent || observed.damage ? 'restart' : undefined,
       };
     };
     const isBehind = !isElsewhere && storageRevision !== undefined && end < storageRevision;
@@ -102,12 +104,13 @@ export class BrokerDiagnoser {
 
   /** Empty where there is none. */
   private problemOf(
-    { report, storeFailure, hasRoom }: BrokerObservation,
+    { report, storeFailure, hasRoom, damage }: BrokerObservation,
     replica: StreamReplica | undefined,
     revision: number | undefined,
   ): string {
     if (!hasRoom) return 'the disk is full';
     if (storeFailure !== undefined) return storeFailure;
+    if (damage !== undefined) return damage;
     if (report === undefined) return 'does not answer';
     if (!report.isEnabled) return 'JetStream is disabled';
     if (!report.hasMetaLeader) return 'JetStream has no leader';

@@ -8,6 +8,7 @@ import type { EventKeeper } from './event-keeper.ts';
 import { EventStreamDiagnoser, type EventStreamDiagnosis } from './event-stream-diagnoser.ts';
 import type { KnownStreams } from './known-streams.ts';
 import { ReplicaAudits } from './replica-audits.ts';
+import type { ServerCopy } from './server-copy.ts';
 
 const probeInterval: Milliseconds = 1_000;
 /** Longer than an election. */
@@ -18,6 +19,8 @@ type FullDiagnosis = Diagnosis & { readonly events: EventStreamDiagnosis };
 export interface BrokerSupervisorParts {
   readonly keeper: EventKeeper;
   readonly known: KnownStreams;
+  /** By the name of the server. */
+  readonly copies: ReadonlyMap<string, ServerCopy>;
   readonly units: readonly BrokerUnit[];
   readonly revisions: RevisionHistory;
   /** That of storage's leader, where one responds. */
@@ -90,7 +93,8 @@ export class BrokerSupervisor {
   }
 
   private async repair(): Promise<void> {
-    const { units, host, keeper, known } = this.parts;
+    const { units, host, keeper, known, copies } = this.parts;
+    if (!keeper.isRebuilding) for (const copy of copies.values()) void copy.scrubIfDue();
     const diagnosis = await this.diagnose();
     await known.save();
     const isHealthy = units.every((unit) => !unit.isWanted || diagnosis.brokers.get(unit.instance)?.health.healthy);
@@ -102,7 +106,9 @@ export class BrokerSupervisor {
     if (repair.isForEvents || (repair.brokers.length > 1 && (await keeper.hasEvents())))
       return keeper.rebuild(repair.reason);
     const chosen = units.filter(({ instance }) => repair.brokers.includes(instance));
-    await Promise.all(chosen.map((unit) => (repair.discards ? unit.rebuild() : unit.kill())));
+    // The repair of a damaged copy needs the consumers' latest positions.
+    const restart = (unit: BrokerUnit) => (copies.get(unit.instance)?.problem ? unit.restart() : unit.kill());
+    await Promise.all(chosen.map((unit) => (repair.discards ? unit.rebuild() : restart(unit))));
   }
 
   /** Callers share a probe that is under way. */
@@ -114,7 +120,7 @@ export class BrokerSupervisor {
   }
 
   private async probe(): Promise<FullDiagnosis> {
-    const { units, storageRevision, keeper, known } = this.parts;
+    const { units, storageRevision, keeper, known, copies } = this.parts;
     const [stored, revision, observations] = await Promise.all([
       keeper.storedStreams(),
       storageRevision(),
@@ -123,12 +129,14 @@ export class BrokerSupervisor {
     for (const stream of await this.audits.diverged(stored)) known.distrust(stream);
     // A server may have ended while the slowest probe took its time.
     const current = observations.filter((observed, index) => observed?.processId === units[index]?.server.processId);
-    const running = current.filter((observed) => observed !== undefined);
+    const running = current.flatMap((observed) =>
+      observed ? [{ ...observed, damage: copies.get(observed.name)?.problem }] : [],
+    );
     const diagnosis = this.diagnoser.diagnose(running, revision);
     const events = this.eventDiagnoser.diagnose(running, stored);
     const brokers = [...diagnosis.brokers].map(([name, broker]) => {
       const problem = broker.health.message || events.problems.get(name);
-      const health = { ...broker.health, healthy: !problem, message: problem ?? known.lossMessage };
+      const health = known.withLosses({ ...broker.health, healthy: !problem, message: problem ?? '' });
       return [name, { ...broker, health }] as const;
     });
     const stuckEvents = events.stuck && !(await keeper.fullUnit()) ? events.stuck : undefined;

@@ -1,9 +1,10 @@
 import { StreamRebuild, type StreamRebuildParts, UnreadableCopyError } from '@orrery/bus';
-import { DiskFullError, type Milliseconds } from '@orrery/runtime';
+import { DiskFullError, invariant, type Milliseconds } from '@orrery/runtime';
 import type { BrokerUnit, StartRequest } from '../broker-unit.ts';
 import type { EventStreamDiagnosis } from './event-stream-diagnoser.ts';
 import type { KnownStreams } from './known-streams.ts';
 import { planStart } from './plan-start.ts';
+import type { ServerCopy } from './server-copy.ts';
 
 const probeInterval: Milliseconds = 500;
 /** After so many failed starts in a row, the event streams count as the cause. */
@@ -14,6 +15,8 @@ const failedReadsMax = 2;
 export interface EventKeeperParts extends Pick<StreamRebuildParts, 'places' | 'host' | 'processes' | 'onProcess'> {
   readonly units: readonly BrokerUnit[];
   readonly known: KnownStreams;
+  /** By the name of the server. */
+  readonly copies: ReadonlyMap<string, ServerCopy>;
   probe(): Promise<EventStreamDiagnosis>;
 }
 
@@ -54,6 +57,8 @@ export class EventKeeper {
   async admit(unit: BrokerUnit, request: StartRequest): Promise<void> {
     const { clock, timers } = this.parts.host;
     const since = clock.monotonic();
+    const copy = this.copyOf(unit);
+    if (!this.rebuilding) await this.beforeRebuild(this.prepare(unit));
     for (let round = 0; unit.isWanted; round++) {
       // The second probe shows whether the others have what the first one has seen.
       const step = this.rebuilding ? 'rebuild' : await this.plan(unit, round > 1, clock.monotonic() - since);
@@ -65,9 +70,8 @@ export class EventKeeper {
         request.onWait(isFull ? 'the disk is full' : 'waiting for healthy copies of the event streams');
         await timers.sleep(probeInterval);
       } else {
-        const start = request.start(step === 'discard').finally(() => this.starts.delete(start));
-        this.starts.add(start);
-        return start;
+        if (step === 'keep') copy.damagedClusterFile = undefined;
+        return this.beforeRebuild(step === 'discard' ? copy.discard().then(request.start) : request.start());
       }
     }
   }
@@ -78,6 +82,32 @@ export class EventKeeper {
       this.rebuilding = undefined;
     });
     return this.rebuilding;
+  }
+
+  /** A rebuild that begins meanwhile waits for the work. */
+  private beforeRebuild(work: Promise<void>): Promise<void> {
+    const tracked = work.finally(() => this.starts.delete(tracked));
+    this.starts.add(tracked);
+    return tracked;
+  }
+
+  /** After an interrupted rebuild, the live data is no copy. */
+  private async prepare(unit: BrokerUnit): Promise<void> {
+    if (!(await this.isSetAside())) await this.copyOf(unit).prepare();
+  }
+
+  private copyOf({ instance }: BrokerUnit): ServerCopy {
+    const copy = this.parts.copies.get(instance);
+    invariant(copy !== undefined, `${instance} has a copy of the streams`);
+    return copy;
+  }
+
+  /** After a write error, or on several servers at once, an incomplete Raft log counts as an interrupted write. A merge would not read the rest of it. */
+  private async hasClusterState(unit: BrokerUnit): Promise<boolean> {
+    const damage = this.copyOf(unit).damagedClusterFile;
+    const isWidespread = this.parts.units.filter((one) => this.copyOf(one).damagedClusterFile).length > 1;
+    const isInterrupted = damage?.isTorn && (unit.isSuspect || isWidespread);
+    return (!damage || isInterrupted === true) && (await unit.server.store.hasClusterState());
   }
 
   private async plan(
@@ -96,12 +126,13 @@ export class EventKeeper {
     const { healthyCopies, working } = await probe();
     const peers = units
       .filter((peer) => peer !== unit)
-      .map(async ({ instance, server }) => ({
-        hasClusterState: await server.store.hasClusterState(),
-        isWorking: working.includes(instance),
-        hasHealthyCopy: trustsProbe && healthyCopies.includes(instance),
+      .map(async (peer) => ({
+        hasClusterState: await this.hasClusterState(peer),
+        isWorking: working.includes(peer.instance),
+        hasHealthyCopy:
+          trustsProbe && healthyCopies.includes(peer.instance) && (await this.copyOf(peer).report()).isIntact,
       }));
-    const hasClusterState = await unit.server.store.hasClusterState();
+    const hasClusterState = await this.hasClusterState(unit);
     return planStart({ isSuspect, hasClusterState, peers: await Promise.all(peers), waitedMs });
   }
 
@@ -113,12 +144,16 @@ export class EventKeeper {
     host.logger.warn('rebuilding the event streams', { reason });
     await Promise.allSettled(this.starts);
     await Promise.all(units.map((unit) => unit.restart()));
-    await this.restoreStreams();
-    for (const unit of units) unit.trustData();
+    for (const unit of units) await this.prepare(unit);
+    await this.restoreStreams(units.some((unit) => this.copyOf(unit).isWorthKeeping));
+    for (const unit of units) {
+      unit.trustData();
+      await this.prepare(unit);
+    }
     host.logger.info('event streams rebuilt');
   }
 
-  private async restoreStreams(): Promise<void> {
+  private async restoreStreams(keepsOldData: boolean): Promise<void> {
     const { known, host } = this.parts;
     for (let failedReads = 0; ; failedReads++) {
       try {
@@ -126,6 +161,7 @@ export class EventKeeper {
           ...this.parts,
           signal: this.stopping.signal,
           known: known.all,
+          keepsOldData,
           skipsUnreadable: failedReads >= failedReadsMax,
           onRestored: (streams) => known.rebuilt(streams),
         }).run();

@@ -4,7 +4,7 @@ import { type BrokerObservation, isWorking } from './broker-diagnoser.ts';
 import type { KnownStreams } from './known-streams.ts';
 import { Stalls } from './stalls.ts';
 
-/** Longer than an election. */
+/** Of one copy, while the stream can be read. Longer than an election. */
 const unhealthyAfter: Milliseconds = 10_000;
 /** Counted only while no fault explains it. */
 const stuckAfter: Milliseconds = 30_000;
@@ -51,6 +51,8 @@ export class EventStreamDiagnoser {
       const copies = working.flatMap((observed) => replicaOf(observed, stream) ?? []);
       if (this.hasDiverged(stream, copies)) this.known.distrust(stream, copies);
       const isDistrusted = this.known.all.get(stream)?.redelivers === true;
+      // A stream that is being created has no events to read.
+      const isUnreadable = this.known.all.has(stream) && !replicas.some(({ leader }) => leader === 'self');
       for (const observed of working) {
         const own = replicaOf(observed, stream);
         const problem = isDistrusted ? 'has diverged' : this.problemOf(own, replicas);
@@ -60,7 +62,8 @@ export class EventStreamDiagnoser {
         const progress = own && this.isBehind(own) ? own.lastSequence : '';
         const [condition, state] = [`${observed.name} ${stream}`, `${observed.processId} ${progress}`];
         healthy.delete(observed.name);
-        if (isDistrusted || lasts(condition, state, unhealthyAfter)) problems.set(observed.name, message);
+        const hasLasted = lasts(condition, state, unhealthyAfter);
+        if (isDistrusted || isUnreadable || hasLasted) problems.set(observed.name, message);
         if (isDistrusted || (isFaultless && lasts(`${condition} stuck`, state, stuckAfter))) stuck = message;
       }
       for (const copy of copies) this.known.record(copy);

@@ -6,28 +6,36 @@ import type { BrokerCare } from './broker-care.ts';
 import { BrokerSupervisor, type BrokerSupervisorParts } from './broker-supervisor.ts';
 import { EventKeeper, type EventKeeperParts } from './event-keeper.ts';
 import { KnownStreams } from './known-streams.ts';
+import { ServerCopy } from './server-copy.ts';
 
 /** A cluster's start does not wait longer for JetStream data of its last run: writing the log again is quicker. */
 const recoveryTimeout: Milliseconds = 30_000;
 
-type LocalCareParts = Omit<BrokerSupervisorParts & EventKeeperParts, 'keeper' | 'known' | 'probe'> & {
+type LocalCareParts = Omit<BrokerSupervisorParts & EventKeeperParts, 'keeper' | 'known' | 'copies' | 'probe'> & {
   readonly folder: string;
 };
 
 /** For a broker whose servers are all on this host, so that a repair sees every copy of a stream. See docs/adr/0048. */
 export class LocalCare implements BrokerCare {
+  readonly known: KnownStreams;
+  readonly copies = new Map<string, ServerCopy>();
   private readonly units: readonly BrokerUnit[];
   private readonly supervisor: BrokerSupervisor;
-  private readonly known: KnownStreams;
   private readonly keeper: EventKeeper;
   private isStopped = false;
 
   constructor(private readonly parts: LocalCareParts) {
     this.units = parts.units;
     this.known = new KnownStreams(new FileDisk(parts.folder), parts.host.logger);
+    const { known, copies } = this;
+    for (const [index, unit] of parts.units.entries()) {
+      const folder = parts.places[index]?.folder ?? parts.folder;
+      const peers = () => [...copies].flatMap(([name, copy]) => (name === unit.instance ? [] : [copy]));
+      copies.set(unit.instance, new ServerCopy({ unit, folder, known, host: parts.host, isSynced: false, peers }));
+    }
     const probe = async () => (await this.supervisor.diagnose()).events;
-    this.keeper = new EventKeeper({ ...parts, known: this.known, probe });
-    this.supervisor = new BrokerSupervisor({ ...parts, known: this.known, keeper: this.keeper });
+    this.keeper = new EventKeeper({ ...parts, known, copies, probe });
+    this.supervisor = new BrokerSupervisor({ ...parts, known, copies, keeper: this.keeper });
   }
 
   async start(): Promise<void> {

@@ -1,5 +1,6 @@
 import { type BrokerMember, type BusService, type BusUser, Subjects } from '@orrery/bus';
 import { clusterName } from '../../cluster-plan/cluster-name.ts';
+import type { PeerCopy } from '../broker-health/peer-copy.ts';
 
 /** This host's NATS server among those of other hosts. */
 export interface HostPlacement {
@@ -12,17 +13,22 @@ export interface HostPlacement {
   /** Of the routes; `undefined` without `peers`. */
   readonly password: string | undefined;
   readonly peers: readonly { readonly name: string; readonly address: string }[];
+  /** Their files of the event streams. */
+  readonly copies: readonly PeerCopy[];
   /** The names of servers that were removed. */
   readonly formerPeers: readonly string[];
   /** A server is leaving, so that streams must not be spread to all. */
   readonly isShrinking: boolean;
 }
 
-/** The launcher's user for placing streams. No user's service can have such a name. */
+/** The launcher's user for placing streams and restarting their consumers. No user's service can have such a name. */
 export const streamKeeper = {
   name: 'orrery:streams',
   rights: () => ({
-    publish: ['NAMES', 'INFO.*', 'CREATE.*', 'UPDATE.*', 'LEADER.STEPDOWN.*'].map((call) => `$JS.API.STREAM.${call}`),
+    publish: [
+      ...['NAMES', 'INFO.*', 'CREATE.*', 'UPDATE.*', 'LEADER.STEPDOWN.*'].map((call) => `$JS.API.STREAM.${call}`),
+      ...['LIST.*', 'DELETE.*.*', 'DURABLE.CREATE.*.*'].map((call) => `$JS.API.CONSUMER.${call}`),
+    ],
     subscribe: [],
   }),
 } satisfies BusService;

@@ -9,14 +9,18 @@ import {
   type StreamKey,
   streamKeyOf,
 } from '@orrery/bus';
-import { type Milliseconds, WorkLoop } from '@orrery/runtime';
+import { FileDisk, type Milliseconds, sleepOrStop, WorkLoop } from '@orrery/runtime';
 import type { BrokerCare } from '../broker-health/broker-care.ts';
 import { BrokerDiagnoser, type Diagnosis } from '../broker-health/broker-diagnoser.ts';
 import { BrokerRepairs } from '../broker-health/broker-repairs.ts';
 import type { BrokerSupervisorParts } from '../broker-health/broker-supervisor.ts';
+import { KnownStreams } from '../broker-health/known-streams.ts';
+import { reportsOf } from '../broker-health/peer-copy.ts';
+import { ServerCopy } from '../broker-health/server-copy.ts';
 import type { BrokerUnit, StartRequest } from '../broker-unit.ts';
 import type { UnitHealth } from '../unit.ts';
 import { type HostPlacement, routesOf } from './host-placement.ts';
+import { planRejoin } from './plan-rejoin.ts';
 import { enterCluster, type MigrationParts } from './store-migration.ts';
 
 const probeInterval: Milliseconds = 1_000;
@@ -27,8 +31,11 @@ interface PeerCareParts extends MigrationParts, Pick<BrokerSupervisorParts, 'rev
   access(account: 'cluster' | 'system'): NatsBusOptions;
 }
 
-/** For a NATS server whose peers are on other hosts. Their copies cannot be checked from here, so its data is never discarded. See docs/adr/0100. */
+/** For a NATS server whose peers are on other hosts. Their launchers report their copies. See docs/adr/0100 and 0108. */
 export class PeerCare implements BrokerCare {
+  readonly known: KnownStreams;
+  readonly copies: ReadonlyMap<string, ServerCopy>;
+  private readonly copy: ServerCopy;
   private readonly diagnoser: BrokerDiagnoser;
   private readonly repairs: BrokerRepairs;
   private readonly loop: WorkLoop;
@@ -40,7 +47,10 @@ export class PeerCare implements BrokerCare {
     private readonly parts: PeerCareParts,
     private placement: HostPlacement,
   ) {
-    const { host, revisions, unit } = parts;
+    const { host, revisions, unit, folder } = parts;
+    this.known = new KnownStreams(new FileDisk(folder), host.logger);
+    this.copy = new ServerCopy({ ...parts, known: this.known, isSynced: true, peers: () => this.placement.copies });
+    this.copies = new Map([[unit.instance, this.copy]]);
     this.diagnoser = new BrokerDiagnoser(host.clock, revisions, { seesAllServers: false });
     this.repairs = new BrokerRepairs([unit.instance], host);
     const timing = { name: 'NATS peers', interval: probeInterval, retryDelay: probeInterval };
@@ -61,8 +71,21 @@ export class PeerCare implements BrokerCare {
     await this.parts.unit.stop();
   }
 
-  admit(_unit: BrokerUnit, request: StartRequest): Promise<void> {
-    return request.start(false);
+  async admit(unit: BrokerUnit, request: StartRequest): Promise<void> {
+    const { clock, timers } = this.parts.host;
+    const { signal } = this.stopping;
+    await this.copy.prepare();
+    for (const since = clock.monotonic(); this.copy.damagedClusterFile; ) {
+      const step = await this.planRejoin(clock.monotonic() - since);
+      if (!unit.isWanted || signal.aborted) return;
+      if (step === 'keep') break;
+      if (step === 'discard') await this.copy.discard();
+      else {
+        request.onWait(`${this.clusterStateProblem}; waiting for the other servers`);
+        await sleepOrStop(timers, probeInterval, signal);
+      }
+    }
+    return request.start();
   }
 
   notice(): void {
@@ -73,12 +96,12 @@ export class PeerCare implements BrokerCare {
     const { brokers, report } = await this.diagnose();
     const health = brokers.get(name)?.health ?? { healthy: false, message: 'starting', version: '' };
     const leaderless = report?.eventReplicas?.find(({ leader }) => leader === 'none');
-    if (!leaderless || !health.healthy) return health;
-    return {
-      ...health,
-      healthy: false,
-      message: `the event stream ${streamKeyOf(leaderless.stream).name} has no leader`,
-    };
+    const [redelivered] = this.redeliveries();
+    const problem =
+      this.clusterStateProblem ??
+      (leaderless && `the event stream ${streamKeyOf(leaderless.stream).name} has no leader`) ??
+      (redelivered && `the consumers of ${streamKeyOf(redelivered).name} may have missed events`);
+    return this.known.withLosses(problem && health.healthy ? { ...health, healthy: false, message: problem } : health);
   }
 
   async place(placement: HostPlacement): Promise<void> {
@@ -101,6 +124,7 @@ export class PeerCare implements BrokerCare {
 
   /** Before the only peer leaves. Throws until this server alone has the event streams. */
   async gather(): Promise<void> {
+    if (!(await this.copy.report()).isIntact) throw new Error('the event streams of this server are being repaired');
     const [stream] = await (await this.admin()).gatherOn(this.placement.name);
     if (stream) throw new Error(`the event stream ${streamKeyOf(stream).name} is still being moved`);
   }
@@ -113,6 +137,7 @@ export class PeerCare implements BrokerCare {
   private async launch(): Promise<PeerAdmin> {
     const { parts } = this;
     await enterCluster(parts, this.placement, this.stopping.signal);
+    await this.known.load();
     await parts.unit.start();
     this.bus = await NatsBus.connect(parts.access('cluster'));
     return new PeerAdmin(this.bus, parts.access('system'));
@@ -120,13 +145,40 @@ export class PeerCare implements BrokerCare {
 
   private async check(): Promise<boolean> {
     const { unit, host } = this.parts;
+    void this.copy.scrubIfDue();
     const diagnosis = await this.diagnose();
+    const { report } = diagnosis;
     const repair = this.repairs.next(diagnosis, unit.isStarting);
-    if (repair) {
-      host.logger.warn('restarting the NATS server', { reason: repair.reason });
+    const canRejoin = report && this.copy.damagedClusterFile && (await this.planRejoin(0)) === 'discard';
+    if (repair || canRejoin) {
+      host.logger.warn('restarting the NATS server', { reason: repair?.reason ?? this.clusterStateProblem });
       await unit.restart();
-    } else if (diagnosis.report?.metaFollowers) await this.lead(diagnosis.report.metaFollowers);
+      return true;
+    }
+    if (report?.metaFollowers) await this.lead(report.metaFollowers);
+    if (report?.hasMetaLeader) await this.redeliver();
     return true;
+  }
+
+  private get clusterStateProblem(): string | undefined {
+    const file = this.copy.damagedClusterFile?.path;
+    return file && `its file ${file} is damaged`;
+  }
+
+  private async planRejoin(waitedMs: Milliseconds): Promise<ReturnType<typeof planRejoin>> {
+    return planRejoin(await this.copy.report(), await reportsOf(this.placement.copies), waitedMs);
+  }
+
+  private redeliveries(): string[] {
+    return [...this.known.all].flatMap(([stream, { redelivers }]) => (redelivers ? [stream] : []));
+  }
+
+  private async redeliver(): Promise<void> {
+    for (const stream of this.redeliveries()) {
+      await (await this.admin()).restartConsumers(stream);
+      this.known.redeliver(stream, false);
+      await this.known.save();
+    }
   }
 
   /** Only the host of JetStream's metadata leader changes peers and streams. */
@@ -145,6 +197,9 @@ export class PeerCare implements BrokerCare {
 
   private async diagnose(): Promise<Diagnosis & { readonly report: JetStreamReport | undefined }> {
     const [observed, revision] = await Promise.all([this.parts.unit.observe(), this.parts.storageRevision()]);
-    return { ...this.diagnoser.diagnose(observed ? [observed] : [], revision), report: observed?.report };
+    return {
+      ...this.diagnoser.diagnose(observed ? [{ ...observed, damage: this.copy.problem }] : [], revision),
+      report: observed?.report,
+    };
   }
 }
