@@ -1,10 +1,14 @@
 import { builtOnce } from '../../../tools/test/built-once.ts';
 import { run, succeeded } from '../../support/orrery-command.ts';
 
-const release = 'github.com/nats-io/nats-server/v2@v2.15.3';
-
 /** A directory with a `nats-server` that several servers can use. Debian 12's is too old, and conda-forge has none. */
 export function recentNatsServer(): Promise<string> {
+  return builtNatsServer('2.15.3');
+}
+
+/** A directory with that release's `nats-server`. */
+export function builtNatsServer(version: string): Promise<string> {
+  const release = `github.com/nats-io/nats-server/v2@v${version}`;
   return builtOnce({ kind: 'nats-server', inputs: [], settings: [release] }, async (directory) => {
     const env = { ...process.env, GOBIN: directory, GOTOOLCHAIN: 'auto' };
     succeeded(await run('go', ['install', '-ldflags=-s -w', release], { env, timeoutMs: 600_000 }));

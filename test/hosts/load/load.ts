@@ -11,6 +11,9 @@ import { podClients } from './pod-clients.ts';
 /** `api` is pods that call the `kubernetes` Service. */
 export type ClientKind = 'writes' | 'events' | 'dns' | 'api' | 'ingress';
 
+/** A shell pattern, in a server's data directory. */
+export const eventBlocks = 'nats/jetstream/jetstream/?G/streams/*_events_orders/msgs/*.blk';
+
 const readTimeoutMs = 600_000;
 const namespace = 'load';
 const configMaps = `/api/v1/namespaces/${namespace}/configmaps`;
@@ -107,6 +110,17 @@ export class Load {
     // Each event takes a round trip to the stream's leader, so with a delay only the leader's host finishes soon.
     const reads = this.cluster.servers.map((server) => server.run(command, '', readTimeoutMs).then(succeeded));
     requireAll('events in the stream', events, (await Promise.any(reads)).match(/[\da-f-]{36}/g));
+  }
+
+  /** Throws unless these events are in the server's own message files. */
+  async verifyFiles(server: Host, events: readonly string[]): Promise<void> {
+    const found = await server.shell(`cat .orrery/${eventBlocks} | grep -aoE '[0-9a-f]{8}-[0-9a-f-]{27}'`);
+    requireAll(`events on ${server.name}`, events, found.split('\n'));
+  }
+
+  /** The IDs of the events that have been acknowledged so far. */
+  storedEvents(): string[] {
+    return this.acknowledged('events');
   }
 
   /** The host on which a server's API server calls the service's webhook. */

@@ -1,0 +1,23 @@
+/** @needs nats-server, go */
+import { describe, expect, it, jest } from '@jest/globals';
+import { builtNatsServer } from '../../hosts/harness/nats-server.ts';
+import { campaignSeed } from '../storage/campaign-size.ts';
+import { planDamage, runDamage } from './damage-campaign.ts';
+
+jest.setTimeout(1_200_000);
+
+const plans = Array.from({ length: Number(process.env.ORRERY_RUNS ?? 24) }, (_, run) =>
+  planDamage(campaignSeed() + run),
+);
+
+describe.each([
+  ['on PATH', undefined],
+  ['2.10.27', '2.10.27'],
+  ['2.15.3', '2.15.3'],
+])('with nats-server %s, every acknowledged event is delivered', (_, version) => {
+  it.concurrent.each(plans)('seed $seed: $damageKind in blocks and $fileKind, while $situation', async (plan) => {
+    expect(await runDamage(plan, version && (await builtNatsServer(version)))).toContainEqual(
+      expect.stringMatching(/^damaged JetStream data kept/),
+    );
+  });
+});
