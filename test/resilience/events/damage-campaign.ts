@@ -7,10 +7,10 @@ import { EventBroker } from './event-broker.ts';
 
 /** By the paths in a server's `store_dir`. */
 const fileKinds = {
-  'block index': /\$G\/.*\/msgs\/(.*\.idx|.*\.fss|index\.db)$/,
+  'block index': /\/msgs\/(.*\.idx|.*\.fss|index\.db)$/,
   'consumer position': /\/o\.dat$/,
   configuration: /\/meta\.(inf|sum)$/,
-  'Raft log': /\$SYS\/.*\/msgs\//,
+  'Raft log': /\$SYS\/.*\.blk$/,
   'Raft snapshot': /\/snapshots\/snap/,
   'Raft vote or peers': /\/(tav|peers)\.idx$/,
 };

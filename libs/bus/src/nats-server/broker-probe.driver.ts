@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { statfs } from 'node:fs/promises';
+import { open, statfs } from 'node:fs/promises';
 import { Agent, get } from 'node:http';
 import { buffer, json } from 'node:stream/consumers';
 import type { Milliseconds } from '@orrery/runtime';
@@ -23,6 +23,12 @@ export function readJsz(port: number, withConsumers: boolean, timeoutMs: Millise
 export async function freeBytesIn(folder: string): Promise<number | undefined> {
   const stats = await statfs(folder).catch(() => undefined);
   return stats && stats.bavail * stats.bsize;
+}
+
+/** Of a file that its server may have deleted. */
+export async function syncFile(path: string): Promise<void> {
+  const file = await open(path, 'r+').catch(() => undefined);
+  await file?.datasync().finally(() => file.close());
 }
 
 /** The end of a file that its server may be deleting; empty where it cannot be read. */

@@ -142,6 +142,12 @@ export class NatsServer {
     };
   }
 
+  /** Resolves when what these blocks hold survives a power failure. */
+  async syncBlocks(stream: string, blocks: readonly number[]): Promise<void> {
+    for (const block of blocks)
+      await (await probes()).syncFile(`${this.options.folder}/${blocksPath(stream)}/${block}.blk`);
+  }
+
   async hasEventStreams(): Promise<boolean> {
     return (await this.store.eventStreams()).length > 0;
   }

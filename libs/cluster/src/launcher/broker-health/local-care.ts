@@ -31,7 +31,7 @@ export class LocalCare implements BrokerCare {
     for (const [index, unit] of parts.units.entries()) {
       const folder = parts.places[index]?.folder ?? parts.folder;
       const peers = () => [...copies].flatMap(([name, copy]) => (name === unit.instance ? [] : [copy]));
-      copies.set(unit.instance, new ServerCopy({ unit, folder, known, host: parts.host, isSynced: false, peers }));
+      copies.set(unit.instance, new ServerCopy({ unit, folder, known, host: parts.host, fillsEnd: false, peers }));
     }
     const probe = async () => (await this.supervisor.diagnose()).events;
     this.keeper = new EventKeeper({ ...parts, known, copies, probe });

@@ -31,8 +31,8 @@ export interface ServerCopyParts {
   readonly folder: string;
   readonly known: KnownStreams;
   readonly host: Pick<Host, 'clock' | 'logger'>;
-  /** It writes each event to the disk before it acknowledges it. */
-  readonly isSynced: boolean;
+  /** No merge follows that would continue a stream after its lost end, so a repair does. */
+  readonly fillsEnd: boolean;
   peers(): readonly PeerCopy[];
 }
 
@@ -180,10 +180,12 @@ export class ServerCopy implements PeerCopy {
       bytes += scan.bytes;
       if (suspicion) suspicions.set(stream, suspicion);
       if (suspicion && suspicion === this.suspicions.get(stream)) this.damaged.set(stream, suspicion);
-      const isBehind = replica.leader !== 'none' && replica.lastSequence < (this.owed[stream]?.last ?? 0);
+      const isBehind = observed.report?.hasMetaLeader && replica.lastSequence < (this.owed[stream]?.last ?? 0);
       if (isBehind && lasts(stream, `${observed.processId} at ${replica.lastSequence}`, catchUpStuckAfter))
         this.damaged.set(stream, 'it does not catch up');
       if (suspicion || this.damaged.has(stream)) continue;
+      // Otherwise a power failure would look like a shortened file, although the Raft log has the rest.
+      await unit.server.syncBlocks(stream, this.filesOf(stream).blocksAfter(checked?.last ?? 0));
       const first = Math.max(1, replica.firstSequence ?? 1);
       this.checked.streams.set(stream, { first, last: scan.last, consumers: believedPositions(scan, checked) });
     }

@@ -60,11 +60,10 @@ export class StreamRepair {
     findings: Findings,
     damage: string,
   ): Promise<{ first: number; last: number }> {
-    const { stream, files, checked, known, unit, host, isSynced, peers, exchangeBlocks } = this.parts;
+    const { stream, files, checked, known, unit, host, fillsEnd, peers, exchangeBlocks } = this.parts;
     const { store } = unit.server;
     const ends = (await reportsOf(peers())).map((report) => report?.streams[stream]?.last ?? 0);
-    // Otherwise the newest events may still be in a Raft log.
-    const lastMin = Math.max(scan.last, isSynced ? (checked?.last ?? 0) : 0);
+    const lastMin = Math.max(scan.last, fillsEnd ? (checked?.last ?? 0) : 0);
     const ofPeers = peers().map((peer) => (from: number) => peer.recordsFrom(stream, from).catch(() => []));
     const events = await store.stageRepairedBlocks(stream, (write) =>
       rewriteStream({

@@ -24,6 +24,8 @@ import { planRejoin } from './plan-rejoin.ts';
 import { enterCluster, type MigrationParts } from './store-migration.ts';
 
 const probeInterval: Milliseconds = 1_000;
+/** Between restarts that are to replace damaged Raft logs. */
+const rejoinInterval: Milliseconds = 300_000;
 
 interface PeerCareParts extends MigrationParts, Pick<BrokerSupervisorParts, 'revisions' | 'storageRevision'> {
   readonly unit: BrokerUnit;
@@ -40,6 +42,7 @@ export class PeerCare implements BrokerCare {
   private readonly repairs: BrokerRepairs;
   private readonly loop: WorkLoop;
   private readonly stopping = new AbortController();
+  private nextRejoinAt: Milliseconds = 0;
   private bus: Bus | undefined;
   private starting: Promise<PeerAdmin> | undefined;
 
@@ -49,7 +52,7 @@ export class PeerCare implements BrokerCare {
   ) {
     const { host, revisions, unit, folder } = parts;
     this.known = new KnownStreams(new FileDisk(folder), host.logger);
-    this.copy = new ServerCopy({ ...parts, known: this.known, isSynced: true, peers: () => this.placement.copies });
+    this.copy = new ServerCopy({ ...parts, known: this.known, fillsEnd: true, peers: () => this.placement.copies });
     this.copies = new Map([[unit.instance, this.copy]]);
     this.diagnoser = new BrokerDiagnoser(host.clock, revisions, { seesAllServers: false });
     this.repairs = new BrokerRepairs([unit.instance], host);
@@ -74,7 +77,10 @@ export class PeerCare implements BrokerCare {
   async admit(unit: BrokerUnit, request: StartRequest): Promise<void> {
     const { clock, timers } = this.parts.host;
     const { signal } = this.stopping;
+    const earlier = this.copy.damagedClusterFile;
     await this.copy.prepare();
+    // nats-server cuts the damage off a log that it has run on.
+    if (!earlier?.isTorn) this.copy.damagedClusterFile ??= earlier;
     for (const since = clock.monotonic(); this.copy.damagedClusterFile; ) {
       const step = await this.planRejoin(clock.monotonic() - since);
       if (!unit.isWanted || signal.aborted) return;
@@ -149,7 +155,9 @@ export class PeerCare implements BrokerCare {
     const diagnosis = await this.diagnose();
     const { report } = diagnosis;
     const repair = this.repairs.next(diagnosis, unit.isStarting);
-    const canRejoin = report && this.copy.damagedClusterFile && (await this.planRejoin(0)) === 'discard';
+    const isRejoinDue = this.copy.damagedClusterFile && host.clock.monotonic() >= this.nextRejoinAt;
+    const canRejoin = report && isRejoinDue && (await this.planRejoin(0)) === 'discard';
+    if (canRejoin) this.nextRejoinAt = host.clock.monotonic() + rejoinInterval;
     if (repair || canRejoin) {
       host.logger.warn('restarting the NATS server', { reason: repair?.reason ?? this.clusterStateProblem });
       await unit.restart();

@@ -15,9 +15,11 @@ export function planRejoin(
 ): 'discard' | 'wait' | 'keep' {
   const hasAll = (peer: CopyReport) =>
     Object.entries(own.streams).every(([stream, { last }]) => (peer.streams[stream]?.last ?? -1) >= last);
+  // One of two servers has no leader, but has taken part in every acknowledgement.
+  const isCurrent = (peer: CopyReport) => peer.isServing || (peers.length === 1 && !peer.isForgetful);
   // Of several such servers, one at a time starts empty.
   const canSupply = (peer: CopyReport | undefined) =>
-    peer?.isServing && peer.isIntact && hasAll(peer) && !(peer.isForgetful && peer.name < own.name);
+    peer && isCurrent(peer) && peer.isIntact && hasAll(peer) && !(peer.isForgetful && peer.name < own.name);
   if (peers.every(canSupply)) return 'discard';
   if (waitedMs < electionWait) return 'wait';
   const reachable = peers.filter((peer) => peer !== undefined);
