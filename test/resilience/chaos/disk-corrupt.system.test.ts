@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
+import { damageKinds } from '@orrery/runtime';
 import { type ChaosFault, startCluster, type TestCluster } from '@orrery/testing';
 
 const kind = 'disk-corrupt';
@@ -11,6 +12,7 @@ async function start(storageReplicas: 1 | 3 = 3, seed = 1): Promise<void> {
 
 const write = (name: string) =>
   cluster.settle(cluster.api.create(ConfigMap, { metadata: { namespace: 'default', name } }));
+const read = (name: string) => cluster.settle(cluster.api.get(ConfigMap, { namespace: 'default', name }));
 const inject = async (fault: ChaosFault) => (await cluster.chaos.inject(fault)).over();
 
 afterEach(async () => {
@@ -19,6 +21,31 @@ afterEach(async () => {
 });
 
 describe('disk-corrupt', () => {
+  it.each(damageKinds)('with damage=%s names the file, and loses no write of any member in turn', async (damage) => {
+    await start();
+    const verb = { flip: 'flipped', truncate: 'truncated', zero: 'zeroed', remove: 'removed' }[damage];
+    for (const instance of ['storage-1', 'storage-2', 'storage-3']) {
+      await write(`before-${instance}`);
+      const fault = await cluster.chaos.inject({ kind, instance, damage });
+      expect(await fault.over()).toMatchObject([
+        { targets: [instance], strikes: 1, damage: expect.stringMatching(new RegExp(`^${verb} .*\\w\\.\\w`)) },
+      ]);
+      expect(fault.warnings).toEqual([]);
+    }
+    for (const member of [1, 2, 3]) expect(await read(`before-storage-${member}`)).toBeDefined();
+  });
+
+  it('takes the member, the file and the damage from the seed', async () => {
+    const roundsOf = async (seed: number) => {
+      await cluster?.close();
+      await start(3, seed);
+      return inject({ kind, service: 'storage', count: 1, times: 2 });
+    };
+    const first = await roundsOf(1);
+    expect(await roundsOf(1)).toEqual(first);
+    expect((await roundsOf(2)).map(({ damage }) => damage)).not.toEqual(first.map(({ damage }) => damage));
+  });
+
   it('says that it never struck when chance spares all', async () => {
     await start();
     const fault = await cluster.chaos.inject({ kind, service: 'storage', chance: 0 });
