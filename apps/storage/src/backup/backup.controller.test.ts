@@ -54,3 +54,39 @@ describe('the storage service', () => {
     expect(statusv1.StatusResponse.decode(status)).toMatchObject({ healthy: false });
   });
 });
+
+it('a damaged storage member takes backup requests only after its repair', async () => {
+  const [subjects, time] = [new Subjects('test'), new VirtualTime()];
+  const broker = new MemoryBroker({ timers: time });
+  const members = ['storage-1', 'storage-2', 'storage-3'];
+  const hosts = members.map((seed) => virtualHost({ seed, time }));
+  const start = (at: number) => {
+    const [member = '', host = virtualHost({ seed: at, time })] = [members[at], hosts[at]];
+    const context = { host, bus: broker.connect(), subjects, instance: member };
+    return startService(storageService, { member, members }, context, { processId: 0, version: 'test' });
+  };
+  const stop = async (...services: RunningService[]) => {
+    const stopped = Promise.all(services.map((service) => service.stop()));
+    await time.advance(5_000);
+    await stopped;
+  };
+  const outcome = async () => {
+    const chunks = broker.connect().requestMany(subjects.backup(), new Uint8Array());
+    const ended = Array.fromAsync(chunks).catch((error: Error) => error);
+    await time.advance(5_000);
+    return ended;
+  };
+  const first = await Promise.all([0, 1, 2].map(start));
+  await time.advance(5_000);
+  await stop(...first);
+  await hosts[0]?.disk.remove('log');
+
+  const damaged = await start(0);
+  expect(await outcome()).toMatchObject({ name: 'NoResponderError' });
+  const others = await Promise.all([1, 2].map(start));
+  await time.advance(10_000);
+  await stop(...others);
+  // It responds, but has no quorum for a backup.
+  expect(await outcome()).toMatchObject({ message: expect.stringContaining('leader') });
+  await stop(damaged);
+});
