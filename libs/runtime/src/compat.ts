@@ -112,6 +112,11 @@ const untilFourth = {
     earlier: 'It stops, and must be replaced by hand.',
     instead: 'nothing: the damaged files are kept',
   },
+  unreadableStreamsPass: {
+    now: '`orrery status --check` fails while it cannot read an event stream.',
+    earlier: 'It only warns, unless a NATS server is unhealthy.',
+    instead: 'a retry, since a stream is unreadable during its leader election',
+  },
 } as const;
 
 const fromThird = { ...untilThird, ...untilFourth };

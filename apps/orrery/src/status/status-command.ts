@@ -1,4 +1,5 @@
 import type { UnitStatus } from '@orrery/cluster/basics';
+import { keepsEarlier } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { isClockPaused, pausedClockNotice } from '../admin/paused-clock.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
@@ -55,7 +56,8 @@ export const statusCommand = command({
     const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
     // Without NATS servers of our own, the account may merely lack a permission.
-    if (values.check && isUnreadable && units.some(({ service }) => service === 'nats'))
+    const hasOwnNats = units.some(({ service }) => service === 'nats');
+    if (values.check && isUnreadable && hasOwnNats && !keepsEarlier('unreadableStreamsPass'))
       throw new UnhealthyError([{ instance: 'the event streams' }]);
   },
 });
