@@ -22,8 +22,8 @@ it.each(scenarios.map((scenario) => [scenarioText(scenario), scenario] as const)
   "passes etcd's validators with %s",
   async (_, scenario) => {
     const verdicts = await untilConclusive(scenario);
-    for (const { outcome, counts } of verdicts) {
-      add('histories', { [outcome]: 1 });
+    for (const { outcome, isNarrowed, counts } of verdicts) {
+      add('histories', { [outcome]: 1, narrowed: isNarrowed ? 1 : 0 });
       if (outcome !== 'passed' || counts === undefined) continue;
       const { unjudged, ...judged } = counts;
       add('passed by fault', { [scenario.fault]: 1 });

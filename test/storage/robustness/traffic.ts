@@ -35,6 +35,8 @@ export interface Verdict {
   readonly outcome: 'passed' | 'rejected' | 'inconclusive';
   /** Empty if it passed. */
   readonly reason: string;
+  /** The first search for a linearization timed out; see `go/narrow.go`. */
+  readonly isNarrowed?: boolean;
   readonly counts?: Counts;
 }
 

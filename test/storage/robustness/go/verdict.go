@@ -19,7 +19,9 @@ const (
 	rejected     = "rejected"
 	inconclusive = "inconclusive"
 
-	linearizationTimeout = 30 * time.Second
+	// Of the search for a linearization.
+	unchangedTimeout = 5 * time.Second
+	narrowedTimeout  = time.Minute
 )
 
 type history struct {
@@ -29,9 +31,10 @@ type history struct {
 
 // verdict is documented as Verdict in ../traffic.ts.
 type verdict struct {
-	Outcome string `json:"outcome"`
-	Reason  string `json:"reason"`
-	Counts  counts `json:"counts"`
+	Outcome    string `json:"outcome"`
+	Reason     string `json:"reason"`
+	IsNarrowed bool   `json:"isNarrowed"`
+	Counts     counts `json:"counts"`
 }
 
 type counts struct {
@@ -45,14 +48,21 @@ type counts struct {
 }
 
 func (h history) judge(uniqueRevisions bool) verdict {
-	outcome, err := h.validate(uniqueRevisions)
-	if err == nil {
-		return verdict{outcome, "", h.count()}
+	result := verdict{Counts: h.count()}
+	outcome, err := h.validate(uniqueRevisions, unchangedTimeout)
+	if outcome == inconclusive {
+		h.narrow()
+		result.IsNarrowed = true
+		outcome, err = h.validate(uniqueRevisions, narrowedTimeout)
 	}
-	return verdict{outcome, err.Error(), h.count()}
+	result.Outcome = outcome
+	if err != nil {
+		result.Reason = err.Error()
+	}
+	return result
 }
 
-func (h history) validate(uniqueRevisions bool) (outcome string, err error) {
+func (h history) validate(uniqueRevisions bool, timeout time.Duration) (outcome string, err error) {
 	// The watch validators panic at an event whose revision the log does not reach.
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -61,7 +71,7 @@ func (h history) validate(uniqueRevisions bool) (outcome string, err error) {
 	}()
 	logger := zap.Must(zap.NewDevelopment(zap.IncreaseLevel(zap.ErrorLevel), zap.AddStacktrace(zap.FatalLevel)))
 	config := validate.Config{ExpectRevisionUnique: uniqueRevisions}
-	result := validate.ValidateAndReturnVisualize(logger, config, h.Reports, h.Committed, linearizationTimeout)
+	result := validate.ValidateAndReturnVisualize(logger, config, h.Reports, h.Committed, timeout)
 	switch status := result.Linearization.Status; {
 	case status == validate.Timeout || status == validate.DeadlineExceeded:
 		return inconclusive, result.Error()
