@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { readyExperiments } from '@orrery/chaos';
 import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
 import {
+  cannotSetAside,
   dropsLateChanges,
   givesUpAfterSilence,
   missesDeadlines,
@@ -37,6 +38,12 @@ const cases: Record<string, Case> = {
     broken: { ...sabotaged('storage', skipsSync), services: ['apiserver'] },
     told: /loses none/,
   },
+  'damaged-storage': {
+    cluster: { ...controlPlane, storageReplicas: 3 },
+    defect: 'members that cannot finish a repair',
+    broken: { ...sabotaged('storage', cannotSetAside), services: ['apiserver'] },
+    told: /all services are healthy" does not hold 1m0s after the faults: storage-\d/,
+  },
   'lagging-kubelet': {
     defect: 'a kubelet that drops late changes',
     broken: sabotaged('kubelet', dropsLateChanges),
@@ -68,8 +75,8 @@ describe('the ready experiments', () => {
   let cluster: TestCluster | undefined;
   afterEach(() => cluster?.close());
 
-  it('all have a case here', () => {
-    expect(Object.keys(cases)).toEqual(Object.keys(readyExperiments()));
+  it('all have a case here, but for the one that needs real NATS servers', () => {
+    expect(Object.keys(cases)).toEqual(Object.keys(readyExperiments()).filter((name) => name !== 'damaged-nats'));
   });
 
   it('give the same result and history for the same seed, and others for another', async () => {

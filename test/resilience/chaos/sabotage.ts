@@ -87,6 +87,14 @@ export function skipsSync(context: ServiceContext): ServiceContext {
   return { ...context, host: { ...context.host, disk: { ...disk, open } } };
 }
 
+/** Cannot move a file into the directory `damaged`, so no repair gets beyond its first step. */
+export function cannotSetAside(context: ServiceContext): ServiceContext {
+  const { disk } = context.host;
+  const rename = (from: string, to: string) =>
+    to.startsWith('damaged/') ? Promise.reject(new Error('read-only directory')) : disk.rename(from, to);
+  return { ...context, host: { ...context.host, disk: { ...disk, rename } } };
+}
+
 /** Its stopwatch is a hundred times too slow, so a leader does not notice that its Lease has run out. Only the first instance has the defect. */
 export function missesDeadlines(context: ServiceContext): ServiceContext {
   const { clock } = context.host;

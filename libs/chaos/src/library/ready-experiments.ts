@@ -64,6 +64,25 @@ export function readyExperiments(): Readonly<Record<string, ExperimentSpec>> {
       interval: '250ms',
       recovery: '1m',
     },
+    'damaged-storage': {
+      question:
+        'A file of a storage member is damaged: is every acknowledged write still there, and is the member repaired? Needs three members.',
+      lesson:
+        'A member that finds damage sets its files aside, and neither votes nor serves until it has copied the data from the others. It is healthy only after that.',
+      faults: [{ kind: 'disk-corrupt', service: 'storage', count: 1, after: '2s' }],
+      probes: [{ kind: 'writes' }, { kind: 'services' }],
+      interval: '250ms',
+      recovery: '1m',
+    },
+    'damaged-nats': {
+      question:
+        'A message file of a NATS server is damaged: is every stored event still there, and is the server repaired? Needs three servers.',
+      lesson:
+        'By itself, nats-server passes over a message that it cannot read. The launcher finds the damage, and replaces the copy with those of the other servers. The server is healthy only after that.',
+      faults: [{ kind: 'disk-corrupt', service: 'nats', count: 1, after: '2s' }],
+      probes: [{ kind: 'writes' }, { kind: 'services' }],
+      recovery: '2m',
+    },
     'lagging-kubelet': {
       question:
         'Kubelets hear of each change ten seconds late: does a rolling update end, and keep its pods available?',
