@@ -11,6 +11,10 @@ export const subjects: Readonly<Record<string, Subject>> = {
   'cluster campaigns': {
     sources: /^(apps\/storage|libs\/(bus|cluster|kv|raft|registry-log|service))\/|\/src\/(join|launcher)\//,
   },
+  'the etcd API': {
+    sources:
+      /^(apps\/storage\/src\/(etcd-face|leases|request-executor)|libs\/kv|proto\/etcd|test\/storage\/kubernetes-contract)\b/,
+  },
   "users' services": { sources: /^libs\/(bus|operator|service)\/|\/src\/(events|new-controller|user-services)\// },
   instruments: { sources: /^(apps\/recorder|libs\/(control|history))\/|\/src\/(control|time|upgrade)\// },
   'Go operators': {

@@ -2,7 +2,7 @@
  * Kubernetes' storage contract tests, with kube-apiserver's etcd3 store over our etcd API. etcd 3.5.24 passes all of them, so none is excused.
  * To run them against the etcd on `PATH`, set `ORRERY_TEST_STORAGE=etcd` and `ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=1s`.
  * @needs linux, go
- * @rotates storage campaigns, 250 CPU-seconds
+ * @rotates the etcd API, 250 CPU-seconds
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
