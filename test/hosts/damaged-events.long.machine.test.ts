@@ -81,12 +81,14 @@ it('an event whose only intact copy is on a server that is off is reported, and 
   const events = load.storedEvents();
   await third.cutPower();
   for (const host of [first, second]) await damage(host, events[4]);
+  const deliveries = load.deliveriesOf(events[4]);
   await eventually('the event is reported', async () =>
     /lost events from #\d+/.test((await first.orrery('status')).stdout),
   );
   await third.boot();
   await cluster.restart(third);
   await expectWhole(events);
+  await eventually('the event is delivered again', async () => load.deliveriesOf(events[4]) > deliveries);
 });
 
 it('an event that no server has fails status --check until its loss is acknowledged', async () => {

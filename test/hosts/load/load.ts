@@ -118,6 +118,10 @@ export class Load {
     requireAll(`events on ${server.name}`, events, found.split('\n'));
   }
 
+  deliveriesOf(event: string | undefined): number {
+    return this.acknowledged('handled').filter((handled) => handled === event).length;
+  }
+
   /** The IDs of the events that have been acknowledged so far. */
   storedEvents(): string[] {
     return this.acknowledged('events');

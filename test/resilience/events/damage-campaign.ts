@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { type DamageKind, damageFile, damageKinds, FileDisk, SeededRandom } from '@orrery/runtime';
+import { type DamageKind, damageFile, damageKinds, errorMessage, FileDisk, SeededRandom } from '@orrery/runtime';
 import type { BrokerUnit } from '../../../libs/cluster/src/launcher/broker-unit.ts';
 import { shuffled } from '../faults/shuffled.ts';
 import { EventBroker } from './event-broker.ts';
@@ -44,12 +44,15 @@ export function planDamage(seed: number): DamagePlan {
   };
 }
 
-/** Damages two streams' blocks and the plan's other files on one of three servers. Throws if an event is lost; returns what was damaged. */
-export async function runDamage(plan: DamagePlan, binaries?: string): Promise<string[]> {
+/** Damages two streams' blocks and the plan's other files on one of three servers. Throws, with what was damaged, if an event is lost. */
+export async function runDamage(plan: DamagePlan, binaries?: string): Promise<void> {
   const broker = new EventBroker(3, binaries);
+  const run = new DamageRun(broker, plan);
   try {
     await broker.start();
-    return await new DamageRun(broker, plan).run();
+    await run.run();
+  } catch (error) {
+    throw new Error([JSON.stringify(plan), ...run.strikes, errorMessage(error)].join('\n'), { cause: error });
   } finally {
     await broker.remove();
   }
@@ -57,7 +60,7 @@ export async function runDamage(plan: DamagePlan, binaries?: string): Promise<st
 
 class DamageRun {
   private readonly random: SeededRandom;
-  private readonly strikes: string[] = [];
+  readonly strikes: string[] = [];
 
   constructor(
     private readonly broker: EventBroker,
@@ -66,7 +69,7 @@ class DamageRun {
     this.random = new SeededRandom(plan.seed);
   }
 
-  async run(): Promise<string[]> {
+  async run(): Promise<void> {
     const { broker } = this;
     const [victim, second, third] = shuffled(broker.units, this.random) as [BrokerUnit, BrokerUnit, BrokerUnit];
     await this.each((name) => broker.emit(name, 30, { eventBytes, bytesMax }));
@@ -83,8 +86,6 @@ class DamageRun {
       broker.until(`${name} has all events`, async () => (await broker.unreadable(name)).length === 0),
     );
     await broker.untilHealthy();
-    const repairs = broker.log().filter((line) => /^(damaged|rebuilding)/.test(line));
-    return [...this.strikes, ...repairs];
   }
 
   private async strike(victim: BrokerUnit, second: BrokerUnit, third: BrokerUnit): Promise<void> {

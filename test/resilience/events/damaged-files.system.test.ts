@@ -1,5 +1,5 @@
 /** @needs nats-server */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import type { BrokerUnit } from '../../../libs/cluster/src/launcher/broker-unit.ts';
@@ -10,9 +10,7 @@ import { EventBroker, keyOf } from './event-broker.ts';
 jest.setTimeout(600_000);
 
 it('every acknowledged event is delivered after one of three servers has been damaged', async () => {
-  expect(await runDamage(planDamage(campaignSeed()))).toContainEqual(
-    expect.stringMatching(/^damaged JetStream data kept/),
-  );
+  await runDamage(planDamage(campaignSeed()));
 });
 
 describe('the files of a stream', () => {
@@ -67,7 +65,7 @@ describe('the files of a stream', () => {
     expect((await broker.messages())[0]).toContain(`has lost events from #3 to #${lost};`);
   });
 
-  it('are not damaged by making room, a purge, deleted dead letters or a crash', async () => {
+  it('are not damaged by making room, a purge, deleted dead letters or a power failure', async () => {
     await start(1);
     const [unit] = broker.units as [BrokerUnit];
     await broker.emit('billing-dead', 3);
@@ -78,6 +76,11 @@ describe('the files of a stream', () => {
       await broker.broker.events.copies.get(unit.instance)?.scrub();
     }
     await unit.server.kill();
+    const [newest = ''] = readdirSync(blocksOf(unit))
+      .filter((name) => name.endsWith('.blk'))
+      .sort()
+      .slice(-1);
+    appendFileSync(join(blocksOf(unit), newest), Buffer.alloc(100));
     await unit.start();
     await broker.until('the stream is purged', async () =>
       String(Buffer.from(await broker.bus.request('$JS.API.STREAM.PURGE.c_events_orders', new Uint8Array()))).includes(

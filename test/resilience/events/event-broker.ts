@@ -154,7 +154,7 @@ export class EventBroker {
   }
 
   /** What the launcher has logged, apart from the servers' own errors. */
-  log(): string[] {
+  private log(): string[] {
     return this.logger.lines
       .filter(({ level, message }) => level !== 'debug' && message !== 'nats-server reports an error')
       .map(({ message, fields }) => `${message} ${JSON.stringify(fields)}`);

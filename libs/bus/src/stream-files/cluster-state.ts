@@ -10,7 +10,7 @@ const metaGroup = '_meta_';
 export interface DamagedFile {
   /** In the server's directory. */
   readonly path: string;
-  /** It is a Raft log whose last entry is incomplete, as also a full disk leaves it. No file is damaged in another way. */
+  /** It is a Raft log whose last entry is incomplete, as also a full disk or a power failure leaves it. No file is damaged in another way. */
   readonly isTorn: boolean;
 }
 
@@ -57,9 +57,9 @@ async function damagedLog(disk: Disk, group: string): Promise<DamagedFile | unde
   const numbers = await blocks.numbers();
   let hasBeginning = false;
   for (const block of numbers) {
-    const { damagedAt, isTorn, records } = await blocks.read(block);
+    const { damagedAt, interruption, records } = await blocks.read(block);
     if (damagedAt !== undefined)
-      return { path: `${blocks.path}/${block}.blk`, isTorn: isTorn && block === numbers.at(-1) };
+      return { path: `${blocks.path}/${block}.blk`, isTorn: interruption !== undefined && block === numbers.at(-1) };
     hasBeginning ||= records[0]?.sequence === 1;
   }
   if (numbers.length === 0) return { path: blocks.path, isTorn: false };

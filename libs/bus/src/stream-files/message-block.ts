@@ -23,8 +23,8 @@ export interface BlockContents {
   readonly records: readonly BlockRecord[];
   /** The offset of the first byte that belongs to no intact record. */
   readonly damagedAt: number | undefined;
-  /** That byte begins a last record which is incomplete, as after an interrupted write. */
-  readonly isTorn: boolean;
+  /** No intact record follows that byte, and the block ends as after an interrupted write: within a record, or with zeros that were never synced. */
+  readonly interruption: 'torn' | 'zeros' | undefined;
 }
 
 export function blockChecksum(stream: string, block: number): Checksum {
@@ -47,8 +47,12 @@ export function readBlock(data: Buffer, checksum: Checksum, verifiedBytes = 0): 
     }
   }
   const isLast = damagedAt !== undefined && damagedAt > (records.at(-1)?.offset ?? -1);
-  const rest = data.subarray(damagedAt);
-  return { records, damagedAt, isTorn: isLast && (rest.length < prefixBytes || lengthAt(rest, 0) > rest.length) };
+  return { records, damagedAt, interruption: isLast ? interruptionOf(data.subarray(damagedAt)) : undefined };
+}
+
+function interruptionOf(rest: Buffer): BlockContents['interruption'] {
+  if (rest.subarray(-checksumBytes).every((byte) => byte === 0)) return 'zeros';
+  return rest.length < prefixBytes || lengthAt(rest, 0) > rest.length ? 'torn' : undefined;
 }
 
 export function sequenceOf(record: Buffer): number {

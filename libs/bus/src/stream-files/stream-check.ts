@@ -71,10 +71,15 @@ export function absentEvents(stream: string, scan: StreamScan, range: SequenceRa
 }
 
 /** Whether a consumer may have moved past one of these events while it could not be read. */
-export function mayHaveSkipped(scan: StreamScan, checked: CheckedStream | undefined, events: SequenceRanges): boolean {
-  return [...scan.consumers].some(([name, position]) =>
-    overlaps(events, { from: (checked?.consumers[name]?.floor ?? 0) + 1, to: position?.delivered ?? 0 }),
-  );
+export function mayHaveSkipped({ scan, checked, hasRunDamaged }: Inspection, events: SequenceRanges): boolean {
+  return [...scan.consumers].some(([name, position]) => {
+    const before = checked?.consumers[name];
+    const delivered = position?.delivered ?? 0;
+    // A copy that only lacks its newest events has lagged, or has lost power.
+    const isSuspect = hasRunDamaged || !before || (position && hasJumped(position, before));
+    const end = isSuspect ? delivered : Math.min(delivered, Math.max(scan.last, checked?.last ?? 0));
+    return overlaps(events, { from: (before?.floor ?? 0) + 1, to: end });
+  });
 }
 
 /** A file that has not been written since the last check, and yet says something else, is not believed. */

@@ -11,7 +11,7 @@ export interface StreamScan {
   /** The highest sequence of any intact record. */
   readonly last: number;
   readonly bytes: number;
-  /** The first damage, in words. An incomplete last record is none. */
+  /** The first damage, in words. An interrupted write at the end is none: what matters is whether events are missing. */
   readonly damage: string | undefined;
   /** The last record is incomplete. */
   readonly isTorn: boolean;
@@ -46,11 +46,11 @@ export class StreamFiles {
     let damage: string | undefined;
     this.ends.clear();
     for (const block of numbers) {
-      const { records, damagedAt, isTorn, size } = await this.blocks.read(block);
+      const { records, damagedAt, interruption, size } = await this.blocks.read(block);
       const stored = records.filter(({ isDeletion }) => !isDeletion);
       if (damagedAt !== undefined) {
         scan.isHeadDamaged ||= events.length === 0 && damagedAt < (stored[0]?.offset ?? size);
-        if (isTorn && block === numbers.at(-1)) scan.isTorn = true;
+        if (interruption && block === numbers.at(-1)) scan.isTorn = interruption === 'torn';
         else damage ??= `${block}.blk is damaged at byte ${damagedAt}`;
       } else if (contradictsBlock(await readStoredFile(this.disk, `${this.blocks.path}/${block}.idx`), records)) {
         damage ??= `${block}.idx contradicts its block`;

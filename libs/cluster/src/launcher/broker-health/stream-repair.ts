@@ -2,12 +2,12 @@ import {
   type CheckedStream,
   type Findings,
   findingsOf,
+  type Inspection,
   mayHaveSkipped,
   overlaps,
   rewriteStream,
   type SequenceRanges,
   type StreamFiles,
-  type StreamScan,
   sequenceOf,
   streamKeyOf,
   without,
@@ -34,7 +34,8 @@ export class StreamRepair {
     const { stream, files, checked, known, damageWhileRunning, peers } = this.parts;
     const scan = await files.scan();
     const hasRunDamaged = damageWhileRunning !== undefined;
-    const findings = findingsOf({ stream, scan, checked, lost: known.losses(stream), hasRunDamaged });
+    const inspection = { stream, scan, checked, lost: known.losses(stream), hasRunDamaged };
+    const findings = findingsOf(inspection);
     const [missing] = findings.missing;
     const proof = findings.damage ?? damageWhileRunning ?? (missing && `event #${missing.from} is missing`);
     const held = proof ? undefined : await firstHeldBy(peers(), stream, findings.doubtful);
@@ -42,7 +43,7 @@ export class StreamRepair {
     const rewritten =
       damage === undefined
         ? undefined
-        : await this.rewrite(scan, findings, damage).catch((error: unknown) =>
+        : await this.rewrite(inspection, findings, damage).catch((error: unknown) =>
             // nats-server gets over the write that a full disk has interrupted.
             error instanceof DiskFullError && !proof ? undefined : Promise.reject(error),
           );
@@ -56,11 +57,12 @@ export class StreamRepair {
   }
 
   private async rewrite(
-    scan: StreamScan,
+    inspection: Inspection,
     findings: Findings,
     damage: string,
   ): Promise<{ first: number; last: number }> {
     const { stream, files, checked, known, unit, host, fillsEnd, peers, exchangeBlocks } = this.parts;
+    const { scan } = inspection;
     const { store } = unit.server;
     const ends = (await reportsOf(peers())).map((report) => report?.streams[stream]?.last ?? 0);
     const lastMin = Math.max(scan.last, fillsEnd ? (checked?.last ?? 0) : 0);
@@ -78,7 +80,7 @@ export class StreamRepair {
     const last = Math.max(lastMin, events.at(-1)?.to ?? 0);
     const recovered = without(events, scan.events);
     const wasLost = known.losses(stream).some((range) => overlaps(recovered, range));
-    if (wasLost || mayHaveSkipped(scan, checked, recovered)) known.redeliver(stream);
+    if (wasLost || mayHaveSkipped(inspection, recovered)) known.redeliver(stream);
     known.recover(stream, recovered);
     known.lose(stream, without(findings.missing, [...events, { from: last + 1, to: Number.MAX_SAFE_INTEGER }]));
     await known.save();
