@@ -77,6 +77,17 @@ describe('a fault of a NATS server', () => {
     expect((await nats()).processId).not.toBe(processId);
   });
 
+  it('disk-corrupt damages its copy of the registry log, which is written again', async () => {
+    await write();
+    const { processId } = await nats();
+    const { stdout, stderr } = await inject('disk-corrupt', 'instance=nats-2', 'damage=truncate').ended;
+    expect(stdout).toMatch(/is over: 1 struck: truncated .*\.blk from/);
+    expect(stderr).not.toContain('not healthy');
+    await write();
+    await cluster.allHealthy();
+    expect((await nats()).processId).not.toBe(processId);
+  });
+
   it('is rejected for other kinds', async () => {
     expect((await inject('clock', 'service=nats').ended).stderr).toContain('NATS takes kill, crash-loop, pause');
   });

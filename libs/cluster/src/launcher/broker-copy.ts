@@ -1,4 +1,4 @@
-import { blocksPath, NatsBus, type NatsBusOptions, PeerAdmin, streamKeyOf } from '@orrery/bus';
+import { blocksPath, isEventStream, NatsBus, type NatsBusOptions, PeerAdmin, streamKeyOf } from '@orrery/bus';
 import { type Disk, errorMessage, type Milliseconds } from '@orrery/runtime';
 import type { DataCopy } from '@orrery/service';
 import type { BrokerUnit } from './broker-unit.ts';
@@ -62,17 +62,19 @@ export class BrokerCopy implements DataCopy {
     const bus = await NatsBus.connect(access);
     try {
       const admin = new PeerAdmin(bus, access);
-      let open = await this.unit.server.store.eventStreams();
+      // Also those that this server lacks.
+      let isOpen = isEventStream;
       for (let attempt = 1; ; attempt++) {
-        const streams = await admin.streams((name) => open.includes(name));
+        const streams = await admin.streams(isOpen);
         const sparse = streams.find(({ cluster }) => 1 + (cluster?.replicas?.length ?? 0) < replicasMin);
         if (sparse)
           return `the event stream ${streamKeyOf(sparse.config.name).name} has fewer than ${replicasMin} replicas`;
-        open = streams
+        const open = streams
           .filter(({ cluster }) => !cluster?.leader || cluster.replicas?.some(({ current }) => !current))
           .map(({ config }) => config.name);
         if (open[0] === undefined) return undefined;
         if (attempt === attemptsMax) return `a replica of the event stream ${streamKeyOf(open[0]).name} is behind`;
+        isOpen = (name) => open.includes(name);
         await access.timers.sleep(pollInterval);
       }
     } finally {
