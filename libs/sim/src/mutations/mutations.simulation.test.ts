@@ -6,8 +6,14 @@ import { MUTATIONS } from './mutations.ts';
 const SAFETY_MS = 4 * 60_000;
 const SEEDS_MAX = 200;
 const PATIENCE_MS = 30 * 60_000;
-/** One each of elections, the WAL and watches; the long tests plant all. */
-const sample = ['vote-twice', 'write-without-fsync', 'watch-begins-late'];
+/** Of elections, the WAL, watches and the etcd API; the long tests plant all. */
+const sample = [
+  'vote-twice',
+  'write-without-fsync',
+  'watch-begins-late',
+  'header-after-read',
+  'progress-before-cancellation',
+];
 const planted = process.env.ORRERY_TEST_LONG === undefined ? sample : ['all'];
 
 it.each(planted)(

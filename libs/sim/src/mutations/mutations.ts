@@ -296,6 +296,7 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'apps/storage/src/request-executor/request-executor.ts',
     find: 'requestId: this.#newRequestId() }',
     replace: "requestId: '' }",
+    seed: 16,
   },
   {
     name: 'compaction-drops-its-deletions',

@@ -53,7 +53,7 @@ export function scenarioOf(seed: number, safetyMs = SAFETY_MS): StorageScenario 
     quotaBytes: pick(0, 0, 0, 32 * 1_024),
     clients: 3 + random.integer(4),
     followers: 2,
-    watchers: 2,
+    watchers: 4,
     groups: 2 + random.integer(3),
     heartbeatMs,
     electionTimeoutMs: heartbeatMs * pick(5, 10),

@@ -42,7 +42,8 @@ const RANGE = { key: Buffer.from(GROUP_PREFIX), rangeEnd: Buffer.from(`${GROUP_P
 const LOOK_MS = 500;
 /** How long a watcher stays with one member at most. */
 const STAY_MS_MAX = 60_000;
-const BEHIND_MS_MAX = 30_000;
+const BEHIND_MS_MAX = 3_000;
+const STALL_CHANCE = 0.4;
 
 /**
  * Watches all groups through etcd's API, now at this member, now at that one, and goes on each time where it was, as the caches of API servers do when a connection
@@ -67,25 +68,35 @@ export class StoreWatcher {
   }
 
   async run(): Promise<void> {
-    const { timers, random, now, members } = this.parts;
+    const { timers, random, members } = this.parts;
     while (!this.#isStopped) {
       const running = members();
       const chosen = running[random.integer(Math.max(1, running.length))];
-      if (chosen !== undefined) {
-        const until = now() + random.next() * STAY_MS_MAX;
-        this.#begin(chosen);
-        while (this.#stream !== undefined && now() < until) {
-          await timers.sleep(LOOK_MS);
-          if (!members().includes(chosen)) break;
-          if (random.next() < 0.1) this.#stream?.send({ requestUnion: { $case: 'progressRequest', value: {} } });
-        }
-        this.#end();
-      }
+      if (chosen !== undefined) await this.#stayWith(chosen);
       await timers.sleep(LOOK_MS);
     }
   }
 
-  #begin(member: MemoryGrpcServer): void {
+  /** Sometimes it reads nothing for a whole stay, so that a compaction overtakes it while a progress request waits. */
+  async #stayWith(member: MemoryGrpcServer): Promise<void> {
+    const { timers, random, now, members } = this.parts;
+    const stalls = random.next() < STALL_CHANCE;
+    const until = now() + (stalls ? 1 : random.next()) * STAY_MS_MAX;
+    this.#begin(member, stalls);
+    if (stalls) this.#stream?.pause();
+    while (this.#stream !== undefined && now() < until) {
+      await timers.sleep(LOOK_MS);
+      if (!members().includes(member)) break;
+      if (random.next() < 0.1) this.#stream?.send({ requestUnion: { $case: 'progressRequest', value: {} } });
+    }
+    if (stalls && members().includes(member)) {
+      this.#stream?.resume();
+      await timers.sleep(0);
+    }
+    this.#end();
+  }
+
+  #begin(member: MemoryGrpcServer, stalls: boolean): void {
     const startRevision = this.#next;
     this.#stretch.beginnings.add(startRevision);
     const stream = member.open(etcdserverpb.WatchService.watch, (response) => {
@@ -93,6 +104,7 @@ export class StoreWatcher {
       if (this.#stream !== stream) return;
       try {
         this.#take(response, startRevision);
+        if (!stalls && response.events.length > 0 && this.parts.random.next() < 0.05) this.#fallBehind();
       } catch (error) {
         this.parts.report(error);
       }
@@ -116,7 +128,7 @@ export class StoreWatcher {
   #take({ header, created, compactRevision, events }: etcdserverpb.WatchResponse, startRevision: number): void {
     if (created) return;
     if (compactRevision > 0) {
-      this.#skipTo(compactRevision, startRevision);
+      this.#skipTo(compactRevision);
       return;
     }
     const revision = header?.revision ?? 0;
@@ -139,24 +151,22 @@ export class StoreWatcher {
       }
       stretch.changes.push(change);
     }
-    if (this.parts.random.next() < 0.05) this.#fallBehind();
   }
 
-  /** Stops reading, sometimes for long enough that a compaction overtakes it. */
   #fallBehind(): void {
     const { timers, random } = this.parts;
     const stream = this.#stream;
     stream?.pause();
-    timers.after(random.next() * (random.next() < 0.5 ? 3_000 : BEHIND_MS_MAX), () => stream?.resume());
+    timers.after(random.next() * BEHIND_MS_MAX, () => stream?.resume());
   }
 
   /** Goes on with the compacted revision itself, whose changes a watch still gets. */
-  #skipTo(compactRevision: number, startRevision: number): void {
-    if (compactRevision < startRevision) {
-      const detail = `${this.parts.name} began at ${startRevision}, and the compaction is said to be at ${compactRevision}`;
-      throw new Violation('only what is compacted is kept from a watch', detail);
+  #skipTo(compactRevision: number): void {
+    if (compactRevision <= this.position) {
+      const detail = `${this.parts.name} had reached ${this.position}, and the compaction is said to be at ${compactRevision}`;
+      throw new Violation('only a watch that has missed compacted changes is cancelled', detail);
     }
-    this.#next = Math.max(this.#next, compactRevision);
+    this.#next = compactRevision;
     this.stretches.push(newStretch(this.#next));
     this.#end();
   }
