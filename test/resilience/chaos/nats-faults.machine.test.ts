@@ -77,11 +77,12 @@ describe('a fault of a NATS server', () => {
     expect((await nats()).processId).not.toBe(processId);
   });
 
-  it('disk-corrupt damages its copy of the registry log, which is written again', async () => {
+  it('disk-corrupt damages its copy of the registry log where no event is stored, and says so', async () => {
     await write();
     const { processId } = await nats();
     const { stdout, stderr } = await inject('disk-corrupt', 'instance=nats-2', 'damage=truncate').ended;
     expect(stdout).toMatch(/is over: 1 struck: truncated .*\.blk from/);
+    expect(stderr).toContain('has damaged the registry log');
     expect(stderr).not.toContain('not healthy');
     await write();
     await cluster.allHealthy();

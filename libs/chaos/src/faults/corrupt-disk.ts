@@ -30,9 +30,14 @@ export async function corruptDisk(
   if (target === undefined) return { ended: Promise.resolve({ strikes: 0 }) };
   const others = await otherCopies(cluster, target);
   await requireHealthy(cluster, round, [target, ...others], healthTimeout);
+  const hitsRegistryLog = target.service.name === 'nats' && !(await mayHaveEvents(cluster));
   const damage = await stopAndDamage(cluster, round, target, others).finally(() =>
     endFaults(cluster, round.id, [target]),
   );
+  if (damage !== undefined && hitsRegistryLog)
+    round.warn(
+      `no event is stored, so ${kind} has damaged the registry log. Its files are not checked or repaired: its consumers fall back on storage`,
+    );
   const count = damage === undefined ? { strikes: 0 } : { strikes: 1, damage };
   return { ended: awaitRepair(cluster, round, target).then(() => count) };
 }
@@ -53,6 +58,11 @@ async function otherCopies(cluster: ChaosCluster, target: ServiceInstance): Prom
     ({ service, unit, host }) =>
       service.name === target.service.name && unit !== target.unit && host?.isServer !== false,
   );
+}
+
+async function mayHaveEvents(cluster: ChaosCluster): Promise<boolean> {
+  const { streams = [], unreadable = [] } = (await cluster.events?.()) ?? {};
+  return unreadable.length > 0 || streams.some(({ count }) => count > 0);
 }
 
 async function stopAndDamage(
