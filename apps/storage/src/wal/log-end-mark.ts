@@ -1,4 +1,4 @@
-import { type Disk, type DiskFile, DiskFullError, type Logger } from '@orrery/runtime';
+import { type Disk, type DiskFile, DiskFullError, invariant, type Logger } from '@orrery/runtime';
 import type { DataIdentity } from '../data-folder/data-identity.ts';
 import { checksum } from './checksum.ts';
 import { saltOf } from './wal-segment.ts';
@@ -63,7 +63,7 @@ export class LogEndMark {
     bytes.writeUInt32LE(checksum(bytes.subarray(0, CHECKED_BYTES), this.salt), CHECKED_BYTES);
     this.isSynced = false;
     try {
-      this.file?.overwrite(0, bytes);
+      this.file?.overwrite?.(0, bytes);
     } catch (error) {
       if (!(error instanceof DiskFullError)) throw error;
     }
@@ -84,6 +84,7 @@ export class LogEndMark {
   private async open(): Promise<DiskFile> {
     if (!this.isIntact) await this.disk.writeFile(LOG_END_FILE, Uint8Array.from(this.bytes));
     this.file = await this.disk.open(LOG_END_FILE);
+    invariant(this.file.overwrite !== undefined, 'storage needs a disk that can overwrite');
     this.file.overwrite(0, this.bytes);
     return this.file;
   }

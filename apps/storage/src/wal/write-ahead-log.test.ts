@@ -299,7 +299,7 @@ function failingWrites(disk: MemoryDisk, isFailing: () => boolean): Disk {
           isFailing()
             ? Promise.reject(Object.assign(new Error('EIO'), { code: 'EIO' }))
             : file.writeDurably(offset, data),
-        overwrite: (offset, data) => file.overwrite(offset, data),
+        overwrite: (offset, data) => file.overwrite?.(offset, data),
         allocate: (size) => file.allocate(size),
         read: (offset, length) => file.read(offset, length),
         truncate: (size) => file.truncate(size),

@@ -60,10 +60,10 @@ export function describeDisk(name: string, makeDisk: () => Promise<{ disk: Disk;
     it('shows overwritten bytes to others at once', async () => {
       const file = await disk.open('log');
       await file.append(bytes('abcdef'));
-      file.overwrite(2, bytes('XY'));
+      file.overwrite?.(2, bytes('XY'));
       expect(text(await disk.readFile('log'))).toBe('abXYef');
       await file.close();
-      expect(() => file.overwrite(0, bytes('Z'))).toThrow('closed');
+      expect(() => file.overwrite?.(0, bytes('Z'))).toThrow('closed');
     });
 
     it('allocates zeros behind the end, and leaves what is there', async () => {

@@ -12,9 +12,9 @@ export interface DiskFile {
   writeDurably(offset: number, data: Uint8Array): Promise<void>;
   /**
    * Replaces a few bytes within the file, at once and without waiting for the device: they survive the death of the process, and a power cut after the
-   * next `sync`. Throws `DiskFullError` on a file system that copies on write.
+   * next `sync`. Throws `DiskFullError` on a file system that copies on write. All built-in disks have it.
    */
-  overwrite(offset: number, data: Uint8Array): void;
+  overwrite?(offset: number, data: Uint8Array): void;
   /**
    * Grows the file with zeros to at least `size` bytes, durably, so that writes below need no new space and no change of the file's
    * metadata. May run beside a `writeDurably` that ends before the old end. Throws `DiskFullError`; then the file is as long as it was.

@@ -29,7 +29,7 @@ function mortalFile(file: DiskFile, life: Life): DiskFile {
     append: (data) => life.ask(() => file.append(data)),
     writeDurably: (offset, data) => life.ask(() => file.writeDurably(offset, data)),
     overwrite: (offset, data) => {
-      if (!life.isOver) file.overwrite(offset, data);
+      if (!life.isOver) file.overwrite?.(offset, data);
     },
     allocate: (size) => life.ask(() => file.allocate(size)),
     read: (offset, length) => life.ask(() => file.read(offset, length)),

@@ -201,7 +201,7 @@ export class FaultSeams {
       append: (data) => this.write('append', path, () => file.append(data)),
       writeDurably: (offset, data) =>
         this.hooks ? this.hooks.disk.writeDurably(file, path, offset, data) : file.writeDurably(offset, data),
-      overwrite: (offset, data) => file.overwrite(offset, data),
+      overwrite: (offset, data) => file.overwrite?.(offset, data),
       allocate: (size) => this.write('durable', path, () => file.allocate(size)),
       sync: () => this.write('sync', path, () => file.sync()),
       read: (offset, length) => file.read(offset, length),
