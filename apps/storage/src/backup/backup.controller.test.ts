@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MemoryBroker, type MemoryBus, Subjects } from '@orrery/bus';
 import { statusv1, storagev1 } from '@orrery/proto';
@@ -72,7 +73,7 @@ it('a damaged storage member takes backup requests only after its repair', async
   };
   const outcome = async () => {
     const chunks = broker.connect().requestMany(subjects.backup(), new Uint8Array());
-    const ended = Array.fromAsync(chunks).catch((error: Error) => error);
+    const ended = buffer(chunks).catch((error: Error) => error);
     await time.advance(5_000);
     return ended;
   };
