@@ -10,6 +10,8 @@ export interface JetStreamReport {
   readonly metaSize?: number | undefined;
   /** Only from that group's leader: the IDs of the others. */
   readonly metaFollowers?: readonly string[] | undefined;
+  /** Their names, as far as it knows them. */
+  readonly metaFollowerNames?: readonly string[] | undefined;
   /** What its streams may grow to. */
   readonly reservedBytes: number;
   /** Without streams of users' events, which do not follow storage's revision. */
@@ -45,7 +47,7 @@ export interface Jsz {
   readonly meta_cluster?: {
     readonly leader?: string;
     readonly cluster_size?: number;
-    readonly replicas?: readonly { readonly peer: string }[];
+    readonly replicas?: readonly { readonly peer: string; readonly name: string }[];
   };
   readonly account_details?: readonly { readonly stream_detail?: readonly JszStream[] }[];
 }
@@ -70,12 +72,13 @@ export function jetStreamReport(jsz: Jsz, memberName: string | undefined): JetSt
     return cluster?.leader ? 'other' : 'none';
   };
   const streams = (jsz.account_details ?? []).flatMap((account) => account.stream_detail ?? []);
+  const followers = jsz.meta_cluster?.leader === memberName ? jsz.meta_cluster?.replicas : undefined;
   return {
     isEnabled: jsz.disabled !== true,
     hasMetaLeader: memberName === undefined || Boolean(jsz.meta_cluster?.leader),
     metaSize: jsz.meta_cluster?.cluster_size,
-    metaFollowers:
-      jsz.meta_cluster?.leader === memberName ? jsz.meta_cluster?.replicas?.map(({ peer }) => peer) : undefined,
+    metaFollowers: followers?.map(({ peer }) => peer),
+    metaFollowerNames: followers?.map(({ name }) => name),
     reservedBytes: jsz.reserved_storage ?? 0,
     replicas: streams
       .filter(({ name }) => !isEventStream(name))

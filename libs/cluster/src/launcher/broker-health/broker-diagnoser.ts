@@ -10,6 +10,8 @@ const laggingAfter: Milliseconds = 5_000;
 const replicaStuckAfter: Milliseconds = 20_000;
 /** A server that responds to no probe for so long is restarted. */
 const silentAfter: Milliseconds = 30_000;
+/** A new cluster's leader may never add the server that came last, and no event stream can be created until that is restarted. */
+const leftOutAfter: Milliseconds = 10_000;
 /** A log that stays where it is on every server for so long, behind storage, is rebuilt. Storage's leader tries that itself before. */
 const logStuckAfter: Milliseconds = 45_000;
 
@@ -71,6 +73,9 @@ export class BrokerDiagnoser {
     const isElsewhere = newest === undefined && !this.view.seesAllServers;
     const end = newest?.lastSequence ?? 0;
     this.revisions.record(storageRevision ?? end);
+    const metaLeader = observations.find(({ report }) => report?.metaFollowerNames);
+    const isIncomplete = (metaLeader?.report?.metaSize ?? observations.length) < observations.length;
+    const members = [metaLeader?.name, ...(metaLeader?.report?.metaFollowerNames ?? [])];
 
     const diagnosisOf = (observed: BrokerObservation): BrokerDiagnosis => {
       const { name, processId, report, storeFailure, hasRoom } = observed;
@@ -79,7 +84,9 @@ export class BrokerDiagnoser {
       const isPeer = replicas.some(({ stream, peers }) => stream === newest?.stream && peers.includes(name));
       const revision =
         report && (replica?.lastSequence ?? (isPeer || (newest === undefined && !isElsewhere) ? 0 : undefined));
-      const message = this.problemOf(observed, replica, revision);
+      const isLeftOut =
+        isIncomplete && !members.includes(name) && lasts(`${name} left out`, `${processId}`, leftOutAfter);
+      const message = isLeftOut ? "JetStream's leader has not added it" : this.problemOf(observed, replica, revision);
       const isStuck =
         revision !== undefined && revision < end && lasts(name, `${processId} at ${revision}`, replicaStuckAfter);
       const isSilent = report === undefined && lasts(name, `${processId} silent`, silentAfter);
@@ -91,7 +98,7 @@ export class BrokerDiagnoser {
       return {
         health: { healthy: message === '', message, version: '', leader: replica?.leader === 'self', revision },
         hasRoom,
-        remedy: isBroken ? 'rebuild' : isSilent || observed.damage ? 'restart' : undefined,
+        remedy: isBroken ? 'rebuild' : isSilent || isLeftOut || observed.damage ? 'restart' : undefined,
       };
     };
     const isBehind = !isElsewhere && storageRevision !== undefined && end < storageRevision;

@@ -63,6 +63,12 @@ describe('NATS servers', () => {
     expect([...pass(30, [{ report: undefined }])]).toMatchObject([[30, { brokers: ['nats-1'], discards: false }]]);
   });
 
+  it("one that JetStream's leader has not added is restarted with its data after 10 s", () => {
+    const report = { isEnabled: true, hasMetaLeader: true, reservedBytes: 0, metaSize: 2, replicas: [] };
+    const faults = [{ report: { ...report, metaFollowerNames: ['nats-2'] } }, { report }, { report }];
+    expect([...pass(11, faults)]).toMatchObject([[11, { brokers: ['nats-3'], discards: false }]]);
+  });
+
   it('a stuck replica is unhealthy after 5 s, and rebuilt after 20 s', () => {
     pass(10);
     expect(pass(6, [{ at: 10 }]).size).toBe(0);
