@@ -157,7 +157,10 @@ export class EventBroker {
   private log(): string[] {
     return this.logger.lines
       .filter(({ level, message }) => level !== 'debug' && message !== 'nats-server reports an error')
-      .map(({ message, fields }) => `${message} ${JSON.stringify(fields)}`);
+      .map(
+        ({ message, fields }) =>
+          `${message} ${JSON.stringify(fields, (_, value) => (value instanceof Error ? value.message : value))}`,
+      );
   }
 
   /** An error counts as false: a server may be restarting. */

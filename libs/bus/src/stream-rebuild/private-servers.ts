@@ -6,6 +6,7 @@ import type { BrokerMember, BusUser } from '../nats-server/nats-server-configura
 import type { StreamAdmin } from './stream-admin.ts';
 
 const waitMax: Milliseconds = 60_000;
+const leftOutAfter: Milliseconds = 5_000;
 const pollInterval: Milliseconds = 100;
 /** Only the disk limits what is restored, and not what the streams reserve. */
 const storeBytesMax = 2 ** 50;
@@ -32,7 +33,7 @@ export class PrivateServers {
 
   constructor(
     private readonly name: string,
-    places: readonly ServerPlace[],
+    private readonly places: readonly ServerPlace[],
     private readonly parts: PrivateServersParts,
   ) {
     const { timers, logger, ids } = parts.host;
@@ -44,11 +45,9 @@ export class PrivateServers {
 
   async start(): Promise<void> {
     this.parts.signal.addEventListener('abort', this.disconnect);
-    for (const [index, server] of this.servers.entries()) {
-      await server.start({ storeBytesMax });
-      await this.parts.onProcess(`${this.name}-${index + 1}`, server.processId);
-    }
+    for (const server of this.servers) await this.startServer(server);
     await this.until('elect a leader', ({ hasMetaLeader }) => hasMetaLeader);
+    await this.untilAllAreMembers();
   }
 
   /** Also after a start that has failed. */
@@ -86,6 +85,33 @@ export class PrivateServers {
   checkWrites(): void {
     const failure = this.servers.find(({ storeFailure }) => storeFailure)?.storeFailure;
     if (failure) throw new Error(failure);
+  }
+
+  private async startServer(server: NatsServer): Promise<void> {
+    await server.start({ storeBytesMax });
+    await this.parts.onProcess(`${this.name}-${this.servers.indexOf(server) + 1}`, server.processId);
+  }
+
+  /** A new cluster's leader may never add the server that came last, until that is restarted. */
+  private async untilAllAreMembers(): Promise<void> {
+    const { servers, places } = this;
+    const { clock, logger } = this.parts.host;
+    let restartAt = clock.monotonic() + leftOutAfter;
+    await this.poll('form a cluster', async () => {
+      const reports = await Promise.all(servers.map((server) => server.report(waitMax)));
+      const leader = reports.find((report) => report?.metaFollowerNames);
+      if (servers.length === 1 || (leader?.metaSize ?? 0) >= servers.length) return true;
+      const followers = leader?.metaFollowerNames;
+      const leftOut = servers.find(
+        (_, index) => !reports[index]?.metaFollowerNames && !followers?.includes(places[index]?.member?.name ?? ''),
+      );
+      if (!followers || !leftOut || clock.monotonic() < restartAt) return false;
+      logger.info("restarting a NATS server that JetStream's leader has not added");
+      await leftOut.stop();
+      await this.startServer(leftOut);
+      restartAt = clock.monotonic() + leftOutAfter;
+      return false;
+    });
   }
 
   private async connect(stream: string): Promise<StreamAdmin> {
