@@ -68,7 +68,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'apps/controller-manager/src/job/count-pods.ts',
     find: 'succeeded.length - waiting.succeeded.length',
     replace: '2 * ($&)',
-    seed: 2,
+    seed: 10,
   },
   {
     name: 'job-releases-uncounted',
