@@ -74,10 +74,11 @@ export function absentEvents(stream: string, scan: StreamScan, range: SequenceRa
 export function mayHaveSkipped({ scan, checked, hasRunDamaged }: Inspection, events: SequenceRanges): boolean {
   return [...scan.consumers].some(([name, position]) => {
     const before = checked?.consumers[name];
-    const delivered = position?.delivered ?? 0;
+    // Passing over events up to the stream's end leaves no trace in its file.
+    const reached = position ? position.delivered + 1 : Number.POSITIVE_INFINITY;
     // A copy that only lacks its newest events has lagged, or has lost power.
     const isSuspect = hasRunDamaged || !before || (position && hasJumped(position, before));
-    const end = isSuspect ? delivered : Math.min(delivered, Math.max(scan.last, checked?.last ?? 0));
+    const end = isSuspect ? reached : Math.min(reached, Math.max(scan.last, checked?.last ?? 0));
     return overlaps(events, { from: (before?.floor ?? 0) + 1, to: end });
   });
 }

@@ -209,7 +209,7 @@ export class ServerCopy implements PeerCopy {
     const found = await firstHeldBy(peers(), stream, lost);
     if (found) return `it lacks event #${found}`;
     // nats-server moves a stream's beginning past a block that has vanished. A purge would have reached the other copies too.
-    if (!checked || from <= checked.first) return undefined;
+    if (from <= (checked?.first ?? 1)) return undefined;
     const others = (await reportsOf(peers())).flatMap((report) => report?.streams[stream] ?? []);
     const isBehindOthers = others.some(({ first = from, last }) => 0 < first && first < from && last >= lastSequence);
     return isBehindOthers ? `it lacks the events before #${from}` : undefined;
