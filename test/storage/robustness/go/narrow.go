@@ -15,19 +15,19 @@ func (h history) narrow() {
 	type placed struct {
 		*porcupine.Operation
 		revision int64
-		failed   bool
 	}
 	var operations []placed
-	written := revisionsOfTransactions(h.Committed)
+	applied, sent := revisionsInLog(h.Committed), map[string]int{}
 	for _, client := range h.Reports {
 		for index, operation := range client.KeyValue {
 			request, response := partsOf(operation)
-			revision, failed := response.Revision, response.Error != ""
-			if failed && request.Txn != nil {
-				revision = written[fmt.Sprint(*request.Txn)]
+			sent[textOf(request)]++
+			revision := response.Revision
+			if response.Error != "" || response.Compact != nil {
+				revision = applied[textOf(request)]
 			}
 			if revision > 0 {
-				operations = append(operations, placed{&client.KeyValue[index], revision, failed})
+				operations = append(operations, placed{&client.KeyValue[index], revision})
 			}
 		}
 	}
@@ -37,30 +37,44 @@ func (h history) narrow() {
 		if operation.revision > revision {
 			revision, earliest = operation.revision, latestCall+1
 		}
-		if operation.failed {
-			// The validators ignore when a failed write returned. It may also be a duplicate, and so must not delay others.
-			operation.Call = max(operation.Call, earliest)
-			operation.Return = max(operation.Return, operation.Call+1)
-			continue
+		request, response := partsOf(*operation.Operation)
+		if response.Error != "" {
+			// The validators ignore when a failed write returned.
+			operation.Return = max(operation.Return, earliest+1)
 		}
 		if earliest < operation.Return {
 			operation.Call = max(operation.Call, earliest)
 		}
-		latestCall = max(latestCall, operation.Call)
+		// Of equal writes that failed, any may be the one that was applied.
+		if response.Error == "" || sent[textOf(request)] == 1 {
+			latestCall = max(latestCall, operation.Call)
+		}
 	}
 }
 
-// revisionsOfTransactions returns the first revision that each transaction has written, by its text.
-func revisionsOfTransactions(committed []model.EtcdRequest) map[string]int64 {
+// revisionsInLog returns the store's revision after each transaction or compaction first took effect, by its text.
+func revisionsInLog(committed []model.EtcdRequest) map[string]int64 {
 	revisions := map[string]int64{}
 	state, _ := model.NewReplay(committed).StateForRevision(1)
 	for _, request := range committed {
 		next, _ := state.Step(request)
-		if request.Txn != nil && next.Revision > state.Revision {
-			text := fmt.Sprint(*request.Txn)
+		hasEffect := next.Revision > state.Revision || next.CompactRevision > state.CompactRevision
+		if text := textOf(request); text != "" && hasEffect {
 			revisions[text] = cmp.Or(revisions[text], next.Revision)
 		}
 		state = next
 	}
 	return revisions
+}
+
+// textOf is empty for other requests than transactions and compactions.
+func textOf(request model.EtcdRequest) string {
+	switch request.Type {
+	case model.Txn:
+		return fmt.Sprint(*request.Txn)
+	case model.Compact:
+		return fmt.Sprint(*request.Compact)
+	default:
+		return ""
+	}
 }
