@@ -112,6 +112,11 @@ const untilFourth = {
     earlier: 'It stops, and must be replaced by hand.',
     instead: 'nothing: the damaged files are kept',
   },
+  compactionsStopShort: {
+    now: 'A compaction waits until the registry log has its revision, and fails after two seconds.',
+    earlier: 'It reports success, but compacts only as far as the registry log has got.',
+    instead: 'repeat the compaction when NATS works',
+  },
   unreadableStreamsPass: {
     now: '`orrery status --check` fails while it cannot read an event stream.',
     earlier: 'It only warns, unless a NATS server is unhealthy.',

@@ -1,6 +1,6 @@
 import { checkRequest, isKvError, mayChange, NoSpaceError, type Quota } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
-import { awaited, type Ids, type Task, taskPromise } from '@orrery/runtime';
+import { awaited, type Ids, keepsEarlier, sleepOrStop, type Task, taskPromise } from '@orrery/runtime';
 import { ReadUnavailableError, TooManyReadsError } from '../consensus/raft-node-errors.ts';
 import { AnsweredRequests } from '../state-machine/answered-requests.ts';
 import { encodeRequest } from '../state-machine/log-command.ts';
@@ -47,6 +47,10 @@ export const REQUEST_BYTES_MAX = 2 * 1024 * 1024;
 
 /** Results of membership changes and leadership transfers that are remembered. */
 const RECONFIGURATIONS_MAX = 64;
+
+/** How long a compaction waits for the registry log, and how often it looks. */
+const publishWaitMsMax = 2_000;
+const publishPollMs = 10;
 
 export interface ExecuteOptions {
   /** False for what another member has forwarded, so that no request goes in circles. */
@@ -253,14 +257,23 @@ export class RequestExecutor {
     return this.#read({ barrier: true, answer });
   }
 
-  /** A compaction must leave what the registry log has not got yet. */
-  async #compact(request: storagev1.Request, asked: number): Promise<StorageResult> {
-    const { state, publishedRevision } = this.parts;
-    const published = Math.max(1, publishedRevision());
-    const revision = asked > state.revision ? asked : Math.min(asked, published);
-    // The rest goes with the next compaction; until then there is more history than asked for, which hurts nobody.
-    if (revision <= state.compactRevision && asked > state.compactRevision) return { $case: 'compact', value: {} };
-    return this.#propose({ ...request, operation: { $case: 'compact', value: { revision } } });
+  /** A compaction must leave what the registry log has not got yet, so it waits for that. The state machine rejects revisions that are out of range. */
+  async #compact(request: storagev1.Request, revision: number): Promise<StorageResult> {
+    const { node, state, publishedRevision, timers } = this.parts;
+    const { signal } = this.#stopping;
+    const isUnpublished = (): boolean =>
+      revision > Math.max(1, state.compactRevision, publishedRevision()) && revision <= state.revision;
+    if (isUnpublished() && keepsEarlier('compactionsStopShort')) {
+      const value = { revision: Math.max(1, publishedRevision()) };
+      if (value.revision <= state.compactRevision) return { $case: 'compact', value: {} };
+      return this.#propose({ ...request, operation: { $case: 'compact', value } });
+    }
+    for (let waitedMs = 0; isUnpublished(); waitedMs += publishPollMs) {
+      if (waitedMs >= publishWaitMsMax || signal.aborted || !node.isLeader)
+        return unavailable('etcdserver: request timed out');
+      await sleepOrStop(timers, publishPollMs, signal);
+    }
+    return this.#propose(request);
   }
 
   /** `revision`: at which the result was produced. */

@@ -59,7 +59,7 @@ export class EtcdClient {
 
   /** Resolves when all members that can be reached have applied it. */
   async compact(revision: number): Promise<void> {
-    // A compaction stops at what the registry log has got.
+    // A compaction waits for the registry log.
     await this.cluster.time.advance('1s');
     await this.cluster.settled(this.server.call(pb.KVService.compact, { revision, physical: false }));
     await this.cluster.time.advance('1s');
