@@ -95,6 +95,21 @@ describe('the only voter', () => {
     world.stabilize();
     expect(world.being('b').raft.log.lastIndex).toBe(raft.log.lastIndex);
   });
+
+  it('does not either when it resigns because its disk refuses the term', () => {
+    const world = new RaftWorld(['a']);
+    world.being('a').raft.campaign();
+    world.drain('a');
+    world.join('b');
+    world.being('a').raft.proposeConfiguration({ kind: 'add-learner', member: 'b' });
+    world.stabilize();
+    world.crash('a');
+    world.being('a').raft.campaign();
+    world.drain('a', false);
+    world.being('a').raft.resign();
+    world.drain('a', false);
+    expect(world.network).toEqual([]);
+  });
 });
 
 describe('a member that does not lead', () => {

@@ -268,6 +268,7 @@ export class Leadership {
 
   /** A leader that leaves tells the others its last commit, and one of them to go on (4.2.2). */
   sayFarewell(): void {
+    if (!this.me.termIsDurable) return;
     this.replicator.sendNews();
     const to = this.replicator.mostAdvancedVoter;
     if (to !== '') this.#letCampaign(to);
