@@ -32,7 +32,7 @@ export interface Counts {
 }
 
 export interface Verdict {
-  readonly outcome: 'passed' | 'rejected' | 'inconclusive';
+  readonly outcome: 'passed' | 'rejected' | 'undecided' | 'inconclusive';
   /** Empty if it passed. */
   readonly reason: string;
   /** The first search for a linearization timed out; see `go/narrow.go`. */

@@ -18,6 +18,8 @@ const (
 	passed       = "passed"
 	rejected     = "rejected"
 	inconclusive = "inconclusive"
+	// The search is quick where an order exists, so a timeout is a likely violation.
+	undecided = "undecided"
 
 	// Of the search for a linearization.
 	unchangedTimeout = 5 * time.Second
@@ -50,7 +52,7 @@ type counts struct {
 func (h history) judge(uniqueRevisions bool) verdict {
 	result := verdict{Counts: h.count()}
 	outcome, err := h.validate(uniqueRevisions, unchangedTimeout)
-	if outcome == inconclusive {
+	if outcome == undecided {
 		h.narrow()
 		result.IsNarrowed = true
 		outcome, err = h.validate(uniqueRevisions, narrowedTimeout)
@@ -74,7 +76,7 @@ func (h history) validate(uniqueRevisions bool, timeout time.Duration) (outcome 
 	result := validate.ValidateAndReturnVisualize(logger, config, h.Reports, h.Committed, timeout)
 	switch status := result.Linearization.Status; {
 	case status == validate.Timeout || status == validate.DeadlineExceeded:
-		return inconclusive, result.Error()
+		return undecided, result.Error()
 	case result.Error() != nil:
 		return rejected, result.Error()
 	case result.Watch.Status != validate.Success || result.Serializable.Status != validate.Success:
