@@ -109,7 +109,10 @@ export class WriteAheadLog {
     const wal = new WriteAheadLog(disk, options, file, end, segments, mark, replay);
     wal.#hasPeers = marked?.hasPeers ?? true;
     wal.#moveMark();
-    await mark.sync();
+    await wal.seal().catch(async (error: unknown) => {
+      await wal.close();
+      throw error;
+    });
     const fits = replay.logStartsAfter === snapshot.index || replay.termAtSnapshot === snapshot.term;
     if (snapshot.index > 0 && !(fits && replay.lastIndex >= snapshot.index)) {
       logger.info('the log on disk begins anew behind the snapshot', { ...snapshot, lastIndex: replay.lastIndex });
