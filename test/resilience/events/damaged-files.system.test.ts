@@ -71,7 +71,8 @@ describe('the files of a stream', () => {
     await broker.emit('billing-dead', 3);
     for (let round = 0; round < 3; round++) {
       await broker.emit('orders', 20, { eventBytes: 3_000, bytesMax: 120_000 });
-      await broker.consume('orders');
+      // The purge finds a backlog.
+      await broker.consume('orders', round === 2 ? 5 : 0);
       await broker.bus.streams.deleteEvent(keyOf('billing-dead'), 3 - round);
       await broker.broker.events.copies.get(unit.instance)?.scrub();
     }

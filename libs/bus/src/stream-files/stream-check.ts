@@ -35,11 +35,12 @@ export interface Inspection {
 }
 
 export function findingsOf({ stream, scan, checked, lost, hasRunDamaged }: Inspection): Findings {
-  const damagedConsumers = [...scan.consumers]
+  const distrusted = [...scan.consumers]
     .filter(([name, position]) => !position || hasJumped(position, checked?.consumers[name]))
     .map(([name]) => name);
+  const damagedConsumers = distrusted.filter((name) => !isBeforeAll(scan.consumers.get(name), scan));
   const floors = [...scan.consumers].map(([name, position]) =>
-    hasRunDamaged || damagedConsumers.includes(name) ? (checked?.consumers[name]?.floor ?? 0) : (position?.floor ?? 0),
+    hasRunDamaged || distrusted.includes(name) ? (checked?.consumers[name]?.floor ?? 0) : (position?.floor ?? 0),
   );
   const last = Math.max(scan.last, checked?.last ?? 0);
   const first = checked?.first ?? 1;
@@ -63,6 +64,12 @@ export function findingsOf({ stream, scan, checked, lost, hasRunDamaged }: Inspe
     first,
     damagedConsumers,
   };
+}
+
+/** A purge moves a consumer there without any delivery. It can skip no stored event from there. */
+function isBeforeAll(position: ConsumerPosition | undefined, { events }: StreamScan): boolean {
+  if (position === undefined || position.floor !== position.delivered) return false;
+  return events.every(({ from }) => from > position.delivered);
 }
 
 /** The events that a running server lacks in its files, of the range that it should have. */
