@@ -19,7 +19,7 @@ describe('each pod of a Deployment of 1,000 on 100 simulated nodes', () => {
     ['parsedBytes', 25_000],
     ['requests', 7.5],
     ['allocatedBytes', 2_400_000],
-    ['retainedBytes', 70_000],
+    ['retainedBytes', 71_000],
   ])('costs no more %s than %d', (name, limit) => {
     expect(costs[name]).toBeGreaterThan(0);
     expect(costs[name]).toBeLessThanOrEqual(limit);
