@@ -1,6 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   CSIStorageCapacity,
   claimsOfPod,
+  isConflict,
+  keyOf,
   PersistentVolume,
   PersistentVolumeClaim,
   StorageClass,
@@ -100,7 +103,7 @@ export class VolumeBinding implements Plugin {
       await this.informers.for(PersistentVolume).caughtUp(metadata.resourceVersion, signal);
     }
     for (const claim of provisions) {
-      const { metadata } = await api.update(PersistentVolumeClaim, claim);
+      const { metadata } = await selectNode(api, claim);
       await this.informers.for(PersistentVolumeClaim).caughtUp(metadata.resourceVersion, signal);
     }
   }
@@ -109,4 +112,20 @@ export class VolumeBinding implements Plugin {
 function onNode(claim: PersistentVolumeClaim, nodeName: string): PersistentVolumeClaim {
   const annotations = { ...claim.metadata.annotations, [volumeAnnotations.selectedNode]: nodeName };
   return { ...claim, metadata: { ...claim.metadata, annotations } };
+}
+
+/** From 1.37, pvc-protection writes the condition `Unused` to a new PVC. Such a conflict does not change the plan, so the pod is spared a backoff. */
+async function selectNode(api: ApiClient, claim: PersistentVolumeClaim): Promise<PersistentVolumeClaim> {
+  try {
+    return await api.update(PersistentVolumeClaim, claim);
+  } catch (error) {
+    const current = isConflict(error) && (await api.get(PersistentVolumeClaim, keyOf(claim)));
+    const { [volumeAnnotations.selectedNode]: node = '', ...others } = claim.metadata.annotations ?? {};
+    const isSame =
+      current &&
+      current.metadata.uid === claim.metadata.uid &&
+      isDeepStrictEqual([current.spec, { ...current.metadata.annotations }], [claim.spec, others]);
+    if (!isSame) throw error;
+    return api.update(PersistentVolumeClaim, onNode(current, node));
+  }
 }
