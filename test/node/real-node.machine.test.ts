@@ -11,7 +11,9 @@ const machine = new TestMachine();
 beforeAll(async () => {
   await machine.start();
   await machine.up();
-  const script = 'dd if=/dev/zero of=/tmp/file bs=1M count=4; ping -c 1 10.244.0.1; while :; do :; done';
+  // The kernel may reclaim the file's pages at any time, so the loop reads them again.
+  const script =
+    'dd if=/dev/zero of=/tmp/file bs=1M count=4; ping -c 1 10.244.0.1 & while :; do cat /tmp/file >/dev/null; done';
   const container = {
     name: 'busy',
     image: 'orrery.local/hello:1',
@@ -25,8 +27,12 @@ afterAll(() => machine.remove());
 
 it("reports a real container's CPU throttling, page cache and packets", async () => {
   const metrics = '"$1" get --raw /api/v1/nodes/node-1/proxy/metrics/cadvisor';
-  for (const name of ['cpu_cfs_throttled_periods_total', 'memory_cache', 'network_transmit_packets_total'])
-    await machine.shell(retried(`${metrics} | grep '^container_${name}{.*pod="busy".*} [1-9]'`), kubectlPath());
+  // The limit throttles runc's own start too.
+  await machine.kubectl('wait', '--for=condition=Ready', 'pod/busy', '--timeout=90s');
+  for (const name of ['cpu_cfs_throttled_periods_total', 'memory_cache', 'network_transmit_packets_total']) {
+    const awaited = retried(`${metrics} | grep '^container_${name}{.*pod="busy".*} [1-9]'`);
+    await machine.shell(`(${awaited}) || { echo no ${name}; ${metrics} | grep busy; exit 1; }`, kubectlPath());
+  }
   const text = await machine.shell(metrics, kubectlPath());
   expect(text).toMatch(/^container_cpu_cfs_periods_total\{container="busy",.*\} [1-9]/m);
   expect(text).toMatch(/^container_memory_swap\{container="busy",.*\} \d/m);
