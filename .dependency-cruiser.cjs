@@ -43,9 +43,37 @@ const layerRules = layers.slice(0, -1).map((layer, index) => ({
   to: { path: folders(index + 1) },
 }));
 
+/** The directories of `apps/orrery/src`, lowest first. Types may come from any, as those of the launcher's verbs do. */
+const launcherLayers = [
+  'terminal',
+  'command-line',
+  'host',
+  'options',
+  'data-directory',
+  'channels',
+  'nodes',
+  'launcher',
+  'drivers',
+  'commands',
+  'other-tools',
+];
+
+const launcherRules = launcherLayers.map((layer, index) => ({
+  name: `${layer}-imports-upwards`,
+  comment: 'Only the same directory or an earlier one in the list may be imported.',
+  severity: 'error',
+  from: { path: `^apps/orrery/src/${layer}/`, pathNot: '\\.test\\.ts$' },
+  to: {
+    path: '^apps/orrery/src/',
+    pathNot: `^apps/orrery/src/(${launcherLayers.slice(0, index + 1).join('|')})/`,
+    ...(layer !== 'launcher' && { dependencyTypesNot: ['type-only'] }),
+  },
+}));
+
 module.exports = {
   forbidden: [
     ...layerRules,
+    ...launcherRules,
     {
       name: 'app-imports-app',
       comment: 'Services know each other only through the bus and the API.',
@@ -78,7 +106,7 @@ module.exports = {
           '^(apps/apiserver|apps/kubelet/src/static-pods|libs/custom-resource|libs/api)/',
           '^libs/control/src/import/import-decoder\\.ts$',
           '^libs/explore/src/updates/sample-content\\.ts$',
-          '^apps/orrery/src/check/undecodable-fields\\.ts$',
+          '^apps/orrery/src/commands/check/undecodable-fields\\.ts$',
           '^apps/dashboard/src/objects/sources/upstream-columns\\.ts$',
         ],
       },

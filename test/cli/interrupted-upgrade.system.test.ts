@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { processFacts } from '@orrery/cluster/basics';
 import { openRecording } from '@orrery/history';
-import { otherLaunchers } from '../../apps/orrery/src/data-folder/folder-lock.driver.ts';
+import { otherLaunchers } from '../../apps/orrery/src/data-directory/folder-lock.driver.ts';
 import { orreryScript, User } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
 

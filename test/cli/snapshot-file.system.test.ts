@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { encodeFile, FileDecoder } from '../../apps/orrery/src/cluster-file/file-format.ts';
+import { encodeFile, FileDecoder } from '../../apps/orrery/src/commands/cluster-file/file-format.ts';
 import { orreryScript, User, untilRemoved } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
-import { defaultAcl } from '../../apps/orrery/src/data-folder/default-acl.fixture.ts';
+import { defaultAcl } from '../../apps/orrery/src/data-directory/default-acl.fixture.ts';
 import { hasTurn } from '../../tools/test/rotation.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';

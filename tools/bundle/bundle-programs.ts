@@ -40,7 +40,7 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
       ...mains,
       orrery: fileURLToPath(import.meta.resolve('./orrery-program.mjs')),
       'launcher-main': join(root, 'apps/orrery/dist/launcher-main.js'),
-      'etcd-storage': join(root, 'apps/orrery/dist/envtest/serve-storage.driver.js'),
+      'etcd-storage': join(root, 'apps/orrery/dist/other-tools/envtest/serve-storage.driver.js'),
       commands: join(root, 'apps/orrery/dist/main.js'),
     },
     outdir,

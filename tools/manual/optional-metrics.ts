@@ -12,8 +12,8 @@ import { ChangeMetrics } from '../../apps/kube-proxy/src/proxier/change-metrics.
 import { PodCounters } from '../../apps/kubelet/src/stats/pod-counters.ts';
 import { measuredScrapes } from '../../apps/metrics-server/src/usage/measured-scrapes.ts';
 import { registerEventMetrics } from '../../apps/orrery/src/launcher/scrapes/event-metrics.ts';
+import { natsMetrics } from '../../apps/orrery/src/launcher/scrapes/nats-metrics.ts';
 import { targetsOf } from '../../apps/orrery/src/launcher/scrapes/scrape-targets.ts';
-import { natsMetrics } from '../../apps/orrery/src/monitoring/nats-metrics.ts';
 import { syncDurations } from '../../apps/pod-network/src/sync-durations.ts';
 import { measuredController } from '../../apps/volume-provisioner/src/driver/measured-controller.ts';
 import { ExperimentMetrics } from '../../libs/service/src/faults/experiment-metrics.ts';

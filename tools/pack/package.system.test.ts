@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ORRERY_VERSION } from '@orrery/service';
-import { buildText } from '../../apps/orrery/src/version/own-build.ts';
+import { buildText } from '../../apps/orrery/src/host/own-build.ts';
 import { sourceCommit } from '../bundle/source-commit.ts';
 import { checkout, UserProject } from './user-project.ts';
 

@@ -1,6 +1,6 @@
-import { followAdmin } from '../../apps/orrery/src/admin/admin-socket.driver.ts';
-import { type LogLine, logText } from '../../apps/orrery/src/logs/log-line.ts';
-import type { FedLine, ServiceLogRequest } from '../../apps/orrery/src/logs/service-log-feed.ts';
+import { followAdmin } from '../../apps/orrery/src/channels/admin/admin-socket.driver.ts';
+import { type LogLine, logText } from '../../apps/orrery/src/launcher/logs/log-line.ts';
+import type { FedLine, ServiceLogRequest } from '../../apps/orrery/src/launcher/logs/service-log-feed.ts';
 import type { Terminal } from '../../apps/orrery/src/terminal/terminal.ts';
 
 /** Prints what the instances log from the moment when it resolves, until the cluster stops. */

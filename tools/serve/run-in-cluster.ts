@@ -1,8 +1,17 @@
 import { basename, join } from 'node:path';
 import { endWithParent } from '@orrery/cluster/basics';
-import { AdminError, askAdmin, followAdmin, isRunning } from '../../apps/orrery/src/admin/admin-socket.driver.ts';
-import { type Cluster, chosenCluster, lastOptions } from '../../apps/orrery/src/clusters/known-clusters.driver.ts';
-import { readDockerNote } from '../../apps/orrery/src/docker/docker-note.driver.ts';
+import {
+  AdminError,
+  askAdmin,
+  followAdmin,
+  isRunning,
+} from '../../apps/orrery/src/channels/admin/admin-socket.driver.ts';
+import { readDockerNote } from '../../apps/orrery/src/data-directory/docker-note.driver.ts';
+import {
+  type Cluster,
+  chosenCluster,
+  lastOptions,
+} from '../../apps/orrery/src/data-directory/known-clusters.driver.ts';
 import type { BuildOutcome, OpenedSession, ServedBuild } from '../../apps/orrery/src/launcher/serve-sessions.ts';
 import { systemTerminal } from '../../apps/orrery/src/terminal/system-terminal.driver.ts';
 import { followLog } from './follow-log.ts';

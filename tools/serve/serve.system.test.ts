@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { UnitStatus } from '@orrery/cluster';
-import { askAdmin } from '../../apps/orrery/src/admin/admin-socket.driver.ts';
+import { askAdmin } from '../../apps/orrery/src/channels/admin/admin-socket.driver.ts';
 import { eventually } from '../../test/support/eventually.ts';
 import { CommandLineCluster, repository, withoutAddOns } from '../../test/support/orrery-command.ts';
 import { serveArguments } from './serve-arguments.ts';

@@ -48,7 +48,7 @@ it.each([
   [raft, { subject: 'storage campaigns' }],
   [raft, { path: 'test/resilience/high-availability/real-faults.machine.test.ts' }],
   [apiServer, { subject: 'Go operators' }],
-  ['apps/orrery/src/envtest/envtest-options.ts', { subject: 'Go operators' }],
+  ['apps/orrery/src/other-tools/envtest/envtest-options.ts', { subject: 'Go operators' }],
   ['apps/orrery/go-clock/time/orrery_clock.go.txt', { subject: 'Go clock' }],
   ['tools/pack/from-git.system.test.ts', { path: 'tools/pack/from-git.system.test.ts' }],
 ])('a change of %s runs %j on every seed', (path, file) => {

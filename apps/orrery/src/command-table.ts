@@ -1,39 +1,39 @@
 import { UsageError } from '@orrery/cluster/basics';
-import { checkFlags } from './check/check-flags.ts';
-import { upFlagGroups } from './cluster-options/up-flag-groups.ts';
-import { sameConfigFlag, upFlags } from './cluster-options/up-flags.ts';
-import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
 import { completionScripts } from './command-line/completion.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
 import { help, overview } from './command-line/help.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
-import { configCommands } from './config/config-commands.ts';
-import { containerCommands } from './container/container-commands.ts';
-import { controlCommands } from './control/control-commands.ts';
-import { typesCommand } from './crd-types/types-command.ts';
-import { dashboardCommand } from './dashboard/dashboard-command.ts';
-import { deploymentCommands } from './deployment/deployment-commands.ts';
-import { envtestCommandFlags } from './envtest/envtest-flags.ts';
-import { consumerCommands } from './events/consumer-commands.ts';
-import { exploreCommands } from './explore/explore-commands.ts';
-import { historyCommands } from './history/history-commands.ts';
-import { instanceCommands } from './instance-commands.ts';
-import { joinCommands } from './join/join-commands.ts';
-import { kindCommands } from './kind/kind-commands.ts';
-import { nodeFlags } from './launcher/node-bootstrap/join-flags.ts';
+import { checkFlags } from './commands/check/check-flags.ts';
+import { configCommands } from './commands/config/config-commands.ts';
+import { containerCommands } from './commands/container/container-commands.ts';
+import { controlCommands } from './commands/control/control-commands.ts';
+import { typesCommand } from './commands/crd-types/types-command.ts';
+import { dashboardCommand } from './commands/dashboard/dashboard-command.ts';
+import { deploymentCommands } from './commands/deployment/deployment-commands.ts';
+import { consumerCommands } from './commands/events/consumer-commands.ts';
+import { exploreCommands } from './commands/explore/explore-commands.ts';
+import { historyCommands } from './commands/history/history-commands.ts';
+import { mappingCommands } from './commands/image/mapping-commands.ts';
+import { instanceCommands } from './commands/instance-commands.ts';
+import { joinCommands } from './commands/join/join-commands.ts';
+import { isSearch, searchFlags } from './commands/logs/search-flags.ts';
+import { monitoringCommands } from './commands/monitoring/monitoring-commands.ts';
+import { statusCommand } from './commands/status/status-command.ts';
+import { backupFlags, restoreChoices, restoreFlags, snapshotFlags } from './commands/storage/storage-flags.ts';
+import { upgradeFlags } from './commands/upgrade/upgrade-flags.ts';
+import { chosenCluster } from './data-directory/known-clusters.driver.ts';
 import { launcherCommands } from './launcher-commands.ts';
-import { mappingCommands } from './local-binaries/mapping-commands.ts';
-import { isSearch, searchFlags } from './logs/search-flags.ts';
-import { monitoringCommands } from './monitoring/monitoring-commands.ts';
-import { statusCommand } from './status/status-command.ts';
-import { backupFlags, restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
-import { upgradeFlags } from './upgrade/upgrade-flags.ts';
+import { nodeFlags } from './options/join-flags.ts';
+import { upFlagGroups } from './options/up-flag-groups.ts';
+import { sameConfigFlag, upFlags } from './options/up-flags.ts';
+import { envtestCommandFlags } from './other-tools/envtest/envtest-flags.ts';
+import { kindCommands } from './other-tools/kind/kind-commands.ts';
 
-const images = () => import('./image/image-command.driver.ts');
-const imageList = () => import('./image/image-list.driver.ts');
-const wholeCluster = () => import('./backup/cluster-backup.driver.ts');
-const storage = () => import('./storage/storage-command.driver.ts');
+const images = () => import('./commands/image/image-command.driver.ts');
+const imageList = () => import('./commands/image/image-list.driver.ts');
+const wholeCluster = () => import('./commands/backup/cluster-backup.driver.ts');
+const storage = () => import('./commands/storage/storage-command.driver.ts');
 
 /** All commands; `command-line/jobs.ts` orders them for the help. Each loads its code when it runs, so that `orrery status` answers at once. */
 export const commands: readonly Command[] = [
@@ -51,7 +51,7 @@ export const commands: readonly Command[] = [
     ],
     flags: upFlags,
     flagGroups: upFlagGroups,
-    run: async (call) => (await import('./docker/driver-choice.driver.ts')).upWithDriver(call),
+    run: async (call) => (await import('./commands/up/driver-choice.driver.ts')).upWithDriver(call),
   }),
   command({
     name: 'down',
@@ -66,7 +66,7 @@ export const commands: readonly Command[] = [
     },
     run: async ({ values, operands, terminal }) => {
       const { root, name } = chosenCluster(values, operands[0]);
-      const { down, downUnnamed } = await import('./down/down-command.driver.ts');
+      const { down, downUnnamed } = await import('./commands/down/down-command.driver.ts');
       if (values.remove && name === undefined) await downUnnamed(root, terminal, timeoutOf(values));
       else await down(root, values.remove, terminal, timeoutOf(values));
     },
@@ -81,12 +81,12 @@ export const commands: readonly Command[] = [
       'orrery upgrade --instance scheduler-1',
     ],
     flags: upgradeFlags,
-    run: async (call) => (await import('./upgrade/run-upgrade.ts')).runUpgrade(call),
+    run: async (call) => (await import('./commands/upgrade/run-upgrade.ts')).runUpgrade(call),
   }),
   command({
     name: 'list',
     summary: 'list named and ephemeral clusters, and the one in this directory',
-    run: async (call) => (await import('./list/list-command.ts')).list(call),
+    run: async (call) => (await import('./commands/list/list-command.ts')).list(call),
   }),
   statusCommand,
   ...configCommands,
@@ -99,8 +99,8 @@ export const commands: readonly Command[] = [
     flags: { probe: { about: 'run a real pod in a temporary cluster, offline; exit with 1 if a step fails' } },
     run: async (call) =>
       call.values.probe
-        ? (await import('./doctor/probe/probe-command.driver.ts')).probe(call)
-        : (await import('./doctor/doctor-command.driver.ts')).doctor(call),
+        ? (await import('./commands/doctor/probe/probe-command.driver.ts')).probe(call)
+        : (await import('./commands/doctor/doctor-command.driver.ts')).doctor(call),
   }),
   command({
     name: 'logs',
@@ -115,8 +115,9 @@ export const commands: readonly Command[] = [
     flags: { ...followFlags, ...searchFlags },
     run: async ({ values, operands: [service], terminal }) => {
       const [cluster, lines] = [chosenCluster(values), following(values)];
-      if (!isSearch(values)) return (await import('./logs/logs-command.ts')).logs(cluster, service, lines, terminal);
-      await (await import('./logs/search-command.ts')).searchLogs(cluster, service, values, lines, terminal);
+      if (!isSearch(values))
+        return (await import('./commands/logs/logs-command.ts')).logs(cluster, service, lines, terminal);
+      await (await import('./commands/logs/search-command.ts')).searchLogs(cluster, service, values, lines, terminal);
     },
   }),
   ...consumerCommands,
@@ -132,7 +133,7 @@ export const commands: readonly Command[] = [
     ],
     flags: followFlags,
     run: async ({ values, operands, terminal }) =>
-      (await import('./events/events-command.ts')).events(
+      (await import('./commands/events/events-command.ts')).events(
         chosenCluster(values),
         operands[0],
         following(values),
@@ -151,7 +152,7 @@ export const commands: readonly Command[] = [
     examples: ['orrery new controller website'],
     flags: { events: { about: 'add a webhook, a finalizer, and a second Nest service that consumes protobuf events' } },
     run: async ({ operands: [name = '', folder = name], values, terminal }) => {
-      const { newController } = await import('./new-controller/new-controller.driver.ts');
+      const { newController } = await import('./commands/new-controller/new-controller.driver.ts');
       const lines: string[] = [];
       await newController(name, folder, (line) => lines.push(line), values.events);
       terminal.result({ folder }, lines.join('\n'));
@@ -168,7 +169,7 @@ export const commands: readonly Command[] = [
       'orrery check charts/shop -f prod.yaml -n shop --kubernetes-version 1.35..1.38',
     ],
     flags: checkFlags,
-    run: async (call) => (await import('./check/check-command.driver.ts')).check(call),
+    run: async (call) => (await import('./commands/check/check-command.driver.ts')).check(call),
   }),
   command({
     name: 'envtest',
@@ -180,14 +181,14 @@ export const commands: readonly Command[] = [
       'orrery envtest bin/k8s --preset full --nodes 3',
     ],
     flags: envtestCommandFlags,
-    run: async (call) => (await import('./envtest/envtest-command.driver.ts')).envtest(call),
+    run: async (call) => (await import('./other-tools/envtest/envtest-command.driver.ts')).envtest(call),
   }),
   command({
     name: 'driver-image',
     summary: 'build the image of --driver docker if it is missing, and print its name',
     examples: ['docker tag "$(orrery driver-image)" registry.example/orrery'],
     run: async ({ terminal }) => {
-      const { ensureDriverImage } = await import('./docker/driver-image.driver.ts');
+      const { ensureDriverImage } = await import('./drivers/docker/driver-image.driver.ts');
       const image = await ensureDriverImage(process.env.ORRERY_DRIVER_IMAGE || undefined, terminal);
       terminal.result({ image }, image);
     },
@@ -197,7 +198,7 @@ export const commands: readonly Command[] = [
     operands: ['[-- COMMAND...]'],
     summary: "print the Go build flag that makes timers follow the cluster's clock, or run COMMAND with it",
     examples: ['orrery go-clock -- go build -o bin/manager ./cmd', 'go test "$(orrery go-clock)" ./...'],
-    run: async (call) => (await import('./go-clock/go-clock-command.driver.ts')).goClock(call),
+    run: async (call) => (await import('./other-tools/go-clock/go-clock-command.driver.ts')).goClock(call),
   }),
   ...kindCommands,
   command({
@@ -296,7 +297,7 @@ export const commands: readonly Command[] = [
     summary: 'print the version and the commit',
     flags: { version: { about: 'works without the command: orrery --version' } },
     run: async ({ terminal }) => {
-      const { buildText, ownBuild } = await import('./version/own-build.ts');
+      const { buildText, ownBuild } = await import('./host/own-build.ts');
       terminal.result(ownBuild, `orrery ${buildText(ownBuild)}`);
     },
   }),
@@ -318,7 +319,7 @@ export const commands: readonly Command[] = [
     name: 'run-relay',
     summary: "be this host's end of a cluster in Docker; orrery up starts it",
     internal: true,
-    run: async (call) => (await import('./docker/relay.driver.ts')).runRelay(call),
+    run: async (call) => (await import('./drivers/docker/relay.driver.ts')).runRelay(call),
   }),
   command({
     name: 'run-node',
@@ -333,7 +334,7 @@ export const commands: readonly Command[] = [
     summary: 'be the process of a --service; the launcher starts it',
     internal: true,
     run: async ({ operands: [module = '', file = ''] }) =>
-      (await import('./user-services/run-user-service.ts')).runUserService(module, file),
+      (await import('./launcher/user-services/run-user-service.ts')).runUserService(module, file),
   }),
   command({
     name: 'run-simulated-nodes',
@@ -348,6 +349,6 @@ export const commands: readonly Command[] = [
     operands: ['[WORD...]'],
     summary: 'the ways to finish the last word; completion scripts ask it',
     internal: true,
-    run: async (call) => (await import('./completion/complete-command.ts')).complete(call, commands),
+    run: async (call) => (await import('./commands/completion/complete-command.ts')).complete(call, commands),
   }),
 ];

@@ -1,5 +1,5 @@
-import { asEtcd } from './envtest/as-etcd.driver.ts';
 import { exitWith } from './exit-with.ts';
+import { asEtcd } from './other-tools/envtest/as-etcd.driver.ts';
 import { systemTerminal } from './terminal/system-terminal.driver.ts';
 
 /** The entry of envtest's etcd. It does without the command line's parser, which takes longer to load than all of an etcd in standby. */

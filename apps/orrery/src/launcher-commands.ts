@@ -1,6 +1,6 @@
-import { runFlags } from './cluster-options/up-flags.ts';
 import { type Command, command } from './command-line/command.ts';
-import { asKubeApiServerFlags } from './envtest/envtest-flags.ts';
+import { runFlags } from './options/up-flags.ts';
+import { asKubeApiServerFlags } from './other-tools/envtest/envtest-flags.ts';
 
 /** The commands that run a cluster in their process. `tools/bundle/orrery-program.mjs` names them too. */
 export const launcherCommands: readonly Command[] = [
@@ -17,6 +17,6 @@ export const launcherCommands: readonly Command[] = [
     summary: "be envtest's kube-apiserver",
     internal: true,
     flags: asKubeApiServerFlags,
-    run: async (call) => (await import('./envtest/as-kube-apiserver.driver.ts')).asKubeApiServer(call),
+    run: async (call) => (await import('./other-tools/envtest/as-kube-apiserver.driver.ts')).asKubeApiServer(call),
   }),
 ];

@@ -1,7 +1,7 @@
 import type { Command } from './command-line/command.ts';
 import { parseCommandLine } from './command-line/command-line.ts';
-import { currentCluster } from './current-cluster/current-cluster.ts';
-import { dockerClusterOf } from './docker/docker-cluster.driver.ts';
+import { currentCluster } from './commands/current-cluster/current-cluster.ts';
+import { dockerClusterOf } from './drivers/docker/docker-cluster.driver.ts';
 import { exitWith } from './exit-with.ts';
 import { addSystemFoldersToPath } from './host/host-facts.driver.ts';
 import { systemTerminal } from './terminal/system-terminal.driver.ts';
@@ -18,7 +18,7 @@ export async function runCommandLine(commands: readonly Command[]): Promise<void
     const call = { values: { ...values, ...cluster }, given, operands, afterDashes, terminal };
     const inDocker = dockerClusterOf(line, call);
     if (!inDocker) return await command.run(call);
-    await (await import('./docker/run-on-docker.driver.ts')).runOnDocker(line, call, inDocker.cluster, inDocker.note);
+    await (await import('./commands/run-on-docker.driver.ts')).runOnDocker(line, call, inDocker.cluster, inDocker.note);
   } catch (error) {
     exitWith(error);
   }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { PROTOCOL_VERSION } from '@orrery/bus';
-import { serveAdmin } from '../../../apps/orrery/src/admin/admin-socket.driver.ts';
+import { serveAdmin } from '../../../apps/orrery/src/channels/admin/admin-socket.driver.ts';
 import { orreryScript } from '../../support/command-user.ts';
 import { run } from '../../support/orrery-command.ts';
 

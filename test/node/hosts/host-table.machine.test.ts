@@ -2,7 +2,11 @@
  * @needs slirp4netns, newuidmap, setpriv, setfattr, iptables-legacy, dpkg-deb
  */
 import { afterEach, expect, it, jest } from '@jest/globals';
-import { probeSteps, type StepName, type StepResult } from '../../../apps/orrery/src/doctor/probe/probe-steps.ts';
+import {
+  probeSteps,
+  type StepName,
+  type StepResult,
+} from '../../../apps/orrery/src/commands/doctor/probe/probe-steps.ts';
 import { RootlessMachine } from '../rootless/rootless-machine.ts';
 import {
   crun,

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { cniPluginFolders, findProgram } from '@orrery/runtime';
-import { defaultAcl } from '../../../apps/orrery/src/data-folder/default-acl.fixture.ts';
+import { defaultAcl } from '../../../apps/orrery/src/data-directory/default-acl.fixture.ts';
 import { installNodes } from '../../../tools/pack/other-nodes.ts';
 import { repository, succeeded } from '../../support/orrery-command.ts';
 import { claim, RootlessMachine } from './rootless-machine.ts';

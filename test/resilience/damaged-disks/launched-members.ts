@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { clusterLayout, type UnitStatus } from '@orrery/cluster';
 import { freePort } from '@orrery/testing';
-import { askAdmin } from '../../../apps/orrery/src/admin/admin-socket.driver.ts';
+import { askAdmin } from '../../../apps/orrery/src/channels/admin/admin-socket.driver.ts';
 import { eventually } from '../../support/eventually.ts';
 import { CommandLineCluster, podServices, withoutAddOns } from '../../support/orrery-command.ts';
 import { MemberClient } from './member-client.ts';

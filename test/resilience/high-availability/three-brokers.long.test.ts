@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type Log, NatsBus, NatsServer } from '@orrery/bus';
 import { CertificateAuthority } from '@orrery/certificates';
 import { FileDisk, MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
-import { freeApiPort } from '../../../apps/orrery/src/clusters/api-port.driver.ts';
+import { freeApiPort } from '../../../apps/orrery/src/host/api-port.driver.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-brokers-'));
 const logger = new MemoryLogger();

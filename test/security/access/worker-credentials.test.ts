@@ -6,7 +6,7 @@ import type { ApiClient, UserAccess } from '@orrery/client';
 import { type Ids, SystemTimers } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { parse } from 'yaml';
-import { serverListKey } from '../../../apps/orrery/src/hosts/server-list.ts';
+import { serverListKey } from '../../../apps/orrery/src/data-directory/server-list.ts';
 import { newBootstrapToken } from '../../../apps/orrery/src/launcher/node-bootstrap/bootstrap-token.ts';
 import { withApi } from '../../../apps/orrery/src/launcher/node-bootstrap/cluster-discovery.ts';
 import { applyJoinObjects } from './join-objects.fixture.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { argumentsOf, upOptions } from '../cluster-options/up-options.ts';
 import { commands } from '../command-table.ts';
+import { restoreChoices } from '../commands/storage/storage-flags.ts';
 import type { RunOptions } from '../launcher/run-cluster.driver.ts';
-import { restoreChoices } from '../storage/storage-flags.ts';
+import { argumentsOf, upOptions } from '../options/up-options.ts';
 import { groupedFlags } from './command.ts';
 import { parseCommandLine, UsageError } from './command-line.ts';
 import { completions } from './completion.ts';

@@ -5,7 +5,7 @@ import { type Call, type Command, commonFlags, type Flags, type Values } from '.
 import { refuseForeignFlags } from './foreign-flags.ts';
 import { dashProblem, flagAdvice, operandAdvice, unknownCommand } from './usage-advice.ts';
 
-export type { UpOptions } from '../cluster-options/up-options.ts';
+export type { UpOptions } from '../options/up-options.ts';
 export { dataFolderDefault } from './command.ts';
 export { UsageError };
 

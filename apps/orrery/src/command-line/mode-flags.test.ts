@@ -1,10 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { cellOf, fieldEntries, fieldsKeptBy, mapFields } from '@orrery/cluster/basics';
 import { commands } from '../command-table.ts';
-import { envtestOptions } from '../envtest/envtest-options.ts';
-import { envtestRelease } from '../envtest/envtest-release.ts';
-import { chosenComponents } from '../envtest/presets.ts';
-import { apiServerFlags, UpstreamFlags } from '../envtest/upstream-flags.ts';
+import { envtestOptions } from '../other-tools/envtest/envtest-options.ts';
+import { envtestRelease } from '../other-tools/envtest/envtest-release.ts';
+import { chosenComponents } from '../other-tools/envtest/presets.ts';
+import { apiServerFlags, UpstreamFlags } from '../other-tools/envtest/upstream-flags.ts';
 import { findCommand, parseCommandLine } from './command-line.ts';
 
 it.each([

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { unfitForOverlay } from '@orrery/runtime';
-import { containerWarnings } from '../cluster-options/mode-choice.ts';
+import { containerWarnings } from '../options/mode-choice.ts';
 import { hostChecks, obstaclesTo } from './host-checks.ts';
 import type { HostFacts } from './host-facts.ts';
 import { type PackageManager, type Program, programs } from './packages.ts';

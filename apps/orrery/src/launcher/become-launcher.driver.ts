@@ -18,9 +18,9 @@ import {
   systemProcesses,
 } from '@orrery/runtime';
 import { onUncaughtError } from '@orrery/service';
-import { claimDataFolder } from '../data-folder/data-folder.ts';
-import { FolderLock } from '../data-folder/folder-lock.driver.ts';
-import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { claimDataFolder } from '../data-directory/data-folder.ts';
+import { FolderLock } from '../data-directory/folder-lock.driver.ts';
+import { keepPrivate } from '../data-directory/private-files.driver.ts';
 import { installationFor, ownInstallation } from './instance-builds.ts';
 import { tellParent } from './launcher-messages.ts';
 

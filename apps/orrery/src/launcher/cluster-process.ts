@@ -1,11 +1,11 @@
 import { specOfFlags, UsageError } from '@orrery/cluster/basics';
 import { HelperProcesses, rootlessHost } from '@orrery/runtime';
-import type { runFlags } from '../cluster-options/up-flags.ts';
-import { upOptions } from '../cluster-options/up-options.ts';
-import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
-import { endWithOwner, ownerId } from '../ephemeral/owner.driver.ts';
-import type { nodeFlags } from './node-bootstrap/join-flags.ts';
+import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
+import { endWithOwner, ownerId } from '../data-directory/owner.driver.ts';
+import type { nodeFlags } from '../options/join-flags.ts';
+import type { runFlags } from '../options/up-flags.ts';
+import { upOptions } from '../options/up-options.ts';
 
 /** The umask reaches containers through their root, /etc/hosts, volumes and `exec`. Private files have modes of their own. */
 export const containerUmask = 0o022;

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { errorMessage, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
-import { ownProgram } from '../clusters/own-program.ts';
-import { mountsBelow } from '../data-folder/remove-data.driver.ts';
+import { mountsBelow } from '../data-directory/remove-data.driver.ts';
+import { ownProgram } from '../host/own-package.ts';
 import { beginCommand } from './verbs/own-commands.driver.ts';
 
 /** After this, `orrery down` deals with services that do not stop, and kills this launcher too. */

@@ -3,12 +3,12 @@ import { parseJson } from '@orrery/api/simulation';
 import { readKubeconfigFile } from '@orrery/client';
 import { UsageError } from '@orrery/cluster/basics';
 import { dashboardv1, encodeMessage } from '@orrery/proto';
-import { askAdmin } from '../admin/admin-socket.driver.ts';
-import { responseTimeoutMs } from '../admin/wait-timeout.ts';
-import { type Cluster, chosenCluster, namedClusters } from '../clusters/known-clusters.driver.ts';
-import type { RelayResponse } from '../driver-link/link-requests.ts';
-import { askRelay, isInDriverContainer } from '../driver-link/relay-client.driver.ts';
-import { onHost } from '../rootless/host-requests.driver.ts';
+import { askAdmin } from '../channels/admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../channels/admin/wait-timeout.ts';
+import type { RelayResponse } from '../channels/container-link/link-requests.ts';
+import { askRelay, isInDriverContainer } from '../channels/container-link/relay-client.driver.ts';
+import { onHost } from '../channels/rootless/host-requests.driver.ts';
+import { type Cluster, chosenCluster, namedClusters } from '../data-directory/known-clusters.driver.ts';
 import type { SignIn } from './verbs/relay-sign-in.driver.ts';
 
 /** Each is a process on the host, where an administrator of the cluster may have no account. */

@@ -2,8 +2,8 @@ import type { LauncherParts } from '@orrery/cluster';
 import { apiServerAddresses, machineCount } from '@orrery/cluster';
 import type { Host } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import type { UpOptions } from '../cluster-options/up-options.ts';
-import { freeApiPort } from '../clusters/api-port.driver.ts';
+import { freeApiPort } from '../host/api-port.driver.ts';
+import type { UpOptions } from '../options/up-options.ts';
 import { LoadBalancer } from './load-balancer/load-balancer.driver.ts';
 
 /** What a launcher needs for `--topology ha` beside the plans. `authority` is the cluster's certificate. */

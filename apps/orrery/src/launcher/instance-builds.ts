@@ -7,8 +7,8 @@ import {
   unlessAborted,
   withDeadline,
 } from '@orrery/runtime';
-import { ownProgram } from '../clusters/own-program.ts';
-import { type Build, buildText, ownBuild } from '../version/own-build.ts';
+import { type Build, buildText, ownBuild } from '../host/own-build.ts';
+import { ownProgram } from '../host/own-package.ts';
 
 /** An installed package on this host. */
 export interface Installation {

@@ -31,12 +31,12 @@ import {
   parseStartTime,
   sleepOrStop,
 } from '@orrery/runtime';
-import type { UpOptions } from '../cluster-options/up-options.ts';
-import { readStartNote } from '../clusters/start-note.driver.ts';
-import { ClusterHosts } from '../hosts/cluster-hosts.driver.ts';
-import { localPodsDirectory } from '../local-binaries/run-choice-file.driver.ts';
-import { repeatedContainers } from '../volume-data/snapshot-pods.ts';
-import { initialSnapshotFile, unfinishedImportFile } from './initial-snapshot.ts';
+import { ClusterHosts } from '../channels/hosts/cluster-hosts.driver.ts';
+import { initialSnapshotFile, unfinishedImportFile } from '../data-directory/initial-snapshot.ts';
+import { localPodsDirectory } from '../data-directory/run-choice-file.driver.ts';
+import { readStartNote } from '../data-directory/start-note.driver.ts';
+import { repeatedContainers } from '../nodes/volume-data/snapshot-pods.ts';
+import type { UpOptions } from '../options/up-options.ts';
 import { readClock, writeClock } from './stored-clock.ts';
 
 /** The control API of a launcher's cluster. */
@@ -117,7 +117,7 @@ export class LauncherControl {
           .filter(({ healthy }) => !healthy)
           .map(({ instance, state, message }) => `${instance}: ${message || state}`),
       diagnose: async (namespace) => {
-        const { liveProblems } = await import('../status/live-diagnosis.ts');
+        const { liveProblems } = await import('./live-diagnosis.ts');
         const api = new BusApiClient(bus, subjects, 'system:admin', { timers: host.timers, attemptsMax: 1 });
         const { stoppedUnits } = await import('@orrery/diagnosis');
         const isTest = Boolean(readStartNote(layout.root).ephemeral);
@@ -158,7 +158,7 @@ export class LauncherControl {
             brokers.includes(to) ? askBroker(launcher, topic, to.unit, data) : onBus.ask(topic, to, data),
         };
         if (!nodeIps) return new Chaos(own);
-        const { acrossHosts } = await import('../hosts/chaos-across-hosts.ts');
+        const { acrossHosts } = await import('../channels/hosts/chaos-across-hosts.ts');
         return new Chaos(await acrossHosts(own, new ClusterHosts(layout.root)));
       },
     });

@@ -1,6 +1,6 @@
 import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
 import { type Host, systemHost } from '@orrery/runtime';
-import { NodeVolumeData } from '../volume-data/node-volume-data.driver.ts';
+import { NodeVolumeData } from '../nodes/volume-data/node-volume-data.driver.ts';
 import { removeContainers } from './remove-containers.ts';
 
 /** The volumes of a launcher's nodes with real containers. */

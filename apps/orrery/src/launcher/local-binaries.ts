@@ -2,16 +2,16 @@ import { BusApiClient } from '@orrery/client';
 import type { ClusterLauncher, LocalPodsListing } from '@orrery/cluster';
 import { UsageError } from '@orrery/cluster/basics';
 import type { Host } from '@orrery/runtime';
-import { readKindNote } from '../clusters/kind-note.driver.ts';
-import { isImageLoaded } from '../clusters/loaded-images.driver.ts';
-import { handOver } from '../data-folder/folder-owner.driver.ts';
-import type { MappingReport, MappingRequest } from '../local-binaries/mapping-requests.ts';
+import type { MappingReport, MappingRequest } from '../commands/image/mapping-requests.ts';
+import { handOver } from '../data-directory/folder-owner.driver.ts';
+import { readKindNote } from '../data-directory/kind-note.driver.ts';
+import { isImageLoaded } from '../data-directory/loaded-images.driver.ts';
 import {
   localPodsDirectory,
   type RunChoice,
   readRunChoice,
   writeRunChoice,
-} from '../local-binaries/run-choice-file.driver.ts';
+} from '../data-directory/run-choice-file.driver.ts';
 
 interface Place {
   readonly root: string;

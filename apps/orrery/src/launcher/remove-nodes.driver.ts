@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterLayout } from '@orrery/cluster/basics';
 import { HostVolumes } from '@orrery/kubelet';
-import { type LastStart, nodesOf } from '../clusters/last-start.driver.ts';
+import { type LastStart, nodesOf } from '../data-directory/last-start.driver.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 

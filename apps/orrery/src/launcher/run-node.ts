@@ -9,8 +9,8 @@ import {
   nextBackoffDelay,
   releaseMemoryWhenIdle,
 } from '@orrery/runtime';
-import type { LastStart } from '../clusters/last-start.driver.ts';
-import { dropInheritedPermissions } from '../data-folder/inherited-permissions.driver.ts';
+import { dropInheritedPermissions } from '../data-directory/inherited-permissions.driver.ts';
+import type { LastStart } from '../data-directory/last-start.driver.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
 import { checkProxyMode } from './choices/proxy-choice.ts';
 import { tellParent } from './launcher-messages.ts';

@@ -1,7 +1,7 @@
 import type { ClusterLauncher } from '@orrery/cluster';
 import { errorMessage, type Host, type Milliseconds, withDeadline } from '@orrery/runtime';
-import { AdminStream } from '../admin/admin-stream.driver.ts';
-import { ownBuild } from '../version/own-build.ts';
+import { AdminStream } from '../channels/admin/admin-stream.driver.ts';
+import { ownBuild } from '../host/own-build.ts';
 import { currentInstallation, type Installation, restartUntilHealthy } from './instance-builds.ts';
 
 /** The only line of the verb `serve`. */

@@ -2,18 +2,18 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProcessRecords } from '@orrery/cluster/basics';
 import { rootlessVariable, systemProcesses } from '@orrery/runtime';
-import { ownProgram } from '../clusters/own-program.ts';
-import { FolderLock } from '../data-folder/folder-lock.driver.ts';
+import { serveHostLoopback } from '../channels/rootless/host-loopback.driver.ts';
+import { type HostRequest, respondTo } from '../channels/rootless/host-requests.driver.ts';
+import { FolderLock } from '../data-directory/folder-lock.driver.ts';
+import { ownProgram } from '../host/own-package.ts';
+import { initRecord } from '../host/rootless/host-process-ids.driver.ts';
+import { inDelegatedCgroup, namespaceCommand } from '../host/rootless/namespace-command.ts';
+import { RootlessError } from '../host/rootless/rootless-error.ts';
+import { describeHost } from '../host/rootless/rootless-host.driver.ts';
+import { startUplink } from '../host/rootless/uplink.driver.ts';
+import { spawnInUserNamespace } from '../host/rootless/user-namespace.driver.ts';
 import { hasDelegatedCgroups } from '../host/rootless-checks.ts';
 import { rootlessFacts } from '../host/rootless-facts.driver.ts';
-import { serveHostLoopback } from '../rootless/host-loopback.driver.ts';
-import { initRecord } from '../rootless/host-process-ids.driver.ts';
-import { type HostRequest, respondTo } from '../rootless/host-requests.driver.ts';
-import { inDelegatedCgroup, namespaceCommand } from '../rootless/namespace-command.ts';
-import { RootlessError } from '../rootless/rootless-error.ts';
-import { describeHost } from '../rootless/rootless-host.driver.ts';
-import { startUplink } from '../rootless/uplink.driver.ts';
-import { spawnInUserNamespace } from '../rootless/user-namespace.driver.ts';
 import { type LauncherMessage, tellParent } from './launcher-messages.ts';
 
 /**

@@ -32,3 +32,7 @@ export async function withProgress<T>(
     terminal.progress('');
   }
 }
+
+export function sizeText(bytes: number): string {
+  return bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${Number((bytes / 2 ** 30).toFixed(1))} GiB`;
+}

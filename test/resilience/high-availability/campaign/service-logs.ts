@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type LogLine, logText, readLogLine } from '../../../../apps/orrery/src/logs/log-line.ts';
+import { type LogLine, logText, readLogLine } from '../../../../apps/orrery/src/launcher/logs/log-line.ts';
 import type { Span } from '../checker/history.ts';
 
 const repeatsMax = 4;

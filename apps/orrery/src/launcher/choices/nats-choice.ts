@@ -1,8 +1,8 @@
 import { ExternalBroker } from '@orrery/cluster';
 import { natsAccessOf, parseNatsUrl } from '@orrery/cluster/basics';
 import type { Host } from '@orrery/runtime';
-import type { UpOptions } from '../../cluster-options/up-options.ts';
-import { occupyAccount } from '../../external-nats/cluster-account.driver.ts';
+import type { UpOptions } from '../../options/up-options.ts';
+import { occupyAccount } from '../external-nats/cluster-account.driver.ts';
 
 /** The broker of `--nats-url`, checked and claimed. Throws `NatsSetupError`. */
 export async function natsChoice(

@@ -5,7 +5,7 @@ import { createServer, get } from 'node:https';
 import { expect, it } from '@jest/globals';
 import { CertificateAuthority } from '@orrery/certificates';
 import { MemoryLogger, SystemTimers } from '@orrery/runtime';
-import { freeApiPort } from '../../clusters/api-port.driver.ts';
+import { freeApiPort } from '../../host/api-port.driver.ts';
 import { LoadBalancer } from './load-balancer.driver.ts';
 
 it('moves the clients of a server whose /readyz keeps failing to a ready one', async () => {

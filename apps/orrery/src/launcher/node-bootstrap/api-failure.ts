@@ -1,6 +1,6 @@
 import { ApiError, codeOf } from '@orrery/api/objects';
 import { ApiUnreachableError, type ClusterAccess } from '@orrery/client';
-import { WaitTimeoutError } from '../../admin/wait-timeout.ts';
+import { WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
 import { JoinError, UnavailableError } from './join-error.ts';
 import { clockRemedy } from './skew-warnings.ts';
 

@@ -3,8 +3,8 @@ import { dirname } from 'node:path';
 import { PROTOCOL_VERSION } from '@orrery/bus';
 import type { UnitStatus } from '@orrery/cluster';
 import { Backoff, type Host } from '@orrery/runtime';
-import { serveAdmin } from '../../admin/admin-socket.driver.ts';
-import { ownBuild } from '../../version/own-build.ts';
+import { serveAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { ownBuild } from '../../host/own-build.ts';
 import { tellParent } from '../launcher-messages.ts';
 import { UnavailableError } from './join-error.ts';
 

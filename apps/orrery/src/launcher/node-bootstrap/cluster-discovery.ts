@@ -3,7 +3,7 @@ import { ApiError, ConfigMap, type ObjectKey } from '@orrery/api/objects';
 import { type ApiClient, type ClusterAccess, HttpApiClient, type HttpApiClientOptions } from '@orrery/client';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import { parse } from 'yaml';
-import { within } from '../../admin/wait-timeout.ts';
+import { within } from '../../channels/admin/wait-timeout.ts';
 import { apiFailure } from './api-failure.ts';
 import { JoinError } from './join-error.ts';
 

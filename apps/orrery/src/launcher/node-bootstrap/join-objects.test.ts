@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { ClusterSpec } from '@orrery/cluster';
-import type { Server } from '../../hosts/server-list.ts';
+import type { Server } from '../../data-directory/server-list.ts';
 import { inheritableLogs, joinObjects, type NodeFacts, nodeFactsKey } from './join-objects.ts';
 import { logShippingOf } from './plan-node.ts';
 

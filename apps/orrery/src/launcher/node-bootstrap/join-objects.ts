@@ -14,7 +14,7 @@ import { podNetworkService } from '@orrery/pod-network';
 import type { PlannedCluster } from '@orrery/service';
 import { volumeProvisionerReads } from '@orrery/volume-provisioner';
 import { stringify } from 'yaml';
-import { type ServerList, serverListKey } from '../../hosts/server-list.ts';
+import { type ServerList, serverListKey } from '../../data-directory/server-list.ts';
 import { joiningGroup } from './bootstrap-token.ts';
 import { clusterInfoKey } from './cluster-discovery.ts';
 

@@ -3,8 +3,8 @@ import { CoalescedSync, clusterSource, createInformers } from '@orrery/client';
 import type { ClusterLauncher } from '@orrery/cluster';
 import { FileDisk, type Host, type Milliseconds } from '@orrery/runtime';
 import type { Startup } from '@orrery/service';
-import { handOver } from '../../data-folder/folder-owner.driver.ts';
-import { type ClusterHosts, nodeAddressesFile } from '../../hosts/cluster-hosts.driver.ts';
+import { type ClusterHosts, nodeAddressesFile } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { DashboardRelay } from './dashboard-relay.ts';
 import { ImageSync } from './image-sync.ts';
 

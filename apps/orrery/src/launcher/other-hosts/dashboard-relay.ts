@@ -3,16 +3,16 @@ import { hostsSubject } from '@orrery/dashboard';
 import { dashboardv1, encodeMessage } from '@orrery/proto';
 import { type Milliseconds, sleepOrStop, type Timers } from '@orrery/runtime';
 import type { Startup } from '@orrery/service';
-import type { ClusterHosts } from '../../hosts/cluster-hosts.driver.ts';
-import { surveyHost } from '../../hosts/host-survey.ts';
-import type { OtherHost } from '../../hosts/other-host.driver.ts';
-import { readServerNote } from '../../hosts/server-note.driver.ts';
+import type { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { surveyHost } from '../../channels/hosts/host-survey.ts';
+import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
+import { readServerNote } from '../../data-directory/server-note.driver.ts';
 
 /** A host that takes longer is listed as it last was. */
 const surveyWait: Milliseconds = 1_000;
 const logLinesMax = 200;
 
-const chaos = () => import('../../hosts/chaos-across-hosts.ts');
+const chaos = () => import('../../channels/hosts/chaos-across-hosts.ts');
 
 /** Passes the requests of this server's dashboard, which has no credentials of its own, on to the other hosts. */
 export class DashboardRelay {
@@ -57,7 +57,7 @@ export class DashboardRelay {
   }
 
   private async *logOf(host: OtherHost, service: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const { HostLog } = await import('../../logs/host-log.ts');
+    const { HostLog } = await import('../logs/host-log.ts');
     const warnings: object[] = [];
     const log = new HostLog(host, { service, follow: false, tail: logLinesMax }, signal, (message) =>
       warnings.push({ level: 'warn', message }),

@@ -1,8 +1,8 @@
 import { type Host, type Milliseconds, nextBackoffDelay } from '@orrery/runtime';
-import type { ClusterHosts } from '../../hosts/cluster-hosts.driver.ts';
-import type { OtherHost } from '../../hosts/other-host.driver.ts';
-import { type ImageChange, ImageLedger } from '../../image/image-ledger.driver.ts';
-import { sendChanges } from '../../image/share-images.ts';
+import type { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
+import { type ImageChange, ImageLedger } from '../../nodes/images/image-ledger.driver.ts';
+import { sendChanges } from '../../nodes/images/share-images.ts';
 
 const backoffMin: Milliseconds = 5_000;
 const backoffMax: Milliseconds = 300_000;

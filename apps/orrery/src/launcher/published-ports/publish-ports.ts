@@ -3,9 +3,9 @@ import type { ApiClient } from '@orrery/client';
 import { publishedPort } from '@orrery/cluster/basics';
 import { dial } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import type { UpOptions } from '../../cluster-options/up-options.ts';
-import { freeApiPort } from '../../clusters/api-port.driver.ts';
-import { isInDriverContainer } from '../../driver-link/relay-client.driver.ts';
+import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
+import { freeApiPort } from '../../host/api-port.driver.ts';
+import type { UpOptions } from '../../options/up-options.ts';
 import { explaining } from './port-problem.ts';
 import { relayTcp, relayUdp } from './relays.driver.ts';
 

@@ -1,7 +1,7 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { createServer, type Socket } from 'node:net';
 import { splice } from '@orrery/runtime';
-import { bindOnHost, listenOnHost } from '../../rootless/host-requests.driver.ts';
+import { bindOnHost, listenOnHost } from '../../channels/rootless/host-requests.driver.ts';
 
 /** For each port. Further connections are closed, and the datagrams of further clients dropped. */
 const clientsMax = 8192;

@@ -2,10 +2,10 @@ import type { Server } from 'node:http';
 import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
 import { metricsPathsOf } from '@orrery/monitoring';
 import { errorMessage, type Host } from '@orrery/runtime';
-import { freeApiPort } from '../../clusters/api-port.driver.ts';
-import { handOver } from '../../data-folder/folder-owner.driver.ts';
-import { closePages, type PageRequest, servePages } from '../../monitoring/page-server.driver.ts';
+import { handOver } from '../../data-directory/folder-owner.driver.ts';
+import { freeApiPort } from '../../host/api-port.driver.ts';
 import { otherKubelets } from './other-kubelets.driver.ts';
+import { closePages, type PageRequest, servePages } from './page-server.driver.ts';
 import { type ScrapeTarget, targetGroups, targetsOf } from './scrape-targets.ts';
 
 /** In the data directory. A cluster without it opens no port. */

@@ -4,9 +4,9 @@ import { jobOf, metricsPathsOf, serviceLabel } from '@orrery/monitoring';
 import { statusv1 } from '@orrery/proto';
 import type { Host } from '@orrery/runtime';
 import { MetricsRegistry, registerProcessMetrics } from '@orrery/service';
-import { scrapeNats } from '../../monitoring/scrape-nats.driver.ts';
 import { eventSurvey } from '../verbs/event-verbs.ts';
 import { registerEventMetrics } from './event-metrics.ts';
+import { scrapeNats } from './scrape-nats.driver.ts';
 
 const responseTimeoutMs = 8_000;
 

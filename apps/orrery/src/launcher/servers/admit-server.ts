@@ -3,11 +3,11 @@ import { type ClusterSpec, fitToMode, services, sharedKeysOf } from '@orrery/clu
 import { selfContained } from '@orrery/cluster/user-files';
 import { errorMessage, type Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import type { ServerList } from '../../hosts/server-list.ts';
-import { ownServer } from '../../hosts/server-note.driver.ts';
+import type { ServerList } from '../../data-directory/server-list.ts';
+import { ownServer } from '../../data-directory/server-note.driver.ts';
+import { checkNodeName } from '../../options/join-flags.ts';
 import { serverGroup } from '../node-bootstrap/bootstrap-token.ts';
 import { JoinError } from '../node-bootstrap/join-error.ts';
-import { checkNodeName } from '../node-bootstrap/join-flags.ts';
 import { nodeAddressProblem } from '../node-bootstrap/node-address-rules.ts';
 import { closedPorts } from './join-ports.driver.ts';
 import { admissionProblem, changeUnderWay, natsProblem, withApplicant } from './membership-rules.ts';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
-import { hostApiPort, natsRoutePort } from '../../hosts/host-ports.ts';
+import { hostApiPort, natsRoutePort } from '../../channels/hosts/host-ports.ts';
 import { JoinError } from '../node-bootstrap/join-error.ts';
 
 const kubeletPort = 10_250;

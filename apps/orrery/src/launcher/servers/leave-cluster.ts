@@ -1,8 +1,8 @@
 import { Node } from '@orrery/api/objects';
 import { clusterLayout } from '@orrery/cluster';
-import { askAdmin } from '../../admin/admin-socket.driver.ts';
-import { within } from '../../admin/wait-timeout.ts';
-import type { Server } from '../../hosts/server-list.ts';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { within } from '../../channels/admin/wait-timeout.ts';
+import type { Server } from '../../data-directory/server-list.ts';
 import { withApi } from '../node-bootstrap/cluster-discovery.ts';
 import { accessOf } from '../node-bootstrap/node-credentials.ts';
 import type { ServerRoster } from './server-roster.ts';

@@ -1,10 +1,10 @@
 import { Node } from '@orrery/api/objects';
 import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import { resizeMembers } from '@orrery/storage';
-import { type AdminTarget, askAdmin } from '../../admin/admin-socket.driver.ts';
-import { responseTimeoutMs } from '../../admin/wait-timeout.ts';
-import type { Server } from '../../hosts/server-list.ts';
-import { ownServer } from '../../hosts/server-note.driver.ts';
+import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
+import type { Server } from '../../data-directory/server-list.ts';
+import { ownServer } from '../../data-directory/server-note.driver.ts';
 import type { DepartureReport } from '../departure.driver.ts';
 import type { HostCleanup } from './host-cleanup.ts';
 import { removalProblem, withState } from './membership-rules.ts';

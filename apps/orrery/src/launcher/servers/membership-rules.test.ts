@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { PROTOCOL_VERSION } from '@orrery/bus';
-import type { Server, ServerList } from '../../hosts/server-list.ts';
+import type { Server, ServerList } from '../../data-directory/server-list.ts';
 import { admissionProblem, natsProblem, removalProblem, withApplicant, withState } from './membership-rules.ts';
 
 const server = (number: number): Server => ({

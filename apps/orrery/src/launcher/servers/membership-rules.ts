@@ -1,6 +1,6 @@
 import { isWithinSkew, PROTOCOL_VERSION } from '@orrery/bus';
 import type { Milliseconds } from '@orrery/runtime';
-import type { Server, ServerList } from '../../hosts/server-list.ts';
+import type { Server, ServerList } from '../../data-directory/server-list.ts';
 
 /** The most replicas that a JetStream stream can have. */
 const serversMax = 5;

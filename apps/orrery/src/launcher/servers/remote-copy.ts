@@ -1,7 +1,7 @@
 /** Both sides of `/event-copy[/STREAM/SEQUENCE]`, through which servers repair their event streams without NATS. */
 import type { ClusterLauncher, CopyReport, PeerCopy } from '@orrery/cluster';
 import type { Milliseconds } from '@orrery/runtime';
-import { type AdminTarget, askAdmin } from '../../admin/admin-socket.driver.ts';
+import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 
 /** A report reads all of the server's events. */
 const timeout: Milliseconds = 30_000;

@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto';
 import type { ClusterCertificates, HostPlacement } from '@orrery/cluster';
 import { invariant } from '@orrery/runtime';
-import { natsRoutePort, natsStandInPort } from '../../hosts/host-ports.ts';
-import { ownServer, type ServerNote } from '../../hosts/server-note.driver.ts';
+import { natsRoutePort, natsStandInPort } from '../../channels/hosts/host-ports.ts';
+import { ownServer, type ServerNote } from '../../data-directory/server-note.driver.ts';
 import { remoteCopy } from './remote-copy.ts';
 import { launcherOf } from './server-requests.ts';
 

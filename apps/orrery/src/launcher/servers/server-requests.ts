@@ -1,9 +1,9 @@
 import type { ClusterCertificates, ClusterSpec } from '@orrery/cluster';
 import type { Milliseconds } from '@orrery/runtime';
-import { type AdminTarget, askAdmin } from '../../admin/admin-socket.driver.ts';
-import { remoteLauncher } from '../../hosts/remote-launcher.driver.ts';
-import type { Server, ServerList } from '../../hosts/server-list.ts';
-import type { ServerNote } from '../../hosts/server-note.driver.ts';
+import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { remoteLauncher } from '../../channels/hosts/remote-launcher.driver.ts';
+import type { Server, ServerList } from '../../data-directory/server-list.ts';
+import type { ServerNote } from '../../data-directory/server-note.driver.ts';
 import type { HostCleanup } from './host-cleanup.ts';
 import type { Applicant } from './membership-rules.ts';
 

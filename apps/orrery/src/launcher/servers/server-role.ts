@@ -1,7 +1,7 @@
 import { nameServersOf, nodeNames, startWithRetries } from '@orrery/cluster';
-import { AdminStream } from '../../admin/admin-stream.driver.ts';
-import { deny, type HostApiOptions } from '../../hosts/host-api.driver.ts';
-import { ownServer, type ServerNote } from '../../hosts/server-note.driver.ts';
+import { AdminStream } from '../../channels/admin/admin-stream.driver.ts';
+import { deny, type HostApiOptions } from '../../channels/hosts/host-api.driver.ts';
+import { ownServer, type ServerNote } from '../../data-directory/server-note.driver.ts';
 import { tellParent } from '../launcher-messages.ts';
 import { admitMachines, nodeFactsOf } from '../node-bootstrap/admit-machines.ts';
 import { type AdmittingServer, admitServer } from './admit-server.ts';

@@ -3,9 +3,9 @@ import { ConfigMap } from '@orrery/api/objects';
 import { type ApiClient, BusApiClient, withCause } from '@orrery/client';
 import type { ClusterCertificates, ClusterLauncher } from '@orrery/cluster';
 import { type Host, type Milliseconds, Turns, WorkLoop } from '@orrery/runtime';
-import { within } from '../../admin/wait-timeout.ts';
-import { type ServerList, serverListIn, serverListKey } from '../../hosts/server-list.ts';
-import { ownServer, type ServerNote, writeServerNote } from '../../hosts/server-note.driver.ts';
+import { within } from '../../channels/admin/wait-timeout.ts';
+import { type ServerList, serverListIn, serverListKey } from '../../data-directory/server-list.ts';
+import { ownServer, type ServerNote, writeServerNote } from '../../data-directory/server-note.driver.ts';
 import { placementOf } from './server-placement.ts';
 import { askServers, newestList, type ServerReport } from './server-requests.ts';
 

@@ -1,8 +1,8 @@
 import { type ClusterCertificates, type ClusterSpec, checkModes, clusterLayout, UsageError } from '@orrery/cluster';
 import type { Processes } from '@orrery/runtime';
-import { lastOptions } from '../../clusters/known-clusters.driver.ts';
-import { removalCommand } from '../../data-folder/removal-command.ts';
-import { ownServer, type ServerNote, writeServerNote } from '../../hosts/server-note.driver.ts';
+import { lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { removalCommand } from '../../data-directory/removal-command.ts';
+import { ownServer, type ServerNote, writeServerNote } from '../../data-directory/server-note.driver.ts';
 import { natsProblem } from './membership-rules.ts';
 import { newestList } from './server-requests.ts';
 

@@ -3,7 +3,7 @@ import type { Predecessor, ProcessRecords } from '@orrery/cluster';
 import { type SharedProcessFile, sharedProcessName } from '@orrery/cluster/basics';
 import type { Disk } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
-import { serverNoteFile } from '../../hosts/server-note.driver.ts';
+import { serverNoteFile } from '../../data-directory/server-note.driver.ts';
 import { openPlainBridge } from './plain-bridge.driver.ts';
 
 /** The cluster that runs cannot be upgraded. Nothing of it was stopped. */

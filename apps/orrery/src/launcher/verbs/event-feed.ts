@@ -2,7 +2,7 @@ import { type Bus, type Log, type LogEntry, openRegistryLog, type Subjects } fro
 import type { BusTap, TappedMessage } from '@orrery/cluster';
 import { beginsWith, topicOf } from '@orrery/cluster/basics';
 import type { Clock, Milliseconds } from '@orrery/runtime';
-import { AdminStream, type LineSink } from '../../admin/admin-stream.driver.ts';
+import { AdminStream, type LineSink } from '../../channels/admin/admin-stream.driver.ts';
 import type { Following } from '../../command-line/follow-flags.ts';
 import { lastOf } from '../../terminal/last-of.ts';
 

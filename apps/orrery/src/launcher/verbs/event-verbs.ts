@@ -9,8 +9,8 @@ import {
 } from '@orrery/bus';
 import type { ClusterLauncher } from '@orrery/cluster';
 import type { Host } from '@orrery/runtime';
-import { AdminStream } from '../../admin/admin-stream.driver.ts';
-import type { Server } from '../../hosts/server-list.ts';
+import { AdminStream } from '../../channels/admin/admin-stream.driver.ts';
+import type { Server } from '../../data-directory/server-list.ts';
 
 /** The launcher's response to `/event-survey`. */
 export async function eventSurvey(

@@ -2,11 +2,11 @@ import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
 import { type Cri, imageAnnotations } from '@orrery/cri';
 import { ImageSpec } from '@orrery/proto/cri';
 import type { Host } from '@orrery/runtime';
-import { lastStart } from '../../clusters/last-start.driver.ts';
-import { handOver } from '../../data-folder/folder-owner.driver.ts';
-import type { ImageChange } from '../../image/image-ledger.driver.ts';
-import { ImageReceiver } from '../../image/image-receiver.ts';
-import type { NodeImage, NodeImageRequest } from '../../image/node-images.ts';
+import { handOver } from '../../data-directory/folder-owner.driver.ts';
+import { lastStart } from '../../data-directory/last-start.driver.ts';
+import type { ImageChange } from '../../nodes/images/image-ledger.driver.ts';
+import { ImageReceiver } from '../../nodes/images/image-receiver.ts';
+import type { NodeImage, NodeImageRequest } from '../../nodes/images/node-images.ts';
 
 /** Passes a request of `orrery image` on to a node's container runtime. */
 export async function imageVerb({ realRuntimes }: ClusterLauncher, request: NodeImageRequest): Promise<unknown> {
@@ -42,7 +42,7 @@ export function imageReceiver({ launcher, layout, host, ready, isStarted }: Rece
   const follow = async ({ reference: image, isRemoved }: ImageChange): Promise<void> => {
     const { runtimeSocket } = lastStart(root) ?? {};
     if (runtimeSocket && !isRemoved) {
-      const { loadImages } = await import('../../external-runtime/runtime-images.driver.ts');
+      const { loadImages } = await import('../../nodes/external-runtime/runtime-images.driver.ts');
       await loadImages(runtimeSocket, archives, [image]);
     }
     for (const node of launcher.realRuntimes.keys())

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ownProgram } from '../../clusters/own-program.ts';
+import { ownProgram } from '../../host/own-package.ts';
 
 /** The launcher's verb `upgrade-outcome`. Empty while the command runs. */
 export interface CommandOutcome {

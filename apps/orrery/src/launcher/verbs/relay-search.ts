@@ -9,9 +9,9 @@ import {
   searchFailureOf,
 } from '@orrery/log-search';
 import type { Host } from '@orrery/runtime';
-import { AdminStream } from '../../admin/admin-stream.driver.ts';
-import type { ClusterHosts } from '../../hosts/cluster-hosts.driver.ts';
-import type { OtherHost } from '../../hosts/other-host.driver.ts';
+import { AdminStream } from '../../channels/admin/admin-stream.driver.ts';
+import type { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
 
 export interface RelayedSearch {
   readonly query: LogQuery;

@@ -2,7 +2,7 @@ import { isTransient, type ShownEvent, type StoredEvent, shownEvent } from '@orr
 import type { ClusterLauncher } from '@orrery/cluster';
 import { beginsWith } from '@orrery/cluster/basics';
 import { type Host, type Milliseconds, sleepOrStop } from '@orrery/runtime';
-import { AdminStream } from '../../admin/admin-stream.driver.ts';
+import { AdminStream } from '../../channels/admin/admin-stream.driver.ts';
 import type { EventQuery } from './event-feed.ts';
 
 export type StreamLine = ShownEvent | 'following';

@@ -2,26 +2,26 @@ import { chosenVersion } from '@orrery/api/basics';
 import { PROTOCOL_VERSION, type ReplayRequest } from '@orrery/bus';
 import type { ClusterLauncher, ClusterLayout, Readiness } from '@orrery/cluster';
 import type { Host } from '@orrery/runtime';
-import { lastOptions } from '../../clusters/known-clusters.driver.ts';
-import type { ClusterHosts } from '../../hosts/cluster-hosts.driver.ts';
-import type { HostReport } from '../../hosts/host-survey.ts';
-import { readServerNote } from '../../hosts/server-note.driver.ts';
-import type { ImageReceiver } from '../../image/image-receiver.ts';
-import type { NodeImageRequest } from '../../image/node-images.ts';
-import type { MappingRequest } from '../../local-binaries/mapping-requests.ts';
-import type { ServiceLogRequest } from '../../logs/service-log-feed.ts';
-import { fullDisks } from '../../status/full-disks.ts';
-import { writeNewFile } from '../../storage/backup-file.driver.ts';
-import { ownBuild } from '../../version/own-build.ts';
+import type { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import type { HostReport } from '../../channels/hosts/host-survey.ts';
+import type { MappingRequest } from '../../commands/image/mapping-requests.ts';
+import { writeNewFile } from '../../data-directory/backup-file.driver.ts';
+import { lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { readServerNote } from '../../data-directory/server-note.driver.ts';
+import { ownBuild } from '../../host/own-build.ts';
+import type { ImageReceiver } from '../../nodes/images/image-receiver.ts';
+import type { NodeImageRequest } from '../../nodes/images/node-images.ts';
 import type { Departure } from '../departure.driver.ts';
 import { type Replacement, replaceInstance, withReplacement } from '../instance-builds.ts';
 import type { LauncherControl } from '../launcher-control.ts';
 import type { LocalBinaries } from '../local-binaries.ts';
+import type { ServiceLogRequest } from '../logs/service-log-feed.ts';
 import type { ScrapeChoices, ScrapeEndpoint } from '../scrapes/scrape-endpoint.driver.ts';
 import type { ServedBuild, ServeSessions } from '../serve-sessions.ts';
 import { serveCopy } from '../servers/remote-copy.ts';
 import { type EventQuery, eventFeed } from './event-feed.ts';
 import { deleteConsumer, eventSurvey, replayFeed } from './event-verbs.ts';
+import { fullDisks } from './full-disks.ts';
 import { beginCommand, outcomeOf } from './own-commands.driver.ts';
 import type { RelayedSearch } from './relay-search.ts';
 
@@ -113,7 +113,7 @@ const verbs: Readonly<Record<string, Verb>> = {
   'log-batches': async ({ launcher }, node, base64) =>
     (await import('./relay-search.ts')).relayBatches(launcher, node, base64),
   'service-logs': withJson<ServiceLogRequest>(async ({ layout }, request) =>
-    (await import('../../logs/service-log-feed.ts')).serviceLogFeed(layout.logs, request),
+    (await import('../logs/service-log-feed.ts')).serviceLogFeed(layout.logs, request),
   ),
   monitoring: withJson<ScrapeChoices>(({ scrapes }, choices) => scrapes.open(choices)),
   images: withJson<NodeImageRequest>(async ({ launcher }, request) =>

@@ -1,0 +1,201 @@
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import {
+  type ClusterSpec,
+  type FlagValues,
+  fitToMode,
+  flagsOfSpec,
+  flagWords,
+  rejectionsOf,
+  specHeader,
+} from '@orrery/cluster/basics';
+import { selfContained } from '@orrery/cluster/user-files';
+import { FileDisk } from '@orrery/runtime';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { oneOf } from '../../command-line/option-values.ts';
+import { markVersion } from '../../data-directory/data-folder.ts';
+import { rememberFlags } from '../../data-directory/flags-file.driver.ts';
+import { type Cluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { lastSpec } from '../../data-directory/last-spec.driver.ts';
+import { launcherFolder } from '../../data-directory/launcher-folder.driver.ts';
+import { hasConfig, writeOwnConfig } from '../../data-directory/own-config.driver.ts';
+import { migratedOptions, type StoredOptions } from '../../data-directory/stored-options.ts';
+import { entriesOf } from '../../host/entries-of.driver.ts';
+import { askedSpec, specOf, type UpOptions } from '../../options/up-options.ts';
+import { quoted } from '../../terminal/quoted.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
+
+const FORMAT = 1;
+const files = {
+  manifest: 'backup.json',
+  storage: 'storage.db',
+  keys: 'certificates.json',
+  encryption: 'encryption.yaml',
+};
+/** Clients keep their certificates, and with them come back with resource versions from after the backup. */
+export const bumpRevision = 1_000_000_000;
+
+/** Written last: a folder without it is no backup. */
+interface Manifest {
+  readonly format: number;
+  /** As the cluster was started. */
+  readonly options: StoredOptions;
+  /** The cluster had a `--config`, so the restored one keeps its configuration. */
+  readonly hasConfig?: boolean;
+  /** SHA-256 of each file beside the storage file, which has its own. */
+  readonly checksums: Readonly<Record<string, string>>;
+}
+
+/** A backup cannot be made, or what is to be restored is none. Nothing was changed. */
+export class ClusterBackupError extends Error {
+  override readonly name = 'ClusterBackupError';
+}
+
+/** Saves all that a running cluster cannot make anew into a new folder: its objects, its authorities and keys, and the keys of what it stores encrypted. */
+export async function backUp(cluster: Cluster, target: string, terminal: Terminal): Promise<void> {
+  await askAdmin(cluster.adminSocket, '/status');
+  const options = lastOptions(cluster);
+  if (!options?.storageReplicas || rejectionsOf('restore', options).length > 0)
+    throw new ClusterBackupError('no storage service runs here; back up where the objects are kept');
+  const folder = resolve(target);
+  if (existsSync(folder)) throw new ClusterBackupError(`${folder} exists already; a backup never replaces anything`);
+  mkdirSync(dirname(folder), { recursive: true });
+  mkdirSync(folder, { mode: 0o700 });
+  try {
+    await askAdmin(cluster.adminSocket, `/backup/${encodeURIComponent(join(folder, files.storage))}`);
+    const { revision } = await statusOf(join(folder, files.storage), false);
+    const keys = await keysOf(cluster, options);
+    const checksums = Object.fromEntries([...keys].map(([name, content]) => [name, checksumOf(content)]));
+    // The encryption configuration has a file of its own.
+    const { spec, problems } = await lastSpec(cluster, options, ({ flag }) => flag !== 'encryption-provider-config');
+    for (const problem of problems) terminal.warn(`the backup lacks a file: ${problem}`);
+    const saved = { ...options, spec: { ...specHeader, ...spec } };
+    const manifest: Manifest = { format: FORMAT, options: saved, hasConfig: await hasConfig(cluster.root), checksums };
+    await writeAll(folder, [...keys, [files.manifest, Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)]]);
+    terminal.result(
+      { folder, revision },
+      `saved revision ${revision} and the cluster's keys in ${target}; keep it secret`,
+    );
+  } catch (error) {
+    rmSync(folder, { recursive: true });
+    throw error;
+  }
+}
+
+/** Makes a data folder from a backup, whole or not at all. `topology`: another one than the cluster had. */
+export async function restore(
+  { root, name }: Cluster,
+  source: string,
+  choices: { readonly topology: string | undefined; readonly 'same-config': boolean },
+  terminal: Terminal,
+): Promise<void> {
+  const { options, checksums, ...manifest } = manifestIn(source);
+  const sameConfig = choices['same-config'] || manifest.hasConfig === true;
+  const keys = [files.keys, ...(files.encryption in checksums ? [files.encryption] : [])].map(
+    (file) => [file, checked(join(source, file), checksums[file])] as const,
+  );
+  const encryption = files.encryption in checksums ? files.encryption : undefined;
+  const { spec, warnings } = restoredSpec(options, choices.topology, sameConfig);
+  const config = sameConfig && {
+    ...selfContained({ ...spec, encryptionProviderConfig: undefined }, '.'),
+    encryptionProviderConfig: encryption,
+  };
+  const count = spec.topology === 'ha' ? 3 : (spec.storageReplicas ?? 1);
+  const members = Array.from({ length: count }, (_, index) => `storage-${index + 1}`);
+  if (entriesOf(root).length > 0) throw new FolderNotEmptyError(root);
+  mkdirSync(root, { recursive: true, mode: 0o700 });
+  try {
+    const { revision } = await restoreMembers(root, join(source, files.storage), {
+      members,
+      bumpRevision,
+      skipHashCheck: false,
+    });
+    await writeAll(root, keys);
+    await markVersion(new FileDisk(root), options.kubernetesVersion);
+    const flags = flagsOfSpec({ ...spec, encryptionProviderConfig: encryption && join(root, encryption) });
+    await (config ? writeOwnConfig(root, config) : rememberFlags(root, flags));
+    const start = [
+      'orrery',
+      'up',
+      ...(name === undefined ? ['--data', root] : [name]),
+      ...(config ? [] : wordsOf(flags)),
+    ];
+    for (const warning of warnings) terminal.warn(warning);
+    terminal.result(
+      { data: root, revision, start },
+      `restored into ${root}; start it with`,
+      `  ${start.map(quoted).join(' ')}`,
+    );
+  } catch (error) {
+    for (const entry of entriesOf(root)) rmSync(join(root, entry), { recursive: true });
+    throw error;
+  }
+}
+
+/** `topology`: another one than the cluster had. */
+function restoredSpec(options: StoredOptions, topology: string | undefined, sameConfig: boolean) {
+  const layout: ClusterSpec | undefined =
+    topology === undefined
+      ? undefined
+      : { topology: oneOf('topology', topology, ['single', 'ha'] as const), storageReplicas: undefined };
+  const original = { ...(options.spec ?? specOf(options)), ...layout };
+  const spec = specOf({
+    ...original,
+    ...(original.topology === 'ha' && original.bus === 'memory' && { bus: undefined }),
+  });
+  return {
+    spec: fitToMode('restore', spec, { sameConfig }).spec,
+    warnings: fitToMode('restore', askedSpec(spec), { sameConfig }).warnings,
+  };
+}
+
+/** As a user types them: `--nodes 3`. */
+function wordsOf(flags: FlagValues): string[] {
+  return flagWords(flags).flatMap((word) => word.split(/=(.*)/s, 2));
+}
+
+async function keysOf(
+  { root }: Cluster,
+  { encryptionProviderConfig: encryption }: UpOptions,
+): Promise<Map<string, Buffer>> {
+  const keys = new Map([[files.keys, readFileSync(join(root, files.keys))]]);
+  if (encryption && typeof encryption === 'string')
+    keys.set(files.encryption, readFileSync(resolve(await launcherFolder(root), encryption)));
+  return keys;
+}
+
+async function writeAll(folder: string, contents: readonly (readonly [string, Buffer])[]): Promise<void> {
+  for (const [name, content] of contents) await new FileDisk(folder).writeFile(name, content);
+}
+
+function manifestIn(folder: string): Manifest {
+  let manifest: Partial<Manifest> | null;
+  try {
+    // The decoder drops a byte order mark, which an editor may have added.
+    manifest = JSON.parse(new TextDecoder().decode(readFileSync(join(folder, files.manifest))));
+  } catch (cause) {
+    const remedy = 'for a single file of storage there is orrery storage restore';
+    throw new ClusterBackupError(`${folder} has no ${files.manifest} that is JSON in UTF-8; ${remedy}`, { cause });
+  }
+  if (manifest?.format !== FORMAT) {
+    throw new ClusterBackupError(
+      `the backup ${folder} has format ${manifest?.format}; this version reads format ${FORMAT}`,
+    );
+  }
+  if (!manifest.options?.storageReplicas || !manifest.checksums) {
+    throw new ClusterBackupError(`${join(folder, files.manifest)} lacks the cluster's options or the checksums`);
+  }
+  return { ...(manifest as Manifest), options: migratedOptions(manifest.options) };
+}
+
+function checked(path: string, checksum: string | undefined): Buffer {
+  const content = existsSync(path) ? readFileSync(path) : undefined;
+  if (content && checksumOf(content) === checksum) return content;
+  throw new ClusterBackupError(`${path} is ${content ? 'not as it was saved' : 'missing'}`);
+}
+
+function checksumOf(content: Buffer): string {
+  return createHash('sha256').update(content).digest('hex');
+}

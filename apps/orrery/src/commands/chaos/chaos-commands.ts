@@ -1,0 +1,68 @@
+import { type Command, command } from '../../command-line/command.ts';
+import { controllerFlags, experimentFlags, reachFlags, seedFlags, sweepFlags } from './chaos-flags.ts';
+
+const faults = () => import('./fault-commands.ts');
+const experiments = () => import('./experiment-commands.driver.ts');
+
+export const chaosCommands: readonly Command[] = [
+  command({
+    name: 'chaos inject',
+    operands: ['FAULT', '[FIELD=VALUE...]'],
+    summary: 'inject a fault and wait until it expires; chaos library lists the kinds',
+    examples: [
+      'orrery chaos inject partition service=scheduler duration=1m',
+      'orrery chaos inject api-error service=apiserver rate=30%',
+      'orrery chaos inject api-error user=operator resource=cronjobs/status verb=update count=1',
+      'orrery chaos inject kill podLabels=app=web count=1 every=10s times=6',
+    ],
+    flags: seedFlags,
+    run: async (call) => (await faults()).inject(call),
+  }),
+  command({
+    name: 'chaos list',
+    summary: 'list active faults',
+    flags: reachFlags,
+    run: async (call) => (await faults()).list(call),
+  }),
+  command({
+    name: 'chaos end',
+    summary: 'clear active faults',
+    flags: reachFlags,
+    run: async (call) => (await faults()).end(call),
+  }),
+  command({
+    name: 'chaos library',
+    operands: ['[EXPERIMENT]'],
+    summary: 'list fault kinds and built-in experiments, or print one as YAML',
+    run: async (call) => (await experiments()).library(call),
+  }),
+  command({
+    name: 'chaos run',
+    operands: ['EXPERIMENT'],
+    summary: 'run a built-in experiment, or those in a file; exits with 1 unless all pass',
+    examples: ['orrery chaos run scheduler-gone --report report.html', 'orrery chaos run ./mine.yaml --seed 7'],
+    flags: experimentFlags,
+    run: async (call) => (await experiments()).run(call),
+  }),
+  command({
+    name: 'chaos sweep',
+    operands: ['[SERVICE...]'],
+    summary: 'kill, freeze and partition each service in turn, and list what stopped or was lost',
+    examples: ['orrery chaos sweep --report report.html', 'orrery chaos sweep storage scheduler --duration 5s'],
+    flags: sweepFlags,
+    run: async (call) => (await import('./sweep-command.driver.ts')).sweepCommand(call),
+  }),
+  command({
+    name: 'chaos controller',
+    summary: 'install the Experiment CRD and run its objects until Ctrl-C',
+    flags: controllerFlags,
+    run: async (call) => (await experiments()).controller(call),
+  }),
+  command({
+    name: 'chaos report',
+    operands: ['EXPERIMENT', 'FILE'],
+    summary: "write the report of an Experiment's last run, as HTML",
+    flags: reachFlags,
+    run: async (call) => (await experiments()).report(call),
+  }),
+];

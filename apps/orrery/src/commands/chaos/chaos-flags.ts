@@ -1,0 +1,28 @@
+import type { Flags } from '../../command-line/command.ts';
+
+export const reachFlags = {
+  'bus-file': { value: 'FILE', about: 'target deployed services, over the bus that this file describes' },
+} satisfies Flags;
+
+export const seedFlags = {
+  ...reachFlags,
+  seed: { value: 'NUMBER', about: "random seed (default: the experiment's, or 1)" },
+} satisfies Flags;
+
+export const experimentFlags = {
+  ...seedFlags,
+  recording: { value: 'FILE', about: "afterwards, save the cluster's history for orrery dashboard FILE" },
+  report: { value: 'FILE', about: 'write an HTML report' },
+  strict: { about: 'a run is inconclusive if a probe may have missed a failure' },
+} satisfies Flags;
+
+export const sweepFlags = {
+  ...reachFlags,
+  duration: { value: 'DURATION', default: '20s', about: 'how long each freeze and partition lasts' },
+  report: experimentFlags.report,
+} satisfies Flags;
+
+export const controllerFlags = {
+  ...reachFlags,
+  'allow-commands': { about: 'run the command probes of Experiments on this host' },
+} satisfies Flags;

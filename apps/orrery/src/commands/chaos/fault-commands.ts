@@ -1,0 +1,57 @@
+import { faultOfWords, strikesText } from '@orrery/chaos';
+import { formatDuration, plain } from '@orrery/runtime';
+import type { Call } from '../../command-line/command.ts';
+import { table } from '../../terminal/table.ts';
+import { asUsage, seedOf } from './as-usage.ts';
+import type { reachFlags, seedFlags } from './chaos-flags.ts';
+import { withChaos } from './reach-cluster.driver.ts';
+
+export async function inject(call: Call<typeof seedFlags>): Promise<void> {
+  const { operands, values, terminal } = call;
+  const fault = asUsage(() => faultOfWords(operands));
+  const seed = seedOf(values.seed);
+  await withChaos(call, (chaos, signal) =>
+    chaos.inject(fault, {
+      seed,
+      signal,
+      begun: (targets) => terminal.note(plain(`${fault.kind} begins: ${targets.join(', ') || 'chance spares all'}`)),
+      ended: (round) => terminal.result(round, `${fault.kind} is over: ${strikesText(round)}`),
+      warned: (warning) => terminal.warn(plain(warning)),
+    }),
+  );
+}
+
+export async function list(call: Call<typeof reachFlags>): Promise<void> {
+  const { terminal } = call;
+  const { faults, silent } = await withChaos(call, (chaos) => chaos.active());
+  const rows = faults.map(({ instance, fault, remaining, strikes }) => [
+    instance,
+    formatDuration(Math.ceil(remaining / 1_000) * 1_000),
+    `${strikes}`,
+    fault,
+  ]);
+  const text = table(['INSTANCE', 'ENDS IN', 'STRUCK', 'FAULT'], rows, terminal.paint, () => undefined);
+  terminal.result({ faults, silent }, rows.length === 0 ? 'no faults' : text);
+  warnOf(silent, call);
+}
+
+export async function end(call: Call<typeof reachFlags>): Promise<void> {
+  const { faults, silent } = await withChaos(call, async (chaos) => {
+    const active = await chaos.active();
+    await chaos.endAll();
+    return active;
+  });
+  call.terminal.result({ faults, silent }, `faults ended: ${faults.length}`);
+  for (const [text, parts] of Map.groupBy(faults, ({ fault }) => fault)) {
+    if (parts.some(({ strikes }) => strikes > 0)) continue;
+    // It may have struck at an instance that has restarted since.
+    const instances = parts.map(({ instance }) => instance).join(', ');
+    call.terminal.warn(plain(`the fault "${text}" never struck at ${instances}`));
+  }
+  warnOf(silent, call);
+}
+
+function warnOf(silent: readonly string[], { terminal }: Call<typeof reachFlags>): void {
+  if (silent.length > 0)
+    terminal.warn(plain(`no response from ${silent.join(', ')}: stopped, or paused until its fault expires`));
+}

@@ -1,0 +1,134 @@
+import { NatsBus, Subjects } from '@orrery/bus';
+import { Chaos, type ChaosCluster, clusterOnBus, serviceInstance } from '@orrery/chaos';
+import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
+import { services, UsageError } from '@orrery/cluster';
+import type { UnitStatus } from '@orrery/cluster/basics';
+import { firstDocumentOf } from '@orrery/cluster/user-files';
+import { type History, RemoteHistory, RemoteOperationLog } from '@orrery/history';
+import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
+import { callRoll, type ServiceFile } from '@orrery/service';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import {
+  acrossHosts,
+  instancesOfUnit,
+  relayPath,
+  replyOf,
+  serviceNamed,
+} from '../../channels/hosts/chaos-across-hosts.ts';
+import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import type { Call } from '../../command-line/command.ts';
+import { type Cluster, chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import type { RelayedReply } from '../../launcher/verbs/relay-chaos.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { historyThroughLauncher, operationsThroughLauncher } from '../history/open-history.driver.ts';
+import { clusterNow } from '../history/with-history.ts';
+import type { reachFlags } from './chaos-flags.ts';
+
+/** `--bus-file`: `cluster` and `bus` as in a service's file, and the names of the instances by service. */
+interface BusFile extends Pick<ServiceFile<unknown>, 'cluster' | 'bus'> {
+  readonly instances?: Readonly<Record<string, unknown>>;
+  /** For each of the user's own services, the subjects that it serves. */
+  readonly serves?: Readonly<Record<string, unknown>>;
+}
+
+interface Reached {
+  readonly cluster: ChaosCluster;
+  readonly history: History;
+  close(): Promise<void> | void;
+}
+
+/** Does `work` on the cluster that the command line means. The first SIGINT or SIGTERM aborts its signal; a second one ends the process. */
+export async function withChaos<T>(
+  { values, terminal }: Call<typeof reachFlags>,
+  work: (chaos: Chaos, signal: AbortSignal, history: History) => Promise<T>,
+): Promise<T> {
+  const host = systemHost({ dataFolder: '.', logger: warningsOn(terminal) });
+  const file = values['bus-file'];
+  const { cluster, history, close } = await (file === undefined
+    ? throughLauncher(chosenCluster(values), host)
+    : overBus(file, host));
+  for (const { node, problem } of cluster.unreachable ?? [])
+    terminal.warn(plain(`the services of ${node} are left out: ${problem}`));
+  const diagnose = async () => {
+    const { liveProblems } = await import('../../launcher/live-diagnosis.ts');
+    const nowMs = (await cluster.clusterNow?.()) ?? host.clock.now();
+    return liveProblems({ history, api: cluster.api, kubeconfig: cluster.kubeconfig, nowMs });
+  };
+  const interrupted = new AbortController();
+  const interrupt = (): void => {
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+    interrupted.abort();
+  };
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+  try {
+    return await work(new Chaos({ ...cluster, diagnose }), interrupted.signal, history);
+  } finally {
+    interrupt();
+    await close();
+  }
+}
+
+async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
+  const { adminSocket, kubeconfig } = place;
+  const units = await askAdmin<UnitStatus[]>(adminSocket, '/status');
+  const instances = units.flatMap((unit) => instancesOfUnit(unit, lastOptions(place)?.processes === true));
+  const api = new HttpApiClient(readKubeconfigFile(kubeconfig), host.timers, { attemptsMax: 1 });
+  const ask: ChaosCluster['ask'] = async (topic, to, data) =>
+    replyOf(await askAdmin<RelayedReply>(adminSocket, relayPath(topic, to, data)));
+  const own: ChaosCluster = {
+    host,
+    api,
+    instances,
+    kubeconfig,
+    ask,
+    events: units.some(({ serves }) => serves) ? () => askAdmin(adminSocket, '/event-survey/identified') : undefined,
+    operations: operationsThroughLauncher(place, host.logger),
+    user: 'kubernetes-admin',
+    clusterNow: () => clusterNow(place, host),
+  };
+  return {
+    cluster: await acrossHosts(own, new ClusterHosts(place.root)),
+    history: historyThroughLauncher(place),
+    close: () => api.close(),
+  };
+}
+
+async function overBus(path: string, host: Host): Promise<Reached> {
+  const { cluster, bus: access, instances: names, serves } = (firstDocumentOf(path) ?? {}) as Partial<BusFile>;
+  if (typeof cluster !== 'string' || !Array.isArray(access?.servers) || !names) {
+    throw new UsageError(`${path} needs cluster, bus with servers, and instances`);
+  }
+  const planned = Object.entries(names).map(([name, list]) => {
+    const service = serviceNamed(name, serves?.[name]);
+    if (!service)
+      throw new UsageError(`${path}: there is no service "${name}"; there are ${Object.keys(services).join(', ')}`);
+    if (!Array.isArray(list)) throw new UsageError(`${path}: instances.${name} must be a list of names`);
+    return { service, listed: list.map(String) };
+  });
+  const { timers, clock, ids, random, logger } = host;
+  const bus = await NatsBus.connect({ ...access, timers, clock, ids, random, logger });
+  const subjects = new Subjects(cluster);
+  const discoveries = planned.map(async ({ service, listed }) => {
+    if (service.perNode) return listed.map((node) => serviceInstance(service, `${service.name}-${node}`, true));
+    const isCalled = listed.length > 0 && access.user === 'orrery';
+    const found = isCalled ? await callRoll({ bus, subjects, host }, service.name, listed) : listed;
+    return found.map((name) => serviceInstance(service, name, true));
+  });
+  const instances = (await Promise.all(discoveries)).flat();
+  return {
+    cluster: {
+      ...clusterOnBus({ host, bus, subjects }, instances),
+      operations: new RemoteOperationLog(bus, subjects, logger),
+    },
+    history: new RemoteHistory(bus, subjects),
+    close: () => bus.close(),
+  };
+}
+
+/** Standard output is for results. */
+function warningsOn(terminal: Terminal): Logger {
+  const warn = (message: string, { error }: LogFields = {}): void =>
+    terminal.warn(plain(error instanceof Error ? `${message}: ${error.message}` : message));
+  const logger: Logger = { debug: () => undefined, info: () => undefined, warn, error: warn, child: () => logger };
+  return logger;
+}

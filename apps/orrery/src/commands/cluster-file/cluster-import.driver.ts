@@ -1,0 +1,245 @@
+import { createReadStream, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { chosenVersion, isBefore } from '@orrery/api/basics';
+import { type WrittenSpec, writtenSpec } from '@orrery/cluster';
+import { flagText, nodeNames, UsageError } from '@orrery/cluster/basics';
+import {
+  importArchive,
+  installPortableImages,
+  NoImageArchiveError,
+  sharedLayersFolder,
+} from '@orrery/container-runtime';
+import { encodeSnapshot, SnapshotStore } from '@orrery/control';
+import { errorMessage, FileDisk, systemProcesses } from '@orrery/runtime';
+import { CutOffError, SparseMapError, TarFormatError } from '@orrery/runtime/tar';
+import type { Call } from '../../command-line/command.ts';
+import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
+import { importedNodesFile, initialSnapshotFile } from '../../data-directory/initial-snapshot.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { markImageLoaded } from '../../data-directory/loaded-images.driver.ts';
+import { writeOwnConfig } from '../../data-directory/own-config.driver.ts';
+import { removedIfKilled } from '../../data-directory/owner.driver.ts';
+import { writeStartNote } from '../../data-directory/start-note.driver.ts';
+import { containerUmask } from '../../launcher/cluster-process.ts';
+import type { RunOptions } from '../../launcher/run-cluster.driver.ts';
+import { withoutServicePods } from '../../launcher/service-pods/without-service-pods.ts';
+import { ensureExampleImages, isExampleImage } from '../../nodes/images/example-images.ts';
+import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
+import { copyFolder } from '../../nodes/volume-data/volume-places.ts';
+import type { upFlags } from '../../options/up-flags.ts';
+import type { UpOptions } from '../../options/up-options.ts';
+import { interruptible } from '../../terminal/interruption.driver.ts';
+import { sizeText, withProgress } from '../../terminal/with-progress.ts';
+import { ClusterFileError, FileDecoder, fileBytesMax, tooLarge } from './file-format.ts';
+import { type FileHead, readHead } from './file-head.ts';
+import { hostAccessWarnings } from './file-objects.ts';
+import { fileSpec } from './file-spec.ts';
+import { ImportFolder } from './import-folder.driver.ts';
+import type { TreeRules } from './tree-check.ts';
+import { copyTree, unpackTrees } from './tree-tar.driver.ts';
+import { volumeRules } from './volume-rules.ts';
+
+type UpCall = Call<typeof upFlags>;
+
+/** The objects and volumes of a snapshot depend on these. */
+const fixedFields = [
+  'containers',
+  'nodes',
+  'nodeNames',
+  'dualStack',
+  'controlApi',
+  'startTime',
+  'nodeIps',
+  'runtimeSocket',
+] as const;
+
+/** `orrery up --from`: reads a snapshot file once, from its beginning to its end. Throws `ClusterFileError` and `UsageError`. */
+export class ClusterImport {
+  private step = '';
+
+  private constructor(
+    private readonly file: FileDecoder,
+    /** `undefined` for a pipe. */
+    private readonly bytes: number | undefined,
+    private readonly head: FileHead,
+    /** What the flags of `orrery up` override. */
+    readonly spec: WrittenSpec,
+    private readonly dropped: readonly string[],
+    private readonly call: UpCall,
+  ) {}
+
+  /** Reads the specification and the objects, and writes nothing. */
+  static async open(path: string, call: UpCall): Promise<ClusterImport> {
+    if (call.values.config !== undefined)
+      throw new UsageError(
+        '--from and --config exclude each other: the file has a specification, which flags override',
+      );
+    const name = path === '-' ? 'standard input' : path;
+    const bytes = path === '-' ? undefined : sizeOf(path);
+    if (bytes !== undefined && bytes > fileBytesMax) throw tooLarge(name, fileBytesMax);
+    const file = await FileDecoder.open(
+      path === '-' ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 20 }),
+      name,
+    );
+    const read = await readHead(file);
+    const head = call.values.ephemeral ? { ...read, snapshot: withoutServicePods(read.snapshot) } : read;
+    const { spec, dropped } = fileSpec(head.manifest.spec);
+    if (head.snapshot.volumes && spec.containers !== 'runc')
+      throw new ClusterFileError(`${name} is invalid: it has volumes, but simulated pods`);
+    const written = writtenSpec(spec, '.', () => name);
+    return new ClusterImport(file, bytes, head, written, [...head.manifest.dropped, ...dropped], call);
+  }
+
+  /** Of the snapshot, also in the new cluster. */
+  get name(): string {
+    return this.head.manifest.name;
+  }
+
+  /** As `ImportFolder.makeRoom`. Images that were loaded beforehand can take the place of those that the file lacks. */
+  makeRoom(root: string): Promise<void> {
+    const { unpacked, archived } = this.head.manifest;
+    return new ImportFolder(root, this.call.terminal).makeRoom(unpacked.length + archived.length === 0);
+  }
+
+  /** Throws `UsageError` for options with which the snapshot would not run. */
+  checkOptions(options: UpOptions): void {
+    const own = { nodes: 1, ...this.spec.spec };
+    const changed = fixedFields.find((field) => String(options[field] || '') !== String(own[field] || ''));
+    if (changed)
+      throw new UsageError(`--from and ${flagText(changed, options)} exclude each other: the snapshot decides that`);
+    const [saved, asked] = [chosenVersion(this.head.snapshot), chosenVersion(options)];
+    if (isBefore(asked, saved))
+      throw new UsageError(`a snapshot of Kubernetes ${saved} cannot be downgraded to ${asked}`);
+  }
+
+  /** Fills the data directory, starts the cluster with `launch`, and waits for its pods. If that fails, nothing is left. */
+  async start<T>(cluster: Cluster, options: RunOptions, launch: (options: RunOptions) => Promise<T>): Promise<T> {
+    const { root } = cluster;
+    const { terminal, values } = this.call;
+    const isReal = options.containers === 'runc';
+    const { snapshot } = this.head;
+    if (this.dropped.length > 0) terminal.warn(`dropped from the original cluster: ${this.dropped.join(', ')}`);
+    if (isReal) for (const warning of hostAccessWarnings(snapshot)) terminal.warn(warning);
+    const work = async (): Promise<T> => {
+      writeStartNote(root, { ephemeral: values.ephemeral });
+      // Until the launcher runs, nothing else watches the owner.
+      const keep = values.ephemeral ? removedIfKilled([root]) : undefined;
+      try {
+        const filling = interruptible((signal) => this.fill(cluster, options, signal));
+        await withProgress(terminal, async () => this.progress, filling).catch((error: unknown) =>
+          this.explain(error, root),
+        );
+        const config = await writeOwnConfig(root, this.spec.spec);
+        const launched = launch({ ...options, flags: { ...options.flags, config } });
+        // The launcher's start leaves a core idle.
+        const examples = isReal && !this.namesExampleImages && ensureExampleImages(cluster);
+        await Promise.allSettled([launched, examples]);
+        await examples;
+        return await launched;
+      } finally {
+        keep?.();
+      }
+    };
+    const result = await new ImportFolder(root, terminal).filledBy(work, values.ephemeral);
+    if (!isReal) return result;
+    // After a power loss, a restore must not find half of the saved volumes.
+    const synced = values.ephemeral || systemProcesses.run('sync', ['-f', root]);
+    const waiting = async () => 'waiting for the pods to be Ready again';
+    for (const warning of await withProgress(terminal, waiting, awaitPods(cluster))) terminal.warn(warning);
+    await synced;
+    return result;
+  }
+
+  /** Then they are built before the file's images are read and its pods start. */
+  private get namesExampleImages(): boolean {
+    const { images, unpacked, archived } = this.head.manifest;
+    const named = [...images.map(({ reference }) => reference), ...unpacked.flatMap(({ references }) => references)];
+    return [...named, ...archived].some(isExampleImage);
+  }
+
+  private get progress(): string {
+    const total = this.bytes === undefined ? '' : ` of ${sizeText(this.bytes)}`;
+    return `${this.step} (${sizeText(this.file.position)}${total} read)`;
+  }
+
+  private async fill(cluster: Cluster, options: RunOptions, signal: AbortSignal): Promise<void> {
+    const { root } = cluster;
+    const { manifest, snapshot } = this.head;
+    const nodes = nodeNames(options.nodes, options.nodeNames);
+    if (options.containers === 'runc') {
+      process.umask(containerUmask);
+      // While it is empty: the volumes keep their own ACLs. The launcher warns if this fails.
+      await dropInheritedPermissions(root, systemProcesses);
+    }
+    const { volumes } = snapshot;
+    this.step = 'unpacking the volumes';
+    if (volumes) await this.unpack(copyFolder(root, 'saved', volumes), volumeRules(nodes), signal);
+    const outcomes = await Promise.allSettled([
+      this.readImages(cluster, options.containers === 'runc' ? nodes : [], signal)
+        .then(() => this.file.end())
+        .then(() => {
+          this.step = 'copying the volumes';
+        }),
+      volumes && copyTree(copyFolder(root, 'saved', volumes), copyFolder(root, 'staged', volumes), signal),
+    ]);
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    const disk = new FileDisk(root);
+    await new SnapshotStore(disk).create(this.name, async () => snapshot);
+    if (manifest.isImported) await disk.writeFile(importedNodesFile, Buffer.from(`${snapshot.nodes.join('\n')}\n`));
+    const origin = {
+      kind: 'fork',
+      user: 'kubernetes-admin',
+      subject: `snapshot ${this.name} in ${basename(this.file.name)}`,
+    };
+    await disk.writeFile(initialSnapshotFile, encodeSnapshot({ ...snapshot, origin }));
+    signal.throwIfAborted();
+  }
+
+  /** `nodes`: those with real containers. */
+  private async readImages(cluster: Cluster, nodes: readonly string[], signal: AbortSignal): Promise<void> {
+    const { root, archives } = cluster;
+    const { unpacked, archived, simulatedLoads } = this.head.manifest;
+    this.step = 'unpacking the images';
+    for (const reference of simulatedLoads) markImageLoaded(root, reference);
+    // First, so that the file's images of the same names replace them.
+    if (nodes.length > 0 && this.namesExampleImages) await ensureExampleImages(cluster);
+    if (unpacked.length > 0) {
+      const overlayPrefix = process.getuid?.() === 0 ? 'trusted.overlay.' : 'user.overlay.';
+      await this.unpack(
+        sharedLayersFolder(root),
+        { tops: this.head.layers, isContent: () => true, overlayPrefix },
+        signal,
+      );
+      const runtimes = nodes.map((node) => cluster.node(node).runtime);
+      await installPortableImages(unpacked, { archives, runtimes }, sharedLayersFolder(root));
+    }
+    for (const name of archived) {
+      signal.throwIfAborted();
+      await importArchive({ name: `the image ${name}`, content: this.file.section() }, archives);
+    }
+  }
+
+  private async unpack(folder: string, rules: TreeRules, signal: AbortSignal): Promise<void> {
+    for (const warning of await unpackTrees(this.file.section(), folder, rules, signal))
+      this.call.terminal.warn(warning);
+  }
+
+  private explain(error: unknown, root: string): never {
+    const cause = error instanceof NoImageArchiveError && error.cause instanceof ClusterFileError ? error.cause : error;
+    if ([TarFormatError, SparseMapError, CutOffError, NoImageArchiveError].some((kind) => cause instanceof kind))
+      throw new ClusterFileError(`${this.file.name} is invalid: ${errorMessage(cause)}`, { cause });
+    if (/no space left|quota exceeded|Wrote only/i.test(errorMessage(cause)))
+      throw new ClusterFileError(
+        `the disk of ${root} is full; an import needs room for the images, and twice for the volumes`,
+        { cause },
+      );
+    throw cause;
+  }
+}
+
+/** `undefined` for a pipe. Throws `UsageError`. */
+function sizeOf(path: string): number | undefined {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (!found || found.isDirectory()) throw new UsageError(`--from: there is no file ${path}`);
+  return found.isFile() ? found.size : undefined;
+}

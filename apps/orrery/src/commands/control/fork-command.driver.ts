@@ -1,0 +1,143 @@
+import { chosenVersion } from '@orrery/api/basics';
+import { encodeObject, storageKeyOf } from '@orrery/api/objects';
+import { specOfFlags, UsageError } from '@orrery/cluster/basics';
+import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
+import { objectOf, refText } from '@orrery/history';
+import { VolumeDirectory } from '@orrery/kubelet';
+import { FileDisk, formatTime, keepsEarlier, systemIds } from '@orrery/runtime';
+import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
+import type { Call } from '../../command-line/command.ts';
+import type { UpOptions } from '../../command-line/command-line.ts';
+import { isInheritedByForks } from '../../command-line/foreign-flags.ts';
+import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { rememberedFlags } from '../../data-directory/flags-file.driver.ts';
+import { type Cluster, chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { hasConfig } from '../../data-directory/own-config.driver.ts';
+import { livingOwner } from '../../data-directory/owner.driver.ts';
+import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { withNodes } from '../../launcher/imported-cluster.ts';
+import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
+import { flagsOf, flagsToRemember } from '../../options/remembered-flags.ts';
+import { withHistory } from '../history/with-history.ts';
+import { printRemarks, runControl } from './control-client.ts';
+import type { forkFlags } from './control-flags.ts';
+import { forkSpec } from './fork-spec.driver.ts';
+import { newNamedCluster } from './named-copy.ts';
+import { checkRealFork, copyNodeData } from './real-fork.driver.ts';
+import { startCopy } from './start-copy.driver.ts';
+
+/** Starts a named cluster with the objects of another. */
+export async function fork(call: Call<typeof forkFlags>): Promise<void> {
+  const { values, operands, terminal } = call;
+  const source = chosenCluster(values);
+  const sourceOptions = lastOptions(source);
+  if (values.at !== undefined && values.snapshot !== undefined)
+    throw new UsageError('choose either --at or --snapshot');
+  if (!sourceOptions) throw new UsageError(`there is no cluster in ${source.root}; orrery list shows the clusters`);
+  if (values.at !== undefined && values.volumes)
+    throw new UsageError('the history has no volumes: choose either --at or --volumes');
+  await refuseOtherOptions(call.given ?? {}, source, sourceOptions);
+  const real = values.volumes;
+  if (real) checkRealFork(sourceOptions);
+  const sameConfig = values['same-config'] || (await hasConfig(source.root));
+  const { spec, warnings } = await forkSpec(source, sourceOptions, {
+    real,
+    sameConfig,
+    hasOwnPorts: Boolean(values.publish?.length),
+  });
+  const { publish } = specOfFlags({ publish: values.publish });
+  if (!real && publish?.length) throw new UsageError('--publish needs --volumes: simulated pods serve no ports');
+  const owner = values['remove-with'] === undefined ? undefined : livingOwner(values['remove-with'], 'remove-with');
+  const timeoutMs = timeoutOf(values);
+  const target = newNamedCluster(operands[0]);
+  const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;
+  const temporary = systemIds.suffix(8) + temporarySnapshotSuffix;
+  const taken = await snapshotOf(call, source, sourceOptions, temporary);
+  if (real && !taken.volumes) throw new UsageError(`the snapshot ${values.snapshot} was saved without --volumes`);
+  if (taken.volumes && !real)
+    terminal.warn('the fork is simulated, and has no files in its volumes; --volumes makes it real');
+  const subject =
+    values.snapshot === undefined
+      ? `${cluster} at ${formatTime(taken.timeMs)}`
+      : `snapshot ${values.snapshot} of ${cluster}`;
+  const snapshot = {
+    ...(real ? taken : { ...taken, volumes: undefined }),
+    origin: { kind: 'fork', user: values.author ?? 'kubernetes-admin', subject },
+  };
+  const fill = (root: string) =>
+    copyNodeData(source, root, taken, values.snapshot !== undefined).finally(
+      () => values.snapshot ?? runControl(terminal, source, 'DELETE', 'snapshots', { name: temporary }),
+    );
+  const { nodes, addOns, imported } = sourceOptions;
+  const kept = {
+    ...(spec as Partial<UpOptions>),
+    nodes,
+    addOns,
+    imported,
+    ...(real && { rootless: sourceOptions.rootless, controlApi: true, publish, fill }),
+    owner,
+    snapshotName: values.snapshot,
+    runChoice: readRunChoice(source.root),
+    hasConfig: sameConfig,
+  };
+  for (const warning of warnings) terminal.warn(warning);
+  for (const warning of new VolumeDirectory(localPodsDirectory(source.root)).snapshotWarnings()) terminal.warn(warning);
+  const { value, lines } = await startCopy(target, snapshot, kept, timeoutMs, terminal);
+  if (real && !isInDriverContainer()) for (const warning of await awaitPods(target)) terminal.warn(warning);
+  terminal.result(value, ...lines);
+}
+
+/** A script may repeat the flags of the original's `up`. Throws `UsageError` for one with another value. */
+async function refuseOtherOptions(given: object, { root }: Cluster, options: UpOptions): Promise<void> {
+  const repeated = Object.entries(given).filter(([flag]) => isInheritedByForks(flag));
+  if (repeated.length === 0 || keepsEarlier('ignoresForeignFlags')) return;
+  const original: Record<string, unknown> = {
+    ...flagsOf(options),
+    ...(await rememberedFlags(root)),
+    nodes: options.nodes,
+    'kubernetes-version': chosenVersion(options),
+    'simulated-backends': options.simulatedBackends ?? 'healthy',
+  };
+  const absolute: Record<string, unknown> = flagsToRemember(given, process.cwd());
+  const [other] = repeated.find(([flag, value]) => String(absolute[flag] ?? value) !== String(original[flag])) ?? [];
+  if (other) throw new UsageError(`orrery fork has no --${other}; a fork keeps the value of its original`);
+}
+
+/** The present state is saved under `name`. With volumes, the caller deletes that snapshot. */
+async function snapshotOf(
+  call: Call<typeof forkFlags>,
+  source: Cluster,
+  options: UpOptions,
+  name: string,
+): Promise<Snapshot> {
+  const { at, snapshot: saved, volumes } = call.values;
+  const disk = new FileDisk(source.root);
+  if (at !== undefined) {
+    const { nodes } = await withNodes(disk, options);
+    return { ...(await pastState(call, at)), nodes, kubernetesVersion: options.kubernetesVersion };
+  }
+  const store = new SnapshotStore(disk);
+  if (saved !== undefined) return store.get(saved);
+  const { status } = await runControl(call.terminal, source, 'POST', 'snapshots', {
+    name,
+    spec: volumes ? { volumes } : {},
+  });
+  if (!volumes) return store.get(name).finally(() => store.delete(name));
+  printRemarks(call.terminal, status);
+  return store.get(name);
+}
+
+function pastState(call: Call, when: string): Promise<Omit<Snapshot, 'nodes'>> {
+  const values = { ...call.values, file: undefined, 'encryption-provider-config': undefined };
+  return withHistory({ ...call, values }, async ({ history, revisionOf }) => {
+    const revision = await revisionOf(when);
+    const objects = (await history.objectsAt(revision)).map((version) => {
+      const object = objectOf(version);
+      if (object === undefined)
+        throw new UsageError(`${refText(version)} is encrypted in the history, and its key is missing`);
+      return { key: storageKeyOf(version), value: encodeObject(object), modRevision: 0 };
+    });
+    const [last] = await history.changes({ upTo: revision, limit: 1, newestFirst: true });
+    return { objects, timeMs: last?.timeMs ?? (await history.span()).first.timeMs };
+  });
+}

@@ -1,0 +1,16 @@
+import { command, type Flags } from '../../command-line/command.ts';
+
+export const dashboardFlags = {
+  'no-open': { about: 'only print the address' },
+  kubeconfig: { value: 'FILE', about: "sign in as this kubeconfig's user (default: the administrator)" },
+  port: { value: 'N', about: 'serve a recording on 127.0.0.1:N (default: a free port)' },
+} satisfies Flags;
+
+export const dashboardCommand = command({
+  name: 'dashboard',
+  operands: ['[FILE]'],
+  summary: "open a cluster's dashboard, or a recording, in the browser",
+  examples: ['orrery dashboard', 'orrery dashboard --kubeconfig jane.yaml --no-open', 'orrery dashboard run.orrery'],
+  flags: dashboardFlags,
+  run: async (call) => (await import('./open-dashboard.driver.ts')).openDashboard(call),
+});

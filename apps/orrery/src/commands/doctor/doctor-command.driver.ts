@@ -1,0 +1,52 @@
+import { namespacesProblem } from '@orrery/container-runtime';
+import { plainLines } from '@orrery/runtime';
+import type { Call } from '../../command-line/command.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { dockerAdvice } from '../../host/docker-advice.ts';
+import { type HostCheck, hostChecks } from '../../host/host-checks.ts';
+import { hostFacts } from '../../host/host-facts.driver.ts';
+import { missingLoopbackAliases } from '../../host/loopback-aliases.driver.ts';
+import { rootlessChecks } from '../../host/rootless-checks.ts';
+import { chooseMode } from '../../options/mode-choice.ts';
+import type { Paint } from '../../terminal/terminal.ts';
+import { runModeCheck } from './run-mode-check.ts';
+
+const headings: Record<HostCheck['neededFor'], string> = {
+  nats: 'NATS, for --processes and --topology ha',
+  containers: 'Real containers',
+  optional: 'Optional',
+};
+
+/** Prints what the host can do, what is missing and how to fix it. Changes nothing, and succeeds: the smallest cluster runs wherever this does. */
+export async function doctor({ values, terminal }: Call): Promise<void> {
+  const facts = hostFacts(chosenCluster(values).root);
+  const [checks, rootless] = [hostChecks(facts), rootlessChecks(facts)];
+  const aliases = await missingLoopbackAliases();
+  if (aliases) checks.push(aliases);
+  const { bus, containers } = chooseMode({ bus: 'auto', containers: 'auto', nodes: 1, processes: false }, checks);
+  const { platform, arch } = process;
+  const { node } = process.versions;
+  const pods = containers === 'runc' ? 'real containers' : 'simulated pods';
+  const run = runModeCheck(platform, await namespacesProblem());
+  terminal.result(
+    { platform, arch, node, up: { bus, containers }, run, checks, rootless },
+    `${platform} ${arch}, Node ${node}`,
+    ...Object.entries(headings).flatMap(([feature, heading]) => [
+      `\n${terminal.paint('bold', heading)}`,
+      ...checks.filter(({ neededFor }) => neededFor === feature).map((check) => line(check, terminal.paint)),
+    ]),
+    ...(rootless.length > 0 ? [`\n${terminal.paint('bold', 'In place of root, for --containers runc')}`] : []),
+    ...rootless.map((check) => line(check, terminal.paint)),
+    `\n${terminal.paint('bold', 'Local binaries, for --run')}`,
+    line({ ...run, name: 'namespaces', neededFor: 'optional', ok: run.mode === 'namespaces' }, terminal.paint),
+    ...run.limits.map((limit) => `  limit    ${limit}`),
+    `\norrery up would use ${bus === 'nats' ? 'NATS' : 'the in-memory bus'} and ${pods}.`,
+    ...[dockerAdvice(facts) ?? []].flat(),
+    'startCluster(), orrery envtest and orrery up --bus memory need only Node.',
+  );
+}
+
+function line({ name, ok, detail, fix, neededFor }: HostCheck, paint: Paint): string {
+  if (ok) return `  ${paint('green', 'ok')}       ${name}: ${plainLines(detail)}`;
+  return `  ${paint(neededFor === 'optional' ? 'yellow' : 'red', 'missing')}  ${plainLines(detail)}\n           fix: ${fix}`;
+}

@@ -1,0 +1,80 @@
+import { constants } from 'node:os';
+import { errorMessage, plainLines } from '@orrery/runtime';
+import type { Call } from '../../../command-line/command.ts';
+import { chosenCluster } from '../../../data-directory/known-clusters.driver.ts';
+import { type HostCheck, hostChecks, obstaclesTo } from '../../../host/host-checks.ts';
+import { hostFacts } from '../../../host/host-facts.driver.ts';
+import { inPlaceOfRoot, rootlessChecks } from '../../../host/rootless-checks.ts';
+import type { Paint } from '../../../terminal/terminal.ts';
+import { needsOwnNetwork, rerunInOwnNetwork, stopSignals } from './own-network.driver.ts';
+import { ProbeCluster } from './probe-cluster.driver.ts';
+import { containerSteps } from './probe-objects.ts';
+import { fixOf, ProbeError, probeSteps, type StepName, type StepResult } from './probe-steps.ts';
+
+/** Runs a real pod in a temporary cluster, and prints each step. The exit code is 1 if one fails. */
+export async function probe({ values, terminal }: Call): Promise<void> {
+  const { root } = chosenCluster(values);
+  const facts = hostFacts(root);
+  const checks = inPlaceOfRoot(hostChecks(facts), rootlessChecks(facts));
+  const obstacles = obstaclesTo('containers', checks);
+  if (obstacles.length === 0 && needsOwnNetwork()) {
+    process.exitCode = await rerunInOwnNetwork();
+    return;
+  }
+
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  for (const name of stopSignals) process.on(name, () => interruption.abort(name));
+  const cluster = new ProbeCluster(root);
+  const steps: StepResult[] = [];
+  const passes = async (name: StepName, work: () => Promise<void>): Promise<boolean> => {
+    const isCutOff = () => signal.aborted && name !== 'removal';
+    if (isCutOff()) return false;
+    terminal.progress(`  ...      ${name}`);
+    const result = await attempt(name, work, checks);
+    if (isCutOff()) return false;
+    steps.push(result);
+    if (!values.json) terminal.print(line(result, terminal.paint));
+    return result.ok;
+  };
+
+  const mode = facts.isRoot ? "as root, apart from the host's network and firewall" : 'without root';
+  terminal.note(`Probing ${mode}, in ${cluster.layout.root}`);
+  if (await passes('host', async () => rejectObstacles(obstacles))) {
+    if (await passes('cluster', () => cluster.start()))
+      for (const name of ['claim', 'network', ...containerSteps] as const)
+        if (!(await passes(name, () => cluster.pass(name, signal)))) break;
+    await passes('removal', () => cluster.remove());
+  }
+
+  const failed = steps.find(({ ok }) => !ok);
+  const ok = !failed && !signal.aborted;
+  const unfinished = failed ? `The probe failed at the step ${failed.name}.` : 'The probe was interrupted.';
+  terminal.result({ ok, rootless: !facts.isRoot, steps }, ok ? 'This host runs real pods.' : unfinished);
+  if (signal.aborted) process.exitCode = 128 + constants.signals[signal.reason as (typeof stopSignals)[number]];
+  else if (failed) process.exitCode = 1;
+}
+
+function rejectObstacles(obstacles: readonly HostCheck[]): void {
+  if (obstacles.length === 0) return;
+  throw new ProbeError(obstacles.map(({ detail }) => detail).join('\n'), obstacles.map(({ fix }) => fix).join('\n'));
+}
+
+async function attempt(name: StepName, work: () => Promise<void>, checks: readonly HostCheck[]): Promise<StepResult> {
+  const begun = performance.now();
+  const outcome = await work().then(
+    () => ({ ok: true, detail: probeSteps[name].proves }),
+    (error: unknown) => ({
+      ok: false,
+      detail: errorMessage(error),
+      fix: (error instanceof ProbeError && error.fix) || fixOf(name, checks),
+    }),
+  );
+  return { name, ...outcome, tookMs: Math.round(performance.now() - begun) };
+}
+
+function line({ name, ok, detail, fix = '' }: StepResult, paint: Paint): string {
+  if (ok) return `  ${paint('green', 'ok')}       ${name}: ${detail}`;
+  const rest = [...plainLines(detail).split('\n'), ...fix.split('\n').map((command) => `fix: ${command}`)];
+  return `  ${paint('red', 'failed')}   ${name}: ${rest.join('\n           ')}`;
+}

@@ -1,0 +1,73 @@
+import type { Replayed, ReplayRequest } from '@orrery/bus';
+import { plain } from '@orrery/runtime';
+import { AdminError, askAdmin, followAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { wholeNumber } from '../../command-line/option-values.ts';
+import { timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+
+/** They precede `events` in the table, which would take their second word for a subject. */
+export const consumerCommands: readonly Command[] = [
+  command({
+    name: 'events replay',
+    operands: ['SERVICE'],
+    summary: 'have a service handle its dead letters again, and delete those that succeed',
+    examples: ['orrery events replay billing', 'orrery events replay billing --sequence 3'],
+    flags: {
+      sequence: { value: 'N', about: 'replay only the dead letter that orrery events shows as #N' },
+      timeout: { ...timeoutFlag('1m').timeout, about: 'how long to wait for each dead letter' },
+    },
+    run: ({ values, operands: [service = ''], terminal }) => {
+      const sequence =
+        values.sequence === undefined
+          ? undefined
+          : wholeNumber('sequence', values.sequence, 1, Number.MAX_SAFE_INTEGER);
+      return replay(chosenCluster(values).adminSocket, { service, sequence, timeoutMs: timeoutOf(values) }, terminal);
+    },
+  }),
+  command({
+    name: 'events delete-consumer',
+    operands: ['SERVICE', 'STREAM'],
+    summary: 'delete the consumer of a service that no longer consumes a stream',
+    examples: ['orrery events delete-consumer billing orders'],
+    run: async ({ values, operands: [service = '', stream = ''], terminal }) => {
+      const path = `/delete-consumer/${encodeURIComponent(service)}/${encodeURIComponent(stream)}`;
+      const { backlog } = await askAdmin<{ backlog: number }>(
+        chosenCluster(values).adminSocket,
+        path,
+        responseTimeoutMs,
+      );
+      terminal.result(
+        { service, stream, backlog },
+        `deleted the consumer ${service} of ${stream}, with a backlog of ${backlog}`,
+      );
+    },
+  }),
+  command({
+    name: 'events acknowledge-loss',
+    operands: ['STREAM'],
+    summary: 'accept that the events which orrery status reports as lost are gone',
+    examples: ['orrery events acknowledge-loss orders'],
+    run: ({ values, operands: [stream = ''], terminal }) =>
+      import('./acknowledge-loss.ts').then(({ acknowledgeLoss }) =>
+        acknowledgeLoss(chosenCluster(values), stream, terminal),
+      ),
+  }),
+];
+
+async function replay(adminSocket: string, request: ReplayRequest, terminal: Terminal): Promise<void> {
+  let [total, failed] = [0, 0];
+  for await (const one of followAdmin<Replayed>(
+    adminSocket,
+    `/replay/${encodeURIComponent(JSON.stringify(request))}`,
+  )) {
+    total++;
+    if (one.error) failed++;
+    terminal.result(one, plain(`#${one.sequence} ${one.pattern} ${one.error ? `failed: ${one.error}` : 'handled'}`));
+  }
+  if (!(await isRunning(adminSocket))) throw new AdminError('the cluster has stopped during the replay');
+  if (failed > 0) throw new AdminError(`${failed} of ${total} failed; what fails stays a dead letter`);
+  if (total === 0) terminal.note(`${request.service} has no dead letters`);
+}

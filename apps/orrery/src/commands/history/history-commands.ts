@@ -1,0 +1,47 @@
+import { type Command, command } from '../../command-line/command.ts';
+import { diffFlags, readFlags, sourceFlags, whyFlags } from './history-flags.ts';
+
+/** The commands that read the recorded past. */
+export const historyCommands: readonly Command[] = [
+  command({
+    name: 'at',
+    operands: ['WHEN', '[COMMAND...]'],
+    summary: 'run a client against the cluster as it was at a revision, a time, or a duration ago',
+    examples: [
+      'orrery at 10m -- kubectl get pods',
+      'orrery at 412 --file run.orrery -- kubectl describe deployment web',
+      'orrery at 2026-01-01T12:00:00Z',
+    ],
+    flags: readFlags,
+    run: async (call) => (await import('./at-command.driver.ts')).runAt(call),
+  }),
+  command({
+    name: 'diff',
+    operands: ['WHEN', '[WHEN]'],
+    summary: 'print what changed between two moments, or since one',
+    examples: ['orrery diff 10m', 'orrery diff 400 412 -n shop --kind deployment'],
+    flags: diffFlags,
+    run: async (call) => (await import('./history-queries.ts')).printDiff(call),
+  }),
+  command({
+    name: 'why',
+    operands: ['[KIND[/NAME]]', '[NAME]', '[FIELD]'],
+    summary: "say what is wrong with an object and what led to its last write, or list the cluster's problems",
+    examples: [
+      'orrery why',
+      'orrery why -n shop --fail-on problems,suspects',
+      'orrery why pod web-5d9c7b6f4-x2x7q',
+      'orrery why deploy/web spec.replicas -n shop --at 10m',
+    ],
+    flags: whyFlags,
+    run: async (call) => (await import('./why-command.ts')).printWhy(call),
+  }),
+  command({
+    name: 'recording save',
+    operands: ['FILE'],
+    summary: "save a cluster's history as one file, with Secret values masked",
+    examples: ['orrery recording save run.orrery'],
+    flags: sourceFlags,
+    run: async (call) => (await import('./save-command.driver.ts')).save(call),
+  }),
+];

@@ -1,0 +1,44 @@
+import { AdminTimeoutError, askAdmin } from '../channels/admin/admin-socket.driver.ts';
+import { isClockPaused, pausedClockNotice } from '../channels/admin/paused-clock.ts';
+import { timedOut } from '../channels/admin/wait-timeout.ts';
+import { findElsewhere } from '../channels/hosts/find-instance.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { timeoutFlag, timeoutOf } from '../command-line/timeout-flag.ts';
+import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
+import { chaosCommands } from './chaos/chaos-commands.ts';
+
+/** The commands that act on instances of services in a running cluster. */
+export const instanceCommands: readonly Command[] = [
+  order('stop', 'stop one instance of a service'),
+  order('start', 'start a stopped instance'),
+  order('kill', 'kill an instance with SIGKILL; the launcher restarts it'),
+  order('step-down', 'transfer leadership to another instance'),
+  order('log-level', "set an instance's log level, until it restarts", 'debug|info|warn|error|silent'),
+  ...chaosCommands,
+];
+
+/** A command that the launcher carries out on one instance of a service. */
+function order(name: string, summary: string, ...more: string[]): Command {
+  return command({
+    name,
+    operands: ['INSTANCE', ...more],
+    summary,
+    flags: timeoutFlag('2m'),
+    run: async ({ values, operands, terminal }) => {
+      const cluster = chosenCluster(values);
+      const { adminSocket } = cluster;
+      const timeoutMs = timeoutOf(values);
+      if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
+      const [instance = '', ...rest] = operands;
+      const other = await findElsewhere(cluster, instance);
+      const path = `/${[name, other?.instance ?? instance, ...rest].map(encodeURIComponent).join('/')}`;
+      try {
+        await (other ? other.host.ask(path, timeoutMs) : askAdmin(adminSocket, path, timeoutMs));
+      } catch (error) {
+        if (other || !(error instanceof AdminTimeoutError)) throw error;
+        throw await timedOut(`"${name} ${operands[0]}" to complete; the launcher keeps trying`, timeoutMs, adminSocket);
+      }
+      terminal.result({ instance: operands[0], done: name });
+    },
+  });
+}

@@ -1,0 +1,151 @@
+import { lookup } from 'node:dns/promises';
+import { existsSync } from 'node:fs';
+import { PROTOCOL_VERSION } from '@orrery/bus';
+import {
+  type ClusterSpec,
+  clusterLayout,
+  flagsOfSpec,
+  flagWords,
+  networkOf,
+  storeSharedKeys,
+  UsageError,
+  withAbsolutePaths,
+} from '@orrery/cluster';
+import { type Disk, FileDisk, SystemTimers, systemIds, systemProcesses } from '@orrery/runtime';
+import { askAdmin, isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
+import { within } from '../../channels/admin/wait-timeout.ts';
+import { hostApiPort } from '../../channels/hosts/host-ports.ts';
+import { remoteLauncher } from '../../channels/hosts/remote-launcher.driver.ts';
+import { type Call, command } from '../../command-line/command.ts';
+import { parseCommandLine } from '../../command-line/command-line.ts';
+import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { markVersion } from '../../data-directory/data-folder.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { writeOwnConfig } from '../../data-directory/own-config.driver.ts';
+import { keepPrivate } from '../../data-directory/private-files.driver.ts';
+import { ownServer, readServerNote, writeServerNote } from '../../data-directory/server-note.driver.ts';
+import { discoverAuthority } from '../../launcher/node-bootstrap/cluster-discovery.ts';
+import { JoinError } from '../../launcher/node-bootstrap/join-error.ts';
+import { addressesTowards, checkNodeAddresses } from '../../launcher/node-bootstrap/node-addresses.driver.ts';
+import { withPortsOpen } from '../../launcher/servers/join-ports.driver.ts';
+import { natsProblem } from '../../launcher/servers/membership-rules.ts';
+import { type Admission, requestPath } from '../../launcher/servers/server-requests.ts';
+import type { joinFlags } from '../../options/join-flags.ts';
+import { upFlags } from '../../options/up-flags.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { up } from '../up/up-command.driver.ts';
+
+const joinIdFile = 'join-id';
+const retryDelayMs = 1_000;
+
+interface Application {
+  readonly token: string;
+  readonly hash: string;
+  readonly node: string;
+  /** What this host chooses for itself. */
+  readonly own: ClusterSpec;
+}
+
+/** Trades a token for the cluster's keys and specification, and makes `root` a server's data directory. All checks come before the cluster changes. */
+export async function enrollServer(
+  root: string,
+  server: string,
+  { token, hash, node, own }: Application,
+  terminal: Terminal,
+): Promise<void> {
+  await checkNats();
+  const authority = await discoverAuthority(server, hash, new SystemTimers());
+  const { address: peer } = await lookup(new URL(server).hostname, 4);
+  const addressesFor = async (spec: ClusterSpec) => {
+    const network = networkOf(
+      { ...spec, cni: undefined, containers: 'runc', nodes: [node], nodeIps: [peer] },
+      clusterLayout(root),
+    );
+    return { network, nodeIps: own.nodeIps ?? (await addressesTowards(network)) };
+  };
+  const [address = ''] = (await addressesFor({})).nodeIps;
+  await keepPrivate(root);
+  const disk = new FileDisk(root);
+  const applicant = { token, node, address, joinId: await joinIdOf(disk), protocolVersion: PROTOCOL_VERSION };
+  const target = remoteLauncher({ node: 'the server', address: peer, isServer: true }, authority);
+  const ask = (isDryRun: boolean) =>
+    askAdmin<Admission>(target, requestPath('admit', { ...applicant, isDryRun, nowMs: Date.now() })).catch(
+      explainClosedPort,
+    );
+
+  const { spec, warnings } = await ask(true);
+  for (const warning of warnings) terminal.warn(warning);
+  const { network, nodeIps } = await addressesFor(spec);
+  checkNodeAddresses(nodeIps, network);
+  checkModules(spec);
+  const { keys, note } = await withPortsOpen(address, spec.port, () => untilGranted(() => ask(false), terminal));
+  await storeSharedKeys(disk, keys);
+  await markVersion(disk, spec.kubernetesVersion);
+  await writeOwnConfig(root, { ...spec, ...withAbsolutePaths(own, '.'), nodeIps, nodeNames: [node] });
+  // Last: without it, the next join begins again.
+  await writeServerNote(root, note);
+}
+
+/** A server is started as any cluster is. The launcher of an interrupted join may still be running. */
+export async function startServer(
+  { values, terminal }: Call<typeof joinFlags>,
+  server: string,
+  own: ClusterSpec,
+): Promise<void> {
+  const { root, adminSocket, kubeconfig } = chosenCluster(values);
+  const note = readServerNote(root);
+  const node = note && ownServer(note)?.node;
+  if (node && (values['node-name'] ?? node) !== node)
+    throw new UsageError(`${root} contains the server ${node}; choose another directory with --data`);
+  if (await isRunning(adminSocket)) {
+    await within(askAdmin(adminSocket, '/ready'), 'the server to be ready', timeoutOf(values), new SystemTimers());
+  } else {
+    const words = ['up', `--data=${root}`, `--timeout=${values.timeout}`, ...flagWords(flagsOfSpec(own))];
+    const line = parseCommandLine(words, [command({ name: 'up', summary: '', flags: upFlags, run: up })]);
+    await line.command.run({ ...line, terminal: { ...terminal, result: () => undefined } });
+  }
+  terminal.result(
+    { node, server, data: root, kubeconfig },
+    `this host is the server ${node} of ${server}; its data is in ${root}`,
+  );
+  if (note?.list.servers.length === 2) terminal.warn('two servers tolerate no failure; join a third');
+}
+
+async function checkNats(): Promise<void> {
+  const problem = natsProblem((await systemProcesses.run('nats-server', ['--version'])).stdout, 'this host');
+  if (problem) throw new JoinError(problem);
+}
+
+/** Modules have dependencies, so they are not copied. */
+function checkModules({ userServices = [], schedulerPlugins = [] }: ClusterSpec): void {
+  const missing = [...userServices, ...schedulerPlugins.map((plugin) => plugin.replace(/^[^=]*=/, ''))].find(
+    (file) => !existsSync(file),
+  );
+  if (missing) throw new JoinError(`the cluster's servers run ${missing}; install it at that path on this host`);
+}
+
+async function joinIdOf(disk: Disk): Promise<string> {
+  const id = (await disk.readFile(joinIdFile)) ?? Buffer.from(systemIds.uuid());
+  await disk.writeFile(joinIdFile, id);
+  return Buffer.from(id).toString();
+}
+
+async function untilGranted(
+  ask: () => Promise<Admission>,
+  terminal: Terminal,
+): Promise<NonNullable<Admission['grant']>> {
+  for (let reported: string | undefined; ; await new SystemTimers().sleep(retryDelayMs)) {
+    const { grant, obstacle } = await ask();
+    if (grant) return grant;
+    if (obstacle !== reported) terminal.note(`waiting: ${obstacle}`);
+    reported = obstacle;
+  }
+}
+
+function explainClosedPort(cause: unknown): never {
+  if (!(cause instanceof NotRunningError)) throw cause;
+  throw new JoinError(
+    `${cause.message}; open TCP port ${hostApiPort} in its firewall. It must be a server, not a load balancer, and an earlier release needs orrery upgrade first`,
+    { cause },
+  );
+}

@@ -1,0 +1,63 @@
+import type { UnitStatus } from '@orrery/cluster/basics';
+import { keepsEarlier } from '@orrery/runtime';
+import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { isClockPaused, pausedClockNotice } from '../../channels/admin/paused-clock.ts';
+import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
+import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { surveyHosts } from '../../channels/hosts/host-survey.ts';
+import { command } from '../../command-line/command.ts';
+import { chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { withHostProcessIds } from '../../host/rootless/host-process-ids.driver.ts';
+import { fullDisks } from '../../launcher/verbs/full-disks.ts';
+import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
+import { currentMappings } from '../image/mapping-requests.ts';
+import { mappingTable, mappingWarnings } from '../image/mapping-texts.ts';
+import { clusterStatus } from './cluster-status.ts';
+import { hostSection, statusTable } from './status-table.ts';
+
+class UnhealthyError extends Error {
+  override readonly name = 'UnhealthyError';
+  constructor(units: readonly Pick<UnitStatus, 'instance'>[]) {
+    super(`not healthy: ${units.map(({ instance }) => instance).join(', ') || 'the cluster is still starting'}`);
+  }
+}
+
+export const statusCommand = command({
+  name: 'status',
+  operands: ['[CLUSTER]'],
+  summary: "show each service's process, health, version, role and lag, on every host",
+  flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
+  run: async ({ values, operands, terminal }) => {
+    const cluster = chosenCluster(values, operands[0]);
+    const { adminSocket, root } = cluster;
+    const hosts = new ClusterHosts(root);
+    const [reported, { consumers, problems, isUnreadable }, surveyed] = await Promise.all([
+      askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs),
+      consumerStatus(adminSocket),
+      isRunning(adminSocket).then((runs) => surveyHosts(runs ? hosts.others() : [])),
+    ]);
+    const units = lastOptions(cluster)?.rootless ? await withHostProcessIds(root, reported) : reported;
+    units.push(...fullDisks(root));
+    const { all, judged } = clusterStatus(hosts, units, surveyed);
+    const byService = Map.groupBy(consumers, ({ service }) => service);
+    const detailed = judged.map((unit) => ({ ...unit, consumers: byService.get(unit.service) }));
+    const sections = [
+      hosts.hasGrown ? hostSection(hosts.own(), all, terminal.paint) : statusTable(judged, terminal.paint),
+      ...surveyed.map(({ host }) => hostSection(host, all, terminal.paint)),
+    ];
+    terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : sections.join('\n\n'));
+    if (consumers.length > 0 && !values.json) terminal.print(`\n${consumerTable(consumers, terminal.paint)}`);
+    for (const problem of problems) terminal.warn(problem);
+    const run = (await currentMappings(adminSocket)) ?? { mappings: [] };
+    if (run.mappings.length > 0 && !values.json) terminal.print(`\n${mappingTable(run, terminal.paint)}`);
+    for (const warning of mappingWarnings(run)) terminal.warn(warning);
+    if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
+    const unhealthy = judged.filter(({ healthy }) => !healthy);
+    const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
+    if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
+    // Without NATS servers of our own, the account may merely lack a permission.
+    const hasOwnNats = units.some(({ service }) => service === 'nats');
+    if (values.check && isUnreadable && hasOwnNats && !keepsEarlier('unreadableStreamsPass'))
+      throw new UnhealthyError([{ instance: 'the event streams' }]);
+  },
+});

@@ -1,0 +1,90 @@
+import { errorMessage, plain, SystemClock, SystemTimers } from '@orrery/runtime';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { responseTimeoutMs, WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
+import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { type HostReport, surveyHost, surveyHosts } from '../../channels/hosts/host-survey.ts';
+import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { buildText } from '../../host/own-build.ts';
+import { UpgradeError } from '../../launcher/take-over/take-over.ts';
+import type { CommandOutcome } from '../../launcher/verbs/own-commands.driver.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { problemsOf } from './quorum-guard.ts';
+
+const lookIntervalMs = 500;
+
+/** After this host: has each other one run `orrery upgrade` in turn, servers first. Stops at the first that fails; an unreachable one fails the command at its end. */
+export async function upgradeOtherHosts(
+  cluster: Cluster,
+  version: string | undefined,
+  timeoutMs: number,
+  terminal: Terminal,
+): Promise<void> {
+  const surveyed = await surveyHosts(new ClusterHosts(cluster.root).others());
+  const reachable = surveyed.flatMap(({ host, report }) => (report ? host : []));
+  const servers = reachable.filter(({ isServer }) => isServer);
+  const obstacles = async () => [
+    ...(await askAdmin<string[]>(cluster.adminSocket, '/obstacles', responseTimeoutMs)),
+    ...(await surveyHosts(servers)).flatMap(problemsOf),
+  ];
+  for (const host of reachable) {
+    terminal.note(`upgrading ${host.node}`);
+    await waitFor(`the servers to be healthy before ${host.node} is upgraded`, timeoutMs, obstacles);
+    // A worker takes the version from the cluster.
+    await upgradeHost(host, host.isServer && version ? [`--kubernetes-version=${version}`] : [], timeoutMs);
+    const { report, problem } = await surveyHost(host);
+    if (!report) throw new UpgradeError(`${host.node} failed after its upgrade: ${problem}`);
+    terminal.result({ host: host.node, build: report.build }, plain(`${host.node} runs ${buildText(report.build)}`));
+  }
+  const missed = surveyed.flatMap(({ host, problem }) => (problem ? `${host.node}: ${problem}` : []));
+  if (missed.length > 0)
+    throw new UpgradeError(['these hosts were not upgraded; run orrery upgrade on each', ...missed].join('\n  '));
+}
+
+/** Its command ends when the host is healthy. */
+async function upgradeHost(host: OtherHost, flags: readonly string[], timeoutMs: number): Promise<void> {
+  const all = [...flags, `--timeout=${Math.ceil(timeoutMs / 1_000)}s`];
+  await host.ask(`/upgrade/${encodeURIComponent(JSON.stringify(all))}`, responseTimeoutMs);
+  await waitFor(
+    `the upgrade of ${host.node}, whose output is in run/upgrade.out of its data directory`,
+    timeoutMs,
+    async () => {
+      const { exitCode, output = 'it goes on' } = await host
+        .ask<CommandOutcome>('/upgrade-outcome', responseTimeoutMs)
+        .catch((error: unknown): CommandOutcome => ({ output: errorMessage(error) }));
+      const lines = output.split('\n').map((line) => plain(line));
+      if (exitCode)
+        throw new UpgradeError(
+          [`the upgrade of ${host.node} failed, so no further host was upgraded`, ...lines].join('\n  '),
+        );
+      return exitCode === 0 ? [] : lines;
+    },
+  );
+}
+
+async function waitFor(awaited: string, timeoutMs: number, look: () => Promise<string[]>): Promise<void> {
+  const clock = new SystemClock();
+  const deadline = clock.monotonic() + timeoutMs;
+  for (let obstacles = await look(); obstacles.length > 0; obstacles = await look()) {
+    if (clock.monotonic() > deadline) throw new WaitTimeoutError(awaited, timeoutMs, obstacles);
+    await new SystemTimers().sleep(lookIntervalMs);
+  }
+}
+
+/** Names the hosts that differ from this one, which runs. */
+export async function reportOtherBuilds({ root, adminSocket }: Cluster, terminal: Terminal): Promise<void> {
+  const others = new ClusterHosts(root).others();
+  if (others.length === 0) return;
+  const own = await askAdmin<HostReport>(adminSocket, '/host', responseTimeoutMs);
+  const differenceOf = ({ build, kubernetesVersion = own.kubernetesVersion }: HostReport) => {
+    if (buildText(build) !== buildText(own.build))
+      return `still runs ${buildText(build)}; install this build there, and run orrery upgrade`;
+    if (kubernetesVersion !== own.kubernetesVersion)
+      return `runs Kubernetes ${kubernetesVersion}; each server needs orrery upgrade --kubernetes-version`;
+    return undefined;
+  };
+  for (const { host, report, problem } of await surveyHosts(others)) {
+    const difference = report ? differenceOf(report) : `may run another build: ${problem}`;
+    if (difference) terminal.note(plain(`${host.node} ${difference}`));
+  }
+}

@@ -1,0 +1,47 @@
+import { chosenVersion } from '@orrery/api/basics';
+import { FileDisk } from '@orrery/runtime';
+import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { claimDataFolder, markVersion } from '../../data-directory/data-folder.ts';
+import { checkUnlocked } from '../../data-directory/folder-lock.driver.ts';
+import { explainingDenial, handOver } from '../../data-directory/folder-owner.driver.ts';
+import { type Cluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { lastStart } from '../../data-directory/last-start.driver.ts';
+import { storedRelease, withStoredRelease } from '../../data-directory/stored-release.ts';
+import { UpgradeError } from '../../launcher/take-over/take-over.ts';
+import { announceUpgrade } from '../../launcher/upgrade-entry.ts';
+import { releaseOptions } from '../../options/release-options.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { releaseUpgrade } from './release-upgrade.ts';
+import { checkRoom, relaunch } from './upgrade-command.driver.ts';
+
+/** Moves a running or stopped cluster to a later Kubernetes version. All versions store objects alike, so none is rewritten, and the one write of `markVersion` commits the upgrade. */
+export async function upgradeKubernetes(
+  cluster: Cluster,
+  version: string,
+  timeoutMs: number,
+  terminal: Terminal,
+): Promise<void> {
+  const { root } = cluster;
+  const asked = releaseOptions({ 'kubernetes-version': version });
+  if (lastStart(root)?.joined)
+    throw new UpgradeError('a joined node has the version of its cluster: upgrade that, then run orrery upgrade here');
+  const disk = new FileDisk(root);
+  const stored = await storedRelease(disk).catch(explainingDenial(root));
+  if (stored === undefined) throw new UpgradeError(`there is no cluster in ${root}; orrery list shows the clusters`);
+  await claimDataFolder(disk, root);
+  const [from, to] = [chosenVersion(stored), chosenVersion(await withStoredRelease(asked, { disk, root }, true))];
+  const { options, warnings } = releaseUpgrade(lastOptions(cluster) ?? stored, to);
+  for (const warning of warnings) terminal.warn(warning);
+  const result = { data: root, kubernetesVersion: { from, to } };
+  const text = `upgraded from Kubernetes ${from} to ${to}`;
+  checkRoom(root);
+  await announceUpgrade(disk, from).catch(explainingDenial(root));
+  if (await isRunning(cluster.adminSocket)) {
+    const { seconds, ...launched } = await relaunch(cluster, options, timeoutMs, terminal);
+    return terminal.result({ ...launched, ...result }, `${text} in ${seconds} s`);
+  }
+  checkUnlocked(root);
+  await markVersion(disk, to).catch(explainingDenial(root));
+  handOver(root);
+  terminal.result(result, `${text}; orrery up starts the cluster`);
+}

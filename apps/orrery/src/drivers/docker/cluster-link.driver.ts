@@ -1,0 +1,60 @@
+import { mkdirSync } from 'node:fs';
+import { isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
+import { type DockerNote, readDockerNote } from '../../data-directory/docker-note.driver.ts';
+import { isLockedByOther } from '../../data-directory/folder-lock.driver.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { launchCommand } from '../native/launch.driver.ts';
+import { containerState, hasVolume, linkToVolume } from './cluster-container.driver.ts';
+import { DockerError } from './docker-cli.driver.ts';
+import { Link } from './link.driver.ts';
+
+const relayTimeoutMs = 120_000;
+
+/** Gives `work` a session with the cluster's container, or with a temporary one while the cluster is stopped. */
+export async function withClusterLink<T>(
+  cluster: Cluster,
+  terminal: Terminal,
+  work: (link: Link, note: DockerNote) => Promise<T>,
+): Promise<T> {
+  const note = readDockerNote(cluster.root);
+  if (!note) throw new NotRunningError(`the cluster in ${cluster.root} has been removed`);
+  const link = (await reviveRelay(cluster, note, terminal))
+    ? await Link.to(note.container)
+    : await linkToVolume(await volumeWithData(cluster, note), await imageOf(note, terminal));
+  try {
+    return await work(link, note);
+  } finally {
+    link.close();
+  }
+}
+
+/** Whether the cluster runs. A container that has outlived its relay gets a new one. */
+export async function reviveRelay(cluster: Cluster, note: DockerNote, terminal: Terminal): Promise<boolean> {
+  const [hasRelay, state] = await Promise.all([isRunning(cluster.adminSocket), containerState(note.container)]);
+  if (state?.Running && !hasRelay && !isLockedByOther(cluster.root)) await startRelay(cluster, terminal);
+  return Boolean(state?.Running);
+}
+
+/** Resolves with the relay's process ID, when it has the API's port and a session with the container. */
+export function startRelay(cluster: Cluster, terminal: Terminal): Promise<number | undefined> {
+  mkdirSync(cluster.logs, { recursive: true, mode: 0o700 });
+  const deadline = { timeoutMs: relayTimeoutMs, awaited: "the cluster's container to respond" };
+  return launchCommand(cluster, ['run-relay'], deadline, terminal);
+}
+
+/** Docker would make a missing volume anew, and the cluster would silently begin again. Throws `DockerError`. */
+export async function volumeWithData({ name, root }: Cluster, { volume }: DockerNote): Promise<string> {
+  if (volume !== undefined && (await hasVolume(volume))) return volume;
+  const forget = `orrery down ${name ?? `--data ${root}`} --remove forgets the cluster`;
+  const what = volume === undefined ? 'the ephemeral cluster has ended' : `this Docker engine has no volume ${volume}`;
+  throw new DockerError(
+    '',
+    `${what}; choose the cluster's engine with DOCKER_HOST or docker context, or else ${forget}`,
+  );
+}
+
+/** Builds or pulls it where the engine lacks it. */
+export async function imageOf({ image }: Pick<DockerNote, 'image'>, terminal: Terminal): Promise<string> {
+  return (await import('./driver-image.driver.ts')).ensureDriverImage(image, terminal);
+}

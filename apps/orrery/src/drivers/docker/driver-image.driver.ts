@@ -1,0 +1,92 @@
+import { once } from 'node:events';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { FolderLock, FolderLockedError } from '../../data-directory/folder-lock.driver.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { buildProblem, stepOf } from './build-output.ts';
+import { DockerError, docker, spawnDocker, unlessMissing } from './docker-cli.driver.ts';
+import { contextDigest, dockerfilePath, imageContext } from './image-context.driver.ts';
+
+const linesKeptMax = 500;
+
+/** The name of an image that the engine has: `given`, which is pulled if absent, or this Orrery's own, which is built on first use. Throws `DockerError`. */
+export async function ensureDriverImage(given: string | undefined, terminal: Terminal): Promise<string> {
+  const image = given ?? `orrery-driver:${contextDigest()}`;
+  if (await isPresent(image)) return image;
+  try {
+    await (given === undefined ? buildInTurn(image, terminal) : pull(image, terminal));
+    return image;
+  } finally {
+    terminal.progress('');
+  }
+}
+
+async function isPresent(image: string): Promise<boolean> {
+  return (await docker(['image', 'inspect', '--format={{.Id}}', '--', image]).catch(unlessMissing)) !== undefined;
+}
+
+async function pull(image: string, terminal: Terminal): Promise<void> {
+  terminal.warn(`pulling ${image}`);
+  await docker(['pull', '--quiet', '--', image]).catch((error: unknown) => {
+    if (!(error instanceof DockerError)) throw error;
+    const cure = 'check the name and docker login, or leave out --driver-image to build the image here';
+    throw new DockerError(error.stderr, `cannot pull ${image}; ${cure} (${error.message})`);
+  });
+}
+
+/** Parallel test workers would each download and build the same. */
+async function buildInTurn(image: string, terminal: Terminal): Promise<void> {
+  const lock = await takeTurn(terminal);
+  try {
+    if (!(await isPresent(image))) await build(image, terminal);
+  } finally {
+    lock?.release();
+  }
+}
+
+/** Without a lock where the user has no writable cache directory: builds side by side are only slower. */
+async function takeTurn(terminal: Terminal): Promise<FolderLock | undefined> {
+  for (let tries = 1; ; tries++) {
+    try {
+      const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
+      return await FolderLock.acquire(join(cache, 'orrery/driver-image'), 'command');
+    } catch (error) {
+      if (!(error instanceof FolderLockedError)) return undefined;
+      if (tries === 1) terminal.warn("waiting for another orrery command, which is building the driver's image");
+    }
+  }
+}
+
+async function build(image: string, terminal: Terminal): Promise<void> {
+  terminal.warn(`building the image ${image}; only the first start needs this, and it may take a few minutes`);
+  terminal.progress("gathering Orrery's files");
+  const context = await imageContext();
+  const child = spawnDocker(['build', '--force-rm', `--file=${dockerfilePath}`, `--tag=${image}`, '-'], 'pipe');
+  // A build that fails early does not read its context, and says why in its output.
+  child.stdin?.on('error', () => undefined).end(context);
+  const output: string[] = [];
+  const report = stepReporter(terminal);
+  for (const input of [child.stdout, child.stderr] as Readable[])
+    createInterface({ input }).on('line', (line) => {
+      if (output.push(line) > linesKeptMax) output.shift();
+      report(line);
+    });
+  await once(child, 'close');
+  // The exit code is no proof: another host may have set the tag first, and a builder of buildx may keep the image to itself.
+  if (!(await isPresent(image))) throw new DockerError(output.join('\n'), buildProblem(output, process.platform));
+}
+
+/** A terminal shows the step with its latest line, and a log gets each step once. */
+function stepReporter(terminal: Terminal): (line: string) => void {
+  const reported = new Set<string>();
+  let step = 'sending the files to the engine';
+  return (line) => {
+    const announced = stepOf(line);
+    step = announced ?? step;
+    if (terminal.isInteractive) terminal.progress(`${step}: ${line.trim()}`);
+    else if (announced !== undefined && !reported.has(announced)) terminal.warn(announced);
+    reported.add(step);
+  };
+}

@@ -1,0 +1,38 @@
+import { expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { parseCommandLine } from '../../command-line/command-line.ts';
+import { commands } from '../../command-table.ts';
+import { FileNames, remoteArguments } from './remote-arguments.ts';
+
+const text = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('--help', '-n', '--', '--data=/', '$&'));
+
+it("gives the container's command the user's text unchanged, for the cluster that it has there", () => {
+  fc.assert(
+    fc.property(text, text, (search, service) => {
+      const args = remoteArguments('logs', 'dev', { search, follow: true, data: '/elsewhere' }, [service]);
+      const { command, given, operands } = parseCommandLine(args, commands);
+      expect([command.name, { ...given }, operands]).toEqual([
+        'logs',
+        { search, follow: true, name: 'dev' },
+        [service],
+      ]);
+    }),
+    { seed: 91, numRuns: 50 },
+  );
+});
+
+it("keeps any file in the session's directory, and gives messages its name back", () => {
+  fc.assert(
+    fc.property(fc.array(text, { maxLength: 12 }), (hostNames) => {
+      const names = new FileNames('/var/tmp/orrery-AbCdEf');
+      const paths = hostNames.map((name) => names.add(name));
+      for (const path of paths) expect(path).toMatch(/^\/var\/tmp\/orrery-AbCdEf\/\d+-[\w.-]*$/);
+      expect(paths.map((path) => names.translate(`wrote ${path}`))).toEqual(hostNames.map((name) => `wrote ${name}`));
+    }),
+    { seed: 91 },
+  );
+});
+
+it('keeps the extension of a Windows path', () => {
+  expect(new FileNames('/d').add('C:\\Users\\Zoë\\my images.tar.gz')).toBe('/d/0-my_images.tar.gz');
+});

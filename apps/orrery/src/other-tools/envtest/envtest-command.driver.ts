@@ -1,0 +1,71 @@
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { delimiter, join, resolve } from 'node:path';
+import { featureGateWarnings } from '@orrery/api/basics';
+import { flagsOfSpec, flagWords, UsageError } from '@orrery/cluster/basics';
+import { findProgram, keepsEarlier } from '@orrery/runtime';
+import type { Call } from '../../command-line/command.ts';
+import { runnableChoiceOf } from '../../commands/image/run-choice.driver.ts';
+import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { ownCommand } from '../../host/own-package.ts';
+import { releaseOptions } from '../../options/release-options.ts';
+import { exitAs } from '../../terminal/foreground.driver.ts';
+import { isForeign, writeScripts } from '../wrapper-scripts/script-files.driver.ts';
+import type { envtestCommandFlags } from './envtest-flags.ts';
+import { checkMappings } from './envtest-mappings.ts';
+import { envtestPrograms } from './envtest-programs.ts';
+import { envtestRelease } from './envtest-release.ts';
+import { newerLibrariesWarning } from './newer-libraries.driver.ts';
+import { choiceFlags, chosenComponents, environmentChoice } from './presets.ts';
+import { runSuite } from './run-suite.driver.ts';
+
+/** Writes the programs that envtest starts, and runs the command after `--` with them, or prints their folder for `KUBEBUILDER_ASSETS`. */
+export async function envtest(call: Call<typeof envtestCommandFlags>): Promise<void> {
+  const { values, operands, afterDashes, terminal } = call;
+  const command = operands.length === 1 && namesDirectory(operands[0]) ? undefined : afterDashes;
+  const [directory, ...surplus] = operands.slice(0, operands.length - (command?.length ?? 0));
+  if (surplus.length > 0 || command?.length === 0)
+    throw new UsageError('orrery envtest takes one DIR, and a command after --, as in: orrery envtest -- make test');
+  // Validated here too, because envtest hides the errors of the API server.
+  chosenComponents(values);
+  const run = runnableChoiceOf(values);
+  checkMappings(run, chosenComponents(values, environmentChoice(process.env)));
+  const release = envtestRelease(values, process.env);
+  for (const warning of [...featureGateWarnings(release), newerLibrariesWarning(process.cwd(), release)])
+    if (warning) terminal.warn(warning);
+  const choices = [
+    ...choiceFlags(values),
+    ...(values['run-strict'] ? ['--run-strict'] : []),
+    ...flagWords(flagsOfSpec(releaseOptions(values))),
+  ];
+  const facts = { orrery: [process.execPath, ownCommand], choices, kubectl: realKubectl() };
+  const folder = resolve(directory ?? cacheFolder({ ...envtestPrograms(facts), ...(values.run && { run }) }));
+  const mappings = values.run ? [`--mappings-from=${folder}`] : [];
+  writeScripts('envtest', folder, envtestPrograms({ ...facts, choices: [...choices, ...mappings] }));
+  writeRunChoice(folder, run);
+  if (command) exitAs(await runSuite(command, folder, terminal));
+  else terminal.result({ folder }, folder);
+}
+
+/** `--` may also precede DIR. Any other word is a command, so that a missing one fails instead of becoming a directory. */
+function namesDirectory(word = ''): boolean {
+  return (
+    keepsEarlier('envtestTakesNoCommand') ||
+    word.startsWith('-') ||
+    (!findProgram(word) && statSync(word, { throwIfNoEntry: false })?.isDirectory() === true)
+  );
+}
+
+/** Named after the content, so that projects with other versions or choices do not overwrite each other's. */
+function cacheFolder(programs: object): string {
+  const name = createHash('sha256').update(JSON.stringify(programs)).digest('hex').slice(0, 12);
+  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery/envtest', name);
+}
+
+function realKubectl(): string | undefined {
+  return (process.env.PATH ?? '')
+    .split(delimiter)
+    .map((folder) => findProgram('kubectl', [folder]))
+    .find((path) => path !== undefined && isForeign('envtest', path));
+}
