@@ -1,4 +1,4 @@
-import type { MappingReport } from '../../apps/orrery/src/commands/image/mapping-requests.ts';
+import type { MappingReport } from '../../apps/orrery/src/launcher/local-binaries.ts';
 import type { User } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
 

@@ -7,7 +7,8 @@ const launcherCommands = ['run', 'as-kube-apiserver'];
 const [command, ...args] = process.argv.slice(2);
 const flags = (args.includes('--') ? args.slice(0, args.indexOf('--')) : args).join(' ');
 // A script has neither the help nor a source map, and a launcher of processes would hold the services' code in vain.
-const needsModules = /(^| )(-h|--help|--processes)( |$)/.test(flags) || process.sourceMapsEnabled;
+const profile = command === 'run' ? process.env.ORRERY_LAUNCHER_PROFILE : /(?<=--preset[ =])\w+/.exec(flags)?.[0];
+const needsModules = /(^| )(-h|--help)( |$)/.test(flags) || profile === 'modules' || process.sourceMapsEnabled;
 const beside = (name) => new URL(`./${name}.js`, import.meta.url);
 
 if (command === 'as-etcd') await (await import(beside('etcd-main').href)).main(args.slice(args.indexOf('--') + 1));
@@ -19,9 +20,8 @@ else await import(beside('commands').href);
 async function runLauncher(bundle) {
   const { CachedScript } = (await import('./cached-script.cjs')).default;
   if (command === 'as-kube-apiserver') delayOptimization();
-  // The choices that decide which code runs in this process.
-  const choices = flags.match(/(?<=--(bus|containers|preset)[ =])\w+/g) ?? [];
-  const script = new CachedScript(bundle, ['', command, ...choices].join('-'));
+  // The profile has the choices that decide which code runs in this process.
+  const script = new CachedScript(bundle, ['', command, ...(profile?.match(/\w+/g) ?? [])].join('-'));
   // Root's files in a user's checkout would break that user's next build.
   const mayWrite = process.getuid?.() !== 0 || statSync(bundle).uid === 0;
   const loader = {

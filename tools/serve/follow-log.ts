@@ -1,12 +1,12 @@
 import { followAdmin } from '../../apps/orrery/src/channels/admin/admin-socket.driver.ts';
 import { type LogLine, logText } from '../../apps/orrery/src/launcher/logs/log-line.ts';
-import type { FedLine, ServiceLogRequest } from '../../apps/orrery/src/launcher/logs/service-log-feed.ts';
+import type { ServiceLogRequest } from '../../apps/orrery/src/launcher/logs/service-log-feed.ts';
 import type { Terminal } from '../../apps/orrery/src/terminal/terminal.ts';
 
 /** Prints what the instances log from the moment when it resolves, until the cluster stops. */
 export function followLog(adminSocket: string, instances: readonly string[], terminal: Terminal): Promise<void> {
   const request: ServiceLogRequest = { service: undefined, node: '', tail: 1, follow: true };
-  const lines = followAdmin<FedLine>(adminSocket, `/service-logs/${encodeURIComponent(JSON.stringify(request))}`);
+  const lines = followAdmin(adminSocket, ['service-logs', request]);
   const caughtUp = Promise.withResolvers<void>();
   const print = async (): Promise<void> => {
     let isNew = false;

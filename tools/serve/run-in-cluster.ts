@@ -1,18 +1,10 @@
 import { basename, join } from 'node:path';
 import { endWithParent } from '@orrery/cluster/basics';
-import {
-  AdminError,
-  askAdmin,
-  followAdmin,
-  isRunning,
-} from '../../apps/orrery/src/channels/admin/admin-socket.driver.ts';
-import { readDockerNote } from '../../apps/orrery/src/data-directory/docker-note.driver.ts';
-import {
-  type Cluster,
-  chosenCluster,
-  lastOptions,
-} from '../../apps/orrery/src/data-directory/known-clusters.driver.ts';
-import type { BuildOutcome, OpenedSession, ServedBuild } from '../../apps/orrery/src/launcher/serve-sessions.ts';
+import { askAdmin, followAdmin, isRunning } from '../../apps/orrery/src/channels/admin/admin-socket.driver.ts';
+import { AdminError, UnknownVerbError } from '../../apps/orrery/src/channels/admin/verb-requests.ts';
+import { type Cluster, chosenCluster } from '../../apps/orrery/src/data-directory/known-clusters.driver.ts';
+import { lastOptions, readRecord } from '../../apps/orrery/src/data-directory/record-file.driver.ts';
+import type { OpenedSession, ServedBuild } from '../../apps/orrery/src/launcher/serve-sessions.ts';
 import { systemTerminal } from '../../apps/orrery/src/terminal/system-terminal.driver.ts';
 import { followLog } from './follow-log.ts';
 import { watchService } from './watch-service.ts';
@@ -30,8 +22,8 @@ export async function runInCluster(project: string, choice: ClusterChoice): Prom
   const cluster = chosenCluster(choice);
   const { adminSocket, root } = cluster;
   await checkCluster(cluster, choice);
-  const session = followAdmin<OpenedSession>(adminSocket, `/serve/${service}`);
-  const { instances, directory }: OpenedSession = (await session.next().catch(explainRejection)).value;
+  const session = followAdmin(adminSocket, ['serve', service]);
+  const { instances, directory } = (await session.next().catch(explainRejection)).value as OpenedSession;
   const interrupted = untilInterrupted();
   await followLog(adminSocket, instances, terminal);
   report(`building ${service} for ${instances.join(', ')}`);
@@ -42,7 +34,7 @@ export async function runInCluster(project: string, choice: ClusterChoice): Prom
   const isClusterRunning = await Promise.race([interrupted.then(() => true), session.next().then(() => false)]);
   await stopWatching();
   if (!isClusterRunning) throw new Error('the cluster has stopped, or was upgraded');
-  await askAdmin(adminSocket, `/serve-end/${service}`);
+  await askAdmin(adminSocket, ['serve-end', service]);
   report(`${service} runs the cluster's own build again`);
 }
 
@@ -50,7 +42,7 @@ export async function runInCluster(project: string, choice: ClusterChoice): Prom
 async function checkCluster(cluster: Cluster, { name, data }: ClusterChoice): Promise<void> {
   const selector = name ? ` ${name}` : data ? ` --data ${data}` : '';
   const up = `orrery up${selector} --processes`;
-  if (readDockerNote(cluster.root))
+  if (readRecord(cluster.root).docker)
     throw new Error(
       'a cluster of --driver docker cannot read this checkout; start another with --driver native --processes',
     );
@@ -63,7 +55,7 @@ async function checkCluster(cluster: Cluster, { name, data }: ClusterChoice): Pr
 }
 
 function explainRejection(error: unknown): never {
-  if (error instanceof AdminError && error.message.startsWith('there is no /serve'))
+  if (error instanceof UnknownVerbError)
     throw new Error('this cluster runs an older build; run "npm run build", then "orrery upgrade"');
   throw error;
 }
@@ -71,8 +63,7 @@ function explainRejection(error: unknown): never {
 /** Resolves with whether every instance runs the build. */
 async function roll({ adminSocket }: Cluster, build: ServedBuild): Promise<boolean> {
   try {
-    const path = `/serve-build/${encodeURIComponent(JSON.stringify(build))}`;
-    if ((await askAdmin<BuildOutcome>(adminSocket, path)) === 'superseded') return false;
+    if ((await askAdmin(adminSocket, ['serve-build', build])) === 'superseded') return false;
     report(`${build.service} runs from the sources; watching for edits`);
     return true;
   } catch (error) {

@@ -40,7 +40,7 @@ describe('nx serve [ordered]', () => {
   }
 
   async function scheduler(): Promise<UnitStatus | undefined> {
-    const units = await askAdmin<UnitStatus[]>(join(cluster.data, 'run/orrery.sock'), '/status');
+    const units = await askAdmin(join(cluster.data, 'run/orrery.sock'), ['status']);
     return units.find(({ instance }) => instance === 'scheduler-1');
   }
 

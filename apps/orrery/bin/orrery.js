@@ -18,6 +18,9 @@ if (Number(process.versions.node.split('.')[0]) >= 24 || !existsSync(pinned)) {
   await import(main.href);
 } else {
   const { spawnSync } = require('node:child_process');
+  // Every user can read a process's arguments. The command hides the credentials in its own.
+  if (/--token|--run-env|:\/\//.test(process.argv.join(' ')))
+    process.title = `node bin/orrery.js ${process.argv[2].slice(0, 4)}`;
   const { status, signal } = spawnSync(pinned, [fileURLToPath(main), ...process.argv.slice(2)], { stdio: 'inherit' });
   process.exit(signal ? 1 : (status ?? 1));
 }

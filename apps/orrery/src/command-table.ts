@@ -24,9 +24,8 @@ import { backupFlags, restoreChoices, restoreFlags, snapshotFlags } from './comm
 import { upgradeFlags } from './commands/upgrade/upgrade-flags.ts';
 import { chosenCluster } from './data-directory/known-clusters.driver.ts';
 import { launcherCommands } from './launcher-commands.ts';
-import { nodeFlags } from './options/join-flags.ts';
 import { upFlagGroups } from './options/up-flag-groups.ts';
-import { sameConfigFlag, upFlags } from './options/up-flags.ts';
+import { driverFlags, sameConfigFlag, upFlags } from './options/up-flags.ts';
 import { envtestCommandFlags } from './other-tools/envtest/envtest-flags.ts';
 import { kindCommands } from './other-tools/kind/kind-commands.ts';
 
@@ -51,6 +50,8 @@ export const commands: readonly Command[] = [
     ],
     flags: upFlags,
     flagGroups: upFlagGroups,
+    cluster: 'chosen',
+    refuses: 'nothing',
     run: async (call) => (await import('./commands/up/driver-choice.driver.ts')).upWithDriver(call),
   }),
   command({
@@ -64,6 +65,9 @@ export const commands: readonly Command[] = [
       },
       timeout: { ...timeoutFlag('30s').timeout, about: 'grace period before services are killed' },
     },
+    cluster: 'stored',
+    inDocker: 'host',
+    refuses: ['allTargets'],
     run: async ({ values, operands, terminal }) => {
       const { root, name } = chosenCluster(values, operands[0]);
       const { down, downUnnamed } = await import('./commands/down/down-command.driver.ts');
@@ -81,11 +85,15 @@ export const commands: readonly Command[] = [
       'orrery upgrade --instance scheduler-1',
     ],
     flags: upgradeFlags,
+    cluster: 'stored',
+    inDocker: { rejected: 'orrery down and orrery up start it on the image of this version, with its data' },
+    refuses: ['allTargets'],
     run: async (call) => (await import('./commands/upgrade/run-upgrade.ts')).runUpgrade(call),
   }),
   command({
     name: 'list',
     summary: 'list named and ephemeral clusters, and the one in this directory',
+    cluster: 'none',
     run: async (call) => (await import('./commands/list/list-command.ts')).list(call),
   }),
   statusCommand,
@@ -97,6 +105,7 @@ export const commands: readonly Command[] = [
     name: 'doctor',
     summary: 'check what this host can run, and print fixes',
     flags: { probe: { about: 'run a real pod in a temporary cluster, offline; exit with 1 if a step fails' } },
+    cluster: 'none',
     run: async (call) =>
       call.values.probe
         ? (await import('./commands/doctor/probe/probe-command.driver.ts')).probe(call)
@@ -113,6 +122,8 @@ export const commands: readonly Command[] = [
       'orrery logs --pods -f --json',
     ],
     flags: { ...followFlags, ...searchFlags },
+    cluster: 'running',
+    refuses: ['someObjects', 'anotherState'],
     run: async ({ values, operands: [service], terminal }) => {
       const [cluster, lines] = [chosenCluster(values), following(values)];
       if (!isSearch(values))
@@ -132,6 +143,8 @@ export const commands: readonly Command[] = [
       'orrery events -f api.system:kube-scheduler --json',
     ],
     flags: followFlags,
+    cluster: 'running',
+    refuses: ['someObjects', 'someLines', 'anotherState'],
     run: async ({ values, operands, terminal }) =>
       (await import('./commands/events/events-command.ts')).events(
         chosenCluster(values),
@@ -151,6 +164,7 @@ export const commands: readonly Command[] = [
     summary: 'scaffold an operator: kind, reconciler, test, manifests, Dockerfile',
     examples: ['orrery new controller website'],
     flags: { events: { about: 'add a webhook, a finalizer, and a second Nest service that consumes protobuf events' } },
+    cluster: 'none',
     run: async ({ operands: [name = '', folder = name], values, terminal }) => {
       const { newController } = await import('./commands/new-controller/new-controller.driver.ts');
       const lines: string[] = [];
@@ -169,6 +183,8 @@ export const commands: readonly Command[] = [
       'orrery check charts/shop -f prod.yaml -n shop --kubernetes-version 1.35..1.38',
     ],
     flags: checkFlags,
+    cluster: 'none',
+    refuses: ['moreInput', 'stricterVerdict', 'outputFile', 'admission'],
     run: async (call) => (await import('./commands/check/check-command.driver.ts')).check(call),
   }),
   command({
@@ -181,12 +197,15 @@ export const commands: readonly Command[] = [
       'orrery envtest bin/k8s --preset full --nodes 3',
     ],
     flags: envtestCommandFlags,
+    cluster: 'none',
+    refuses: ['moreInput', 'stricterVerdict', 'newCluster'],
     run: async (call) => (await import('./other-tools/envtest/envtest-command.driver.ts')).envtest(call),
   }),
   command({
     name: 'driver-image',
     summary: 'build the image of --driver docker if it is missing, and print its name',
     examples: ['docker tag "$(orrery driver-image)" registry.example/orrery'],
+    cluster: 'chosen',
     run: async ({ terminal }) => {
       const { ensureDriverImage } = await import('./drivers/docker/driver-image.driver.ts');
       const image = await ensureDriverImage(process.env.ORRERY_DRIVER_IMAGE || undefined, terminal);
@@ -198,6 +217,7 @@ export const commands: readonly Command[] = [
     operands: ['[-- COMMAND...]'],
     summary: "print the Go build flag that makes timers follow the cluster's clock, or run COMMAND with it",
     examples: ['orrery go-clock -- go build -o bin/manager ./cmd', 'go test "$(orrery go-clock)" ./...'],
+    cluster: 'none',
     run: async (call) => (await import('./other-tools/go-clock/go-clock-command.driver.ts')).goClock(call),
   }),
   ...kindCommands,
@@ -206,6 +226,8 @@ export const commands: readonly Command[] = [
     operands: ['REFERENCE'],
     summary: 'build an image from a static binary',
     flags: { binary: { value: 'FILE', default: 'busybox', about: 'a path, or a binary on PATH' } },
+    cluster: 'stored',
+    inDocker: { inputs: ['binary'] },
     run: async ({ values, operands: [reference = ''], terminal }) =>
       (await images()).imageBuild(chosenCluster(values).root, reference, values.binary, terminal),
   }),
@@ -220,6 +242,7 @@ export const commands: readonly Command[] = [
         about: 'where the images are (default: a file of that name, Docker, then Podman)',
       },
     },
+    cluster: 'stored',
     run: async ({ values, operands, terminal }) => {
       await (await images()).imageLoad(chosenCluster(values).root, operands, values.from, terminal);
     },
@@ -227,6 +250,7 @@ export const commands: readonly Command[] = [
   command({
     name: 'image list',
     summary: 'list the loaded images, and those on the running nodes',
+    cluster: 'stored',
     run: async ({ values, terminal }) => (await imageList()).imageList(chosenCluster(values).root, terminal),
   }),
   command({
@@ -234,6 +258,7 @@ export const commands: readonly Command[] = [
     operands: ['IMAGE', '[IMAGE...]'],
     summary: 'remove images, by name or ID, and free their layers; running containers keep theirs',
     examples: ['orrery image remove my-app:dev'],
+    cluster: 'stored',
     run: async ({ values, operands, terminal }) =>
       (await imageList()).imageRemove(chosenCluster(values).root, operands, terminal),
   }),
@@ -242,6 +267,9 @@ export const commands: readonly Command[] = [
     name: 'backup',
     operands: ['DIR'],
     summary: "back up a cluster's state, keys and certificates",
+    cluster: 'running',
+    inDocker: { outputs: [0] },
+    refuses: ['anotherState', 'volumeData'],
     run: async ({ values, operands: [folder = ''], terminal }) =>
       (await wholeCluster()).backUp(chosenCluster(values), folder, terminal),
   }),
@@ -253,7 +281,10 @@ export const commands: readonly Command[] = [
     flags: {
       topology: { value: 'single|ha', about: 'topology of the restored cluster (default: unchanged)' },
       ...sameConfigFlag,
+      driver: { ...driverFlags.driver, about: 'the driver of the orrery up command that this prints' },
     },
+    cluster: 'none',
+    refuses: ['someObjects'],
     run: async ({ values, operands: [folder = ''], terminal }) =>
       (await wholeCluster()).restore(chosenCluster(values), folder, values, terminal),
   }),
@@ -262,6 +293,9 @@ export const commands: readonly Command[] = [
     operands: ['FILE'],
     summary: 'save a snapshot, like etcdctl snapshot save',
     flags: backupFlags,
+    cluster: 'running',
+    inDocker: { outputs: [0] },
+    refuses: ['anotherState', 'volumeData'],
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageBackup(chosenCluster(values), file, terminal, values['from-member']),
   }),
@@ -270,6 +304,9 @@ export const commands: readonly Command[] = [
     operands: ['FILE'],
     summary: 'restore storage from an Orrery or etcd snapshot',
     flags: restoreFlags,
+    cluster: 'none',
+    inDocker: { inputs: [0] },
+    refuses: ['someObjects'],
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageRestore(chosenCluster(values).root, file, restoreChoices(values), terminal),
   }),
@@ -278,6 +315,7 @@ export const commands: readonly Command[] = [
     operands: ['FILE'],
     summary: "print a snapshot's hash, revision, key count and size",
     flags: snapshotFlags,
+    cluster: 'none',
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageSnapshotStatus(file, values['skip-hash-check'], terminal),
   }),
@@ -286,6 +324,7 @@ export const commands: readonly Command[] = [
     operands: ['bash|zsh|fish'],
     summary: 'print a shell completion script',
     examples: ['source <(orrery completion bash)', 'orrery completion fish | source'],
+    cluster: 'none',
     run: ({ operands: [shell = ''], terminal }) => {
       const script = completionScripts.get(shell);
       if (script === undefined) throw new UsageError(`orrery completion knows bash, zsh and fish, not "${shell}"`);
@@ -296,6 +335,7 @@ export const commands: readonly Command[] = [
     name: 'version',
     summary: 'print the version and the commit',
     flags: { version: { about: 'works without the command: orrery --version' } },
+    cluster: 'none',
     run: async ({ terminal }) => {
       const { buildText, ownBuild } = await import('./host/own-build.ts');
       terminal.result(ownBuild, `orrery ${buildText(ownBuild)}`);
@@ -305,6 +345,7 @@ export const commands: readonly Command[] = [
     name: 'help',
     operands: ['[COMMAND...]'],
     summary: 'list the commands, or the options of one',
+    cluster: 'none',
     run: ({ operands, terminal }) => terminal.print(help(operands, commands, terminal.paint)),
   }),
   command({
@@ -320,13 +361,6 @@ export const commands: readonly Command[] = [
     summary: "be this host's end of a cluster in Docker; orrery up starts it",
     internal: true,
     run: async (call) => (await import('./drivers/docker/relay.driver.ts')).runRelay(call),
-  }),
-  command({
-    name: 'run-node',
-    summary: 'be the process of a joined machine; orrery join starts it',
-    internal: true,
-    flags: nodeFlags,
-    run: async (call) => (await import('./launcher/cluster-process.ts')).runJoined(call),
   }),
   command({
     name: 'run-service',

@@ -1,15 +1,13 @@
 import { type Command, command } from './command-line/command.ts';
-import { runFlags } from './options/up-flags.ts';
 import { asKubeApiServerFlags } from './other-tools/envtest/envtest-flags.ts';
 
 /** The commands that run a cluster in their process. `tools/bundle/orrery-program.mjs` names them too. */
 export const launcherCommands: readonly Command[] = [
   command({
     name: 'run',
-    summary: 'be the process of a cluster; orrery up starts it',
+    summary: 'be the launcher of a data directory; orrery up and orrery join start it',
     internal: true,
-    flags: runFlags,
-    run: async (call) => (await import('./launcher/cluster-process.ts')).run(call),
+    run: async (call) => (await import('./launcher/cluster-process.ts')).runLauncher(call),
   }),
   command({
     name: 'as-kube-apiserver',

@@ -24,6 +24,7 @@ export * from './disk/file-disk.ts';
 export * from './disk/memory-disk.ts';
 export * from './disk/path-below.ts';
 export * from './disk/remove-tree.ts';
+export { draftSuffix, replaceFile } from './disk/replace-file.ts';
 export * from './disk/sub-disk.ts';
 export * from './disk/sync-folder.ts';
 export * from './host.ts';

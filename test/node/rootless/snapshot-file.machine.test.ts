@@ -169,7 +169,7 @@ describe('after a failure', () => {
   });
 
   it('a killed export leaves the old file, and the next one removes its draft [1 of crashes]', async () => {
-    const drafts = () => readdirSync(machine.folder).filter((name) => name.includes('.partial-'));
+    const drafts = () => readdirSync(machine.folder).filter((name) => name.endsWith('.tmp~'));
     const { ino } = statSync(join(machine.folder, 'seed.orrery'));
     const command = 'snapshot export seeded seed.orrery --images --force --name seed';
     // A tar that waits holds the export in the middle.

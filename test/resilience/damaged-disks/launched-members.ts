@@ -59,16 +59,16 @@ export class LaunchedMembers {
 
   /** What `orrery status` shows. */
   async status(member: string): Promise<UnitStatus> {
-    const units = await askAdmin<UnitStatus[]>(this.layout.adminSocket, '/status');
+    const units = await askAdmin(this.layout.adminSocket, ['status']);
     return units.find(({ instance }) => instance === member) as UnitStatus;
   }
 
   async start(unit: string): Promise<void> {
-    await askAdmin(this.layout.adminSocket, `/start/${unit}`);
+    await askAdmin(this.layout.adminSocket, ['start', unit]);
   }
 
   async stop(unit: string): Promise<void> {
-    await askAdmin(this.layout.adminSocket, `/stop/${unit}`);
+    await askAdmin(this.layout.adminSocket, ['stop', unit]);
   }
 
   /** SIGKILL without a restart: the process is frozen until the launcher wants it stopped, so it never handles that SIGTERM. */

@@ -1,8 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { commands } from '../command-table.ts';
 import { restoreChoices } from '../commands/storage/storage-flags.ts';
-import type { RunOptions } from '../launcher/run-cluster.driver.ts';
-import { argumentsOf, upOptions } from '../options/up-options.ts';
+import { upOptions } from '../options/up-options.ts';
 import { groupedFlags } from './command.ts';
 import { parseCommandLine, UsageError } from './command-line.ts';
 import { completions } from './completion.ts';
@@ -48,14 +47,13 @@ describe('the command line', () => {
     });
   });
 
-  it("hands how simulated backends behave on to the cluster's process", () => {
-    const options = understood(['up', '--simulated-backends', 'unreachable']).options as RunOptions;
-    expect(understood(['up', ...argumentsOf(options)]).options).toMatchObject({ simulatedBackends: 'unreachable' });
-  });
-
-  it("hands an external runtime's socket on to the cluster's process", () => {
-    const options = understood(['up', '--container-runtime-endpoint', 'unix:///run/a.sock']).options as RunOptions;
-    expect(understood(['up', ...argumentsOf(options)]).options).toMatchObject({ runtimeSocket: '/run/a.sock' });
+  it("takes how simulated backends behave, and an external runtime's socket", () => {
+    expect(understood(['up', '--simulated-backends', 'unreachable']).options).toMatchObject({
+      simulatedBackends: 'unreachable',
+    });
+    expect(understood(['up', '--container-runtime-endpoint', 'unix:///run/a.sock']).options).toMatchObject({
+      runtimeSocket: '/run/a.sock',
+    });
   });
 
   it.each([

@@ -1,4 +1,5 @@
 import type { Terminal } from '../terminal/terminal.ts';
+import type { UnmetRequest } from './foreign-flags.ts';
 
 /** An option of a command. */
 export interface Flag {
@@ -49,6 +50,15 @@ export interface Call<F extends Flags = Record<never, Flag>> {
   readonly terminal: Terminal;
 }
 
+/** Where a command runs whose cluster is in a container. */
+export type DockerPlace =
+  /** `relay`: on the host, but only while the cluster runs. */
+  | 'host'
+  | 'relay'
+  /** In the container. Operands by position, and flags by name, have files that are sent before and fetched after. */
+  | { readonly inputs?: readonly (number | string)[]; readonly outputs?: readonly (number | string)[] }
+  | { readonly rejected: string };
+
 /** An entry of the table from which parsing, help and completion follow. */
 export interface Command<F extends Flags = Record<never, Flag>> {
   /** One word or two: `up`, `image build`. */
@@ -61,6 +71,15 @@ export interface Command<F extends Flags = Record<never, Flag>> {
   readonly flags?: F & Flags;
   /** Headings for a long list of flags, the common ones first. */
   readonly flagGroups?: FlagGroups;
+  /**
+   * The existing cluster that it acts on: `chosen` by its flags; or else also the running one that `KUBECONFIG` names, for a command that needs a
+   * `running` cluster, or works on a `stored` one too.
+   */
+  readonly cluster?: 'none' | 'chosen' | 'stored' | 'running';
+  /** Default: in the container for a `stored` or `running` cluster, and otherwise on the host. */
+  readonly inDocker?: DockerPlace | ((operands: readonly string[]) => DockerPlace);
+  /** What flags of other commands may ask for, and it would not do. It only warns of all other such flags. */
+  readonly refuses?: readonly UnmetRequest[] | 'nothing';
   /** Only programs call it: lists of commands leave it out. */
   readonly internal?: true;
   run(call: Call<F>): Promise<void> | void;
@@ -76,6 +95,8 @@ export function groupedFlags({ flags = {}, flagGroups }: Command): [heading: str
 }
 
 /** Gives `run` the types of the entry's own flags. */
-export function command<F extends Flags = Record<never, Flag>>(entry: Command<F>): Command {
+export function command<F extends Flags = Record<never, Flag>>(
+  entry: Command<F> & (Required<Pick<Command, 'cluster'>> | { internal: true }),
+): Command {
   return entry;
 }

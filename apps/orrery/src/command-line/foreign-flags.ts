@@ -13,48 +13,30 @@ interface Line {
   readonly client: { readonly name: string; readonly flags: readonly string[] } | undefined;
 }
 
-/** Their result is the same whatever is selected. */
-const indifferent = /^(up|version|doctor|settle|time \w+)$/;
-/** They act on no existing cluster. */
-const standalone =
-  /^(list|check|envtest|kind|go-clock|new controller|types|chaos library|completion|config schema|deployment (write|images)|restore|storage (restore|snapshot-status))$/;
-/** They set up a cluster or an API server of their own. */
-const creating = /^(envtest|explore|kind|fork|import|deployment write)$/;
+const selectors = ['selector', 'pod', 'pods', 'container', 'node', 'kind'];
 
-/** What flags ask for, and the commands whose result would be wrong without it. */
-const requests: Record<string, { readonly flags: RegExp; readonly commands: RegExp }> = {
-  someObjects: {
-    flags: /^(namespace|selector|pods?|container|node|kind)$/,
-    commands:
-      /^(events( replay)?|logs|diff|why|at|import|(snapshot |storage )?restore|chaos (inject|run|sweep|controller))$/,
-  },
-  someLines: { flags: /^(search|regex|since|until)$/, commands: /^(events( replay)?|diff|why)$/ },
-  allTargets: { flags: /^all$/, commands: /^(down|upgrade|kill|stop|start|snapshot delete|image unmap)$/ },
-  anotherNamespace: { flags: /^namespace$/, commands: /^(explore|deployment scale-storage)$/ },
-  anotherState: {
-    flags: /^(at|snapshot|file)$/,
-    commands:
-      /^(status|logs|events|diff|why|dashboard|fork|import|(snapshot|recording) save|snapshot restore|(storage )?backup)$/,
-  },
-  volumeData: { flags: /^volumes$/, commands: /^(import|(storage )?backup)$/ },
-  moreInput: {
-    flags: /^(file|filename|manifests|deploy|values|set|ci-values|api-versions)$/,
-    commands: /^(check|explore|envtest|types)$/,
-  },
-  stricterVerdict: {
-    flags: /^(strict|fail-on|check)$/,
-    commands: /^(status|check|why|diff|envtest|explore|chaos (run|sweep))$/,
-  },
-  outputFile: {
-    flags: /^(out|output|junit|report|recording)$/,
-    commands: /^(check|why|diff|types|explore|chaos (run|sweep))$/,
-  },
-  someTrials: { flags: /^(only|shard)$/, commands: /^chaos (run|sweep)$/ },
-  faultDuration: { flags: /^duration$/, commands: /^chaos (inject|run)$/ },
-  admission: { flags: /^((en|dis)able-admission-plugins|(admission-control-)?config(-file)?)$/, commands: /^check$/ },
-  otherImages: { flags: /^(registry|service)$/, commands: /^deployment images$/ },
-  currentContext: { flags: /^kubeconfig-merge$/, commands: /^(fork|import)$/ },
+/** What flags ask for. `FLAG!=VALUE` asks for nothing with that value. */
+const requests = {
+  someObjects: ['namespace', ...selectors],
+  someObjectsInDefault: ['namespace!=default', ...selectors],
+  anotherNamespace: ['namespace'],
+  anotherThanDefault: ['namespace!=default'],
+  someLines: ['search', 'regex', 'since', 'until'],
+  allTargets: ['all'],
+  anotherState: ['at!=now', 'snapshot', 'file'],
+  volumeData: ['volumes'],
+  moreInput: ['file', 'filename', 'manifests', 'deploy', 'values', 'set', 'ci-values', 'api-versions'],
+  stricterVerdict: ['strict', 'fail-on', 'check'],
+  outputFile: ['out', 'output', 'junit', 'report', 'recording'],
+  someTrials: ['only', 'shard'],
+  faultDuration: ['duration'],
+  admission: ['enable-admission-plugins', 'disable-admission-plugins', 'admission-control-config-file', 'config'],
+  otherImages: ['registry', 'service'],
+  currentContext: ['kubeconfig-merge'],
 };
+
+/** The last two are about the flags of `up`: those that shape a cluster, and those of them that a fork does not take from its original. */
+export type UnmetRequest = keyof typeof requests | 'newCluster' | 'otherThanOriginal';
 
 /** Flags of `up` that say how to start, reach or observe a cluster, and not what it does. */
 const incidental =
@@ -84,38 +66,33 @@ export function isInheritedByForks(flag: string): boolean {
  * so any other is only warned about.
  */
 export function refuseForeignFlags(line: Line, upFlags: Flags): void {
-  const { command, ignored, client } = line;
-  if (command.internal || indifferent.test(command.name) || keepsEarlier('ignoresForeignFlags')) return;
+  const { command, ignored, client, given } = line;
+  const { name, internal, refuses = [] } = command;
+  if (internal || refuses === 'nothing' || keepsEarlier('ignoresForeignFlags')) return;
+  const asksFor = (request: UnmetRequest, flag: string): boolean =>
+    request === 'newCluster' || request === 'otherThanOriginal'
+      ? flag in upFlags && shapesNewCluster(given, flag, request === 'otherThanOriginal')
+      : requests[request].some((one) => one.split('!=')[0] === flag && one !== `${flag}!=${given[flag]}`);
   const refused = ignored.find(
     (flag) =>
       client?.flags.includes(flag) ||
-      isUnmetRequest(line, flag) ||
       selectsAnotherCluster(line, flag) ||
-      (flag in upFlags && shapesNewCluster(line, flag)),
+      refuses.some((request) => asksFor(request, flag)),
   );
   if (refused === undefined) return;
-  const advice = client
-    ? `to pass it on, put -- before ${client.name}`
-    : `orrery ${command.name} --help lists the options`;
-  throw new UsageError(`orrery ${command.name} has no --${refused}; ${advice}`);
-}
-
-function isUnmetRequest({ command: { name }, given }: Line, flag: string): boolean {
-  if (flag === 'at' && given.at === 'now') return false;
-  if (flag === 'namespace' && given.namespace === 'default' && /^(at|explore|chaos \w+)$/.test(name)) return false;
-  return Object.values(requests).some(({ flags, commands }) => flags.test(flag) && commands.test(name));
+  const advice = client ? `to pass it on, put -- before ${client.name}` : `orrery ${name} --help lists the options`;
+  throw new UsageError(`orrery ${name} has no --${refused}; ${advice}`);
 }
 
 function selectsAnotherCluster({ command, operands, given }: Line, flag: string): boolean {
-  if (!/^(kubeconfig|context|server|bus-file)$/.test(flag) || standalone.test(command.name)) return false;
+  if (!['kubeconfig', 'context', 'server', 'bus-file'].includes(flag) || command.cluster === 'none') return false;
   if ('name' in given || 'data' in given || (command.operands?.[0] === '[CLUSTER]' && operands.length > 0))
     return false;
   return resolve(String(given[flag])) !== resolve(dataFolderDefault, 'kubeconfig');
 }
 
-function shapesNewCluster({ command: { name }, given }: Line, flag: string): boolean {
-  if (!creating.test(name) || incidental.test(flag)) return false;
-  if (name === 'fork' && isInheritedByForks(flag)) return false;
-  if (name === 'fork' && flag === 'containers' && given.volumes) return given.containers === 'simulated';
+function shapesNewCluster(given: Line['given'], flag: string, isFork: boolean): boolean {
+  if (incidental.test(flag) || (isFork && isInheritedByForks(flag))) return false;
+  if (isFork && flag === 'containers' && given.volumes) return given.containers === 'simulated';
   return !usualValues[flag]?.test(String(given[flag]));
 }

@@ -18,22 +18,29 @@ export const instanceCommands: readonly Command[] = [
 ];
 
 /** A command that the launcher carries out on one instance of a service. */
-function order(name: string, summary: string, ...more: string[]): Command {
+function order(
+  name: 'stop' | 'start' | 'kill' | 'step-down' | 'log-level',
+  summary: string,
+  ...more: string[]
+): Command {
   return command({
     name,
     operands: ['INSTANCE', ...more],
     summary,
     flags: timeoutFlag('2m'),
+    cluster: 'running',
+    refuses: ['stop', 'start', 'kill'].includes(name) ? ['allTargets'] : [],
     run: async ({ values, operands, terminal }) => {
       const cluster = chosenCluster(values);
       const { adminSocket } = cluster;
       const timeoutMs = timeoutOf(values);
       if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
-      const [instance = '', ...rest] = operands;
+      const [instance = '', level = ''] = operands;
       const other = await findElsewhere(cluster, instance);
-      const path = `/${[name, other?.instance ?? instance, ...rest].map(encodeURIComponent).join('/')}`;
+      const unit = other?.instance ?? instance;
+      const request = name === 'log-level' ? ([name, unit, level] as const) : ([name, unit] as const);
       try {
-        await (other ? other.host.ask(path, timeoutMs) : askAdmin(adminSocket, path, timeoutMs));
+        await (other ? other.host.ask(request, timeoutMs) : askAdmin(adminSocket, request, timeoutMs));
       } catch (error) {
         if (other || !(error instanceof AdminTimeoutError)) throw error;
         throw await timedOut(`"${name} ${operands[0]}" to complete; the launcher keeps trying`, timeoutMs, adminSocket);

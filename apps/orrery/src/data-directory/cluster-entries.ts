@@ -1,10 +1,15 @@
-/** A directory with one of these is a data directory. */
+import { draftSuffix } from '@orrery/runtime';
+import { entriesOf } from '../host/entries-of.driver.ts';
+
+/** A directory with one of these is a data directory. They are deleted in this order. */
 export const clusterMarks: readonly string[] = [
-  'unfinished-import.json',
   'node-credentials.json',
   'join-id',
   'cluster.json',
+  'docker.json',
   'orrery.json',
+  'cluster-record.json',
+  'unfinished-import.json',
 ];
 
 /** What commands and launchers write at the top of a data directory. What is missing here counts as the user's, and is never deleted. */
@@ -22,11 +27,16 @@ const clusterEntries: ReadonlySet<string> = new Set([
 const otherEntries: ReadonlySet<string> = new Set(['container-runtime.json', 'encryption.yaml', 'lost+found']);
 
 /** Of a file whose writer was killed before it renamed it. */
-const draftSuffix = /\.\d+\.tmp~$|(?<=\.json)\.(\d+|new)$/;
+const draftEnding = /\.[\d-]+\.tmp~$|(?<=\.json)\.(\d+|new)$/;
 
 /** Whether Orrery writes an entry of this name. */
 export function isClusterEntry(name: string): boolean {
-  return clusterEntries.has(name.replace(draftSuffix, ''));
+  return clusterEntries.has(name.replace(draftEnding, ''));
+}
+
+/** The entries of a directory, without what a new file system, the lock and an interrupted write leave. */
+export function contentsOf(root: string): string[] {
+  return entriesOf(root).filter((name) => !['lost+found', 'run'].includes(name) && !name.endsWith(draftSuffix));
 }
 
 /** Whether an entry of this name is of no use without the cluster. */

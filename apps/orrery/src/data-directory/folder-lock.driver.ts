@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { directoryIdentity, processFacts } from '@orrery/cluster/basics';
 import { entriesOf } from '../host/entries-of.driver.ts';
+import { explainingDenial } from './folder-owner.driver.ts';
 
 /** A command holds the lock while it waits for its launcher. */
 type Role = 'launcher' | 'command';
@@ -88,6 +89,12 @@ export class FolderLock {
       return (error as NodeJS.ErrnoException).code === 'ENOTDIR';
     }
   }
+}
+
+/** Runs a command's `work` with the lock. Throws `FolderLockedError` and `ForeignClusterError`. */
+export async function whileLocked<T>(root: string, partners: readonly number[], work: () => Promise<T>): Promise<T> {
+  const lock = await FolderLock.acquire(root, 'command', partners).catch(explainingDenial(root));
+  return work().finally(() => lock.release());
 }
 
 /** Throws `FolderLockedError`. */

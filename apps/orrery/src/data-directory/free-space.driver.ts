@@ -1,5 +1,6 @@
 import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { systemProcesses } from '@orrery/runtime';
 
 /** With less free space a disk counts as full: a failed write may leave a few blocks unused. */
 const freeBytesMin = 1024 * 1024;
@@ -43,4 +44,9 @@ function ifReadable<T>(read: () => T): T | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** For volumes and images, which are written without a sync of each file. Only Linux has them. */
+export async function syncFileSystem(root: string): Promise<void> {
+  if (process.platform === 'linux') await systemProcesses.run('sync', ['-f', root]);
 }

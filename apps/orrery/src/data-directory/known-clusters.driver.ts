@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { chownSync, existsSync, mkdtempSync, readFileSync, statSync } from 'node:fs';
+import { chownSync, existsSync, mkdtempSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type ClusterLayout, clusterLayout } from '@orrery/cluster/basics';
@@ -7,7 +7,6 @@ import { fitsSocketAddress } from '@orrery/runtime';
 import { dataFolderDefault, UsageError } from '../command-line/command-line.ts';
 import { entriesOf } from '../host/entries-of.driver.ts';
 import { sudoCaller, userHome } from '../host/sudo.driver.ts';
-import { migratedOptions, type StoredOptions } from './stored-options.ts';
 
 /** A cluster's places on this machine, whether it exists or not. */
 export interface Cluster extends ClusterLayout {
@@ -51,15 +50,6 @@ export function temporaryClusters(): Cluster[] {
     .filter((entry) => entry.startsWith(basename(prefix)))
     .map((entry) => clusterLayout(join(dirname(prefix), entry)))
     .filter(({ root }) => owners.includes(statSync(root, { throwIfNoEntry: false })?.uid ?? -1));
-}
-
-/** The options of the cluster's last start; `undefined` where there is no readable record of one. */
-export function lastOptions({ root }: Cluster): StoredOptions | undefined {
-  try {
-    return migratedOptions(JSON.parse(readFileSync(join(root, 'cluster.json'), 'utf8')));
-  } catch {
-    return undefined;
-  }
 }
 
 /** In the temporary directory, unless the path of the admin socket would be too long: then in `/tmp`, with a name of that directory's own. */

@@ -6,13 +6,8 @@ import { ownProgram } from '../host/own-package.ts';
 import { otherLaunchers } from './folder-lock.driver.ts';
 
 /** The process id in `--owner`. Throws `UsageError`. */
-export function ownerId(typed: string, flag = 'owner'): number {
-  return wholeNumber(flag, typed, 1, 2 ** 31 - 1);
-}
-
-/** The same for a command that a user typed. */
 export function livingOwner(typed: string, flag = 'owner'): number {
-  const pid = ownerId(typed, flag);
+  const pid = wholeNumber(flag, typed, 1, 2 ** 31 - 1);
   if (processFacts(pid) === undefined) throw new UsageError(`--${flag}: there is no process ${typed}`);
   return pid;
 }

@@ -1,9 +1,10 @@
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
+import { replaceFile } from '@orrery/runtime';
 import type { ImageMapping, RunMode } from '@orrery/service';
 import { oneOf } from '../command-line/option-values.ts';
-import { handOver } from './folder-owner.driver.ts';
 
 /** The `--run` flags, resolved. */
 export interface RunChoice {
@@ -31,26 +32,10 @@ export function readRunChoice(directory: string): RunChoice {
 }
 
 /** Only the owner can read the file: `--run-env` may hold credentials. An empty choice removes it. */
-export function writeRunChoice(directory: string, choice: RunChoice): void {
+export function writeRunChoice(directory: string, choice: RunChoice): Promise<void> {
   const path = join(directory, file);
-  if (choice.mappings.length === 0 && choice.mode === undefined) {
-    rmSync(path, { force: true });
-    return;
-  }
-  const draft = `${path}.${process.pid}`;
-  writeFileSync(draft, `${JSON.stringify(choice)}\n`, { mode: 0o600, flush: true });
-  renameSync(draft, path);
-}
-
-/** The returned function reverts it, for a start that fails. An unchanged choice is not written. */
-export function replaceRunChoice(directory: string, choice: RunChoice): () => void {
-  const earlier = readRunChoice(directory);
-  if (JSON.stringify(earlier) === JSON.stringify(choice)) return () => undefined;
-  writeRunChoice(directory, choice);
-  return () => {
-    if (existsSync(directory)) writeRunChoice(directory, earlier);
-    handOver(directory);
-  };
+  const isEmpty = choice.mappings.length === 0 && choice.mode === undefined;
+  return isEmpty ? rm(path, { force: true }) : replaceFile(path, `${JSON.stringify(choice)}\n`);
 }
 
 function isMapping({ image, command, directory, env }: ImageMapping): boolean {

@@ -28,3 +28,16 @@ export const serverListKey = { namespace: 'kube-system', name: 'orrery-servers' 
 export function serverListIn(map: { readonly data?: Record<string, string> } | undefined): ServerList | undefined {
   return map?.data?.servers ? JSON.parse(map.data.servers) : undefined;
 }
+
+/** What a server knows of its cluster without a quorum. */
+export interface ServerNote {
+  /** This server's. */
+  readonly number: number;
+  /** As this server has last seen it. */
+  readonly list: ServerList;
+}
+
+/** `undefined` once it has been removed. */
+export function ownServer({ number, list }: ServerNote): Server | undefined {
+  return list.servers.find((server) => server.number === number);
+}

@@ -1,14 +1,11 @@
-import { chownSync, createWriteStream, lstatSync, renameSync, rmSync, statSync } from 'node:fs';
+import { lstatSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { Readable } from 'node:stream';
 import { processFacts, UsageError } from '@orrery/cluster/basics';
-import { syncFolder } from '@orrery/runtime';
+import { draftSuffix, replaceFile } from '@orrery/runtime';
 import { interruptible } from '../terminal/interruption.driver.ts';
 import { entriesOf } from './entries-of.driver.ts';
 import { sudoCaller } from './sudo.driver.ts';
-
-/** Lets the next frames be made while one is written. */
-const bufferedBytesMax = 4 * 2 ** 20;
 
 /** Throws `UsageError` where `writePrivately` must not or cannot write. */
 export function checkOutput(path: string, mayReplace: boolean): void {
@@ -19,25 +16,16 @@ export function checkOutput(path: string, mayReplace: boolean): void {
   if (present && !mayReplace) throw new UsageError(`${path} exists; --force replaces it`);
 }
 
-/** The file appears whole or not at all, and only its owner can ever read it. Also deletes the drafts that killed processes have left of it. */
+/** Only its owner can ever read the file. Also deletes the drafts that killed processes have left of it. */
 export async function writePrivately(path: string, content: AsyncIterable<Uint8Array>): Promise<void> {
-  const [folder, prefix] = [dirname(path), `.${basename(path)}.partial-`];
-  for (const name of entriesOf(folder)) {
-    const writer = name.startsWith(prefix) ? Number(name.slice(prefix.length)) : Number.NaN;
-    if (writer === process.pid || (writer > 0 && !processFacts(writer))) rmSync(join(folder, name), { force: true });
-  }
-  const draft = join(folder, `${prefix}${process.pid}`);
+  const [folder, prefix] = [dirname(path), `${basename(path)}.`];
+  for (const name of entriesOf(folder).filter((one) => one.startsWith(prefix) && one.endsWith(draftSuffix)))
+    if (!processFacts(Number.parseInt(name.slice(prefix.length), 10))) rmSync(join(folder, name), { force: true });
   try {
-    const file = createWriteStream(draft, { flags: 'wx', mode: 0o600, flush: true, highWaterMark: bufferedBytesMax });
-    await interruptible((signal) => pipeline(content, file, { signal }));
-    const caller = sudoCaller();
-    if (caller) chownSync(draft, caller.uid, caller.gid);
-    renameSync(draft, path);
-    await syncFolder(folder);
-  } catch (cause) {
-    const isFull = ['ENOSPC', 'EDQUOT'].includes((cause as NodeJS.ErrnoException).code ?? '');
-    throw isFull ? Object.assign(cause as Error, { message: `the disk is full; ${path} was not written` }) : cause;
-  } finally {
-    rmSync(draft, { force: true });
+    // The stream lets the next frames be made while one is written.
+    await interruptible((signal) => replaceFile(path, Readable.from(content), { owner: sudoCaller(), signal }));
+  } catch (error) {
+    const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
+    throw isFull ? Object.assign(error as Error, { message: `the disk is full; ${path} was not written` }) : error;
   }
 }

@@ -18,21 +18,23 @@ import {
   systemProcesses,
 } from '@orrery/runtime';
 import { onUncaughtError } from '@orrery/service';
-import { claimDataFolder } from '../data-directory/data-folder.ts';
 import { FolderLock } from '../data-directory/folder-lock.driver.ts';
 import { keepPrivate } from '../data-directory/private-files.driver.ts';
+import { checkFormat } from '../data-directory/stored-release.driver.ts';
 import { installationFor, ownInstallation } from './instance-builds.ts';
 import { tellParent } from './launcher-messages.ts';
 
 /** Short buffers share a piece of memory of so many bytes. Node's 8 KiB are full after two objects of the API, and a new piece costs more than filling it. */
 const bufferPoolBytes = 64 * 1024;
 
+export type LauncherProcess = Awaited<ReturnType<typeof becomeLauncher>>;
+
 /** Takes a data folder for this process. `wasLeft`: its last launcher ended without `orrery down`. `isShared`: that launcher still runs. */
 export async function becomeLauncher(root: string, helper: HelperProcesses | undefined, isShared = false) {
   Buffer.poolSize = bufferPoolBytes;
   const layout = clusterLayout(root);
   const disk = new FileDisk(root);
-  await claimDataFolder(disk, root);
+  checkFormat(root);
   // The process IDs of a rootless cluster mean nothing on the host. Its supervisor has the records and the lock.
   const isSupervised = rootlessHost() !== undefined;
   const records = isSupervised ? new ProcessRecords(new MemoryDisk()) : ProcessRecords.of(root);

@@ -7,9 +7,12 @@ import { IptablesPacketFilter } from '@orrery/packet-filter';
 import { cleanupPodNetwork, cniFile, IpNodeNetwork, podNetworkSettings } from '@orrery/pod-network';
 import { createLogger, FileDisk, forEachBounded, type Host, systemHost, systemProcesses } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import { lastStart, nodesOf } from '../data-directory/last-start.driver.ts';
+import type { StoredOptions } from '../data-directory/cluster-record.ts';
+import { nodesOf } from '../data-directory/cluster-record.ts';
+import { lastOptions, readRecord } from '../data-directory/record-file.driver.ts';
 import { isClaimedByOther, machineBridge } from '../host/machine-claim.driver.ts';
 import { removeExternalPods } from '../nodes/external-runtime/external-runtime.driver.ts';
+import { optionsOfSpec } from '../options/up-options.ts';
 import { ensureNamespaces, removeNamespaces } from './machine-network/node-namespaces.driver.ts';
 import { closeUplink } from './machine-network/node-uplink.ts';
 import { withOwnCgroup } from './node-bootstrap/plan-node.ts';
@@ -20,7 +23,7 @@ const nodesAtOnceMax = 4;
 export async function cleanMachine(layout: ClusterLayout): Promise<string | undefined> {
   // Only the cluster with the bridge has containers. The runtime's state in a copy of its directory names those same containers.
   if (await isClaimedByOther(systemProcesses, layout.root)) return undefined;
-  const { runtimeSocket } = lastStart(layout.root) ?? {};
+  const { runtimeSocket } = readRecord(layout.root).resolved ?? {};
   const leftovers = runtimeSocket && (await removeExternalPods(runtimeSocket, layout));
   await cleanNodes(layout);
   if (runtimeSocket && !(await isClaimedByOther(systemProcesses, layout.root)))
@@ -30,9 +33,9 @@ export async function cleanMachine(layout: ClusterLayout): Promise<string | unde
 
 async function cleanNodes(layout: ClusterLayout): Promise<void> {
   const logger = createLogger({ level: 'info', file: layout.logFile('down') });
-  const last = lastStart(layout.root) ?? { containers: 'runc', nodes: 1 };
+  const last: StoredOptions = lastOptions(layout) ?? optionsOfSpec({});
   const nodes = nodesOf(last);
-  const network = networkOf({ ...last, nodes }, layout);
+  const network = networkOf({ ...last, containers: 'runc', nodes }, layout);
   const host = (unit: string): Host => systemHost({ dataFolder: layout.service(unit), logger });
   await forEachBounded(nodes, nodesAtOnceMax, async (node) => {
     const own = network.hosts?.[node];

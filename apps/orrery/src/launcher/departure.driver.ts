@@ -20,6 +20,8 @@ export interface DepartureReport {
 
 /** The stop of a host that is removed from its cluster. Its launcher outlives `orrery down`, to report the result. */
 export class Departure {
+  /** Closes the connection on which the report is sent. */
+  afterReport: (() => Promise<void> | undefined) | undefined;
   private readonly report = Promise.withResolvers<DepartureReport>();
   private fallback: Timer | undefined;
 
@@ -47,6 +49,7 @@ export class Departure {
   async complete(): Promise<void> {
     this.fallback?.cancel();
     this.report.resolve({ data: this.root, leftovers: await this.cleanUp().catch(errorMessage) });
+    await this.afterReport?.();
   }
 
   /** Returns what is left. */

@@ -42,8 +42,7 @@ export async function forkForDashboard(root: string, data: Uint8Array): Promise<
 async function signInUrl({ kubeconfig, adminSocket }: Cluster, user: string): Promise<string> {
   const { clientCertificate, clientKey } = readKubeconfigFile(kubeconfig);
   const signIn: SignIn = { clientCertificate, clientKey, impersonateUser: user, impersonateGroups: ['system:masters'] };
-  const path = `/dashboard/${encodeURIComponent(JSON.stringify(signIn))}`;
-  return (await askAdmin<{ url: string }>(adminSocket, path, responseTimeoutMs)).url;
+  return (await askAdmin(adminSocket, ['dashboard', signIn], responseTimeoutMs)).url;
 }
 
 /** In a process of its own, which holds the copied objects and cleans up after a failure. In Docker, the host knows the original, and has the kubeconfig. */

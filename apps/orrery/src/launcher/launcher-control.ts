@@ -32,9 +32,9 @@ import {
   sleepOrStop,
 } from '@orrery/runtime';
 import { ClusterHosts } from '../channels/hosts/cluster-hosts.driver.ts';
-import { initialSnapshotFile, unfinishedImportFile } from '../data-directory/initial-snapshot.ts';
+import { initialSnapshotFile } from '../data-directory/initial-snapshot.ts';
+import { readRecord } from '../data-directory/record-file.driver.ts';
 import { localPodsDirectory } from '../data-directory/run-choice-file.driver.ts';
-import { readStartNote } from '../data-directory/start-note.driver.ts';
 import { repeatedContainers } from '../nodes/volume-data/snapshot-pods.ts';
 import type { UpOptions } from '../options/up-options.ts';
 import { readClock, writeClock } from './stored-clock.ts';
@@ -120,7 +120,7 @@ export class LauncherControl {
         const { liveProblems } = await import('./live-diagnosis.ts');
         const api = new BusApiClient(bus, subjects, 'system:admin', { timers: host.timers, attemptsMax: 1 });
         const { stoppedUnits } = await import('@orrery/diagnosis');
-        const isTest = Boolean(readStartNote(layout.root).ephemeral);
+        const isTest = Boolean(readRecord(layout.root).lifetime?.ephemeral);
         const known = { nowMs: control.now, stoppedServices: await stoppedUnits(control.cluster, { isTest }) };
         return liveProblems(
           { ...known, api, history: new RemoteHistory(bus, subjects), kubeconfig: layout.kubeconfig },
@@ -166,7 +166,7 @@ export class LauncherControl {
     await control.recover();
     if (this.initial) await this.load(control, this.initial, keys);
     await this.saveClock();
-    if (this.initial) for (const file of [initialSnapshotFile, unfinishedImportFile]) await this.disk.remove(file);
+    if (this.initial) await this.disk.remove(initialSnapshotFile);
     await volumes?.discardStaged();
     await serveControl(control);
     await bus.serve(subjects.fork(), async ({ data }) =>

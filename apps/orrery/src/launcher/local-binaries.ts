@@ -2,41 +2,51 @@ import { BusApiClient } from '@orrery/client';
 import type { ClusterLauncher, LocalPodsListing } from '@orrery/cluster';
 import { UsageError } from '@orrery/cluster/basics';
 import type { Host } from '@orrery/runtime';
-import type { MappingReport, MappingRequest } from '../commands/image/mapping-requests.ts';
+import type { ImageMapping, Part } from '@orrery/service';
 import { handOver } from '../data-directory/folder-owner.driver.ts';
-import { readKindNote } from '../data-directory/kind-note.driver.ts';
 import { isImageLoaded } from '../data-directory/loaded-images.driver.ts';
+import { readRecord } from '../data-directory/record-file.driver.ts';
 import {
   localPodsDirectory,
   type RunChoice,
   readRunChoice,
   writeRunChoice,
 } from '../data-directory/run-choice-file.driver.ts';
+import { podApiOf, runObstacle } from '../options/pod-api.ts';
+import type { RunOptions } from './plan-server.ts';
 
-interface Place {
-  readonly root: string;
-  /** Where the API serves the certificate that pods trust. */
-  readonly apiPort: number;
-  /** Why this cluster cannot run local binaries. */
-  readonly obstacle: string | undefined;
-  /** Its containers are real. */
-  readonly hasImages: boolean;
+/** Without either field it changes nothing. */
+export interface MappingRequest {
+  readonly map?: RunChoice;
+  readonly unmap?: string;
+}
+
+export interface ReportedMapping extends Omit<ImageMapping, 'env'>, Pick<LocalPodsListing, 'containers'> {
+  /** Names only: the values may be credentials. */
+  readonly env: readonly string[];
+  /** Why the binary cannot be started now. */
+  readonly problem?: string | undefined;
+}
+
+export interface MappingReport extends Pick<LocalPodsListing, 'mode' | 'reason'> {
+  readonly mappings: readonly ReportedMapping[];
 }
 
 /** The launcher's image mappings. They come only from the data directory and the admin socket, which are the owner's. */
-export class LocalBinaries {
+export class LocalBinaries implements Part {
   private mode: RunChoice['mode'];
 
   constructor(
     private readonly launcher: ClusterLauncher,
     private readonly host: Host,
-    private readonly place: Place,
+    private readonly root: string,
+    private readonly options: RunOptions,
   ) {}
 
   /** Precedes the services, so that no container of a mapped image is ever simulated. */
   async start(): Promise<void> {
-    const choice = readRunChoice(this.place.root);
-    if (this.place.obstacle === undefined || choice.mappings.length > 0) await this.map(choice);
+    const choice = readRunChoice(this.root);
+    if (runObstacle(this.options) === undefined || choice.mappings.length > 0) await this.map(choice);
   }
 
   /** A change is stored for the next start. */
@@ -46,14 +56,15 @@ export class LocalBinaries {
     if (unmap !== undefined) {
       if (!(await localPods.unmap(unmap)))
         throw new UsageError(`${unmap} is not mapped; orrery image mappings lists those that are`);
-      this.store();
+      await this.store();
     }
     return reportOf(localPods.list());
   }
 
   private async map({ mode = this.mode, mappings }: RunChoice): Promise<void> {
     const { localPods } = this.launcher;
-    if (this.place.obstacle) throw new UsageError(this.place.obstacle);
+    const obstacle = runObstacle(this.options);
+    if (obstacle) throw new UsageError(obstacle);
     const current = localPods.list().mode;
     if (current === undefined) this.configure(mode);
     else if (mode !== undefined && mode !== 'auto' && mode !== current)
@@ -63,20 +74,20 @@ export class LocalBinaries {
   }
 
   private configure(mode: RunChoice['mode']): void {
-    const { launcher, host, place } = this;
+    const { launcher, host, root, options } = this;
     launcher.localPods.configure({
-      directory: localPodsDirectory(place.root),
+      directory: localPodsDirectory(root),
       mode,
-      hasImages: place.hasImages,
-      apiServer: { host: '127.0.0.1', port: place.apiPort },
-      isLoaded: readKindNote(place.root) && ((image) => isImageLoaded(place.root, image)),
+      hasImages: options.containers === 'runc',
+      apiServer: { host: '127.0.0.1', port: podApiOf(options).port },
+      isLoaded: readRecord(root).kind && ((image) => isImageLoaded(root, image)),
       client: () => new BusApiClient(launcher.bus, launcher.subjects, 'system:admin', { timers: host.timers }),
     });
   }
 
-  private store(): void {
-    writeRunChoice(this.place.root, { mode: this.mode, mappings: this.launcher.localPods.list().mappings });
-    handOver(this.place.root);
+  private async store(): Promise<void> {
+    await writeRunChoice(this.root, { mode: this.mode, mappings: this.launcher.localPods.list().mappings });
+    handOver(this.root);
   }
 }
 

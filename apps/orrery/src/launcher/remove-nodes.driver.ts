@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterLayout } from '@orrery/cluster/basics';
 import { HostVolumes } from '@orrery/kubelet';
-import { type LastStart, nodesOf } from '../data-directory/last-start.driver.ts';
+import type { StoredOptions } from '../data-directory/cluster-record.ts';
+import { nodesOf } from '../data-directory/cluster-record.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 
@@ -10,7 +11,7 @@ import { hostFacts } from '../host/host-facts.driver.ts';
 const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip', 'mount'];
 
 /** Removes the containers, mounts and network of stopped nodes. Where this process cannot, the result says what may be left and how to remove it. */
-export async function removeNodes(layout: ClusterLayout, last: LastStart): Promise<string | undefined> {
+export async function removeNodes(layout: ClusterLayout, last: StoredOptions): Promise<string | undefined> {
   const { root } = layout;
   // All that has gone with its namespaces.
   if (last.rootless) return undefined;

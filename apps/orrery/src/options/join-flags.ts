@@ -1,4 +1,5 @@
-import { UsageError } from '@orrery/cluster/basics';
+import type { ClusterSpec, FlagValues } from '@orrery/cluster/basics';
+import { specOfFlags, UsageError } from '@orrery/cluster/basics';
 import type { Flags, Values } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { foregroundFlag, logFlags } from './up-flags.ts';
@@ -13,7 +14,12 @@ export const joinFlags = {
   ...timeoutFlag('5m'),
   ...foregroundFlag,
   'control-plane': { about: 'join as a server, with NATS, storage and an API server; needs such a token' },
-  token: { value: 'TOKEN', about: 'from orrery token create; required for the first join' },
+  token: {
+    value: 'TOKEN',
+    about: 'from orrery token create; required for the first join (default: $ORRERY_JOIN_TOKEN)',
+  },
+  'token-file': { value: 'FILE', about: 'read the token from this file, so that other users do not see it' },
+  'same-config': { about: 'start a worker again with the options of its last start' },
   'discovery-token-ca-cert-hash': { value: 'sha256:HEX', about: 'pins the cluster CA; required with --token' },
   'node-name': { value: 'NAME', about: "the node's name (default: the hostname)" },
   ...nodeFlags,
@@ -33,6 +39,17 @@ export function serverUrl(text: string): string {
   throw new UsageError(`the server must be HOST:PORT, not "${text}"`);
 }
 
+/** A node's name also names its folder, and is the value of a label. Throws `UsageError`. */
+export function checkNodeName(name: string): void {
+  if (/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)) return;
+  throw new UsageError(`--node-name must have up to 63 lower-case letters, digits and inner dashes, unlike "${name}"`);
+}
+
+/** What a host chooses for itself. It takes the rest of the specification from the cluster. */
+export function nodeSpecOf(values: FlagValues): ClusterSpec {
+  return specOfFlags(Object.fromEntries(Object.keys(nodeFlags).map((flag) => [flag, values[flag]])));
+}
+
 /** Token and hash of a first join. Throws `UsageError`. */
 export function invitationOf(values: Values<typeof joinFlags>): { token: string; hash: string } {
   const { token = '', 'discovery-token-ca-cert-hash': hash = '' } = values;
@@ -42,10 +59,4 @@ export function invitationOf(values: Values<typeof joinFlags>): { token: string;
   if (!/^sha256:[\da-f]{64}$/i.test(hash))
     throw new UsageError(`--discovery-token-ca-cert-hash must be sha256: and 64 hexadecimal digits; ${remedy}`);
   return { token, hash: hash.toLowerCase() };
-}
-
-/** A node's name also names its folder, and is the value of a label. Throws `UsageError`. */
-export function checkNodeName(name: string): void {
-  if (/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)) return;
-  throw new UsageError(`--node-name must have up to 63 lower-case letters, digits and inner dashes, unlike "${name}"`);
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { UsageError } from '@orrery/cluster/basics';
-import type { LastStart } from '../data-directory/last-start.driver.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { type Program, programs } from '../host/packages.ts';
+import type { LastStart } from './mode-choice.ts';
 import { chooseMode, containerWarnings, type ModeOptions } from './mode-choice.ts';
 
 const without = (...missing: Program[]): Pick<HostFacts, 'programs'> => ({
@@ -103,7 +103,7 @@ describe('orrery up with options', () => {
     ['auto', 1, 'simulated', 'runc'],
     ['runc', 6, 'simulated', 'runc'],
   ] as const)('--containers %s --nodes %d in a folder that was %s is %s', (containers, nodes, before, chosen) => {
-    expect(choose({}, { containers, nodes }, { containers: before, nodes: 3 }).containers).toBe(chosen);
+    expect(choose({}, { containers, nodes }, { containers: before }).containers).toBe(chosen);
   });
 });
 

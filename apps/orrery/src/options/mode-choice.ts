@@ -1,6 +1,5 @@
 import { flagText, rejectionsOf } from '@orrery/cluster/basics';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
-import type { LastStart } from '../data-directory/last-start.driver.ts';
 import { type HostCheck, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
 
 /** More nodes are simulated unless real ones are asked for: each has its own images and rules. */
@@ -30,6 +29,8 @@ export type ModeOptions = Pick<
   | 'cni'
   | 'runtimeSocket'
 >;
+
+export type LastStart = Pick<UpOptions, 'containers' | 'imported'>;
 
 /** The best that the host can run within the options. `last` is the data folder's last start. Throws `UsageError` where the host lacks what an option needs. */
 export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], last?: LastStart): Mode {

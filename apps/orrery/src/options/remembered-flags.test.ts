@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { flagWords } from '@orrery/cluster/basics';
-import { flagsIn, flagsOf, flagsToRemember, inheritedFlags } from './remembered-flags.ts';
-import { upOptions } from './up-options.ts';
+import { flagsIn, flagsToRemember, inheritedFlags } from './remembered-flags.ts';
 
 const flags = (line: string) => flagsIn(line.split(' '));
 
@@ -28,11 +27,4 @@ it('remembers absolute paths, and no flag that applies to one start', () => {
     '--scheduler-plugin=P=/app/p=1.js',
     '--storage=etcd://db/x?ca=/app/ca.pem',
   ]);
-});
-
-it('derives flags from resolved options, without those that others imply', () => {
-  const lists = '--cluster-dns= --runtime-config= --enable-admission-plugins= --disable-admission-plugins=';
-  const ports = '--port=12000 --controller-manager-port=0 --scheduler-port=0';
-  const options = upOptions(flags(`--bus=nats --containers=runc --nodes=1 --topology=ha ${ports} ${lists}`) as never);
-  expect(flagsOf(options)).toEqual({ port: '0', topology: 'ha' });
 });

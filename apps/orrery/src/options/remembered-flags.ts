@@ -1,16 +1,8 @@
 import { resolve } from 'node:path';
-import {
-  absoluteValue,
-  displacedFields,
-  fieldOfFlag,
-  flagsOfSpec,
-  specFields,
-  specOfFlags,
-} from '@orrery/cluster/basics';
+import { absoluteValue, displacedFields, fieldOfFlag, specFields, specOfFlags } from '@orrery/cluster/basics';
 import type { Flags, Values } from '../command-line/command.ts';
 import { skim, UsageError } from '../command-line/command-line.ts';
 import { clusterFlags, configFlag } from './up-flags.ts';
-import { askedSpec, type UpOptions } from './up-options.ts';
 
 /** Flags of `orrery up` as they were given, without defaults: what was left to the host is chosen again at each start. */
 export type GivenFlags = Partial<Values<typeof clusterFlags & typeof configFlag>>;
@@ -42,11 +34,6 @@ export function inheritedFlags(remembered: GivenFlags, given: GivenFlags, reset:
   const others = flagsWhere(remembered, (name) => !reset.includes(name) && !(name in given));
   const displaced = displacedFields(specOfFlags(others), specOfFlags(changed));
   return flagsWhere(others, (name) => !displaced.some((field) => specFields[field].flag === name));
-}
-
-/** The flags that lead to resolved options, for a cluster whose flags nobody gave or stored. */
-export function flagsOf(options: UpOptions): GivenFlags {
-  return flagsOfSpec(askedSpec(options));
 }
 
 export function flagsIn(args: readonly string[]): GivenFlags {

@@ -26,7 +26,7 @@ const apiFileOptions = Object.fromEntries(
   apiFileFlags.map((flag) => [flag, { value: 'FILE', about: 'as for kube-apiserver' }]),
 ) as Readonly<Record<(typeof apiFileFlags)[number], { readonly value: string; readonly about: string }>>;
 
-/** The flag of each field of a specification: `up` hands them to `run`. */
+/** The flag of each field of a specification. */
 export const clusterFlags = {
   ...releaseFlags,
   bus: {
@@ -155,17 +155,6 @@ export function flagsOfFields(fields: readonly SpecField[]): Flags {
   return Object.fromEntries(fields.map((field) => specFields[field].flag).map((flag) => [flag, clusterFlags[flag]]));
 }
 
-const ownedFlags = {
-  owner: { value: 'PID', about: 'stop the cluster when this process exits' },
-  ...clusterFlags,
-} satisfies Flags;
-
-export const runFlags = {
-  ...ownedFlags,
-  remember: { value: 'JSON', about: 'the flags from which the next orrery up starts' },
-  'take-over': { about: 'in the place of the launcher that runs' },
-} satisfies Flags;
-
 export const foregroundFlag = {
   foreground: {
     about: 'keep running until SIGTERM or Ctrl-C, then do what orrery down does; the default --timeout is 24h',
@@ -199,5 +188,6 @@ export const upFlags = {
   },
   ...timeoutFlag('5m'),
   ...localBinaryFlags,
-  ...ownedFlags,
+  owner: { value: 'PID', about: 'stop the cluster when this process exits' },
+  ...clusterFlags,
 } satisfies Flags;

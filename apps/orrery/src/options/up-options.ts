@@ -3,8 +3,6 @@ import {
   checkModes,
   checkReferences,
   type FlagValues,
-  flagsOfSpec,
-  flagWords,
   nodesMax,
   specOfFlags,
   withAbsolutePaths,
@@ -60,24 +58,6 @@ export function optionsOfSpec(spec: ClusterSpec): UpOptions {
 export function specOf(options: ClusterSpec & Pick<UpOptions, 'imported'>): ClusterSpec {
   const spec = withoutUsual({ ...options, nodes: nodesFlagOf(options) });
   return options.topology === 'ha' ? withoutFields(spec, ['processes', 'storageReplicas']) : spec;
-}
-
-/** Also without what `up` chooses by itself, as far as its choice can be told from the user's. */
-export function askedSpec(options: ClusterSpec & Pick<UpOptions, 'imported' | 'rootless'>): ClusterSpec {
-  const { bus, containers, nodes = 1, rootless, dashboardPort } = options;
-  // The only trace of `--port 0`.
-  const hasFreePort = options.controllerManagerPort === 0 && options.schedulerPort === 0;
-  return withoutFields(specOf({ ...options, ...(hasFreePort && { port: 0 }) }), [
-    ...(bus === 'nats' ? (['bus'] as const) : []),
-    ...(containers === 'runc' && nodes === 1 && !rootless && bus !== 'memory' ? (['containers'] as const) : []),
-    ...(hasFreePort ? (['controllerManagerPort', 'schedulerPort'] as const) : []),
-    ...(hasFreePort && dashboardPort === 0 ? (['dashboardPort'] as const) : []),
-  ]);
-}
-
-/** The flags with which `orrery run` has these options. Their files must be paths. */
-export function argumentsOf(options: UpOptions): string[] {
-  return flagWords(flagsOfSpec(specOf(options)));
 }
 
 /** An imported cluster has its own list of nodes, which may be empty or longer than `--nodes` allows. */

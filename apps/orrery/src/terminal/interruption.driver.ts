@@ -5,9 +5,9 @@ class InterruptedError extends Error {
 const signals = ['SIGINT', 'SIGTERM'] as const;
 
 /** Gives `work` a signal that aborts on Ctrl-C, so that its caller can clean up. A second Ctrl-C ends the process. */
-export async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>, message = 'interrupted'): Promise<T> {
   const interrupted = new AbortController();
-  const interrupt = () => interrupted.abort(new InterruptedError('interrupted'));
+  const interrupt = () => interrupted.abort(new InterruptedError(message));
   for (const signal of signals) process.once(signal, interrupt);
   try {
     return await work(interrupted.signal);

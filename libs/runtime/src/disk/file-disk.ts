@@ -1,20 +1,13 @@
-import { mkdir, readdir, readFile, rename as renameOnce, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Disk, type DiskFile, DiskFullError } from './disk.ts';
 import { FileDiskFile } from './file-disk-file.ts';
+import { draftSuffix, rename, replaceFile } from './replace-file.ts';
 import { syncFolder } from './sync-folder.ts';
 import { hasCode } from './system-error.ts';
 
-/** Files being written by `writeFile` end so; what a crash left of them is never listed. */
-const TEMPORARY = '.tmp~';
-
-const renameTriesMax = 100;
-const renameRetryMs = 20;
-
 /** A folder of the machine's file system. Files and folders that it makes are their owner's only. */
 export class FileDisk implements Disk {
-  private temporaryCount = 0;
   private readonly syncs: boolean;
 
   /** With `syncs: false` nothing waits for the device: what was written survives the death of the process, but not a power cut. */
@@ -53,15 +46,10 @@ export class FileDisk implements Disk {
 
   async writeFile(path: string, data: Uint8Array): Promise<void> {
     const file = join(this.root, path);
-    this.temporaryCount += 1;
-    const temporary = `${file}.${this.temporaryCount}${TEMPORARY}`;
     await this.makeFolder(dirname(file));
     try {
-      await writeFile(temporary, data, { flush: this.syncs, mode: 0o600 });
-      await rename(temporary, file);
-      await this.syncFolder(dirname(file));
+      await replaceFile(file, data, { syncs: this.syncs });
     } catch (error) {
-      await rm(temporary, { force: true });
       throw fullOr(error, path);
     }
   }
@@ -76,7 +64,7 @@ export class FileDisk implements Disk {
   async list(path: string): Promise<string[]> {
     try {
       const names = await readdir(join(this.root, path));
-      return names.filter((name) => !name.endsWith(TEMPORARY)).sort();
+      return names.filter((name) => !name.endsWith(draftSuffix)).sort();
     } catch (error) {
       if (hasCode(error, 'ENOENT')) return [];
       throw error;
@@ -85,7 +73,7 @@ export class FileDisk implements Disk {
 
   async removeUnfinished(path: string): Promise<void> {
     const names = await readdir(join(this.root, path)).catch(() => []);
-    for (const name of names) if (name.endsWith(TEMPORARY)) await this.remove(join(path, name));
+    for (const name of names) if (name.endsWith(draftSuffix)) await this.remove(join(path, name));
   }
 
   async remove(path: string): Promise<void> {
@@ -109,19 +97,6 @@ export class FileDisk implements Disk {
       if (first !== undefined) await this.syncFolder(dirname(first));
     } catch (error) {
       throw fullOr(error, folder);
-    }
-  }
-}
-
-/** Windows refuses while anybody has the target open: a reader or a virus scanner, for a moment. */
-async function rename(from: string, to: string): Promise<void> {
-  for (let tries = 1; ; tries++) {
-    try {
-      return await renameOnce(from, to);
-    } catch (error) {
-      const isInUse = process.platform === 'win32' && ['EPERM', 'EACCES', 'EBUSY'].some((code) => hasCode(error, code));
-      if (!isInUse || tries === renameTriesMax) throw error;
-      await sleep(renameRetryMs);
     }
   }
 }

@@ -1,9 +1,13 @@
 import { once } from 'node:events';
+import { mkdirSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, type RequestListener, request, type Server } from 'node:http';
 import type { Socket } from 'node:net';
+import { dirname } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { connectToSocket, errorMessage, listenOnSocket } from '@orrery/runtime';
 import { AdminStream } from './admin-stream.driver.ts';
+import type { LineOf, ResponseTo, VerbRequest } from './verb-requests.ts';
+import { AdminError, failureOf, pathOf, UnknownVerbError } from './verb-requests.ts';
 
 /** A request's arguments are in its path, such as the result of an experiment. */
 export const requestBytesMax = 4 * 2 ** 20;
@@ -20,11 +24,6 @@ export interface RemoteLauncher {
 
 /** A launcher: on this host, the path of its socket. */
 export type AdminTarget = string | RemoteLauncher;
-
-/** A launcher is there but could not do what was asked. */
-export class AdminError extends Error {
-  override readonly name = 'AdminError';
-}
 
 /** The launcher has not responded within the caller's deadline. It may still carry out the request. */
 export class AdminTimeoutError extends Error {
@@ -46,6 +45,11 @@ export class AdminAccessError extends Error {
 
 /** Listens for the `orrery` command; only this machine's owner of the data folder can connect. */
 export async function serveAdmin(socketPath: string, handler: AdminHandler): Promise<{ stop(): Promise<void> }> {
+  // A named pipe goes with its process.
+  if (process.platform !== 'win32') {
+    mkdirSync(dirname(socketPath), { recursive: true, mode: 0o700 });
+    rmSync(socketPath, { force: true });
+  }
   const server = createServer({ maxHeaderSize: requestBytesMax }, adminListener(handler));
   await once(listenOnSocket(server, socketPath), 'listening');
   return { stop: () => closeAdmin(server) };
@@ -58,21 +62,24 @@ export function adminListener(handler: AdminHandler): RequestListener {
         answer instanceof AdminStream
           ? answer.writeTo(outgoing)
           : outgoing.writeHead(200).end(JSON.stringify(answer ?? {})),
-      (error: unknown) => outgoing.writeHead(500).end(JSON.stringify({ error: errorMessage(error) })),
+      (error: unknown) =>
+        outgoing
+          .writeHead(error instanceof UnknownVerbError ? 404 : 500)
+          .end(JSON.stringify({ error: errorMessage(error) })),
     );
   };
 }
 
 /** Asks the launcher behind the socket. Throws `NotRunningError`, `AdminError`, and after `timeoutMs` an `AdminTimeoutError`. */
-export async function askAdmin<T>(target: AdminTarget, path: string, timeoutMs?: number): Promise<T> {
-  return (await json(await send(target, path, timeoutMs))) as T;
+export async function askAdmin<const R extends VerbRequest>(target: AdminTarget, asked: R, timeoutMs?: number) {
+  return (await json(await send(target, asked, timeoutMs))) as ResponseTo<R>;
 }
 
 /** The lines of an `AdminStream`, until it ends or the cluster stops. Throws `NotRunningError` and `AdminError`. */
-export async function* followAdmin<T>(target: AdminTarget, path: string): AsyncGenerator<T> {
-  const incoming = await send(target, path);
+export async function* followAdmin<const R extends VerbRequest>(target: AdminTarget, asked: R) {
+  const incoming = await send(target, asked);
   try {
-    yield* linesOf<T>(incoming);
+    yield* linesOf<LineOf<R>>(incoming);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ECONNRESET') throw error;
   }
@@ -93,7 +100,7 @@ export async function* linesOf<T>(incoming: IncomingMessage, lengthMax = Infinit
   }
 }
 
-async function send(target: AdminTarget, path: string, timeoutMs = 0): Promise<IncomingMessage> {
+async function send(target: AdminTarget, asked: VerbRequest, timeoutMs = 0): Promise<IncomingMessage> {
   const [name, socket] =
     typeof target === 'string' ? [target, await open(target)] : [target.name, await target.connect()];
   const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -101,13 +108,13 @@ async function send(target: AdminTarget, path: string, timeoutMs = 0): Promise<I
       reject(new AdminTimeoutError(timeoutMs));
       socket.destroy();
     });
-    request({ createConnection: () => socket, path, method: 'POST' }, resolve)
+    request({ createConnection: () => socket, path: pathOf(asked), method: 'POST' }, resolve)
       .on('error', (cause) => reject(new NotRunningError(`no cluster is listening at ${name}`, { cause })))
       .end();
   });
   if (incoming.statusCode === 200) return incoming;
   const { error } = (await json(incoming)) as { error?: string };
-  throw new AdminError(error ?? `the launcher responded with ${incoming.statusCode}`);
+  throw failureOf(asked, incoming.statusCode, error);
 }
 
 /** Whether a launcher listens at the socket. Throws `AdminAccessError`. */

@@ -6,5 +6,5 @@ const timeoutMs = 5_000;
 
 /** False also where the launcher does not respond, or is of a release that does not know the request. */
 export function isClockPaused(adminSocket: string): Promise<boolean> {
-  return askAdmin<boolean>(adminSocket, '/paused', timeoutMs).catch(() => false);
+  return askAdmin(adminSocket, ['paused'], timeoutMs).catch(() => false);
 }

@@ -20,7 +20,7 @@ export class WaitTimeoutError extends Error {
 /** The error for a wait that has reached its deadline, with what the launcher says is not ready. */
 export async function timedOut(awaited: string, timeoutMs: number, adminSocket: string): Promise<WaitTimeoutError> {
   const isPaused = isClockPaused(adminSocket);
-  const obstacles = await askAdmin<string[]>(adminSocket, '/obstacles', responseTimeoutMs).catch((error: Error) => [
+  const obstacles = await askAdmin(adminSocket, ['obstacles'], responseTimeoutMs).catch((error: Error) => [
     `the launcher: ${error.message}`,
   ]);
   return new WaitTimeoutError(awaited, timeoutMs, (await isPaused) ? [...obstacles, pausedClockNotice] : obstacles);

@@ -18,7 +18,7 @@ export type LinkRequest =
   | { readonly kind: 'signal'; readonly signal: NodeJS.Signals }
   /** The file appears when all of `bytes` have arrived, or, without that, when the body ends. */
   | { readonly kind: 'write'; readonly path: string; readonly mode: number; readonly bytes?: number | undefined }
-  | { readonly kind: 'read'; readonly path: string }
+  | { readonly kind: 'read' | 'remove'; readonly path: string }
   /** The response has a `ListedFile` for the file, or for each file in the directory. */
   | { readonly kind: 'list'; readonly path: string }
   /** A connection to a Unix socket, or to a TCP port of the container's loopback. */

@@ -1,14 +1,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createReadStream, createWriteStream, mkdirSync, mkdtempSync, renameSync, rmSync, statSync } from 'node:fs';
+import { createReadStream, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { performServerHandshake, type ServerHttp2Stream } from 'node:http2';
 import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { connectToSocket, dial, errorMessage, splice } from '@orrery/runtime';
+import { connectToSocket, dial, errorMessage, replaceFile, splice } from '@orrery/runtime';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import { ownProgram } from '../../host/own-package.ts';
+import { volumePath } from './container-layout.ts';
 import { receiveDatagrams, sendDatagram } from './datagrams.driver.ts';
 import { encodeFrame } from './frames.ts';
 import {
@@ -75,6 +76,8 @@ export class LinkSession {
         stream.respond();
         return pipeline(file, stream);
       }
+      case 'remove':
+        return reply(stream, rmSync(request.path) ?? true);
       case 'list':
         return reply(stream, filesAt(request.path));
       case 'connect':
@@ -116,16 +119,18 @@ function reject(stream: ServerHttp2Stream, error: unknown): void {
 }
 
 async function receiveFile(stream: Duplex, { path, mode, bytes }: LinkRequest & { kind: 'write' }): Promise<void> {
-  const draft = `${path}.partial`;
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  try {
+  async function* content(): AsyncGenerator<Uint8Array> {
+    let received = 0;
     // The stream stays open for the response.
-    await pipeline(stream.iterator({ destroyOnReturn: false }), createWriteStream(draft, { mode }));
-    if (bytes !== undefined && statSync(draft).size !== bytes) throw new Error('the file changed while it was sent');
-    renameSync(draft, path);
-  } finally {
-    rmSync(draft, { force: true });
+    for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
+      received += chunk.length;
+      yield chunk;
+    }
+    if (received !== (bytes ?? received)) throw new Error('the file changed while it was sent');
   }
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  // The session's own files are deleted with it.
+  await replaceFile(path, content(), { mode, syncs: path.startsWith(volumePath) });
 }
 
 function filesAt(path: string): ListedFile[] {

@@ -22,7 +22,7 @@ export async function acrossHosts(own: ChaosCluster, hosts: ClusterHosts): Promi
     };
   };
   const ask: ChaosCluster['ask'] = async (topic, to, data) =>
-    to.host ? askOnHost(hosts.other(to.host.node), relayPath(topic, to, data)) : own.ask(topic, to, data);
+    to.host ? askOnHost(hosts.other(to.host.node), relayRequest(topic, to, data)) : own.ask(topic, to, data);
   return { ...own, ...(await survey()), survey, ask };
 }
 
@@ -51,14 +51,13 @@ export function instancesOfUnit(
   return service ? [serviceInstance(service, instance, ownProcess)] : [];
 }
 
-/** Of the launcher's verb `chaos`. */
-export function relayPath(
+export function relayRequest(
   topic: string,
   { service, instance }: Pick<ServiceInstance, 'service' | 'instance'>,
   data: Uint8Array,
-): string {
+) {
   const subject = `${topic}.${subjectToken(service.name)}.${subjectToken(instance)}`;
-  return `/chaos/${encodeURIComponent(subject)}/${Buffer.from(data).toString('base64url')}`;
+  return ['chaos', subject, Buffer.from(data).toString('base64url')] as const;
 }
 
 export function replyOf({ base64, refusal }: RelayedReply): Reply {
@@ -69,13 +68,8 @@ export function replyOf({ base64, refusal }: RelayedReply): Reply {
 }
 
 /** The instances of a host that is gone or unreachable are silent. */
-export async function askOnHost(host: OtherHost | undefined, path: string): Promise<Reply> {
-  return (
-    host
-      ?.ask<RelayedReply>(path, relayTimeoutMs)
-      .then(replyOf)
-      .catch(() => ({})) ?? {}
-  );
+export async function askOnHost(host: OtherHost | undefined, request: ReturnType<typeof relayRequest>): Promise<Reply> {
+  return replyOf((await host?.ask(request, relayTimeoutMs).catch(() => undefined)) ?? {});
 }
 
 /** Of a user's service, faults need only the subjects that it `serves`: its code is not loaded. */

@@ -1,8 +1,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterCertificates } from '@orrery/service';
-import { lastStart, nodesOf } from '../../data-directory/last-start.driver.ts';
-import { readServerNote } from '../../data-directory/server-note.driver.ts';
+import { nodesOf } from '../../data-directory/cluster-record.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
+import { ownServer } from '../../data-directory/server-list.ts';
 import { OtherHost } from './other-host.driver.ts';
 import { type RemoteHost, remoteLauncher } from './remote-launcher.driver.ts';
 
@@ -17,13 +18,12 @@ export class ClusterHosts {
 
   /** The cluster has, or has had, several servers. */
   get hasGrown(): boolean {
-    return readServerNote(this.root) !== undefined;
+    return readRecord(this.root).server !== undefined;
   }
 
   own(): RemoteHost {
-    const [note, start] = [readServerNote(this.root), lastStart(this.root)];
-    const listed = note?.list.servers.find(({ number }) => number === note.number);
-    const node = listed?.node ?? (start && nodesOf(start)[0]) ?? '';
+    const { server, resolved: start } = readRecord(this.root);
+    const node = (server && ownServer(server)?.node) ?? (start && nodesOf(start)[0]) ?? '';
     return { node, address: start?.nodeIps?.[0] ?? '', isServer: !start?.joined };
   }
 
@@ -33,7 +33,7 @@ export class ClusterHosts {
     const nodes: Record<string, string> = statSync(file, { throwIfNoEntry: false })
       ? JSON.parse(readFileSync(file, 'utf8'))
       : {};
-    const servers = (readServerNote(this.root)?.list.servers ?? []).map(({ node, address }) => ({
+    const servers = (readRecord(this.root).server?.list.servers ?? []).map(({ node, address }) => ({
       node,
       address,
       isServer: true,
@@ -53,7 +53,7 @@ export class ClusterHosts {
 
   /** The hosts that may run an instance, going by its name. */
   candidatesFor(instance: string): OtherHost[] {
-    const numbered = readServerNote(this.root)?.list.servers.find(({ number }) => instance.endsWith(`-${number}`));
+    const numbered = readRecord(this.root).server?.list.servers.find(({ number }) => instance.endsWith(`-${number}`));
     return this.others().filter(({ node }) => node === numbered?.node || instance.endsWith(`-${node}`));
   }
 

@@ -1,4 +1,4 @@
-import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
+import type { ClusterLayout } from '@orrery/cluster/basics';
 import { askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { ClusterHosts } from './cluster-hosts.driver.ts';
@@ -12,7 +12,7 @@ export async function findElsewhere(
 ): Promise<{ host: OtherHost; instance: string } | undefined> {
   const candidates = new ClusterHosts(root).candidatesFor(name);
   if (candidates.length === 0) return undefined;
-  const own = await askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs);
+  const own = await askAdmin(adminSocket, ['status'], responseTimeoutMs);
   if (own.some(({ instance }) => instance === name)) return undefined;
   const surveyed = await surveyHosts(candidates);
   for (const { host, report } of surveyed) {

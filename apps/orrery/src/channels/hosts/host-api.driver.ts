@@ -12,12 +12,8 @@ const connectionsMax = 256;
 const requestTimeoutMs = 3_600_000;
 const handshakeTimeoutMs = 10_000;
 
-export interface HostApiOptions {
-  /** Called for each connection, since certificates are renewed. A server has the API server's certificate, a worker its kubelet's. */
-  credentials(): { readonly authority: string; readonly serving: KeyPair };
-  /** Gets the requests of clients without an administrator's certificate. Default: they are rejected. */
-  readonly anonymous?: AdminHandler;
-}
+/** Called for each connection, since certificates are renewed. A server has the API server's certificate, a worker its kubelet's. */
+export type HostCredentials = () => { readonly authority: string; readonly serving: KeyPair };
 
 interface HostApi {
   /** Requests in progress get `graceMs` to finish. Default: none. */
@@ -25,10 +21,14 @@ interface HostApi {
 }
 
 /** Serves a launcher's requests to other hosts, with mutual TLS. The CSR API signs no certificate for `system:masters`. */
-export async function serveHostApi(options: HostApiOptions, handler: AdminHandler): Promise<HostApi> {
+export async function serveHostApi(credentials: HostCredentials, handler: AdminHandler): Promise<HostApi> {
   const context = () => {
-    const { authority: ca, serving } = options.credentials();
+    const { authority: ca, serving } = credentials();
     return { ca, cert: serving.certificate, key: serving.key, minVersion: 'TLSv1.3' as const };
+  };
+  const anonymous: AdminHandler = async (path) => {
+    if (/^\/admit\/.{1,4096}$/.test(path)) return handler(path);
+    throw new Error('this request needs a client certificate of system:masters');
   };
   let current = context();
   const server = createServer(
@@ -43,7 +43,7 @@ export async function serveHostApi(options: HostApiOptions, handler: AdminHandle
       keepAliveInitialDelay: handshakeTimeoutMs,
     },
     (incoming, outgoing) => {
-      const chosen = isAdministrator(incoming.socket as TLSSocket) ? handler : (options.anonymous ?? deny);
+      const chosen = isAdministrator(incoming.socket as TLSSocket) ? handler : anonymous;
       adminListener(chosen)(incoming, outgoing);
     },
   );
@@ -60,10 +60,6 @@ export async function serveHostApi(options: HostApiOptions, handler: AdminHandle
       await closeAdmin(server);
     },
   };
-}
-
-export async function deny(): Promise<never> {
-  throw new Error('this request needs a client certificate of system:masters');
 }
 
 function isAdministrator(socket: TLSSocket): boolean {

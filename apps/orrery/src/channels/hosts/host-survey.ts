@@ -32,7 +32,7 @@ export function surveyHosts(hosts: readonly OtherHost[]): Promise<SurveyedHost[]
 
 export async function surveyHost(host: OtherHost): Promise<SurveyedHost> {
   try {
-    const report = await host.ask<HostReport>('/host', timeoutMs);
+    const report = await host.ask(['host'], timeoutMs);
     const texts = report.units.flatMap((unit) => [unit.service, unit.instance, unit.state, unit.message, unit.version]);
     if ([...texts, report.build.version, report.build.commit].every((text) => typeof text === 'string'))
       return { host, report };

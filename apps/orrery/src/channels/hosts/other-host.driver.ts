@@ -2,13 +2,9 @@ import { Agent, type IncomingMessage, request } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage, plain } from '@orrery/runtime';
 import { readBody } from '@orrery/runtime/http';
-import {
-  AdminError,
-  AdminTimeoutError,
-  linesOf,
-  NotRunningError,
-  type RemoteLauncher,
-} from '../admin/admin-socket.driver.ts';
+import { AdminTimeoutError, linesOf, NotRunningError, type RemoteLauncher } from '../admin/admin-socket.driver.ts';
+import type { LineOf, ResponseTo, VerbRequest } from '../admin/verb-requests.ts';
+import { AdminError, failureOf, pathOf } from '../admin/verb-requests.ts';
 import type { RemoteHost } from './remote-launcher.driver.ts';
 
 /** Of a response, or a line of a stream: a worker must not fill a server's memory. */
@@ -49,26 +45,26 @@ export class OtherHost implements RemoteHost {
   }
 
   /** Throws as `askAdmin` does. Without a timeout, TCP keepalive notices a dead host. */
-  async ask<T>(path: string, timeoutMs?: number, body?: Body): Promise<T> {
+  async ask<const R extends VerbRequest>(asked: R, timeoutMs?: number, body?: Body): Promise<ResponseTo<R>> {
     const signal = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
     try {
-      return JSON.parse(await readBody(await this.send(path, signal, body), responseBytesMax));
+      return JSON.parse(await readBody(await this.send(asked, signal, body), responseBytesMax));
     } catch (error) {
       throw signal?.aborted ? new AdminTimeoutError(timeoutMs ?? 0) : this.explained(error);
     }
   }
 
   /** The lines of an `AdminStream`. Throws `AdminError`, and `NotRunningError` where it breaks off. */
-  async *follow<T>(path: string, signal?: AbortSignal): AsyncGenerator<T> {
+  async *follow<const R extends VerbRequest>(asked: R, signal?: AbortSignal): AsyncGenerator<LineOf<R>> {
     try {
-      yield* linesOf<T>(await this.send(path, signal), responseBytesMax);
+      yield* linesOf<LineOf<R>>(await this.send(asked, signal), responseBytesMax);
     } catch (error) {
       throw this.explained(error);
     }
   }
 
-  private async send(path: string, signal?: AbortSignal, body?: Body): Promise<IncomingMessage> {
-    const outgoing = request({ agent: this.agent, host: this.address, path, method: 'POST', signal });
+  private async send(asked: VerbRequest, signal?: AbortSignal, body?: Body): Promise<IncomingMessage> {
+    const outgoing = request({ agent: this.agent, host: this.address, path: pathOf(asked), method: 'POST', signal });
     const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
       outgoing.on('response', resolve).on('error', reject);
       if (body) pipeline(body, outgoing).catch(reject);
@@ -77,12 +73,12 @@ export class OtherHost implements RemoteHost {
     // The host may respond without reading the body.
     if (body) incoming.once('end', () => outgoing.destroy());
     if (incoming.statusCode === 200) return incoming;
-    throw new AdminError(JSON.parse(await readBody(incoming, responseBytesMax)).error);
+    throw failureOf(asked, incoming.statusCode, JSON.parse(await readBody(incoming, responseBytesMax)).error);
   }
 
   private explained(cause: unknown): Error {
     if (cause instanceof NotRunningError) return cause;
-    if (cause instanceof AdminError) return new AdminError(`${this.node}: ${plain(cause.message)}`);
+    if (cause instanceof AdminError) return Object.assign(cause, { message: `${this.node}: ${plain(cause.message)}` });
     return new NotRunningError(`the connection to ${this.node} failed: ${plain(errorMessage(cause))}`, { cause });
   }
 }

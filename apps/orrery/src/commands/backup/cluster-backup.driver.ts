@@ -14,15 +14,14 @@ import { selfContained } from '@orrery/cluster/user-files';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { oneOf } from '../../command-line/option-values.ts';
-import { markVersion } from '../../data-directory/data-folder.ts';
-import { rememberFlags } from '../../data-directory/flags-file.driver.ts';
-import { type Cluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import { lastSpec } from '../../data-directory/last-spec.driver.ts';
-import { launcherFolder } from '../../data-directory/launcher-folder.driver.ts';
-import { hasConfig, writeOwnConfig } from '../../data-directory/own-config.driver.ts';
-import { migratedOptions, type StoredOptions } from '../../data-directory/stored-options.ts';
-import { entriesOf } from '../../host/entries-of.driver.ts';
-import { askedSpec, specOf, type UpOptions } from '../../options/up-options.ts';
+import type { StoredOptions } from '../../data-directory/cluster-record.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
+import { askedSpec, migratedOptions } from '../../data-directory/released-files.driver.ts';
+import { marking } from '../../data-directory/stored-release.driver.ts';
+import { lastSpec, rememberedFlags, remembering, writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
+import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
+import { specOf } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
@@ -55,7 +54,7 @@ export class ClusterBackupError extends Error {
 
 /** Saves all that a running cluster cannot make anew into a new folder: its objects, its authorities and keys, and the keys of what it stores encrypted. */
 export async function backUp(cluster: Cluster, target: string, terminal: Terminal): Promise<void> {
-  await askAdmin(cluster.adminSocket, '/status');
+  await askAdmin(cluster.adminSocket, ['status']);
   const options = lastOptions(cluster);
   if (!options?.storageReplicas || rejectionsOf('restore', options).length > 0)
     throw new ClusterBackupError('no storage service runs here; back up where the objects are kept');
@@ -64,15 +63,20 @@ export async function backUp(cluster: Cluster, target: string, terminal: Termina
   mkdirSync(dirname(folder), { recursive: true });
   mkdirSync(folder, { mode: 0o700 });
   try {
-    await askAdmin(cluster.adminSocket, `/backup/${encodeURIComponent(join(folder, files.storage))}`);
+    await askAdmin(cluster.adminSocket, ['backup', join(folder, files.storage)]);
     const { revision } = await statusOf(join(folder, files.storage), false);
     const keys = await keysOf(cluster, options);
     const checksums = Object.fromEntries([...keys].map(([name, content]) => [name, checksumOf(content)]));
     // The encryption configuration has a file of its own.
     const { spec, problems } = await lastSpec(cluster, options, ({ flag }) => flag !== 'encryption-provider-config');
     for (const problem of problems) terminal.warn(`the backup lacks a file: ${problem}`);
-    const saved = { ...options, spec: { ...specHeader, ...spec } };
-    const manifest: Manifest = { format: FORMAT, options: saved, hasConfig: await hasConfig(cluster.root), checksums };
+    const saved = { ...options, owner: undefined, spec: { ...specHeader, ...spec } };
+    const manifest: Manifest = {
+      format: FORMAT,
+      options: saved,
+      hasConfig: rememberedFlags(cluster.root)?.config !== undefined,
+      checksums,
+    };
     await writeAll(folder, [...keys, [files.manifest, Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)]]);
     terminal.result(
       { folder, revision },
@@ -86,11 +90,12 @@ export async function backUp(cluster: Cluster, target: string, terminal: Termina
 
 /** Makes a data folder from a backup, whole or not at all. `topology`: another one than the cluster had. */
 export async function restore(
-  { root, name }: Cluster,
+  cluster: Cluster,
   source: string,
-  choices: { readonly topology: string | undefined; readonly 'same-config': boolean },
+  choices: { readonly topology: string | undefined; readonly 'same-config': boolean; readonly driver?: string },
   terminal: Terminal,
 ): Promise<void> {
+  const { root, name } = cluster;
   const { options, checksums, ...manifest } = manifestIn(source);
   const sameConfig = choices['same-config'] || manifest.hasConfig === true;
   const keys = [files.keys, ...(files.encryption in checksums ? [files.encryption] : [])].map(
@@ -104,34 +109,35 @@ export async function restore(
   };
   const count = spec.topology === 'ha' ? 3 : (spec.storageReplicas ?? 1);
   const members = Array.from({ length: count }, (_, index) => `storage-${index + 1}`);
-  if (entriesOf(root).length > 0) throw new FolderNotEmptyError(root);
-  mkdirSync(root, { recursive: true, mode: 0o700 });
-  try {
-    const { revision } = await restoreMembers(root, join(source, files.storage), {
+  const driver =
+    choices.driver === undefined ? [] : ['--driver', oneOf('driver', choices.driver, ['native', 'docker'])];
+  if ((await vacate(root, 'restore', terminal)).length > 0) throw new FolderNotEmptyError(root);
+  const flags = flagsOfSpec({ ...spec, encryptionProviderConfig: encryption && join(root, encryption) });
+  let revision: unknown;
+  const fill = async (): Promise<void> => {
+    ({ revision } = await restoreMembers(root, join(source, files.storage), {
       members,
       bumpRevision,
       skipHashCheck: false,
-    });
+    }));
     await writeAll(root, keys);
-    await markVersion(new FileDisk(root), options.kubernetesVersion);
-    const flags = flagsOfSpec({ ...spec, encryptionProviderConfig: encryption && join(root, encryption) });
-    await (config ? writeOwnConfig(root, config) : rememberFlags(root, flags));
-    const start = [
-      'orrery',
-      'up',
-      ...(name === undefined ? ['--data', root] : [name]),
-      ...(config ? [] : wordsOf(flags)),
-    ];
-    for (const warning of warnings) terminal.warn(warning);
-    terminal.result(
-      { data: root, revision, start },
-      `restored into ${root}; start it with`,
-      `  ${start.map(quoted).join(' ')}`,
-    );
-  } catch (error) {
-    for (const entry of entriesOf(root)) rmSync(join(root, entry), { recursive: true });
-    throw error;
-  }
+    await updateRecord(root, { ...marking(options.kubernetesVersion), ...remembering(root, flags) });
+    if (config) await writeOwnConfig(root, config);
+  };
+  await createCluster(cluster, { way: 'restore', fill }, terminal);
+  const start = [
+    'orrery',
+    'up',
+    ...(name === undefined ? ['--data', root] : [name]),
+    ...driver,
+    ...(config ? [] : wordsOf(flags)),
+  ];
+  for (const warning of warnings) terminal.warn(warning);
+  terminal.result(
+    { data: root, revision, start },
+    `restored into ${root}; start it with`,
+    `  ${start.map(quoted).join(' ')}`,
+  );
 }
 
 /** `topology`: another one than the cluster had. */
@@ -156,13 +162,10 @@ function wordsOf(flags: FlagValues): string[] {
   return flagWords(flags).flatMap((word) => word.split(/=(.*)/s, 2));
 }
 
-async function keysOf(
-  { root }: Cluster,
-  { encryptionProviderConfig: encryption }: UpOptions,
-): Promise<Map<string, Buffer>> {
-  const keys = new Map([[files.keys, readFileSync(join(root, files.keys))]]);
-  if (encryption && typeof encryption === 'string')
-    keys.set(files.encryption, readFileSync(resolve(await launcherFolder(root), encryption)));
+async function keysOf(cluster: Cluster, options: StoredOptions): Promise<Map<string, Buffer>> {
+  const keys = new Map([[files.keys, readFileSync(join(cluster.root, files.keys))]]);
+  const { encryptionProviderConfig: path } = (await lastSpec(cluster, options)).spec;
+  if (path && typeof path === 'string') keys.set(files.encryption, readFileSync(path));
   return keys;
 }
 

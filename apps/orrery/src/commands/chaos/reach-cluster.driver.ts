@@ -2,7 +2,6 @@ import { NatsBus, Subjects } from '@orrery/bus';
 import { Chaos, type ChaosCluster, clusterOnBus, serviceInstance } from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
-import type { UnitStatus } from '@orrery/cluster/basics';
 import { firstDocumentOf } from '@orrery/cluster/user-files';
 import { type History, RemoteHistory, RemoteOperationLog } from '@orrery/history';
 import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
@@ -11,14 +10,14 @@ import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import {
   acrossHosts,
   instancesOfUnit,
-  relayPath,
+  relayRequest,
   replyOf,
   serviceNamed,
 } from '../../channels/hosts/chaos-across-hosts.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import type { Call } from '../../command-line/command.ts';
-import { type Cluster, chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import type { RelayedReply } from '../../launcher/verbs/relay-chaos.ts';
+import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { historyThroughLauncher, operationsThroughLauncher } from '../history/open-history.driver.ts';
 import { clusterNow } from '../history/with-history.ts';
@@ -70,18 +69,20 @@ export async function withChaos<T>(
 
 async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
   const { adminSocket, kubeconfig } = place;
-  const units = await askAdmin<UnitStatus[]>(adminSocket, '/status');
+  const units = await askAdmin(adminSocket, ['status']);
   const instances = units.flatMap((unit) => instancesOfUnit(unit, lastOptions(place)?.processes === true));
   const api = new HttpApiClient(readKubeconfigFile(kubeconfig), host.timers, { attemptsMax: 1 });
   const ask: ChaosCluster['ask'] = async (topic, to, data) =>
-    replyOf(await askAdmin<RelayedReply>(adminSocket, relayPath(topic, to, data)));
+    replyOf(await askAdmin(adminSocket, relayRequest(topic, to, data)));
   const own: ChaosCluster = {
     host,
     api,
     instances,
     kubeconfig,
     ask,
-    events: units.some(({ serves }) => serves) ? () => askAdmin(adminSocket, '/event-survey/identified') : undefined,
+    events: units.some(({ serves }) => serves)
+      ? () => askAdmin(adminSocket, ['event-survey', 'identified'])
+      : undefined,
     operations: operationsThroughLauncher(place, host.logger),
     user: 'kubernetes-admin',
     clusterNow: () => clusterNow(place, host),

@@ -13,28 +13,25 @@ import { encodeSnapshot, SnapshotStore } from '@orrery/control';
 import { errorMessage, FileDisk, systemProcesses } from '@orrery/runtime';
 import { CutOffError, SparseMapError, TarFormatError } from '@orrery/runtime/tar';
 import type { Call } from '../../command-line/command.ts';
+import { isClusterEntry } from '../../data-directory/cluster-entries.ts';
+import { syncFileSystem } from '../../data-directory/free-space.driver.ts';
 import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../../data-directory/initial-snapshot.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { markImageLoaded } from '../../data-directory/loaded-images.driver.ts';
-import { writeOwnConfig } from '../../data-directory/own-config.driver.ts';
-import { removedIfKilled } from '../../data-directory/owner.driver.ts';
-import { writeStartNote } from '../../data-directory/start-note.driver.ts';
+import { writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { containerUmask } from '../../launcher/cluster-process.ts';
-import type { RunOptions } from '../../launcher/run-cluster.driver.ts';
+import type { RunOptions } from '../../launcher/plan-server.ts';
 import { withoutServicePods } from '../../launcher/service-pods/without-service-pods.ts';
-import { ensureExampleImages, isExampleImage } from '../../nodes/images/example-images.ts';
-import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
+import { ensureExampleImages } from '../../nodes/images/example-images.ts';
 import { copyFolder } from '../../nodes/volume-data/volume-places.ts';
 import type { upFlags } from '../../options/up-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
-import { interruptible } from '../../terminal/interruption.driver.ts';
 import { sizeText, withProgress } from '../../terminal/with-progress.ts';
 import { ClusterFileError, FileDecoder, fileBytesMax, tooLarge } from './file-format.ts';
 import { type FileHead, readHead } from './file-head.ts';
 import { hostAccessWarnings } from './file-objects.ts';
 import { fileSpec } from './file-spec.ts';
-import { ImportFolder } from './import-folder.driver.ts';
 import type { TreeRules } from './tree-check.ts';
 import { copyTree, unpackTrees } from './tree-tar.driver.ts';
 import { volumeRules } from './volume-rules.ts';
@@ -95,10 +92,14 @@ export class ClusterImport {
     return this.head.manifest.name;
   }
 
-  /** As `ImportFolder.makeRoom`. Images that were loaded beforehand can take the place of those that the file lacks. */
-  makeRoom(root: string): Promise<void> {
+  /** Throws `UsageError` for entries of Orrery's that the import would not use. Images that were loaded beforehand can take the place of those that the file lacks. */
+  checkContents(root: string, contents: readonly string[], isRetry: boolean): void {
     const { unpacked, archived } = this.head.manifest;
-    return new ImportFolder(root, this.call.terminal).makeRoom(unpacked.length + archived.length === 0);
+    const allowed = unpacked.length + archived.length === 0 ? ['images', 'image-changes'] : [];
+    if (contents.some((name) => !allowed.includes(name) && (!isRetry || isClusterEntry(name))))
+      throw new UsageError(
+        `--from starts a new cluster, but ${root} is not empty; choose another name or directory, or omit --from to start what is there`,
+      );
   }
 
   /** Throws `UsageError` for options with which the snapshot would not run. */
@@ -112,49 +113,18 @@ export class ClusterImport {
       throw new UsageError(`a snapshot of Kubernetes ${saved} cannot be downgraded to ${asked}`);
   }
 
-  /** Fills the data directory, starts the cluster with `launch`, and waits for its pods. If that fails, nothing is left. */
-  async start<T>(cluster: Cluster, options: RunOptions, launch: (options: RunOptions) => Promise<T>): Promise<T> {
+  async fill(cluster: Cluster, options: RunOptions, signal: AbortSignal): Promise<void> {
     const { root } = cluster;
     const { terminal, values } = this.call;
-    const isReal = options.containers === 'runc';
-    const { snapshot } = this.head;
     if (this.dropped.length > 0) terminal.warn(`dropped from the original cluster: ${this.dropped.join(', ')}`);
-    if (isReal) for (const warning of hostAccessWarnings(snapshot)) terminal.warn(warning);
-    const work = async (): Promise<T> => {
-      writeStartNote(root, { ephemeral: values.ephemeral });
-      // Until the launcher runs, nothing else watches the owner.
-      const keep = values.ephemeral ? removedIfKilled([root]) : undefined;
-      try {
-        const filling = interruptible((signal) => this.fill(cluster, options, signal));
-        await withProgress(terminal, async () => this.progress, filling).catch((error: unknown) =>
-          this.explain(error, root),
-        );
-        const config = await writeOwnConfig(root, this.spec.spec);
-        const launched = launch({ ...options, flags: { ...options.flags, config } });
-        // The launcher's start leaves a core idle.
-        const examples = isReal && !this.namesExampleImages && ensureExampleImages(cluster);
-        await Promise.allSettled([launched, examples]);
-        await examples;
-        return await launched;
-      } finally {
-        keep?.();
-      }
-    };
-    const result = await new ImportFolder(root, terminal).filledBy(work, values.ephemeral);
-    if (!isReal) return result;
-    // After a power loss, a restore must not find half of the saved volumes.
-    const synced = values.ephemeral || systemProcesses.run('sync', ['-f', root]);
-    const waiting = async () => 'waiting for the pods to be Ready again';
-    for (const warning of await withProgress(terminal, waiting, awaitPods(cluster))) terminal.warn(warning);
-    await synced;
-    return result;
-  }
-
-  /** Then they are built before the file's images are read and its pods start. */
-  private get namesExampleImages(): boolean {
-    const { images, unpacked, archived } = this.head.manifest;
-    const named = [...images.map(({ reference }) => reference), ...unpacked.flatMap(({ references }) => references)];
-    return [...named, ...archived].some(isExampleImage);
+    if (options.containers === 'runc')
+      for (const warning of hostAccessWarnings(this.head.snapshot)) terminal.warn(warning);
+    const writing = this.write(cluster, options, signal);
+    await withProgress(terminal, async () => this.progress, writing).catch((error: unknown) =>
+      this.explain(error, root),
+    );
+    await writeOwnConfig(root, this.spec.spec);
+    if (!values.ephemeral) await syncFileSystem(root);
   }
 
   private get progress(): string {
@@ -162,7 +132,7 @@ export class ClusterImport {
     return `${this.step} (${sizeText(this.file.position)}${total} read)`;
   }
 
-  private async fill(cluster: Cluster, options: RunOptions, signal: AbortSignal): Promise<void> {
+  private async write(cluster: Cluster, options: RunOptions, signal: AbortSignal): Promise<void> {
     const { root } = cluster;
     const { manifest, snapshot } = this.head;
     const nodes = nodeNames(options.nodes, options.nodeNames);
@@ -202,7 +172,7 @@ export class ClusterImport {
     this.step = 'unpacking the images';
     for (const reference of simulatedLoads) markImageLoaded(root, reference);
     // First, so that the file's images of the same names replace them.
-    if (nodes.length > 0 && this.namesExampleImages) await ensureExampleImages(cluster);
+    if (nodes.length > 0) await ensureExampleImages(cluster);
     if (unpacked.length > 0) {
       const overlayPrefix = process.getuid?.() === 0 ? 'trusted.overlay.' : 'user.overlay.';
       await this.unpack(

@@ -8,13 +8,14 @@ import { encodeSnapshot, type Snapshot, SnapshotStore } from '@orrery/control';
 import { VolumeDirectory } from '@orrery/kubelet';
 import { FileDisk } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
+import type { StoredOptions } from '../../data-directory/cluster-record.ts';
+import { nodesOf } from '../../data-directory/cluster-record.ts';
 import { explainingDenial } from '../../data-directory/folder-owner.driver.ts';
-import { type Cluster, chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import { lastSpec } from '../../data-directory/last-spec.driver.ts';
-import { lastStart, nodesOf } from '../../data-directory/last-start.driver.ts';
+import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { isImageLoaded } from '../../data-directory/loaded-images.driver.ts';
+import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
-import type { StoredOptions } from '../../data-directory/stored-options.ts';
+import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import { checkOutput, writePrivately } from '../../host/private-output.driver.ts';
 import { unsavedVolumes } from '../../nodes/volume-data/unsaved-volumes.ts';
@@ -74,8 +75,8 @@ export async function exportSnapshot({
 
 async function planExport(cluster: Cluster, name: string, withImages: boolean) {
   const { root, archives } = cluster;
-  const [last, options] = [lastStart(root), lastOptions(cluster)];
-  if (!last || !options) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
+  const options = lastOptions(cluster);
+  if (!options) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
   const store = new SnapshotStore(new FileDisk(root));
   const snapshot = await store.get(name).catch((error: Error) => {
     if (isNotFound(error)) error.message += '; orrery snapshot list shows the snapshots';
@@ -83,7 +84,7 @@ async function planExport(cluster: Cluster, name: string, withImages: boolean) {
   });
   const objects = encodeSnapshot(snapshot);
   if (objects.length > objectsBytesMax) throw tooLarge('the list of objects', objectsBytesMax);
-  const nodes = nodesOf(last);
+  const nodes = nodesOf(options);
   const isReal = options.containers === 'runc';
   const images = usedImages(snapshot);
   const found = await findPortableImages(images, {

@@ -1,4 +1,3 @@
-import type { UnitStatus } from '@orrery/cluster/basics';
 import { topics } from '@orrery/cluster/basics';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call, Command } from '../../command-line/command.ts';
@@ -11,7 +10,7 @@ export async function complete({ operands, terminal }: Call, commands: readonly 
 }
 
 const lookUp: LookUp = async (placeholder, values) => {
-  const units = () => askAdmin<UnitStatus[]>(chosenCluster(values).adminSocket, '/status');
+  const units = () => askAdmin(chosenCluster(values).adminSocket, ['status']);
   switch (placeholder) {
     case 'CLUSTER':
       return namedClusters().flatMap(({ name }) => name ?? []);

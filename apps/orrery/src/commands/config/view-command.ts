@@ -1,9 +1,9 @@
 import { type ClusterSpec, specHeader, UsageError } from '@orrery/cluster/basics';
-import { FileDisk } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
-import { markedVersion } from '../../data-directory/data-folder.ts';
-import { chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import { lastSpec } from '../../data-directory/last-spec.driver.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions } from '../../data-directory/record-file.driver.ts';
+import { storedRelease } from '../../data-directory/stored-release.driver.ts';
+import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
 import { specText } from '../../options/spec-text.ts';
 
 const redacted = 'REDACTED';
@@ -16,7 +16,7 @@ export async function view({ values, operands, terminal }: Call): Promise<void> 
   const { spec, problems } = await lastSpec(cluster, options, ({ isSecret }) => !isSecret);
   for (const problem of problems) terminal.warn(problem);
   // A stopped cluster may have been upgraded.
-  const kubernetesVersion = (await markedVersion(new FileDisk(cluster.root))) ?? spec.kubernetesVersion;
+  const kubernetesVersion = storedRelease(cluster.root)?.kubernetesVersion ?? spec.kubernetesVersion;
   const shown = withoutSecrets({ ...spec, kubernetesVersion });
   terminal.result({ ...specHeader, ...shown }, specText(shown).trimEnd());
 }

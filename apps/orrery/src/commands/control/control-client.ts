@@ -33,7 +33,7 @@ export async function sendControl(
   resource: ControlResource,
   { name = '', spec }: { readonly name?: string; readonly spec?: object } = {},
 ): Promise<ControlObject> {
-  await askAdmin(cluster.adminSocket, '/protocol-version', responseTimeoutMs);
+  await askAdmin(cluster.adminSocket, ['protocol-version'], responseTimeoutMs);
   const apiVersion = `${controlGroup}/${controlVersion}`;
   const path = `/apis/${apiVersion}/${resource}${method === 'POST' || name === '' ? '' : `/${encodeURIComponent(name)}`}`;
   const object = { apiVersion, kind: controlKinds[resource].kind, metadata: { name }, spec };

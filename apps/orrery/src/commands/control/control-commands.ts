@@ -12,29 +12,43 @@ import {
 const requests = () => import('./control-requests.ts');
 
 export const controlCommands: readonly Command[] = [
-  command({ name: 'time now', summary: "print the cluster's time", run: async (call) => (await requests()).now(call) }),
+  command({
+    name: 'time now',
+    summary: "print the cluster's time",
+    cluster: 'running',
+    refuses: 'nothing',
+    run: async (call) => (await requests()).now(call),
+  }),
   command({
     name: 'time advance',
     operands: ['DURATION'],
     summary: "advance the cluster's clock; timers fire in order",
     examples: ['orrery time advance 6h'],
     flags: advanceFlags,
+    cluster: 'running',
+    refuses: 'nothing',
     run: async (call) => (await requests()).advance(call),
   }),
   command({
     name: 'time pause',
     summary: "stop the cluster's clock",
+    cluster: 'running',
+    refuses: 'nothing',
     run: async (call) => (await requests()).setPaused(call, true),
   }),
   command({
     name: 'time resume',
     summary: "let the cluster's clock run again",
+    cluster: 'running',
+    refuses: 'nothing',
     run: async (call) => (await requests()).setPaused(call, false),
   }),
   command({
     name: 'settle',
     summary: 'wait until no controller has work left',
     flags: settleFlags,
+    cluster: 'running',
+    refuses: 'nothing',
     run: async (call) => (await requests()).settle(call),
   }),
   command({
@@ -42,6 +56,8 @@ export const controlCommands: readonly Command[] = [
     operands: ['NAME'],
     summary: 'save all objects and the time of a running cluster',
     flags: saveFlags,
+    cluster: 'running',
+    refuses: ['anotherState'],
     run: async (call) => (await requests()).save(call),
   }),
   command({
@@ -49,6 +65,8 @@ export const controlCommands: readonly Command[] = [
     operands: ['NAME'],
     summary: 'reset a running cluster to a snapshot',
     flags: operationFlags,
+    cluster: 'running',
+    refuses: ['someObjects', 'anotherState'],
     run: async (call) => (await requests()).restore(call),
   }),
   command({
@@ -60,17 +78,22 @@ export const controlCommands: readonly Command[] = [
       'orrery snapshot export seeded - | zstd -o seeded.zst',
     ],
     flags: exportFlags,
+    cluster: 'running',
+    inDocker: { outputs: [1] },
     run: async (call) => (await import('../cluster-file/export-command.driver.ts')).exportSnapshot(call),
   }),
   command({
     name: 'snapshot list',
     summary: "list a cluster's snapshots",
+    cluster: 'running',
     run: async (call) => (await requests()).list(call),
   }),
   command({
     name: 'snapshot delete',
     operands: ['NAME'],
     summary: 'delete a snapshot',
+    cluster: 'running',
+    refuses: ['allTargets'],
     run: async (call) => (await requests()).remove(call),
   }),
   command({
@@ -79,6 +102,9 @@ export const controlCommands: readonly Command[] = [
     summary: 'start an independent copy of a cluster, by default a simulated one',
     examples: ['orrery fork what-if', 'orrery fork before --name dev --at 10m'],
     flags: forkFlags,
+    cluster: 'running',
+    inDocker: 'host',
+    refuses: ['anotherState', 'currentContext', 'otherThanOriginal'],
     run: async (call) => (await import('./fork-command.driver.ts')).fork(call),
   }),
   command({
@@ -91,6 +117,8 @@ export const controlCommands: readonly Command[] = [
       'kubectl get nodes,ns,all,pdb,pv,pvc,sc,csinodes,quota,limits,events -A -o json | orrery import staging -',
     ],
     flags: importFlags,
+    cluster: 'chosen',
+    refuses: ['someObjects', 'anotherState', 'volumeData', 'currentContext', 'newCluster'],
     run: async (call) => (await import('./import-command.ts')).importCluster(call),
   }),
 ];

@@ -1,51 +1,78 @@
+import { join } from 'node:path';
 import type { FlagValues } from '@orrery/cluster/basics';
+import { UsageError } from '@orrery/cluster/basics';
+import { FileDisk, replaceFile } from '@orrery/runtime';
+import { containerRoot } from '../../channels/container-link/container-layout.ts';
+import type { ListedFile } from '../../channels/container-link/link-requests.ts';
 import type { Call } from '../../command-line/command.ts';
-import { type DockerNote, writeDockerNote } from '../../data-directory/docker-note.driver.ts';
-import { makeDataFolder } from '../../data-directory/folder-owner.driver.ts';
+import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import type { DockerNote } from '../../data-directory/cluster-record.ts';
+import { runtimeOptionsFile } from '../../data-directory/initial-snapshot.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { livingOwner, removedIfKilled } from '../../data-directory/owner.driver.ts';
-import { readStartNote, writeStartNote } from '../../data-directory/start-note.driver.ts';
+import { livingOwner } from '../../data-directory/owner.driver.ts';
+import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
+import { createCluster } from '../../drivers/create-cluster.driver.ts';
 import { newContainerName, volumeOf } from '../../drivers/docker/cluster-container.driver.ts';
 import { imageOf, withClusterLink } from '../../drivers/docker/cluster-link.driver.ts';
-import { removeFromEngine, removeFromHost } from '../../drivers/docker/docker-down.driver.ts';
+import type { Link } from '../../drivers/docker/link.driver.ts';
 import { remoteArguments } from '../../drivers/docker/remote-arguments.ts';
 import { remoteResult } from '../../drivers/docker/remote-command.driver.ts';
 import { startContainer } from '../../drivers/docker/start-container.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
-import type { forkFlags } from './control-flags.ts';
+import { upOnDocker } from '../up/docker-up.driver.ts';
+import { upCall } from '../up/up-choices.ts';
+import { forkFlags } from './control-flags.ts';
 import { copyResult, newNamedCluster } from './named-copy.ts';
 
 /** The original's container writes the fork's data directory into their volume, where it can link the images, and a second container starts it. */
 export async function forkOnDocker({ values, given = {}, operands, terminal }: Call<typeof forkFlags>): Promise<void> {
   const source = chosenCluster(values);
-  const target = newNamedCluster(operands[0]);
+  const target = await newNamedCluster(operands[0], 'fork', terminal);
   const { root, name = '' } = target;
   const owner = values['remove-with'] === undefined ? undefined : livingOwner(values['remove-with'], 'remove-with');
-  const isEphemeral = owner !== undefined;
+  const ephemeral = owner !== undefined;
+  const own = Object.fromEntries(Object.entries(given).filter(([flag]) => flag in forkFlags));
   // The container's first process lives as long as the fork.
-  const flags: FlagValues = { ...given, json: undefined, 'remove-with': isEphemeral ? '1' : undefined };
-  let keep: (() => void) | undefined;
-  const { note, objects, original } = await withClusterLink(source, terminal, async (link, original) => {
+  const flags: FlagValues = { ...own, 'remove-with': ephemeral ? '1' : undefined };
+  let [objects, relay]: (number | undefined)[] = [];
+  const write = async (link: Link, original: DockerNote): Promise<DockerNote> => {
     const volume = original.volume ?? (await volumeOf(original.container));
-    if (!original.isShared) writeDockerNote(source.root, { ...original, volume, isShared: true });
-    const args = remoteArguments('fork', original.name, flags, [name]);
-    const { objects } = await remoteResult<{ objects: number }>(link, args, terminal);
-    const [container, port] = [newContainerName(name), await freeApiPort(undefined)];
-    const note: DockerNote = { format: 1, container, volume, isShared: true, name, image: original.image, port, owner };
-    makeDataFolder(root);
-    writeDockerNote(root, note);
-    writeStartNote(root, { ephemeral: isEphemeral });
-    // Until the relay runs, nothing else watches the owner.
-    if (isEphemeral) keep = removedIfKilled([root]);
-    return { note, objects, original };
-  });
-  const ephemeralOriginal = isEphemeral && readStartNote(source.root).ephemeral ? original.container : undefined;
-  const choices = { image: await imageOf(note, terminal), isEphemeral, ephemeralOriginal };
-  const args = remoteArguments('start-fork', name, { timeout: values.timeout });
-  const { pid } = await startContainer(target, note, choices, terminal, {
-    start: (link) => remoteResult(link, args, terminal, { startsCluster: true }),
-    undo: () => removeFromEngine(root, note, terminal).then(() => removeFromHost(root, false)),
-  }).finally(() => keep?.());
-  const { value, lines } = copyResult(target, { port: note.port, pid, objects, owner });
-  terminal.result({ ...value, container: note.container }, ...lines);
+    await updateRecord(source.root, { docker: { ...original, volume, isShared: true } });
+    // Before the record names it, and an undo would delete it.
+    if ((await link.ask<ListedFile[]>({ kind: 'list', path: containerRoot(name) })).length > 0)
+      throw new UsageError(`the volume ${volume} has a cluster named ${name} already; choose another name`);
+    const [container, port, { engine, image }] = [newContainerName(name), await freeApiPort(undefined), original];
+    const note: DockerNote = { format: 1, container, engine, volume, isShared: true, name, image, port, owner };
+    await updateRecord(root, { docker: note });
+    ({ objects } = await remoteResult<{ objects: number }>(
+      link,
+      remoteArguments('fork', original.name, flags, [name]),
+      terminal,
+    ));
+    return note;
+  };
+  const fill = async (): Promise<void> => {
+    const note = await withClusterLink(source, terminal, write);
+    const { lifetime, docker } = readRecord(source.root);
+    const runtimeOptions = values.volumes && (await new FileDisk(source.root).readFile(runtimeOptionsFile));
+    if (runtimeOptions) await replaceFile(join(root, runtimeOptionsFile), runtimeOptions);
+    const ephemeralOriginal = ephemeral && lifetime?.ephemeral ? docker?.container : undefined;
+    const choices = { image: await imageOf(note, terminal), isEphemeral: ephemeral, ephemeralOriginal };
+    const args = remoteArguments('start-fork', name, { timeout: values.timeout });
+    relay = await startContainer(target, note, choices, terminal, (link) =>
+      remoteResult(link, args, terminal, { startsCluster: true }),
+    );
+  };
+  const launch = async () => {
+    // A command that was killed after its last step has left a cluster that has stopped since.
+    if (relay === undefined) await upOnDocker(upCall({ name }, { ...terminal, result: () => undefined }));
+    return relay;
+  };
+  const pid = await createCluster(
+    target,
+    { way: 'fork', ephemeral, fill, launch, timeoutMs: timeoutOf(values) },
+    terminal,
+  );
+  const { value, lines } = copyResult(target, { pid, objects, owner });
+  terminal.result({ ...value, container: readRecord(root).docker?.container }, ...lines);
 }

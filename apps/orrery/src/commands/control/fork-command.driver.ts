@@ -1,6 +1,6 @@
 import { chosenVersion } from '@orrery/api/basics';
 import { encodeObject, storageKeyOf } from '@orrery/api/objects';
-import { specOfFlags, UsageError } from '@orrery/cluster/basics';
+import { flagsOfSpec, specOfFlags, UsageError } from '@orrery/cluster/basics';
 import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
 import { objectOf, refText } from '@orrery/history';
 import { VolumeDirectory } from '@orrery/kubelet';
@@ -10,14 +10,15 @@ import type { Call } from '../../command-line/command.ts';
 import type { UpOptions } from '../../command-line/command-line.ts';
 import { isInheritedByForks } from '../../command-line/foreign-flags.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
-import { rememberedFlags } from '../../data-directory/flags-file.driver.ts';
-import { type Cluster, chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import { hasConfig } from '../../data-directory/own-config.driver.ts';
+import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
+import { askedSpec } from '../../data-directory/released-files.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
 import { withNodes } from '../../launcher/imported-cluster.ts';
 import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
-import { flagsOf, flagsToRemember } from '../../options/remembered-flags.ts';
+import { flagsToRemember } from '../../options/remembered-flags.ts';
 import { withHistory } from '../history/with-history.ts';
 import { printRemarks, runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
@@ -30,16 +31,17 @@ import { startCopy } from './start-copy.driver.ts';
 export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   const { values, operands, terminal } = call;
   const source = chosenCluster(values);
-  const sourceOptions = lastOptions(source);
+  const { resolved: sourceOptions, docker } = readRecord(source.root);
+  if (docker) return (await import('./docker-fork.driver.ts')).forkOnDocker(call);
   if (values.at !== undefined && values.snapshot !== undefined)
     throw new UsageError('choose either --at or --snapshot');
   if (!sourceOptions) throw new UsageError(`there is no cluster in ${source.root}; orrery list shows the clusters`);
   if (values.at !== undefined && values.volumes)
     throw new UsageError('the history has no volumes: choose either --at or --volumes');
-  await refuseOtherOptions(call.given ?? {}, source, sourceOptions);
+  refuseOtherOptions(call.given ?? {}, source, sourceOptions);
   const real = values.volumes;
   if (real) checkRealFork(sourceOptions);
-  const sameConfig = values['same-config'] || (await hasConfig(source.root));
+  const sameConfig = values['same-config'] || rememberedFlags(source.root)?.config !== undefined;
   const { spec, warnings } = await forkSpec(source, sourceOptions, {
     real,
     sameConfig,
@@ -49,7 +51,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   if (!real && publish?.length) throw new UsageError('--publish needs --volumes: simulated pods serve no ports');
   const owner = values['remove-with'] === undefined ? undefined : livingOwner(values['remove-with'], 'remove-with');
   const timeoutMs = timeoutOf(values);
-  const target = newNamedCluster(operands[0]);
+  const target = await newNamedCluster(operands[0], 'fork', terminal);
   const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;
   const temporary = systemIds.suffix(8) + temporarySnapshotSuffix;
   const taken = await snapshotOf(call, source, sourceOptions, temporary);
@@ -88,12 +90,12 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
 }
 
 /** A script may repeat the flags of the original's `up`. Throws `UsageError` for one with another value. */
-async function refuseOtherOptions(given: object, { root }: Cluster, options: UpOptions): Promise<void> {
+function refuseOtherOptions(given: object, { root }: Cluster, options: UpOptions): void {
   const repeated = Object.entries(given).filter(([flag]) => isInheritedByForks(flag));
   if (repeated.length === 0 || keepsEarlier('ignoresForeignFlags')) return;
   const original: Record<string, unknown> = {
-    ...flagsOf(options),
-    ...(await rememberedFlags(root)),
+    ...flagsOfSpec(askedSpec(options)),
+    ...rememberedFlags(root),
     nodes: options.nodes,
     'kubernetes-version': chosenVersion(options),
     'simulated-backends': options.simulatedBackends ?? 'healthy',

@@ -1,8 +1,8 @@
 import { type ClusterSpec, fitToMode } from '@orrery/cluster/basics';
 import { selfContained } from '@orrery/cluster/user-files';
+import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { lastSpec } from '../../data-directory/last-spec.driver.ts';
-import type { StoredOptions } from '../../data-directory/stored-options.ts';
+import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
 
 /** What a fork keeps of its original's specification, and what it drops. Throws `UsageError` if a file that it keeps cannot be read. */
 export async function forkSpec(
@@ -14,7 +14,7 @@ export async function forkSpec(
     hasOwnPorts,
   }: { readonly real: boolean; readonly sameConfig: boolean; readonly hasOwnPorts: boolean },
 ): Promise<{ spec: ClusterSpec; warnings: readonly string[] }> {
-  const original = (await lastSpec(source, options, () => false)).spec;
+  const original = (await lastSpec(source, options)).spec;
   const { spec, warnings } = fitToMode(
     real ? 'realFork' : 'fork',
     hasOwnPorts ? { ...original, publish: undefined } : original,

@@ -24,7 +24,7 @@ export async function importCluster({ values, operands, terminal }: Call<typeof 
   const release = releaseOptions(values);
   for (const warning of featureGateWarnings(release)) terminal.warn(warning);
   const timeoutMs = timeoutOf(values);
-  const target = newNamedCluster(name);
+  const target = await newNamedCluster(name, 'import', terminal);
   const live =
     kubeconfig === undefined ? undefined : await readCluster({ kubeconfig, context, namespace }, timeoutMs, terminal);
   const dump = await readDumps(files);

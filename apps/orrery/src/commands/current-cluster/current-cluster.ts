@@ -1,15 +1,9 @@
 import { keepsEarlier } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import type { CommandLine } from '../../command-line/command-line.ts';
-import { chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-
-/** The commands that inspect or control a running cluster. */
-const onRunningCluster =
-  /^(status|dashboard|monitoring|logs|events|at|diff|why|recording|time|settle|snapshot|fork|stop|start|kill|step-down|log-level|chaos(?! library)|image (map|unmap|mappings)|token|backup|storage backup)( |$)/;
-
-/** These also change a stopped cluster, so one in `./.orrery` comes first: a repeated `down` must not stop a second cluster. */
-const onAnyCluster = /^(down|upgrade|image|config view)( |$)/;
 
 /** Flags that say what a command acts on, or require that it is said. */
 const choosingFlags = ['name', 'data', 'file', 'bus-file', 'remove'];
@@ -24,8 +18,8 @@ export async function currentCluster(
   const hasOperand = command.operands?.[0] === '[CLUSTER]' && operands.length > 0;
   if (!kubeconfig || hasOperand || choosingFlags.some((flag) => flag in given)) return undefined;
   const local = chosenCluster({});
-  if (!onRunningCluster.test(command.name) && !(onAnyCluster.test(command.name) && !lastOptions(local)))
-    return undefined;
+  // A stopped cluster in `./.orrery` comes first: a repeated `down` must not stop a second cluster.
+  if (command.cluster !== 'running' && (command.cluster !== 'stored' || lastOptions(local))) return undefined;
   // Another user's cluster may be running, which the command itself reports.
   if (await isRunning(local.adminSocket).catch(() => true)) return undefined;
   const cluster = await (await import('./kubeconfig-cluster.ts')).runningClusterOf(kubeconfig);

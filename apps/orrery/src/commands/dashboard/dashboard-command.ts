@@ -12,5 +12,8 @@ export const dashboardCommand = command({
   summary: "open a cluster's dashboard, or a recording, in the browser",
   examples: ['orrery dashboard', 'orrery dashboard --kubeconfig jane.yaml --no-open', 'orrery dashboard run.orrery'],
   flags: dashboardFlags,
+  cluster: 'running',
+  inDocker: ([file]) => (file ? 'host' : 'relay'),
+  refuses: ['anotherState'],
   run: async (call) => (await import('./open-dashboard.driver.ts')).openDashboard(call),
 });

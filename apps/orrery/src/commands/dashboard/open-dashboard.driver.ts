@@ -18,13 +18,8 @@ export async function openDashboard(call: DashboardCall): Promise<void> {
   if (operands[0] !== undefined) return openFile(operands[0], call);
   if (values.port !== undefined)
     throw new UsageError("--port is for a recording; a cluster's is set by orrery up --dashboard-port");
-  const user =
-    values.kubeconfig === undefined ? '' : encodeURIComponent(JSON.stringify(await userOf(values.kubeconfig)));
-  const { url } = await askAdmin<{ url: string }>(
-    chosenCluster(values).adminSocket,
-    `/dashboard/${user}`,
-    launcherTimeoutMs,
-  );
+  const user = values.kubeconfig === undefined ? undefined : await userOf(values.kubeconfig);
+  const { url } = await askAdmin(chosenCluster(values).adminSocket, ['dashboard', user], launcherTimeoutMs);
   show(url, call, 'This address signs in one browser.');
 }
 

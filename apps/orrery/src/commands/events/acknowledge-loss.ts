@@ -1,6 +1,7 @@
-import { type SequenceRanges, unionOf } from '@orrery/bus';
+import { unionOf } from '@orrery/bus';
 import { errorMessage } from '@orrery/runtime';
-import { AdminError, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { AdminError } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
@@ -12,11 +13,11 @@ export async function acknowledgeLoss(
   stream: string,
   terminal: Terminal,
 ): Promise<void> {
-  const path = `/acknowledge-loss/${encodeURIComponent(stream)}`;
-  const own = await askAdmin<SequenceRanges>(adminSocket, path, responseTimeoutMs);
+  const request = ['acknowledge-loss', stream] as const;
+  const own = await askAdmin(adminSocket, request, responseTimeoutMs);
   const servers = new ClusterHosts(root).others().filter(({ isServer }) => isServer);
   const others = servers.map((server) =>
-    server.ask<SequenceRanges>(path, responseTimeoutMs).catch((error: unknown) => {
+    server.ask(request, responseTimeoutMs).catch((error: unknown) => {
       terminal.warn(
         `${server.node} may still report the loss; repeat this command when it runs: ${errorMessage(error)}`,
       );

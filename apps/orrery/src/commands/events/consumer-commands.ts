@@ -1,6 +1,7 @@
-import type { Replayed, ReplayRequest } from '@orrery/bus';
+import type { ReplayRequest } from '@orrery/bus';
 import { plain } from '@orrery/runtime';
-import { AdminError, askAdmin, followAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { askAdmin, followAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { AdminError } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { wholeNumber } from '../../command-line/option-values.ts';
@@ -19,6 +20,8 @@ export const consumerCommands: readonly Command[] = [
       sequence: { value: 'N', about: 'replay only the dead letter that orrery events shows as #N' },
       timeout: { ...timeoutFlag('1m').timeout, about: 'how long to wait for each dead letter' },
     },
+    cluster: 'running',
+    refuses: ['someObjects', 'someLines'],
     run: ({ values, operands: [service = ''], terminal }) => {
       const sequence =
         values.sequence === undefined
@@ -32,13 +35,10 @@ export const consumerCommands: readonly Command[] = [
     operands: ['SERVICE', 'STREAM'],
     summary: 'delete the consumer of a service that no longer consumes a stream',
     examples: ['orrery events delete-consumer billing orders'],
+    cluster: 'running',
     run: async ({ values, operands: [service = '', stream = ''], terminal }) => {
-      const path = `/delete-consumer/${encodeURIComponent(service)}/${encodeURIComponent(stream)}`;
-      const { backlog } = await askAdmin<{ backlog: number }>(
-        chosenCluster(values).adminSocket,
-        path,
-        responseTimeoutMs,
-      );
+      const { adminSocket } = chosenCluster(values);
+      const { backlog } = await askAdmin(adminSocket, ['delete-consumer', service, stream], responseTimeoutMs);
       terminal.result(
         { service, stream, backlog },
         `deleted the consumer ${service} of ${stream}, with a backlog of ${backlog}`,
@@ -50,6 +50,7 @@ export const consumerCommands: readonly Command[] = [
     operands: ['STREAM'],
     summary: 'accept that the events which orrery status reports as lost are gone',
     examples: ['orrery events acknowledge-loss orders'],
+    cluster: 'running',
     run: ({ values, operands: [stream = ''], terminal }) =>
       import('./acknowledge-loss.ts').then(({ acknowledgeLoss }) =>
         acknowledgeLoss(chosenCluster(values), stream, terminal),
@@ -59,10 +60,7 @@ export const consumerCommands: readonly Command[] = [
 
 async function replay(adminSocket: string, request: ReplayRequest, terminal: Terminal): Promise<void> {
   let [total, failed] = [0, 0];
-  for await (const one of followAdmin<Replayed>(
-    adminSocket,
-    `/replay/${encodeURIComponent(JSON.stringify(request))}`,
-  )) {
+  for await (const one of followAdmin(adminSocket, ['replay', request])) {
     total++;
     if (one.error) failed++;
     terminal.result(one, plain(`#${one.sequence} ${one.pattern} ${one.error ? `failed: ${one.error}` : 'handled'}`));

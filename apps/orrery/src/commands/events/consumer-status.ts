@@ -1,6 +1,7 @@
-import type { ConsumerReport, EventSurvey } from '@orrery/bus';
+import type { ConsumerReport } from '@orrery/bus';
 import { errorMessage, plain } from '@orrery/runtime';
-import { AdminError, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { UnknownVerbError } from '../../channels/admin/verb-requests.ts';
 import { table } from '../../terminal/table.ts';
 import type { Paint } from '../../terminal/terminal.ts';
 
@@ -11,14 +12,13 @@ export async function consumerStatus(
   adminSocket: string,
 ): Promise<{ consumers: readonly ConsumerReport[]; problems: string[]; isUnreadable: boolean }> {
   try {
-    const survey = () => askAdmin<EventSurvey>(adminSocket, '/event-survey', timeoutMs);
+    const survey = () => askAdmin(adminSocket, ['event-survey'], timeoutMs);
     // NATS drops a request during an election.
     const { consumers, unreadable } = await survey().then((first) => (first.unreadable.length > 0 ? survey() : first));
     const problems = [...unreadable.map(({ text }) => text), ...consumers.flatMap((one) => one.problems)];
     return { consumers, problems: problems.map((text) => plain(text)), isUnreadable: unreadable.length > 0 };
   } catch (error) {
-    // The launcher is still starting, or is of a release that does not know the request.
-    const problems = error instanceof AdminError ? [] : [`Events were not checked: ${errorMessage(error)}.`];
+    const problems = error instanceof UnknownVerbError ? [] : [`Events were not checked: ${errorMessage(error)}.`];
     return { consumers: [], problems, isUnreadable: false };
   }
 }

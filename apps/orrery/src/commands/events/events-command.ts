@@ -5,8 +5,7 @@ import { plain } from '@orrery/runtime';
 import { followAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import type { Following } from '../../command-line/follow-flags.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import type { EventQuery, FeedLine } from '../../launcher/verbs/event-feed.ts';
-import type { StreamLine } from '../../launcher/verbs/stream-feed.ts';
+import type { EventQuery } from '../../launcher/verbs/event-feed.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { messageDecoder } from './message-decoder.driver.ts';
 
@@ -21,7 +20,7 @@ export async function events(
   if (topicOf(query.pattern) === 'events') return printStreams(adminSocket, query, terminal);
   checkQuery(query);
   const decode = messageDecoder();
-  for await (const line of followAdmin<FeedLine>(adminSocket, `/events/${encodeURIComponent(JSON.stringify(query))}`)) {
+  for await (const line of followAdmin(adminSocket, ['events', query])) {
     if (line === 'following') {
       terminal.warn('following; press Ctrl-C to stop');
     } else {
@@ -33,10 +32,7 @@ export async function events(
 
 /** The stored events of the users' services. */
 async function printStreams(adminSocket: string, query: EventQuery, terminal: Terminal): Promise<void> {
-  for await (const line of followAdmin<StreamLine>(
-    adminSocket,
-    `/streams/${encodeURIComponent(JSON.stringify(query))}`,
-  )) {
+  for await (const line of followAdmin(adminSocket, ['streams', query])) {
     if (line === 'following') terminal.warn('following; press Ctrl-C to stop');
     else terminal.result(line, plain(shownEventText(line)));
   }

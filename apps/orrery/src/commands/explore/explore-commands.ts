@@ -13,6 +13,8 @@ export const exploreCommands: readonly Command[] = [
     ],
     flags: exploreFlags,
     flagGroups: exploreFlagGroups,
+    cluster: 'chosen',
+    refuses: ['anotherThanDefault', 'moreInput', 'stricterVerdict', 'outputFile', 'newCluster'],
     run: async (call) => (await import('./run-exploration.driver.ts')).runExploration(call),
   }),
   command({

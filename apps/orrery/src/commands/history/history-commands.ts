@@ -13,6 +13,9 @@ export const historyCommands: readonly Command[] = [
       'orrery at 2026-01-01T12:00:00Z',
     ],
     flags: readFlags,
+    cluster: 'running',
+    inDocker: 'relay',
+    refuses: ['someObjectsInDefault'],
     run: async (call) => (await import('./at-command.driver.ts')).runAt(call),
   }),
   command({
@@ -21,6 +24,9 @@ export const historyCommands: readonly Command[] = [
     summary: 'print what changed between two moments, or since one',
     examples: ['orrery diff 10m', 'orrery diff 400 412 -n shop --kind deployment'],
     flags: diffFlags,
+    cluster: 'running',
+    inDocker: { inputs: ['encryption-provider-config'] },
+    refuses: ['someObjects', 'someLines', 'anotherState', 'stricterVerdict', 'outputFile'],
     run: async (call) => (await import('./history-queries.ts')).printDiff(call),
   }),
   command({
@@ -34,6 +40,9 @@ export const historyCommands: readonly Command[] = [
       'orrery why deploy/web spec.replicas -n shop --at 10m',
     ],
     flags: whyFlags,
+    cluster: 'running',
+    inDocker: { inputs: ['encryption-provider-config'] },
+    refuses: ['someObjects', 'someLines', 'anotherState', 'stricterVerdict', 'outputFile'],
     run: async (call) => (await import('./why-command.ts')).printWhy(call),
   }),
   command({
@@ -42,6 +51,9 @@ export const historyCommands: readonly Command[] = [
     summary: "save a cluster's history as one file, with Secret values masked",
     examples: ['orrery recording save run.orrery'],
     flags: sourceFlags,
+    cluster: 'running',
+    inDocker: { outputs: [0] },
+    refuses: ['anotherState'],
     run: async (call) => (await import('./save-command.driver.ts')).save(call),
   }),
 ];

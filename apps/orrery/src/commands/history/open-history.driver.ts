@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { Subjects } from '@orrery/bus';
-import { clusterName, type UnitStatus, UsageError } from '@orrery/cluster/basics';
+import { clusterName, UsageError } from '@orrery/cluster/basics';
 import type { ApiOptions } from '@orrery/cluster/runtime-config';
 import {
   type History,
@@ -14,10 +13,10 @@ import {
 import type { Logger } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call } from '../../command-line/command.ts';
-import { type Cluster, chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import { launcherFolder } from '../../data-directory/launcher-folder.driver.ts';
-import { readServerNote } from '../../data-directory/server-note.driver.ts';
-import { queryTimeoutMs, type RelayedResponse } from '../../launcher/verbs/relay-query.ts';
+import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
+import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
+import { queryTimeoutMs } from '../../launcher/verbs/relay-query.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import type { sourceFlags } from './history-flags.ts';
 
@@ -46,15 +45,16 @@ export async function openHistory({ values, terminal }: Call<typeof sourceFlags>
   const isLive = await isRunning(cluster.adminSocket);
   const history = isLive ? historyThroughLauncher(cluster) : await ofStopped(cluster);
   if (!isLive) terminal.warn(`reading the history of the stopped cluster in ${cluster.root}`);
-  const { runtimeConfig, kubernetesVersion, featureGates, encryptionProviderConfig: file } = lastOptions(cluster) ?? {};
-  const typedPath = typeof file === 'string' ? file : undefined;
-  const encryptionPath = typedPath && isLive ? resolve(await launcherFolder(cluster.root), typedPath) : typedPath;
+  const options = lastOptions(cluster);
+  const spec = options ? (await lastSpec(cluster, options)).spec : {};
+  const { runtimeConfig, kubernetesVersion, featureGates, encryptionProviderConfig: file } = spec;
+  const encryptionPath = typeof file === 'string' ? file : undefined;
   return { history, isLive, api: { runtimeConfig, kubernetesVersion, featureGates }, encryptionPath };
 }
 
 /** Each server records its own history. */
 function recorderOf({ root }: Cluster): string {
-  return `recorder-${readServerNote(root)?.number ?? 1}`;
+  return `recorder-${readRecord(root).server?.number ?? 1}`;
 }
 
 function ofStopped(cluster: Cluster): Promise<History> {
@@ -78,8 +78,8 @@ export function operationsThroughLauncher(cluster: Cluster, logger: Logger): Ope
 
 function launcherRelay(cluster: Cluster) {
   const request = async (_subject: string, query: Uint8Array): Promise<Uint8Array> => {
-    const path = `/history/${Buffer.from(query).toString('base64url')}`;
-    const response = await askAdmin<RelayedResponse>(cluster.adminSocket, path, launcherTimeoutMs);
+    const base64 = Buffer.from(query).toString('base64url');
+    const response = await askAdmin(cluster.adminSocket, ['history', base64], launcherTimeoutMs);
     if ('base64' in response) return Buffer.from(response.base64, 'base64url');
     throw new HistoryError('unavailable', await explanation(cluster, response.problem));
   };
@@ -88,7 +88,7 @@ function launcherRelay(cluster: Cluster) {
 
 /** What is on disk is not read unasked: its end would pass for the present. */
 async function explanation(cluster: Cluster, problem: string): Promise<string> {
-  const units = await askAdmin<UnitStatus[]>(cluster.adminSocket, '/status', launcherTimeoutMs);
+  const units = await askAdmin(cluster.adminSocket, ['status'], launcherTimeoutMs);
   const recorder = recorderOf(cluster);
   const state = units.some(({ service }) => service === 'recorder')
     ? `the recorder ${problem}; see orrery status, or start it with orrery start ${recorder}`

@@ -87,7 +87,7 @@ function notFound({ ref: { resource, namespace, name }, suggestion }: UnknownObj
 async function unitsOf({ adminSocket, root }: Cluster, terminal: Terminal) {
   const hosts = new ClusterHosts(root);
   const surveyed = surveyHosts(hosts.others());
-  const units = await askAdmin<UnitStatus[]>(adminSocket, '/status', statusTimeoutMs).catch(() => undefined);
+  const units = await askAdmin(adminSocket, ['status'], statusTimeoutMs).catch(() => undefined);
   if (!units) terminal.warn("the launcher did not respond, so the services' health was not checked; try orrery status");
   return units && clusterStatus(hosts, [...units, ...fullDisks(root)], await surveyed);
 }

@@ -1,7 +1,8 @@
 import type { ApiOptions } from '@orrery/cluster/runtime-config';
 import { type History, resolveMoment } from '@orrery/history';
 import { errorMessage, type Host, MemoryLogger, systemHost } from '@orrery/runtime';
-import { AdminError, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { ifUnknown } from '../../channels/admin/verb-requests.ts';
 import type { Call } from '../../command-line/command.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import type { readFlags } from './history-flags.ts';
@@ -54,12 +55,7 @@ async function decrypt({ values, terminal }: Call<typeof readFlags>, source: His
 }
 
 /** The time of a running cluster. */
-export async function clusterNow({ adminSocket }: Cluster, host: Host): Promise<number> {
-  try {
-    return await askAdmin<number>(adminSocket, '/now');
-  } catch (error) {
-    // An older launcher does not know the request; its cluster has the real time.
-    if (error instanceof AdminError) return host.clock.now();
-    throw error;
-  }
+export function clusterNow({ adminSocket }: Cluster, host: Host): Promise<number> {
+  // The cluster of a launcher without the verb has the real time.
+  return askAdmin(adminSocket, ['now']).catch(ifUnknown(host.clock.now()));
 }

@@ -13,7 +13,7 @@ import { normalizeImageReference } from '@orrery/cri';
 import { errorMessage, findProgram, plain } from '@orrery/runtime';
 import { UsageError } from '../../command-line/command-line.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { loadImages } from '../../nodes/external-runtime/runtime-images.driver.ts';
 import { archiveInput, isArchive } from '../../nodes/images/archive-input.driver.ts';
 import { chosenEngines, withSavedImage } from '../../nodes/images/local-engines.driver.ts';
@@ -77,7 +77,7 @@ async function passOn(root: string, references: readonly string[], terminal: Ter
 
 async function passToOwnNodes(root: string, references: readonly string[], terminal: Terminal): Promise<void> {
   const { archives, adminSocket } = clusterLayout(root);
-  const { runtimeSocket } = lastStart(root) ?? {};
+  const { runtimeSocket } = readRecord(root).resolved ?? {};
   // An external runtime does not read the cluster's archives.
   if (runtimeSocket) return loadImages(runtimeSocket, archives, references);
   const nodes = await runningNodes(adminSocket);

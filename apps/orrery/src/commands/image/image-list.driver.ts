@@ -6,7 +6,7 @@ import { errorMessage, plain } from '@orrery/runtime';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { imagesOfNode, requestOfNode, runningNodes } from '../../nodes/images/node-images.ts';
 import { noteChanges, shareChanges } from '../../nodes/images/share-images.ts';
 import { table } from '../../terminal/table.ts';
@@ -106,7 +106,7 @@ async function survey(root: string, terminal: Terminal): Promise<{ images: Liste
 
 /** Says why, where the nodes' own images are left out. */
 async function reachableNodes(root: string, terminal: Terminal): Promise<string[]> {
-  const { containers, runtimeSocket } = lastStart(root) ?? {};
+  const { containers, runtimeSocket } = readRecord(root).resolved ?? {};
   if (containers !== 'runc') return [];
   const nodes = runtimeSocket ? undefined : await runningNodes(clusterLayout(root).adminSocket);
   if (Array.isArray(nodes)) return nodes;

@@ -4,6 +4,8 @@ import { localBinaryFlags } from '../../options/local-binary-flags.ts';
 import { requestMappings } from './mapping-requests.ts';
 import { mappingLines, mappingTable, mappingWarnings } from './mapping-texts.ts';
 
+const notInContainer = { rejected: "this host's binaries cannot run in the container; use orrery image load" };
+
 export const mappingCommands = [
   command({
     name: 'image map',
@@ -11,6 +13,8 @@ export const mappingCommands = [
     summary: 'run a local binary in the containers of an image; running ones restart',
     examples: ['orrery image map controller:latest=bin/manager --run-env GOCOVERDIR=coverage'],
     flags: { 'run-env': localBinaryFlags['run-env'], 'run-mode': localBinaryFlags['run-mode'] },
+    cluster: 'running',
+    inDocker: notInContainer,
     run: async ({ values, operands, terminal }) => {
       const map = (await import('./run-choice.driver.ts')).runnableChoiceOf({ ...values, run: operands });
       const report = await requestMappings(chosenCluster(values).adminSocket, { map });
@@ -21,12 +25,17 @@ export const mappingCommands = [
     name: 'image unmap',
     operands: ['IMAGE'],
     summary: 'simulate the containers of an image again; running ones restart',
+    cluster: 'running',
+    inDocker: notInContainer,
+    refuses: ['allTargets'],
     run: async ({ values, operands: [unmap = ''], terminal }) =>
       terminal.result(await requestMappings(chosenCluster(values).adminSocket, { unmap }), `unmapped ${unmap}`),
   }),
   command({
     name: 'image mappings',
     summary: 'list the images that run a local binary, with their containers and PIDs',
+    cluster: 'running',
+    inDocker: notInContainer,
     run: async ({ values, terminal }) => {
       const report = await requestMappings(chosenCluster(values).adminSocket, {});
       const none = 'no image is mapped; orrery image map IMAGE=COMMAND maps one';

@@ -1,8 +1,8 @@
 import { plain } from '@orrery/runtime';
+import type { MappingReport, ReportedMapping } from '../../launcher/local-binaries.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { table } from '../../terminal/table.ts';
 import type { Paint, Terminal } from '../../terminal/terminal.ts';
-import type { MappingReport, ReportedMapping } from './mapping-requests.ts';
 
 /** What each image runs, and in which mode. */
 export function mappingLines(report: MappingReport): string[] {

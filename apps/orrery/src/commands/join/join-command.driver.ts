@@ -1,24 +1,16 @@
-import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { Node } from '@orrery/api/objects';
-import {
-  type ClusterSpec,
-  type FlagValues,
-  flagsOfSpec,
-  flagWords,
-  logChoice,
-  specOfFlags,
-  UsageError,
-} from '@orrery/cluster';
-import { FileDisk, SystemTimers } from '@orrery/runtime';
+import { flagsOfSpec, logChoice, UsageError } from '@orrery/cluster';
+import { textOf } from '@orrery/cluster/user-files';
+import { FileDisk, SystemTimers, unlessAborted } from '@orrery/runtime';
 import { within } from '../../channels/admin/wait-timeout.ts';
 import type { Call, Values } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
-import { keepPrivate } from '../../data-directory/private-files.driver.ts';
-import { readServerNote } from '../../data-directory/server-note.driver.ts';
-import { launchCommand } from '../../drivers/native/launch.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
+import type { Creation } from '../../drivers/create-cluster.driver.ts';
+import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
+import { launch } from '../../drivers/native/launch.driver.ts';
 import { hostChecks, obstaclesTo, problemAndFix } from '../../host/host-checks.ts';
 import { hostFacts } from '../../host/host-facts.driver.ts';
 import { discoverAuthority, withApi } from '../../launcher/node-bootstrap/cluster-discovery.ts';
@@ -31,13 +23,22 @@ import {
   writeCredentials,
 } from '../../launcher/node-bootstrap/node-credentials.ts';
 import { ensureExampleImages } from '../../nodes/images/example-images.ts';
-import { checkNodeName, invitationOf, type joinFlags, nodeFlags, serverUrl } from '../../options/join-flags.ts';
+import { checkNodeName, invitationOf, type joinFlags, nodeSpecOf, serverUrl } from '../../options/join-flags.ts';
 import { checkVacant } from '../up/vacancy.driver.ts';
 import { withForeground } from '../up/with-foreground.ts';
-import { enrollServer, startServer } from './join-server.driver.ts';
+import { enrollServer, joinIdFile, joinIdOf, startServer } from './join-server.driver.ts';
 
 export function join(call: Call<typeof joinFlags>): Promise<void> {
-  return withForeground(call, chosenCluster(call.values).root, joinHost);
+  const { token, 'token-file': file } = call.values;
+  if (token !== undefined && file !== undefined) throw new UsageError('--token and --token-file exclude each other');
+  const chosen = file === undefined ? (token ?? (process.env.ORRERY_JOIN_TOKEN || undefined)) : textOf(file).trim();
+  // The launcher and its services have no use for it.
+  delete process.env.ORRERY_JOIN_TOKEN;
+  return withForeground(
+    { ...call, values: { ...call.values, token: chosen } },
+    chosenCluster(call.values).root,
+    joinHost,
+  );
 }
 
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
@@ -49,18 +50,21 @@ async function joinHost(call: Call<typeof joinFlags>): Promise<void> {
   } = call;
   const server = serverUrl(address);
   const timeoutMs = timeoutOf(values);
-  const spec = nodeSpecOf(values);
-  // Before the token is used.
-  logChoice(spec);
   const place = chosenCluster(values);
   const { root } = place;
-  if (readServerNote(root)) return startServer(call, server, spec);
+  const found = await vacate(root, 'join', terminal);
+  const { resolved, server: note, docker } = readRecord(root);
+  const earlier = values['same-config'] && resolved?.joined ? nodeSpecOf(flagsOfSpec(resolved)) : {};
+  const spec = { ...earlier, ...nodeSpecOf(values) };
+  // Before the token is used.
+  logChoice(spec);
+  if (note) return startServer(call, server, spec);
   const disk = new FileDisk(root);
   const known = await readCredentials(disk);
   const node = values['node-name'] ?? known?.node ?? hostname().toLowerCase().replace(/\..*/, '');
   checkNodeName(node);
   await checkVacant(place, false);
-  if (known ? known.node !== node || values['control-plane'] : lastStart(root)) {
+  if (known ? known.node !== node || values['control-plane'] : resolved || docker || found.includes('services')) {
     throw new UsageError(
       `${root} contains ${known ? `the node ${known.node}` : 'a cluster'}; choose another directory with --data`,
     );
@@ -71,29 +75,35 @@ async function joinHost(call: Call<typeof joinFlags>): Promise<void> {
     problemAndFix,
   );
   if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
+  const inTime = <T>(role: string, admission: Promise<T>, signal = new AbortController().signal) =>
+    unlessAborted(within(admission, `${server} to admit the ${role} ${node}`, timeoutMs, new SystemTimers()), signal);
   if (values['control-plane']) {
-    const enrolling = enrollServer(root, server, { ...invitationOf(values), node, own: spec }, terminal);
-    await within(enrolling, `${server} to admit the server ${node}`, timeoutMs, new SystemTimers());
+    const application = { ...invitationOf(values), node, own: spec, joinId: await joinIdOf(root) };
+    const fill = (signal: AbortSignal) => inTime('server', enrollServer(root, server, application, terminal), signal);
+    await createCluster(place, { way: 'join', found: [...found, joinIdFile], fill }, terminal);
     return startServer(call, server, {});
   }
-
-  const admission = credentialsFor(server, node, known, values);
-  const credentials = await within(admission, `${server} to admit the node ${node}`, timeoutMs, new SystemTimers());
-  await keepPrivate(root);
-  await writeCredentials(disk, credentials);
-  mkdirSync(place.logs, { recursive: true, mode: 0o700 });
-  await ensureExampleImages(place);
-  const deadline = { timeoutMs, awaited: 'the node to be Ready; its services keep trying until orrery down' };
-  const pid = await launchCommand(place, ['run-node', ...flagWords(flagsOfSpec(spec))], deadline, terminal);
+  const admit = async (signal?: AbortSignal) =>
+    writeCredentials(disk, await inTime('node', credentialsFor(server, node, known, values), signal));
+  const start = async () => {
+    if (known) await admit();
+    await ensureExampleImages(place);
+    const deadline = { timeoutMs, awaited: 'the node to be Ready; its services keep trying until orrery down' };
+    return launch(place, { spec, isWorker: true }, deadline, terminal);
+  };
+  const creation: Creation = {
+    way: 'join',
+    found,
+    fill: known ? undefined : admit,
+    launch: start,
+    afterFailure: 'keepTrying',
+    timeoutMs,
+  };
+  const pid = await createCluster(place, creation, terminal);
   terminal.result(
     { node, server, data: root, pid },
     `this host is the node ${node} of ${server}; its data is in ${root}`,
   );
-}
-
-/** What a host chooses for itself. It takes the rest of the specification from the cluster. */
-function nodeSpecOf(values: FlagValues): ClusterSpec {
-  return specOfFlags(Object.fromEntries(Object.keys(nodeFlags).map((flag) => [flag, values[flag]])));
 }
 
 async function credentialsFor(

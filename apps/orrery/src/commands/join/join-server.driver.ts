@@ -5,43 +5,43 @@ import {
   type ClusterSpec,
   clusterLayout,
   flagsOfSpec,
-  flagWords,
   networkOf,
   storeSharedKeys,
   UsageError,
   withAbsolutePaths,
 } from '@orrery/cluster';
-import { type Disk, FileDisk, SystemTimers, systemIds, systemProcesses } from '@orrery/runtime';
+import { FileDisk, SystemTimers, systemIds, systemProcesses } from '@orrery/runtime';
 import { askAdmin, isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
 import { within } from '../../channels/admin/wait-timeout.ts';
 import { hostApiPort } from '../../channels/hosts/host-ports.ts';
 import { remoteLauncher } from '../../channels/hosts/remote-launcher.driver.ts';
-import { type Call, command } from '../../command-line/command.ts';
-import { parseCommandLine } from '../../command-line/command-line.ts';
+import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
-import { markVersion } from '../../data-directory/data-folder.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { writeOwnConfig } from '../../data-directory/own-config.driver.ts';
-import { keepPrivate } from '../../data-directory/private-files.driver.ts';
-import { ownServer, readServerNote, writeServerNote } from '../../data-directory/server-note.driver.ts';
+import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
+import { ownServer } from '../../data-directory/server-list.ts';
+import { marking } from '../../data-directory/stored-release.driver.ts';
+import { writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
+import { isRepeat } from '../../drivers/create-cluster.driver.ts';
 import { discoverAuthority } from '../../launcher/node-bootstrap/cluster-discovery.ts';
 import { JoinError } from '../../launcher/node-bootstrap/join-error.ts';
 import { addressesTowards, checkNodeAddresses } from '../../launcher/node-bootstrap/node-addresses.driver.ts';
 import { withPortsOpen } from '../../launcher/servers/join-ports.driver.ts';
 import { natsProblem } from '../../launcher/servers/membership-rules.ts';
-import { type Admission, requestPath } from '../../launcher/servers/server-requests.ts';
+import type { Admission } from '../../launcher/servers/server-requests.ts';
 import type { joinFlags } from '../../options/join-flags.ts';
-import { upFlags } from '../../options/up-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { upCall } from '../up/up-choices.ts';
 import { up } from '../up/up-command.driver.ts';
 
-const joinIdFile = 'join-id';
+export const joinIdFile = 'join-id';
 const retryDelayMs = 1_000;
 
 interface Application {
   readonly token: string;
   readonly hash: string;
   readonly node: string;
+  readonly joinId: string;
   /** What this host chooses for itself. */
   readonly own: ClusterSpec;
 }
@@ -50,7 +50,7 @@ interface Application {
 export async function enrollServer(
   root: string,
   server: string,
-  { token, hash, node, own }: Application,
+  { token, hash, node, joinId, own }: Application,
   terminal: Terminal,
 ): Promise<void> {
   await checkNats();
@@ -64,14 +64,10 @@ export async function enrollServer(
     return { network, nodeIps: own.nodeIps ?? (await addressesTowards(network)) };
   };
   const [address = ''] = (await addressesFor({})).nodeIps;
-  await keepPrivate(root);
-  const disk = new FileDisk(root);
-  const applicant = { token, node, address, joinId: await joinIdOf(disk), protocolVersion: PROTOCOL_VERSION };
+  const applicant = { token, node, address, joinId, protocolVersion: PROTOCOL_VERSION };
   const target = remoteLauncher({ node: 'the server', address: peer, isServer: true }, authority);
   const ask = (isDryRun: boolean) =>
-    askAdmin<Admission>(target, requestPath('admit', { ...applicant, isDryRun, nowMs: Date.now() })).catch(
-      explainClosedPort,
-    );
+    askAdmin(target, ['admit', { ...applicant, isDryRun, nowMs: Date.now() }]).catch(explainClosedPort);
 
   const { spec, warnings } = await ask(true);
   for (const warning of warnings) terminal.warn(warning);
@@ -79,11 +75,9 @@ export async function enrollServer(
   checkNodeAddresses(nodeIps, network);
   checkModules(spec);
   const { keys, note } = await withPortsOpen(address, spec.port, () => untilGranted(() => ask(false), terminal));
-  await storeSharedKeys(disk, keys);
-  await markVersion(disk, spec.kubernetesVersion);
+  await storeSharedKeys(new FileDisk(root), keys);
   await writeOwnConfig(root, { ...spec, ...withAbsolutePaths(own, '.'), nodeIps, nodeNames: [node] });
-  // Last: without it, the next join begins again.
-  await writeServerNote(root, note);
+  await updateRecord(root, { ...marking(spec.kubernetesVersion), server: note });
 }
 
 /** A server is started as any cluster is. The launcher of an interrupted join may still be running. */
@@ -93,16 +87,16 @@ export async function startServer(
   own: ClusterSpec,
 ): Promise<void> {
   const { root, adminSocket, kubeconfig } = chosenCluster(values);
-  const note = readServerNote(root);
+  const note = readRecord(root).server;
   const node = note && ownServer(note)?.node;
   if (node && (values['node-name'] ?? node) !== node)
     throw new UsageError(`${root} contains the server ${node}; choose another directory with --data`);
-  if (await isRunning(adminSocket)) {
-    await within(askAdmin(adminSocket, '/ready'), 'the server to be ready', timeoutOf(values), new SystemTimers());
+  if (!isRepeat(root) && (await isRunning(adminSocket))) {
+    await within(askAdmin(adminSocket, ['ready']), 'the server to be ready', timeoutOf(values), new SystemTimers());
   } else {
-    const words = ['up', `--data=${root}`, `--timeout=${values.timeout}`, ...flagWords(flagsOfSpec(own))];
-    const line = parseCommandLine(words, [command({ name: 'up', summary: '', flags: upFlags, run: up })]);
-    await line.command.run({ ...line, terminal: { ...terminal, result: () => undefined } });
+    await up(
+      upCall({ data: root, timeout: values.timeout, ...flagsOfSpec(own) }, { ...terminal, result: () => undefined }),
+    );
   }
   terminal.result(
     { node, server, data: root, kubeconfig },
@@ -124,7 +118,9 @@ function checkModules({ userServices = [], schedulerPlugins = [] }: ClusterSpec)
   if (missing) throw new JoinError(`the cluster's servers run ${missing}; install it at that path on this host`);
 }
 
-async function joinIdOf(disk: Disk): Promise<string> {
+/** It outlasts a join that fails, which the cluster may have listed. */
+export async function joinIdOf(root: string): Promise<string> {
+  const disk = new FileDisk(root);
   const id = (await disk.readFile(joinIdFile)) ?? Buffer.from(systemIds.uuid());
   await disk.writeFile(joinIdFile, id);
   return Buffer.from(id).toString();

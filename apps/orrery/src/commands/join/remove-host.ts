@@ -1,13 +1,13 @@
 import { SystemTimers } from '@orrery/runtime';
-import { AdminError, followAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { followAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { AdminError } from '../../channels/admin/verb-requests.ts';
 import { within } from '../../channels/admin/wait-timeout.ts';
 import type { Call } from '../../command-line/command.ts';
 import { type timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { removalCommand } from '../../data-directory/removal-command.ts';
-import { readServerNote } from '../../data-directory/server-note.driver.ts';
 import type { HostCleanup } from '../../launcher/servers/host-cleanup.ts';
-import { type RemovalLine, requestPath } from '../../launcher/servers/server-requests.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 const unknownCauses = {
@@ -37,7 +37,8 @@ export async function removeHost({
     terminal.warn(
       `${node} may still have containers and mounted volumes, so do not delete its data directory with rm: ${unknownCauses[cleanup.cause]}`,
     );
-  if (readServerNote(root)?.list.servers.length === 2) terminal.warn('two servers tolerate no failure; join a third');
+  if (readRecord(root).server?.list.servers.length === 2)
+    terminal.warn('two servers tolerate no failure; join a third');
   if (cleanup.state === 'incomplete')
     throw new AdminError(
       `${node} is not cleaned up, so do not delete its data directory with rm: ${cleanup.leftovers}`,
@@ -46,7 +47,7 @@ export async function removeHost({
 
 async function followRemoval(adminSocket: string, node: string, terminal: Terminal): Promise<HostCleanup> {
   let isRemoved = false;
-  for await (const line of followAdmin<RemovalLine>(adminSocket, requestPath('servers', { kind: 'remove', node }))) {
+  for await (const line of followAdmin(adminSocket, ['servers', { kind: 'remove', node }])) {
     if (line === null) isRemoved = true;
     else if (typeof line === 'string') terminal.note(line);
     else return line;

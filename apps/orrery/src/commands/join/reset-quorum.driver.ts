@@ -6,7 +6,8 @@ import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { FolderLock } from '../../data-directory/folder-lock.driver.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { ownServer, readServerNote, writeServerNote } from '../../data-directory/server-note.driver.ts';
+import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
+import { ownServer } from '../../data-directory/server-list.ts';
 import { askServers } from '../../launcher/servers/server-requests.ts';
 import { bumpRevision } from '../backup/cluster-backup.driver.ts';
 import { writeOfflineBackup } from '../storage/offline-backup.driver.ts';
@@ -19,7 +20,7 @@ const work = 'quorum-reset';
 /** Begins storage anew from this server's copy. An interrupted reset can be repeated. */
 export async function resetQuorum({ values, terminal }: Call): Promise<void> {
   const { root, adminSocket } = chosenCluster(values);
-  const note = readServerNote(root);
+  const note = readRecord(root).server;
   const own = note && ownServer(note);
   if (!own || own.state === 'joining')
     throw new UsageError(`${root} contains no full member of a cluster with several servers`);
@@ -41,7 +42,7 @@ export async function resetQuorum({ values, terminal }: Call): Promise<void> {
     generation: note.list.generation + generationJump,
     servers: [{ ...own, state: 'member' as const }],
   };
-  await writeServerNote(root, { ...note, list });
+  await updateRecord(root, { server: { ...note, list } });
   await replaceStorage(root, member);
   lock.release();
   const lost = others.map(({ node }) => node);

@@ -5,8 +5,8 @@ import { fitToMode, type SpecField, UsageError, withoutFields } from '@orrery/cl
 import { parseDurationWithDays, SystemClock, SystemTimers, systemIds } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call } from '../../command-line/command.ts';
-import { chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import { readServerNote } from '../../data-directory/server-note.driver.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
 import { joiningGroup, newBootstrapToken, serverGroup } from '../../launcher/node-bootstrap/bootstrap-token.ts';
 import { authorityHash, withApi } from '../../launcher/node-bootstrap/cluster-discovery.ts';
 import { inheritableLogs } from '../../launcher/node-bootstrap/join-objects.ts';
@@ -24,11 +24,11 @@ export async function createToken({ values, given, terminal }: Call<typeof token
     throw new UsageError(`--ttl of a token for servers must be a time such as 10m, at most 2h, not "${values.ttl}"`);
   if (life <= 0 || life > leafLifetime)
     throw new UsageError(`--ttl must be a time such as 24h or 10m, at most a year, not "${values.ttl}"`);
-  await askAdmin(cluster.adminSocket, '/ready');
+  await askAdmin(cluster.adminSocket, ['ready']);
   const options = lastOptions(cluster);
   if (!options?.nodeIps || 'joined' in options)
     throw new UsageError('only a cluster that was started here with --node-ip accepts joining nodes');
-  const inherited = readServerNote(cluster.root) ? (Object.keys(inheritableLogs(options)) as SpecField[]) : [];
+  const inherited = readRecord(cluster.root).server ? (Object.keys(inheritableLogs(options)) as SpecField[]) : [];
   for (const warning of fitToMode(isForServers ? 'server' : 'join', withoutFields(options, inherited)).warnings)
     terminal.warn(`joined hosts: ${warning}`);
   const access = readKubeconfigFile(cluster.kubeconfig);

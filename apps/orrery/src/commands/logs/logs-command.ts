@@ -1,4 +1,3 @@
-import type { UnitStatus } from '@orrery/cluster/basics';
 import { UsageError } from '@orrery/cluster/basics';
 import { askAdmin, isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
@@ -62,7 +61,7 @@ export async function checkService(
 ): Promise<void> {
   const isAmong = (units: Iterable<string>): boolean => [...units].some((unit) => isUnitOf(unit, service));
   if (isAmong(logged)) return;
-  const running = (await isRunning(adminSocket)) ? await askAdmin<UnitStatus[]>(adminSocket, '/status') : [];
+  const running = (await isRunning(adminSocket)) ? await askAdmin(adminSocket, ['status']) : [];
   if (running.some((unit) => unit.service === service || unit.instance === service)) return;
   if (running.length > 0)
     running.push(

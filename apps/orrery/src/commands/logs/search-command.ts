@@ -1,12 +1,12 @@
 import { UsageError } from '@orrery/cluster/basics';
 import { type LogLine, type LogQuery, unavailableText } from '@orrery/log-search';
 import { plain, visibleText } from '@orrery/runtime';
-import { AdminError, followAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { followAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { AdminError, pathOf } from '../../channels/admin/verb-requests.ts';
 import type { Values } from '../../command-line/command.ts';
 import type { Following } from '../../command-line/follow-flags.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { logText, readLogLine } from '../../launcher/logs/log-line.ts';
-import type { RelayedPage, RelayedSearch } from '../../launcher/verbs/relay-search.ts';
 import type { Paint, Terminal } from '../../terminal/terminal.ts';
 import { checkService } from './logs-command.ts';
 import type { searchFlags } from './search-flags.ts';
@@ -26,11 +26,11 @@ export async function searchLogs(
   if (follow && until) throw new UsageError('--until and --follow exclude each other');
   const filters = { service, namespace, labelSelector, pod, container, node, text, regex, since, until };
   const query: LogQuery = { ...filters, origin: pods ? 'pods' : undefined, limit: tail };
-  const request = encodeURIComponent(JSON.stringify({ query, follow } satisfies RelayedSearch));
-  if (request.length > requestLengthMax) throw new UsageError('the search is too long');
+  const request = ['logs', { query, follow }] as const;
+  if (pathOf(request).length > requestLengthMax) throw new UsageError('the search is too long');
 
   let [warnings, isFirst] = [[] as string[], true];
-  for await (const page of followAdmin<RelayedPage>(cluster.adminSocket, `/logs/${request}`)) {
+  for await (const page of followAdmin(cluster.adminSocket, request)) {
     if ('invalid' in page) throw new UsageError(page.invalid);
     if (isFirst && service !== undefined && page.lines.length === 0) await checkService(service, new Set(), cluster);
     const problems = unavailableText(page.unavailable);

@@ -14,6 +14,8 @@ export const monitoringCommands: readonly Command[] = [
     summary: "write a running cluster's Prometheus configuration, alert rules and Grafana boards",
     examples: ['orrery monitoring monitoring', 'orrery monitoring monitoring --name dev --interval 5'],
     flags: monitoringFlags,
+    cluster: 'running',
+    inDocker: 'relay',
     run: async (call) => (await import('./write-monitoring.driver.ts')).writeMonitoring(call),
   }),
   command({

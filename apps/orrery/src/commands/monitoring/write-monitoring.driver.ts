@@ -1,13 +1,13 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
-import { AdminError, askAdmin, isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
+import { replaceFile } from '@orrery/runtime';
+import { askAdmin, isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { wholeNumber } from '../../command-line/option-values.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
-import { asCaller } from '../../host/sudo.driver.ts';
-import type { ScrapeAccess, ScrapeChoices } from '../../launcher/scrapes/scrape-endpoint.driver.ts';
+import { asCaller, sudoCaller } from '../../host/sudo.driver.ts';
 import { quoted, quotedForPowerShell } from '../../terminal/quoted.ts';
 import type { monitoringFlags } from './monitoring-commands.ts';
 import { type MonitoringSetup, monitoringFiles, notice } from './monitoring-files.ts';
@@ -25,13 +25,22 @@ export async function writeMonitoring({ values, operands, terminal }: Call<typeo
   // Before the launcher revokes a token.
   asCaller(() => claimFolder(folder));
 
-  const access = await openEndpoint(adminSocket, { port, rotatesToken: values['rotate-token'] });
+  const access = await askAdmin(
+    adminSocket,
+    ['monitoring', { port, rotatesToken: values['rotate-token'] }],
+    launcherTimeoutMs,
+  );
   const setup = { folder, cluster, scrapePort: access.port, prometheusPort, intervalSeconds };
-  asCaller(() => {
-    for (const [name, text] of Object.entries(monitoringFiles(setup))) replaceFile(join(folder, name), text, 0o644);
-    replaceFile(join(folder, '.gitignore'), '/token\n/prometheus-data\n/grafana/data\n', 0o644);
-    replaceFile(join(folder, 'token'), access.token, 0o600);
-  });
+  const files = {
+    ...monitoringFiles(setup),
+    '.gitignore': '/token\n/prometheus-data\n/grafana/data\n',
+    token: access.token,
+  };
+  // A running Prometheus reads the token at each scrape, and Grafana polls the boards.
+  for (const [name, text] of Object.entries(files)) {
+    asCaller(() => mkdirSync(dirname(join(folder, name)), { recursive: true }));
+    await replaceFile(join(folder, name), text, { mode: name === 'token' ? 0o600 : 0o644, owner: sudoCaller() });
+  }
   const { prometheus, grafana } = startCommands(setup);
   terminal.result(
     { folder, targets: `http://127.0.0.1:${access.port}/targets`, prometheus, grafana },
@@ -51,23 +60,6 @@ function claimFolder(folder: string): void {
   const isOurs = existsSync(file) && readFileSync(file, 'utf8').startsWith(notice);
   if (!isOurs && entriesOf(folder).length > 0)
     throw new UsageError(`${folder} is not empty, and orrery monitoring has not written it; choose another directory`);
-}
-
-function openEndpoint(adminSocket: string, choices: ScrapeChoices): Promise<ScrapeAccess> {
-  const path = `/monitoring/${encodeURIComponent(JSON.stringify(choices))}`;
-  return askAdmin<ScrapeAccess>(adminSocket, path, launcherTimeoutMs).catch((error: unknown) => {
-    const isOlder = error instanceof AdminError && error.message.includes(path);
-    throw isOlder ? new AdminError('the cluster runs an earlier release; run orrery upgrade first') : error;
-  });
-}
-
-/** Atomically: a running Prometheus reads the token at each scrape, and Grafana polls the boards. */
-function replaceFile(path: string, text: string, mode: number): void {
-  const draft = `${path}.new`;
-  mkdirSync(dirname(path), { recursive: true });
-  rmSync(draft, { force: true });
-  writeFileSync(draft, text, { mode, flag: 'wx' });
-  renameSync(draft, path);
 }
 
 function startCommands({ folder, prometheusPort }: MonitoringSetup): { prometheus: string; grafana: string } {

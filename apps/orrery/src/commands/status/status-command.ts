@@ -6,7 +6,8 @@ import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { surveyHosts } from '../../channels/hosts/host-survey.ts';
 import { command } from '../../command-line/command.ts';
-import { chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { withHostProcessIds } from '../../host/rootless/host-process-ids.driver.ts';
 import { fullDisks } from '../../launcher/verbs/full-disks.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
@@ -27,16 +28,19 @@ export const statusCommand = command({
   operands: ['[CLUSTER]'],
   summary: "show each service's process, health, version, role and lag, on every host",
   flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
+  cluster: 'running',
+  refuses: ['anotherState', 'stricterVerdict'],
   run: async ({ values, operands, terminal }) => {
     const cluster = chosenCluster(values, operands[0]);
     const { adminSocket, root } = cluster;
     const hosts = new ClusterHosts(root);
     const [reported, { consumers, problems, isUnreadable }, surveyed] = await Promise.all([
-      askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs),
+      askAdmin(adminSocket, ['status'], responseTimeoutMs),
       consumerStatus(adminSocket),
       isRunning(adminSocket).then((runs) => surveyHosts(runs ? hosts.others() : [])),
     ]);
-    const units = lastOptions(cluster)?.rootless ? await withHostProcessIds(root, reported) : reported;
+    const options = lastOptions(cluster);
+    const units = options?.rootless ? await withHostProcessIds(root, reported) : reported;
     units.push(...fullDisks(root));
     const { all, judged } = clusterStatus(hosts, units, surveyed);
     const byService = Map.groupBy(consumers, ({ service }) => service);
@@ -48,7 +52,7 @@ export const statusCommand = command({
     terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : sections.join('\n\n'));
     if (consumers.length > 0 && !values.json) terminal.print(`\n${consumerTable(consumers, terminal.paint)}`);
     for (const problem of problems) terminal.warn(problem);
-    const run = (await currentMappings(adminSocket)) ?? { mappings: [] };
+    const run = options?.joined ? { mappings: [] } : await currentMappings(adminSocket);
     if (run.mappings.length > 0 && !values.json) terminal.print(`\n${mappingTable(run, terminal.paint)}`);
     for (const warning of mappingWarnings(run)) terminal.warn(warning);
     if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);

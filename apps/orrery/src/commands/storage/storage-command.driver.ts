@@ -5,8 +5,9 @@ import { createLogger, FileDisk, systemRandom } from '@orrery/runtime';
 import { type BackupStatus, backupStatus, restoreBackup } from '@orrery/storage';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { openForReading } from '../../data-directory/backup-file.driver.ts';
-import { claimDataFolder } from '../../data-directory/data-folder.ts';
-import { FolderLock } from '../../data-directory/folder-lock.driver.ts';
+import { whileLocked } from '../../data-directory/folder-lock.driver.ts';
+import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
+import { checkFormat, marking } from '../../data-directory/stored-release.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { writeOfflineBackup } from './offline-backup.driver.ts';
 import { snapshotTable } from './snapshot-table.ts';
@@ -21,7 +22,7 @@ export async function storageBackup(
 ): Promise<void> {
   const path = resolve(file);
   if (member !== undefined) await backUpStopped(layout, member, path);
-  else await askAdmin(layout.adminSocket, `/backup/${encodeURIComponent(path)}`);
+  else await askAdmin(layout.adminSocket, ['backup', path]);
   const { revision } = await statusOf(path, false);
   terminal.result({ file: path, revision }, `saved ${file} at revision ${revision}`);
 }
@@ -29,8 +30,7 @@ export async function storageBackup(
 async function backUpStopped(layout: ClusterLayout, member: string, path: string): Promise<void> {
   if (!/^storage-\d+$/.test(member) || !existsSync(layout.service(member)))
     throw new UsageError(`--from-member names a storage member, such as storage-1; ${layout.root} has no ${member}`);
-  const lock = await FolderLock.acquire(layout.root, 'command');
-  await writeOfflineBackup(layout.root, member, path).finally(() => lock.release());
+  await whileLocked(layout.root, [], () => writeOfflineBackup(layout.root, member, path));
 }
 
 export async function storageSnapshotStatus(file: string, skipHashCheck: boolean, terminal: Terminal): Promise<void> {
@@ -87,7 +87,8 @@ function claimEmptyFolder(folder: string): void {
 
 /** Where `orrery up` looks for the members' data. */
 async function placesIn(root: string, members: readonly string[]): Promise<{ member: string; folder: string }[]> {
-  await claimDataFolder(new FileDisk(root), root);
+  checkFormat(root);
+  await updateRecord(root, marking(readRecord(root).directory?.kubernetesVersion));
   return members.map((member) => ({ member, folder: clusterLayout(root).service(member) }));
 }
 

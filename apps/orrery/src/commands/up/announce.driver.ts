@@ -2,9 +2,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { onProcessEnd } from '@orrery/cluster/basics';
 import { plainLines } from '@orrery/runtime';
-import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { readStartNote, writeStartNote } from '../../data-directory/start-note.driver.ts';
+import { lastOptions, lifetimeWith, readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { ownCommand, ownRoot } from '../../host/own-package.ts';
 import { sudoCaller } from '../../host/sudo.driver.ts';
 import type { UpOptions } from '../../options/up-options.ts';
@@ -14,7 +13,6 @@ import { type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 /** A cluster that has come up. */
 export interface Started {
   readonly cluster: Cluster;
-  readonly options: UpOptions;
   readonly tookMs: number;
   readonly pid: number | undefined;
   readonly owner: number | undefined;
@@ -31,12 +29,13 @@ export interface Started {
 
 /** Prints the result of `orrery up`. With `stays`, it resolves on Ctrl-C, or when somebody else has stopped the cluster's process. */
 export async function announce(
-  { cluster, options, tookMs, pid, owner, context, dashboard, run, snapshot, container }: Started,
+  { cluster, tookMs, pid, owner, context, dashboard, run, snapshot, container }: Started,
   stays: boolean,
   terminal: Terminal,
 ): Promise<'signal' | 'stopped' | undefined> {
   const ending = stays && pid !== undefined ? stayUntilSignal(pid) : undefined;
   const { name, root: data, kubeconfig } = cluster;
+  const options = lastOptions(cluster) as UpOptions;
   const { port, kubernetesVersion: version } = options;
   const text = greeting({
     ...placeOf(cluster),
@@ -59,10 +58,9 @@ export async function announce(
 
 /** Answers the name of the context. */
 export async function mergeKubeconfig(cluster: Cluster, terminal: Terminal): Promise<string> {
-  const note = readStartNote(cluster.root);
-  const merged = await (await import('../../host/kubeconfig/user-kubeconfig.driver.ts')).merge(cluster, note.merged);
-  writeStartNote(cluster.root, { ...note, merged });
-  handOver(cluster.root);
+  const former = readRecord(cluster.root).lifetime?.merged;
+  const merged = await (await import('../../host/kubeconfig/user-kubeconfig.driver.ts')).merge(cluster, former);
+  await updateRecord(cluster.root, lifetimeWith(cluster.root, { merged }));
   terminal.note(`${merged.context} is now the current context of ${merged.file}`);
   const { KUBECONFIG } = process.env;
   if (KUBECONFIG && KUBECONFIG !== merged.file) terminal.warn(`kubectl reads ${KUBECONFIG} until you unset KUBECONFIG`);

@@ -11,7 +11,7 @@ import {
 } from '@orrery/cluster/basics';
 import type { Call } from '../../command-line/command.ts';
 import { listed } from '../../command-line/option-values.ts';
-import type { RunOptions } from '../../launcher/run-cluster.driver.ts';
+import type { NextStart } from '../../data-directory/cluster-record.ts';
 import { localBinaryFlags } from '../../options/local-binary-flags.ts';
 import { flagsToRemember, type GivenFlags, inheritedFlags, oneTimeFields } from '../../options/remembered-flags.ts';
 import type { upFlags } from '../../options/up-flags.ts';
@@ -19,7 +19,7 @@ import type { UpOptions } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { optionsOf } from './up-choices.ts';
 
-export type AskedOptions = UpOptions & Pick<RunOptions, 'flags'>;
+export type AskedOptions = UpOptions & Pick<NextStart, 'flags'>;
 
 /**
  * The options of a command line, on top of those that the cluster remembers. Flags override the file of `--config`. A file that is given now replaces

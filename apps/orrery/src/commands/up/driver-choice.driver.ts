@@ -1,8 +1,8 @@
 import { UsageError } from '@orrery/cluster/basics';
 import type { Call } from '../../command-line/command.ts';
 import { oneOf } from '../../command-line/option-values.ts';
-import { readDockerNote } from '../../data-directory/docker-note.driver.ts';
-import { chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import type { upFlags } from '../../options/up-flags.ts';
 
 type UpCall = Call<typeof upFlags>;
@@ -10,10 +10,11 @@ type UpCall = Call<typeof upFlags>;
 /** `orrery up` with the driver that the flag, the data directory or else the environment chooses. Throws `UsageError`. */
 export async function upWithDriver(call: UpCall): Promise<void> {
   const { values, operands } = call;
+  if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
   const cluster = chosenCluster(values, operands[0]);
   const isTemporary = values.ephemeral && cluster.name === undefined && values.data === undefined;
-  const isOnDocker = !isTemporary && readDockerNote(cluster.root) !== undefined;
-  const isNew = !isOnDocker && (isTemporary || !lastOptions(cluster));
+  const { docker: isOnDocker, resolved, unfilled } = isTemporary ? {} : readRecord(cluster.root);
+  const isNew = !(isOnDocker || resolved) || unfilled;
   const { ORRERY_DRIVER: preferred, ORRERY_DRIVER_IMAGE: preferredImage } = isNew ? process.env : {};
   const driver = oneOf('driver', values.driver ?? (preferred || (isOnDocker ? 'docker' : 'native')), [
     'native',
@@ -26,10 +27,7 @@ export async function upWithDriver(call: UpCall): Promise<void> {
       values: { ...values, 'driver-image': image },
     });
   }
-  if (isOnDocker)
-    throw new UsageError(
-      `the cluster in ${cluster.root} runs in Docker; choose another name or directory, or move it with orrery snapshot export and --from`,
-    );
+  if (isOnDocker) throw (await import('../../drivers/docker/host-entries.driver.ts')).wrongDriver(cluster.root, 'in');
   if (values['driver-image'] !== undefined) throw new UsageError('--driver-image needs --driver docker');
   return (await import('./up-command.driver.ts')).up(call);
 }

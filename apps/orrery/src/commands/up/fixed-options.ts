@@ -8,17 +8,18 @@ import {
   specFields,
 } from '@orrery/cluster/basics';
 import { type UpOptions, UsageError } from '../../command-line/command-line.ts';
-import { lastStart, nodesOf } from '../../data-directory/last-start.driver.ts';
+import { nodesOf } from '../../data-directory/cluster-record.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import { nodesFlagOf } from '../../options/up-options.ts';
 
 /** Throws `UsageError` where the options change what the data directory has fixed. */
 export function checkFixedOptions(root: string, options: UpOptions): void {
   const { topology, storage, storageReplicas } = options;
-  const last = lastStart(root);
-  if (last?.joined)
+  const last = readRecord(root).resolved;
+  if (entriesOf(root).includes('node-credentials.json') || last?.joined)
     throw new UsageError(
-      `${root} contains a node of ${last.joined.server}: start it with orrery join, or choose another directory`,
+      `${root} contains a node of ${last?.joined?.server ?? 'another cluster'}: start it with orrery join, or choose another directory`,
     );
   const services = entriesOf(join(root, 'services'));
   const members = services.filter(
@@ -49,7 +50,7 @@ function madeWith(field: SpecField, before: ClusterSpec, now: ClusterSpec): stri
 
 /** What a change of `--nodes` does that its user may not expect. */
 export function nodeCountWarning(root: string, nodes: number): string | undefined {
-  const last = lastStart(root);
+  const last = readRecord(root).resolved;
   if (last?.imported)
     return nodes === nodesFlagOf(last) ? undefined : '--nodes is ignored: an imported cluster keeps its nodes';
   if (last === undefined || nodes >= last.nodes) return undefined;

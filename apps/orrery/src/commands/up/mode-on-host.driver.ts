@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { checkModes, UsageError } from '@orrery/cluster/basics';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { dockerAdvice } from '../../host/docker-advice.ts';
 import { hostChecks, obstaclesTo } from '../../host/host-checks.ts';
 import { hostFacts } from '../../host/host-facts.driver.ts';
@@ -15,7 +15,7 @@ export function modeOnHost(asked: UpOptions, root: string | undefined, terminal:
   const asRoot = hostChecks(facts);
   const asUser = inPlaceOfRoot(asRoot, rootlessChecks(facts));
   const checks = asksForRootless(asked) ? asUser : asRoot;
-  const last = root === undefined ? undefined : lastStart(root);
+  const last = root === undefined ? undefined : readRecord(root).resolved;
   const advice = dockerAdvice(facts);
   let mode: Mode;
   try {

@@ -1,12 +1,17 @@
+import type { FlagValues } from '@orrery/cluster/basics';
 import { type ClusterSpec, processFacts, UsageError } from '@orrery/cluster/basics';
 import { keepsEarlier } from '@orrery/runtime';
-import type { Values } from '../../command-line/command.ts';
-import { type Cluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import type { Call, Values } from '../../command-line/command.ts';
+import { commonFlags } from '../../command-line/command.ts';
+import { defaultValues } from '../../command-line/command-line.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
+import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { freeApiPort, withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { optionThatNeedsNats } from '../../options/mode-choice.ts';
-import type { upFlags } from '../../options/up-flags.ts';
+import { upFlags } from '../../options/up-flags.ts';
 import { optionsOfSpec, type UpOptions } from '../../options/up-options.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
 import { callerOf } from './caller.ts';
 
 type UpValues = Values<typeof upFlags>;
@@ -32,4 +37,14 @@ export function ownerOf({ owner, ephemeral, detach }: UpValues): number | undefi
   // The parent is usually the cmd.exe of npm's shim, which exits with this command.
   if (detach && process.platform === 'win32') throw new UsageError('on Windows, --detach needs --owner PID');
   return detach ? callerOf(process.ppid, processFacts) : process.pid;
+}
+
+/** For `createCluster`. */
+export function wayOf({ values }: Call<typeof upFlags>): string {
+  return values.from === undefined ? 'up' : 'up --from FILE';
+}
+
+/** `orrery up` with these flags, as a step of another command. */
+export function upCall(given: FlagValues, terminal: Terminal): Call<typeof upFlags> {
+  return { values: { ...defaultValues({ ...commonFlags, ...upFlags }), ...given }, given, operands: [], terminal };
 }

@@ -1,33 +1,31 @@
-import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { checkModes, machineCniFolder, modesOf, specOfFlags } from '@orrery/cluster/basics';
-import { FileDisk, keepsEarlier } from '@orrery/runtime';
+import { keepsEarlier } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
 import type { Call } from '../../command-line/command.ts';
-import { UsageError } from '../../command-line/command-line.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
-import { rememberedFlags } from '../../data-directory/flags-file.driver.ts';
-import { FolderLock, otherLaunchers } from '../../data-directory/folder-lock.driver.ts';
-import { explainingDenial, makeDataFolder } from '../../data-directory/folder-owner.driver.ts';
-import { unfinishedImportFile } from '../../data-directory/initial-snapshot.ts';
-import {
-  type Cluster,
-  chosenCluster,
-  lastOptions,
-  newTemporaryCluster,
-} from '../../data-directory/known-clusters.driver.ts';
-import { type RunChoice, replaceRunChoice } from '../../data-directory/run-choice-file.driver.ts';
-import { readServerNote } from '../../data-directory/server-note.driver.ts';
-import { readStartNote, writeStartNote } from '../../data-directory/start-note.driver.ts';
-import { withStoredRelease } from '../../data-directory/stored-release.ts';
+import type { NextStart } from '../../data-directory/cluster-record.ts';
+import { explainingDenial, handOver } from '../../data-directory/folder-owner.driver.ts';
+import { type Cluster, chosenCluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
+import type { RunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { readRunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { withStoredRelease } from '../../data-directory/stored-release.driver.ts';
+import { ownConfigFile, rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
+import type { Creation } from '../../drivers/create-cluster.driver.ts';
+import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
+import type { Deadline } from '../../drivers/native/launch.driver.ts';
 import { launch, StartError } from '../../drivers/native/launch.driver.ts';
 import { problemAndFix } from '../../host/host-checks.ts';
 import { missingLoopbackAliases } from '../../host/loopback-aliases.driver.ts';
-import type { RunOptions } from '../../launcher/run-cluster.driver.ts';
+import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
 import type { upFlags } from '../../options/up-flags.ts';
+import { specOf } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { withProgress } from '../../terminal/with-progress.ts';
 import type { ClusterImport } from '../cluster-file/cluster-import.driver.ts';
 import { currentMappings } from '../image/mapping-requests.ts';
 import { announceMappings } from '../image/mapping-texts.ts';
@@ -37,7 +35,7 @@ import { withContainerDefaults } from './container-defaults.ts';
 import { checkCreatable, checkDataPath } from './data-path.driver.ts';
 import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
-import { ownerOf, withPort } from './up-choices.ts';
+import { ownerOf, wayOf, withPort } from './up-choices.ts';
 import { fittedToMappings, givenRunChoice, mapIfRunning, withRememberedChoice } from './up-mappings.driver.ts';
 import { checkVacant } from './vacancy.driver.ts';
 import { withForeground } from './with-foreground.ts';
@@ -45,14 +43,12 @@ import { withForeground } from './with-foreground.ts';
 // Loaded where needed: whatever this process loads delays the cluster's own.
 const userKubeconfig = () => import('../../host/kubeconfig/user-kubeconfig.driver.ts');
 const importing = () => import('../cluster-file/cluster-import.driver.ts');
-const stopping = () => import('../down/down-command.driver.ts');
 
 const dashboardTimeoutMs = 3000;
 
 export async function up(given: Call<typeof upFlags>): Promise<void> {
   const call = withoutImageSource(given);
   const { values, operands } = call;
-  if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
   // An ephemeral cluster is in the foreground anyway.
   await (values.ephemeral ? bringUp(call) : withForeground(call, chosenCluster(values, operands[0]).root, bringUp));
 }
@@ -68,6 +64,7 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   const givenChoice = await givenRunChoice(values);
   if (!isTemporary && (await mapIfRunning(chosen, givenChoice, call))) return;
   const file = values.from === undefined ? undefined : await (await importing()).ClusterImport.open(values.from, call);
+  const found = isTemporary ? [] : await checkedDirectory(chosen, call, file);
   const asked = isTemporary ? await askedOptions(call, {}, false, file?.spec) : await fittedTo(chosen, call, file);
   file?.checkOptions(asked);
   for (const warning of featureGateWarnings(asked)) terminal.warn(warning);
@@ -83,9 +80,27 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;
   const options = withContainerDefaults({ ...(await withPort(asked, cluster)), bus, containers });
-  const choices = { ephemeral, owner, timeoutMs, runChoice, isImport: file !== undefined };
-  const startWith = (all: RunOptions) => start(cluster, all, choices, terminal);
-  const pid = await (file ? file.start(cluster, options, startWith) : startWith(options));
+  const flags = { ...asked.flags, ...(file && { config: join(cluster.root, ownConfigFile) }) };
+  // The other servers need this one for their quorum.
+  const keepsTrying = (readRecord(cluster.root).server?.list.servers.length ?? 1) > 1;
+  const awaited = keepsTrying
+    ? 'the server to be ready; its services keep trying until orrery down'
+    : 'the cluster to be ready';
+  const next = { spec: specOf(options), owner, flags };
+  const creation: Creation = {
+    way: wayOf(call),
+    found,
+    ephemeral,
+    timeoutMs,
+    fill: file && ((signal) => file.fill(cluster, options, signal)),
+    launch: (signal) => start(cluster, next, runChoice, { timeoutMs, awaited, signal }, terminal),
+    afterFailure: file ? 'delete' : keepsTrying ? 'keepTrying' : undefined,
+  };
+  const pid = await createCluster(cluster, creation, terminal);
+  if (file && containers === 'runc') {
+    const waiting = async () => 'waiting for the pods to be Ready again';
+    for (const warning of await withProgress(terminal, waiting, awaitPods(cluster))) terminal.warn(warning);
+  }
   const tookMs = Math.round(performance.now() - begun);
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
   if (options.cni)
@@ -95,9 +110,9 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
   const dashboard = await dashboardAddress(cluster);
   const run = runChoice.mappings.length > 0 ? await currentMappings(cluster.adminSocket) : undefined;
   announceMappings(run, terminal);
-  const started = { cluster, options, tookMs, pid, owner, context, dashboard, run, snapshot: file?.name };
+  const started = { cluster, tookMs, pid, owner, context, dashboard, run, snapshot: file?.name };
   if ((await announce(started, ephemeral && !values.detach, terminal)) === 'signal')
-    await (await stopping()).down(cluster.root, false, terminal);
+    await (await import('../down/down-command.driver.ts')).down(cluster.root, false, terminal);
 }
 
 /** Scripts pass one set of flags to all their commands, and `image load` has a `--from` too. */
@@ -110,15 +125,15 @@ function withoutImageSource(call: Call<typeof upFlags>): Call<typeof upFlags> {
 
 /** `undefined` where it does not run: `orrery dashboard` says why. */
 function dashboardAddress({ adminSocket }: Cluster): Promise<string | undefined> {
-  return askAdmin<{ url: string }>(adminSocket, '/dashboard/', dashboardTimeoutMs).then(
+  return askAdmin(adminSocket, ['dashboard'], dashboardTimeoutMs).then(
     ({ url }) => url,
     () => undefined,
   );
 }
 
-/** The options with what the data directory has decided. Throws where they contradict it. */
-async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>, file?: ClusterImport): Promise<AskedOptions> {
-  const { root, name } = cluster;
+/** Returns its contents. Throws where this start cannot use them. */
+async function checkedDirectory(cluster: Cluster, call: Call<typeof upFlags>, file?: ClusterImport): Promise<string[]> {
+  const { root } = cluster;
   const { values, terminal } = call;
   // A mistake in the command line is reported first, whatever the directory contains.
   const typed = specOfFlags(values);
@@ -128,69 +143,58 @@ async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>, file?: Clu
   );
   checkDataPath(values.data);
   checkCreatable(root);
-  await file?.makeRoom(root).catch(explainingDenial(root));
+  const isRetry = readRecord(root).unfilled !== undefined;
+  const found = await vacate(root, file && wayOf(call), terminal).catch(explainingDenial(root));
+  file?.checkContents(root, found, isRetry);
   await checkVacant(cluster, values.ephemeral);
-  if (existsSync(join(root, unfinishedImportFile)))
-    throw new UsageError(`the import into ${root} has not finished; repeat orrery up --from FILE`);
-  const remembered = keepsEarlier('forgetsFlags') ? {} : await rememberedFlags(root).catch(explainingDenial(root));
+  return found;
+}
+
+/** The options with what the data directory has decided. Throws where they contradict it. */
+async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>, file?: ClusterImport): Promise<AskedOptions> {
+  const { root, name } = cluster;
+  const { values, terminal } = call;
+  const remembered = keepsEarlier('forgetsFlags') ? {} : rememberedFlags(root);
   const asked = await askedOptions(call, remembered ?? {}, name !== undefined, file?.spec);
   checkFixedOptions(root, asked);
   for (const warning of [nodeCountWarning(root, asked.nodes), brokerChangeWarning(lastOptions(cluster), asked)])
     if (warning) terminal.warn(warning);
-  const options = await withStoredRelease(asked, { disk: new FileDisk(root), root }).catch(explainingDenial(root));
-  if (!options.runtimeConfig || typed.runtimeConfig?.length || values.config !== undefined) return options;
+  const options = withStoredRelease(asked, root);
+  if (!options.runtimeConfig || values['runtime-config'] || values.config !== undefined) return options;
   // The cluster may have been upgraded since the option was given.
   return (await import('@orrery/cluster/runtime-config')).withoutAbsentApis(options);
 }
 
-interface StartChoices {
-  readonly ephemeral: boolean;
-  readonly owner: number | undefined;
-  readonly timeoutMs: number;
-  readonly runChoice: RunChoice;
-  /** An import builds the example's images itself. */
-  readonly isImport: boolean;
-}
-
 async function start(
   cluster: Cluster,
-  options: RunOptions,
-  { ephemeral, owner, timeoutMs, runChoice, isImport }: StartChoices,
+  next: NextStart,
+  runChoice: RunChoice,
+  deadline: Deadline,
   terminal: Terminal,
 ): Promise<number | undefined> {
-  const { root } = cluster;
-  makeDataFolder(root);
-  const lock = await FolderLock.acquire(root, 'command').catch(explainingDenial(root));
-  mkdirSync(cluster.logs, { recursive: true, mode: 0o700 });
-  writeStartNote(root, { ...readStartNote(root), ephemeral });
-  const revertRunChoice = replaceRunChoice(root, runChoice);
-  // The other servers need this one for their quorum.
-  const keepsTrying = (readServerNote(root)?.list.servers.length ?? 1) > 1;
-  const awaited = keepsTrying
-    ? 'the server to be ready; its services keep trying until orrery down'
-    : 'the cluster to be ready';
-  const hadKubeconfig = existsSync(cluster.kubeconfig);
+  const { root, archives, kubeconfig } = cluster;
+  const { containers, runtimeSocket } = next.spec;
+  const [earlierChoice, hadKubeconfig] = [readRunChoice(root), existsSync(kubeconfig)];
+  const changesChoice = JSON.stringify(earlierChoice) !== JSON.stringify(runChoice);
   try {
-    if (options.containers === 'runc' && !isImport)
+    if (changesChoice) await writeRunChoice(root, runChoice);
+    if (containers === 'runc') {
       await (await import('../../nodes/images/example-images.ts')).ensureExampleImages(cluster);
-    if (options.containers === 'runc')
       await (await import('../../nodes/images/runtime-options.ts')).warnOfRuntimeOptions(root, terminal);
-    const pid = await launch(cluster, options, owner, { timeoutMs, awaited }, terminal);
-    if (options.runtimeSocket)
+    }
+    const pid = await launch(cluster, next, deadline, terminal);
+    if (runtimeSocket)
       await (await import('../../nodes/external-runtime/runtime-images.driver.ts')).loadMissingImages(
-        options.runtimeSocket,
-        cluster.archives,
+        runtimeSocket,
+        archives,
         terminal,
       );
     return pid;
   } catch (error) {
-    if (keepsTrying && error instanceof WaitTimeoutError) throw error;
-    if (ephemeral || error instanceof WaitTimeoutError) await (await stopping()).stopCluster(root, terminal);
-    if (ephemeral) await (await stopping()).removeCluster(root, terminal);
-    else revertRunChoice();
-    if (!hadKubeconfig && otherLaunchers(root).length === 0) rmSync(cluster.kubeconfig, { force: true });
+    // Its launcher keeps trying.
+    if (error instanceof WaitTimeoutError && readRecord(root).server) throw error;
+    if (changesChoice && existsSync(root)) await writeRunChoice(root, earlierChoice).then(() => handOver(root));
+    if (!hadKubeconfig) rmSync(kubeconfig, { force: true });
     throw pointingToDoctor(error);
-  } finally {
-    lock.release();
   }
 }

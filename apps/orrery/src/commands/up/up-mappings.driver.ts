@@ -2,11 +2,10 @@ import { flagWords, UsageError } from '@orrery/cluster/basics';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call, Values } from '../../command-line/command.ts';
 import { listed } from '../../command-line/option-values.ts';
-import { rememberedFlags } from '../../data-directory/flags-file.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
-import { readStartNote } from '../../data-directory/start-note.driver.ts';
+import { rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
 import { runObstacle } from '../../options/pod-api.ts';
 import { flagsToRemember } from '../../options/remembered-flags.ts';
 import type { upFlags } from '../../options/up-flags.ts';
@@ -46,18 +45,18 @@ export function fittedToMappings(options: UpOptions, { mappings }: RunChoice, { 
 /** `up --run` on a running cluster. False if the cluster does not run, or if the command line asks for more than mappings. */
 export async function mapIfRunning(cluster: Cluster, map: RunChoice, call: Call<typeof upFlags>): Promise<boolean> {
   const { name, root, kubeconfig, adminSocket } = cluster;
-  if (map.mappings.length === 0 || !(await isRunning(adminSocket)) || (await needsStart(cluster, call))) return false;
+  if (map.mappings.length === 0 || !(await isRunning(adminSocket)) || needsStart(cluster, call)) return false;
   const report = await requestMappings(adminSocket, { map });
   call.terminal.result({ name, kubeconfig, data: root, run: report }, ...mappingLines(report));
   return true;
 }
 
 /** Flags that the cluster already has need none, so the command that started it can be repeated. */
-async function needsStart(cluster: Cluster, { values, given = {} }: Call<typeof upFlags>): Promise<boolean> {
+export function needsStart(cluster: Cluster, { values, given = {} }: Call<typeof upFlags>): boolean {
   const { ephemeral, reset, owner, 'kubernetes-version': version } = values;
   if (ephemeral || reset || owner || values.from || values['start-time']) return true;
-  if (values['kubeconfig-merge'] && !readStartNote(cluster.root).merged) return true;
+  if (values['kubeconfig-merge'] && !readRecord(cluster.root).lifetime?.merged) return true;
   if (version !== undefined && version !== lastOptions(cluster)?.kubernetesVersion) return true;
-  const current = flagWords((await rememberedFlags(cluster.root)) ?? {});
+  const current = flagWords(rememberedFlags(cluster.root) ?? {});
   return flagWords(flagsToRemember(given, process.cwd())).some((word) => !current.includes(word));
 }

@@ -3,7 +3,7 @@ import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { upgrade } from './upgrade-command.driver.ts';
 import type { upgradeFlags } from './upgrade-flags.ts';
 import { reportOtherBuilds, upgradeOtherHosts } from './upgrade-hosts.ts';
@@ -19,7 +19,7 @@ export async function runUpgrade({ values, operands, terminal }: Call<typeof upg
       throw new UsageError('--instance excludes --all-hosts and --kubernetes-version');
     return upgradeInstance(cluster, instance, timeoutMs, terminal);
   }
-  if (isForAll && (!(await isRunning(cluster.adminSocket)) || lastStart(cluster.root)?.joined))
+  if (isForAll && (!(await isRunning(cluster.adminSocket)) || readRecord(cluster.root).resolved?.joined))
     throw new UsageError('run orrery upgrade --all-hosts on a running server');
   if (version === undefined) await upgrade(cluster, timeoutMs, terminal);
   else await upgradeKubernetes(cluster, version, timeoutMs, terminal);

@@ -24,7 +24,7 @@ export async function upgradeOtherHosts(
   const reachable = surveyed.flatMap(({ host, report }) => (report ? host : []));
   const servers = reachable.filter(({ isServer }) => isServer);
   const obstacles = async () => [
-    ...(await askAdmin<string[]>(cluster.adminSocket, '/obstacles', responseTimeoutMs)),
+    ...(await askAdmin(cluster.adminSocket, ['obstacles'], responseTimeoutMs)),
     ...(await surveyHosts(servers)).flatMap(problemsOf),
   ];
   for (const host of reachable) {
@@ -44,13 +44,13 @@ export async function upgradeOtherHosts(
 /** Its command ends when the host is healthy. */
 async function upgradeHost(host: OtherHost, flags: readonly string[], timeoutMs: number): Promise<void> {
   const all = [...flags, `--timeout=${Math.ceil(timeoutMs / 1_000)}s`];
-  await host.ask(`/upgrade/${encodeURIComponent(JSON.stringify(all))}`, responseTimeoutMs);
+  await host.ask(['upgrade', all], responseTimeoutMs);
   await waitFor(
     `the upgrade of ${host.node}, whose output is in run/upgrade.out of its data directory`,
     timeoutMs,
     async () => {
       const { exitCode, output = 'it goes on' } = await host
-        .ask<CommandOutcome>('/upgrade-outcome', responseTimeoutMs)
+        .ask(['upgrade-outcome'], responseTimeoutMs)
         .catch((error: unknown): CommandOutcome => ({ output: errorMessage(error) }));
       const lines = output.split('\n').map((line) => plain(line));
       if (exitCode)
@@ -75,7 +75,7 @@ async function waitFor(awaited: string, timeoutMs: number, look: () => Promise<s
 export async function reportOtherBuilds({ root, adminSocket }: Cluster, terminal: Terminal): Promise<void> {
   const others = new ClusterHosts(root).others();
   if (others.length === 0) return;
-  const own = await askAdmin<HostReport>(adminSocket, '/host', responseTimeoutMs);
+  const own = await askAdmin(adminSocket, ['host'], responseTimeoutMs);
   const differenceOf = ({ build, kubernetesVersion = own.kubernetesVersion }: HostReport) => {
     if (buildText(build) !== buildText(own.build))
       return `still runs ${buildText(build)}; install this build there, and run orrery upgrade`;

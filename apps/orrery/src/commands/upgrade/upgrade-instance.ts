@@ -1,5 +1,5 @@
 import { isWithinSkew, VersionSkewError } from '@orrery/bus';
-import { AdminError, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { findElsewhere } from '../../channels/hosts/find-instance.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
@@ -20,25 +20,16 @@ export async function upgradeInstance(
   terminal: Terminal,
 ): Promise<void> {
   const { root, adminSocket } = cluster;
-  await askAdmin(adminSocket, '/host', responseTimeoutMs).catch((error: unknown) => {
-    throw error instanceof AdminError
-      ? new UpgradeError('the running release cannot replace one instance; run orrery upgrade first')
-      : error;
-  });
   const other = await findElsewhere(cluster, instance);
   if (other)
     throw new UpgradeError(
       `${instance} is not on this host; install the build on ${other.host.node}, and run this command there`,
     );
-  const version = String(await askAdmin<number>(adminSocket, '/protocol-version', responseTimeoutMs));
+  const version = String(await askAdmin(adminSocket, ['protocol-version'], responseTimeoutMs));
   if (!isWithinSkew(version)) throw new VersionSkewError(`the cluster in ${root}`, version);
   if (/^storage-\d+$/.test(instance)) await guardQuorum(root, terminal);
   const replacement: Replacement = { ...ownInstallation, instance, timeoutMs: Math.min(timeoutMs, startTimeoutMaxMs) };
-  await askAdmin(
-    adminSocket,
-    `/replace/${encodeURIComponent(JSON.stringify(replacement))}`,
-    replacement.timeoutMs + startTimeoutMaxMs,
-  );
+  await askAdmin(adminSocket, ['replace', replacement], replacement.timeoutMs + startTimeoutMaxMs);
   terminal.result(
     { data: root, instance, build: ownBuild },
     `${instance} runs ${buildText(ownBuild)} until this host is upgraded or restarted`,

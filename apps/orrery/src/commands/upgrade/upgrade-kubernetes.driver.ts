@@ -1,12 +1,11 @@
 import { chosenVersion } from '@orrery/api/basics';
 import { FileDisk } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
-import { claimDataFolder, markVersion } from '../../data-directory/data-folder.ts';
 import { checkUnlocked } from '../../data-directory/folder-lock.driver.ts';
-import { explainingDenial, handOver } from '../../data-directory/folder-owner.driver.ts';
-import { type Cluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
-import { storedRelease, withStoredRelease } from '../../data-directory/stored-release.ts';
+import { explainingDenial } from '../../data-directory/folder-owner.driver.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions, readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
+import { checkFormat, marking, storedRelease, withStoredRelease } from '../../data-directory/stored-release.driver.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { announceUpgrade } from '../../launcher/upgrade-entry.ts';
 import { releaseOptions } from '../../options/release-options.ts';
@@ -14,7 +13,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { releaseUpgrade } from './release-upgrade.ts';
 import { checkRoom, relaunch } from './upgrade-command.driver.ts';
 
-/** Moves a running or stopped cluster to a later Kubernetes version. All versions store objects alike, so none is rewritten, and the one write of `markVersion` commits the upgrade. */
+/** Moves a running or stopped cluster to a later Kubernetes version. All versions store objects alike, so none is rewritten, and one write of the record commits the upgrade. */
 export async function upgradeKubernetes(
   cluster: Cluster,
   version: string,
@@ -23,13 +22,13 @@ export async function upgradeKubernetes(
 ): Promise<void> {
   const { root } = cluster;
   const asked = releaseOptions({ 'kubernetes-version': version });
-  if (lastStart(root)?.joined)
+  if (readRecord(root).resolved?.joined)
     throw new UpgradeError('a joined node has the version of its cluster: upgrade that, then run orrery upgrade here');
   const disk = new FileDisk(root);
-  const stored = await storedRelease(disk).catch(explainingDenial(root));
+  const stored = storedRelease(root);
   if (stored === undefined) throw new UpgradeError(`there is no cluster in ${root}; orrery list shows the clusters`);
-  await claimDataFolder(disk, root);
-  const [from, to] = [chosenVersion(stored), chosenVersion(await withStoredRelease(asked, { disk, root }, true))];
+  checkFormat(root);
+  const [from, to] = [chosenVersion(stored), chosenVersion(withStoredRelease(asked, root, true))];
   const { options, warnings } = releaseUpgrade(lastOptions(cluster) ?? stored, to);
   for (const warning of warnings) terminal.warn(warning);
   const result = { data: root, kubernetesVersion: { from, to } };
@@ -41,7 +40,6 @@ export async function upgradeKubernetes(
     return terminal.result({ ...launched, ...result }, `${text} in ${seconds} s`);
   }
   checkUnlocked(root);
-  await markVersion(disk, to).catch(explainingDenial(root));
-  handOver(root);
+  await updateRecord(root, marking(to)).catch(explainingDenial(root));
   terminal.result(result, `${text}; orrery up starts the cluster`);
 }

@@ -5,8 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { containerPrivileges } from '@orrery/cluster/basics';
 import { containerHostVariable } from '@orrery/runtime';
 import { containerRoot, relaySocket, volumePath } from '../../channels/container-link/container-layout.ts';
-import type { DockerNote } from '../../data-directory/docker-note.driver.ts';
+import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import { DockerError, docker, spawnDocker, unlessMissing } from './docker-cli.driver.ts';
+import type { EngineFacts } from './engine-problems.ts';
 import { engineObstacle, outOfMemory } from './engine-problems.ts';
 import { Link } from './link.driver.ts';
 
@@ -29,13 +30,20 @@ const inheritedVariables = /^((https?|no)_proxy|ORRERY_(COMPAT|SET_\w+))$/i;
 const removalTimeoutMs = 20_000;
 const retryDelayMs = 100;
 
-/** Throws `DockerError` where no cluster can run. */
-export async function checkEngine(): Promise<void> {
+/** Two engines of one host may have the same ID, and Podman has none. Throws `DockerError`. */
+export async function engineFacts(): Promise<EngineFacts & { identity: string }> {
   const facts = JSON.parse(await docker(['info', '--format={{json .}}']));
   // Older clients report a failed connection so, and exit with 0.
   if (facts.ServerErrors?.length > 0) throw new DockerError(facts.ServerErrors.join('\n'));
+  return { ...facts, identity: [facts.ID, facts.DockerRootDir].join(' in ') };
+}
+
+/** Resolves with the engine's identity. Throws `DockerError` where no cluster can run. */
+export async function checkEngine(): Promise<string> {
+  const facts = await engineFacts();
   const obstacle = engineObstacle(facts);
   if (obstacle) throw new DockerError('', obstacle);
+  return facts.identity;
 }
 
 export function newContainerName(cluster: string | undefined): string {

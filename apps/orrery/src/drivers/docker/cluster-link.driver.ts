@@ -1,8 +1,8 @@
-import { mkdirSync } from 'node:fs';
 import { isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
-import { type DockerNote, readDockerNote } from '../../data-directory/docker-note.driver.ts';
+import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import { isLockedByOther } from '../../data-directory/folder-lock.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { launchCommand } from '../native/launch.driver.ts';
 import { containerState, hasVolume, linkToVolume } from './cluster-container.driver.ts';
@@ -17,7 +17,7 @@ export async function withClusterLink<T>(
   terminal: Terminal,
   work: (link: Link, note: DockerNote) => Promise<T>,
 ): Promise<T> {
-  const note = readDockerNote(cluster.root);
+  const note = readRecord(cluster.root).docker;
   if (!note) throw new NotRunningError(`the cluster in ${cluster.root} has been removed`);
   const link = (await reviveRelay(cluster, note, terminal))
     ? await Link.to(note.container)
@@ -38,9 +38,8 @@ export async function reviveRelay(cluster: Cluster, note: DockerNote, terminal: 
 
 /** Resolves with the relay's process ID, when it has the API's port and a session with the container. */
 export function startRelay(cluster: Cluster, terminal: Terminal): Promise<number | undefined> {
-  mkdirSync(cluster.logs, { recursive: true, mode: 0o700 });
   const deadline = { timeoutMs: relayTimeoutMs, awaited: "the cluster's container to respond" };
-  return launchCommand(cluster, ['run-relay'], deadline, terminal);
+  return launchCommand(cluster, 'run-relay', deadline, terminal);
 }
 
 /** Docker would make a missing volume anew, and the cluster would silently begin again. Throws `DockerError`. */

@@ -8,11 +8,13 @@ import { isArchive, isStandardInput } from '../../nodes/images/archive-input.dri
 import type { Exit } from '../../terminal/foreground.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { withClusterLink } from './cluster-link.driver.ts';
-import type { Argument } from './command-places.ts';
 import type { Link } from './link.driver.ts';
 import { fetchFiles, sendFile } from './link-files.driver.ts';
 import { FileNames, remoteArguments } from './remote-arguments.ts';
 import { remoteResult, runRemotely, writeOut } from './remote-command.driver.ts';
+
+/** An operand by its position, or a flag by its name. */
+type Argument = number | string;
 
 /** A command for a cluster's container, with the names that files have on this host. */
 export interface ForwardedCommand {

@@ -7,13 +7,14 @@ import { ProcessRecords, UsageError } from '@orrery/cluster/basics';
 import { listenOnSocket } from '@orrery/runtime';
 import { containerApiPort, containerRoot } from '../../channels/container-link/container-layout.ts';
 import type { Call } from '../../command-line/command.ts';
-import { readDockerNote } from '../../data-directory/docker-note.driver.ts';
 import { FolderLock } from '../../data-directory/folder-lock.driver.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { endWithOwner } from '../../data-directory/owner.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { tellParent } from '../../launcher/launcher-messages.ts';
 import { explaining } from '../../launcher/published-ports/port-problem.ts';
 import { containerState } from './cluster-container.driver.ts';
+import { spawnDocker } from './docker-cli.driver.ts';
 import { HostPorts } from './host-ports.driver.ts';
 import { Link } from './link.driver.ts';
 import { asConnection, relayServer } from './relay-server.driver.ts';
@@ -28,11 +29,15 @@ const retryDelayMs = 250;
  */
 export async function runRelay({ values }: Call): Promise<void> {
   const { root, adminSocket } = chosenCluster(values);
-  const note = readDockerNote(root);
+  const note = readRecord(root).docker;
   if (!note) throw new UsageError(`${root} has no cluster of --driver docker`);
   const lock = await FolderLock.acquire(root, 'launcher', [process.ppid]);
   await ProcessRecords.of(root).note('launcher', process.pid);
-  lock.watch(() => process.exit(1));
+  lock.watch(() => {
+    // As a native cluster stops: no command would find this one.
+    spawnDocker(['stop', note.container], 'ignore', { ignoresTerminal: true });
+    process.exit(1);
+  });
   if (note.owner !== undefined) endWithOwner(note.owner, root);
 
   const ports = new HostPorts();

@@ -1,9 +1,8 @@
-import { join } from 'node:path';
-import { errorMessage } from '@orrery/runtime';
+import { replaceFile } from '@orrery/runtime';
 import { containerApiPort, containerRoot } from '../../channels/container-link/container-layout.ts';
-import { type DockerNote, replacePrivately, writeDockerNote } from '../../data-directory/docker-note.driver.ts';
-import { handOver } from '../../data-directory/folder-owner.driver.ts';
+import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { updateRecord } from '../../data-directory/record-file.driver.ts';
 import { CaughtSignals } from '../../terminal/foreground.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { StartError } from '../native/launch.driver.ts';
@@ -12,23 +11,20 @@ import { startRelay } from './cluster-link.driver.ts';
 import { Link } from './link.driver.ts';
 import { readText } from './link-files.driver.ts';
 
-/**
- * Runs a cluster's container and its relay, has `start` start the cluster in it, and copies to this host what clients need. If that fails or is
- * interrupted, `undo` runs.
- */
-export async function startContainer<T>(
+/** Runs a cluster's container and its relay, has `start` start the cluster in it, and copies to this host what clients need. Resolves with the relay's ID. */
+export async function startContainer(
   cluster: Cluster,
   note: DockerNote,
   choices: ContainerChoices,
   terminal: Terminal,
-  { start, undo }: { start(link: Link): Promise<T>; undo(): Promise<void> },
-): Promise<{ result: T; pid: number | undefined }> {
+  start: (link: Link) => Promise<void>,
+): Promise<number | undefined> {
   const signals = new CaughtSignals();
   const checkSignals = (): void => {
     if (signals.first) throw new StartError('interrupted');
   };
   try {
-    writeDockerNote(cluster.root, note);
+    await updateRecord(cluster.root, { docker: note });
     terminal.progress('starting the container');
     await runContainer(note, choices);
     checkSignals();
@@ -37,9 +33,9 @@ export async function startContainer<T>(
     try {
       if (relay.status === 'rejected') throw relay.reason;
       checkSignals();
-      const result = await start(linked.value);
+      await start(linked.value);
       await copyAccess(linked.value, cluster, note);
-      return { result, pid: relay.value };
+      return relay.value;
     } finally {
       linked.value.close();
     }
@@ -48,7 +44,6 @@ export async function startContainer<T>(
     // The engine has removed it with its log.
     if (choices.isEphemeral && error instanceof Error && /no such container|is not running/i.test(error.message))
       error.message = "the cluster's container has exited; without --ephemeral, orrery up can say why";
-    await undo().catch((failure: unknown) => terminal.warn(`the container may be left: ${errorMessage(failure)}`));
     throw reason === undefined || signals.first ? error : new StartError(reason, { cause: error });
   } finally {
     signals.close();
@@ -56,12 +51,11 @@ export async function startContainer<T>(
   }
 }
 
-/** The kubeconfig, and the options by which commands on this host know a cluster. */
+/** The kubeconfig, and the options by which commands on this host know a cluster. The image may be of a release without a record. */
 async function copyAccess(link: Link, { kubeconfig, root }: Cluster, { name, port }: DockerNote): Promise<void> {
   const [access = '', options = ''] = await Promise.all(
     ['kubeconfig', 'cluster.json'].map((file) => readText(link, `${containerRoot(name)}/${file}`)),
   );
-  replacePrivately(kubeconfig, access.replace(`127.0.0.1:${containerApiPort}`, `127.0.0.1:${port}`));
-  replacePrivately(join(root, 'cluster.json'), JSON.stringify({ ...JSON.parse(options), port }));
-  handOver(root);
+  await replaceFile(kubeconfig, access.replace(`127.0.0.1:${containerApiPort}`, `127.0.0.1:${port}`));
+  await updateRecord(root, { resolved: { ...JSON.parse(options), port } });
 }

@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import {
   type ClusterSpec,
   checkModes,
@@ -10,10 +9,8 @@ import {
   specOfFlags,
   withoutFields,
 } from '@orrery/cluster/basics';
-import { containerRoot } from '../../channels/container-link/container-layout.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
 import type { Link } from './link.driver.ts';
-import { sendFile, sendText } from './link-files.driver.ts';
+import { sendText } from './link-files.driver.ts';
 import type { FileNames } from './remote-arguments.ts';
 
 /** The same path at each start, because the cluster remembers its flags. */
@@ -75,10 +72,4 @@ export class StartFiles {
     const sent = [...this.contents.keys()].filter((flag) => given[flag]);
     return { ...given, ...Object.fromEntries(sent.map((flag) => [flag, containerPath(flag)])) };
   }
-}
-
-/** Users put this file into the data directory, for mirrors and credentials of registries. */
-export async function sendRuntimeOptions(link: Link, root: string, name: string | undefined, terminal: Terminal) {
-  const file = 'container-runtime.json';
-  if (existsSync(join(root, file))) await sendFile(link, join(root, file), `${containerRoot(name)}/${file}`, terminal);
 }

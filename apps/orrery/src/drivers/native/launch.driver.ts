@@ -1,16 +1,16 @@
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
-import { type ClusterLayout, heapEnvironment, type UnitStatus } from '@orrery/cluster/basics';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { type ClusterLayout, heapEnvironment, withAbsolutePaths } from '@orrery/cluster/basics';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
+import type { NextStart } from '../../data-directory/cluster-record.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { fullDiskIn } from '../../data-directory/free-space.driver.ts';
+import { updateRecord } from '../../data-directory/record-file.driver.ts';
 import { ownProgram } from '../../host/own-package.ts';
 import type { LauncherMessage } from '../../launcher/launcher-messages.ts';
-import type { RunOptions } from '../../launcher/run-cluster.driver.ts';
-import { argumentsOf } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { withFilesStored } from './inline-files.driver.ts';
+import { withSecretsStored } from './secret-files.driver.ts';
 
 const progressIntervalMs = 300;
 
@@ -27,36 +27,32 @@ export interface Deadline {
   readonly signal?: AbortSignal;
 }
 
-/** Runs `orrery run` as a process of its own, and answers its id when the cluster is ready. Says what it waits for. After a `WaitTimeoutError` the process still runs. */
+/** Starts the launcher of a data directory, and resolves with its process ID when the cluster is ready. After a `WaitTimeoutError` the process still runs. */
 export async function launch(
   layout: ClusterLayout,
-  options: RunOptions,
-  owner: number | undefined,
+  next: NextStart,
   deadline: Deadline,
   terminal: Terminal,
 ): Promise<number | undefined> {
-  const remember = options.flags ? [`--remember=${JSON.stringify(options.flags)}`] : [];
-  const args = [
-    'run',
-    ...argumentsOf(await withFilesStored(layout.root, options)),
-    ...remember,
-    ...(owner ? [`--owner=${owner}`] : []),
-  ];
-  return launchCommand(layout, args, deadline, terminal);
+  const spec = await withSecretsStored(layout.root, withAbsolutePaths(next.spec, '.'));
+  await updateRecord(layout.root, { next: { ...next, spec } });
+  return launchCommand(layout, 'run', deadline, terminal, environmentOf(next));
 }
 
 /** The same for any command that sends `LauncherMessage`s. */
 export async function launchCommand(
   layout: ClusterLayout,
-  args: readonly string[],
+  command: 'run' | 'run-relay',
   { timeoutMs, awaited, signal }: Deadline,
   terminal: Terminal,
+  env = process.env,
 ): Promise<number | undefined> {
   signal?.throwIfAborted();
+  mkdirSync(layout.logs, { recursive: true, mode: 0o700 });
   const output = layout.logFile('launcher');
   const file = openSync(output, 'w', 0o600);
-  const child = spawn(process.execPath, [ownProgram, ...args, '--data', layout.root], {
-    env: environmentOf(args),
+  const child = spawn(process.execPath, [ownProgram, command, '--data', layout.root], {
+    env,
     detached: true,
     windowsHide: true,
     stdio: ['ignore', file, file, 'ipc'],
@@ -98,11 +94,15 @@ export async function launchCommand(
 }
 
 /** Workers and servers run for long, so they get the small heap of their busiest service. Separate processes would inherit a server's. */
-function environmentOf(args: readonly string[]): NodeJS.ProcessEnv {
-  const inherited = process.env as Record<string, string>;
-  if (args[0] === 'run-node') return heapEnvironment('kubelet', inherited);
-  const has = (flag: string) => args.some((word) => word.startsWith(`--${flag}`));
-  return has('node-ip') && !has('processes') && !has('topology') ? heapEnvironment('apiserver', inherited) : inherited;
+function environmentOf({
+  isWorker,
+  spec: { nodeIps, processes, topology, bus, containers },
+}: NextStart): NodeJS.ProcessEnv {
+  // `tools/bundle/orrery-program.mjs` chooses the code and its cache by this.
+  const profile = isWorker || processes ? 'modules' : `${bus}-${containers}`;
+  const env = { ...(process.env as Record<string, string>), ORRERY_LAUNCHER_PROFILE: profile };
+  if (isWorker) return heapEnvironment('kubelet', env);
+  return nodeIps && !processes && !topology ? heapEnvironment('apiserver', env) : env;
 }
 
 /** Prints each thing that a launcher reports, once. */
@@ -126,7 +126,7 @@ function showProgress({ adminSocket }: ClusterLayout, terminal: Terminal): () =>
   terminal.progress('starting');
   const timer = setInterval(async () => {
     // The socket is not there in the first moments; a failed start is told by the process's end.
-    const units = await askAdmin<UnitStatus[]>(adminSocket, '/status').catch(() => []);
+    const units = await askAdmin(adminSocket, ['status']).catch(() => []);
     const awaited = units.filter(({ healthy }) => !healthy).map(({ instance }) => instance);
     if (isShown && units.length > 0) terminal.progress(`waiting for ${awaited.join(', ') || 'the nodes to be Ready'}`);
   }, progressIntervalMs);

@@ -1,17 +1,8 @@
 import { createHash } from 'node:crypto';
-import {
-  chownSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { replaceFile } from '@orrery/runtime';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { asCaller, sudoCaller, userHome } from '../sudo.driver.ts';
 import { KubeconfigDocument, KubeconfigFileError } from './kubeconfig-document.ts';
@@ -71,7 +62,7 @@ async function change<T>(file: string, edit: (document: KubeconfigDocument) => T
   try {
     const document = read(file);
     const result = edit(document);
-    replace(file, document.toString());
+    await replace(file, document.toString());
     return result;
   } finally {
     rmSync(lock, { force: true });
@@ -79,19 +70,14 @@ async function change<T>(file: string, edit: (document: KubeconfigDocument) => T
 }
 
 /** Readers see the old file or the new one. A link stays a link, and under sudo the file stays its owner's. */
-function replace(file: string, text: string): void {
+async function replace(file: string, text: string): Promise<void> {
   const old = statSync(file, { throwIfNoEntry: false });
   // Renaming over /dev/null would replace the device.
   if (old && !old.isFile()) return;
   const target = old ? realpathSync(file) : file;
-  const draft = `${target}.${process.pid}`;
   try {
-    writeFileSync(draft, text, { mode: 0o600, flush: true });
-    const owner = old ?? sudoCaller();
-    if (owner && process.getuid?.() === 0) chownSync(draft, owner.uid, owner.gid);
-    renameSync(draft, target);
+    await replaceFile(target, text, { owner: process.getuid?.() === 0 ? (old ?? sudoCaller()) : undefined });
   } catch (error) {
-    rmSync(draft, { force: true });
     if ((error as NodeJS.ErrnoException).code !== 'EBUSY') throw error;
     // The file is a mount, as in a dev container.
     writeFileSync(target, text, { flush: true });

@@ -25,7 +25,7 @@ export class HostLog {
   /** What it has logged so far. */
   last(tail = this.request.tail): Promise<LogLine[]> {
     const request: ServiceLogRequest = { ...this.request, tail, node: this.host.node };
-    this.lines = this.host.follow(`/service-logs/${encodeURIComponent(JSON.stringify(request))}`, this.signal);
+    this.lines = this.host.follow(['service-logs', request], this.signal);
     return lastOf(this.read(), tail);
   }
 

@@ -1,9 +1,8 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { PROTOCOL_VERSION } from '@orrery/bus';
 import type { UnitStatus } from '@orrery/cluster';
 import { Backoff, type Host } from '@orrery/runtime';
 import { serveAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { pathOf } from '../../channels/admin/verb-requests.ts';
 import { ownBuild } from '../../host/own-build.ts';
 import { tellParent } from '../launcher-messages.ts';
 import { UnavailableError } from './join-error.ts';
@@ -19,8 +18,6 @@ export async function awaitCluster<T>(
 ): Promise<T> {
   let problem = 'none has responded yet';
   const stop = (): void => void exit();
-  mkdirSync(dirname(adminSocket), { recursive: true, mode: 0o700 });
-  rmSync(adminSocket, { force: true });
   const admin = await serveAdmin(adminSocket, async (path) =>
     path === '/shutdown' ? void timers.after(0, stop) : respond(path, problem),
   );
@@ -57,6 +54,10 @@ function respond(path: string, problem: string): unknown {
     }
     case '/protocol-version':
       return PROTOCOL_VERSION;
+    case pathOf(['images', { kind: 'nodes' }]):
+      return [];
+    case pathOf(['mappings', {}]):
+      return { mappings: [] };
     case '/build':
       return ownBuild;
     default:

@@ -1,23 +1,23 @@
 import { Node, parseIpAddress } from '@orrery/api/objects';
 import { CoalescedSync, clusterSource, createInformers } from '@orrery/client';
-import type { ClusterLauncher } from '@orrery/cluster';
-import { FileDisk, type Host, type Milliseconds } from '@orrery/runtime';
-import type { Startup } from '@orrery/service';
-import { type ClusterHosts, nodeAddressesFile } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { FileDisk, type Milliseconds } from '@orrery/runtime';
+import { type Part, Startup } from '@orrery/service';
+import { nodeAddressesFile } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
+import type { RunningCluster } from '../running-cluster.driver.ts';
 import { DashboardRelay } from './dashboard-relay.ts';
 import { ImageSync } from './image-sync.ts';
 
 const imageSyncInterval: Milliseconds = 10_000;
 
-/** What a server does for the other hosts until `startup` stops: it notes their addresses, sends them images, and connects its dashboard with them. */
-export async function attendHosts(
-  launcher: ClusterLauncher,
-  root: string,
-  hosts: ClusterHosts,
-  host: Host,
-  startup: Startup,
-): Promise<void> {
+/** What a server does for the other hosts: it notes their addresses, sends them images, and connects its dashboard with them. */
+export function attendingHosts(cluster: RunningCluster): Part {
+  const startup = new Startup();
+  const warn = (error: unknown) => cluster.host.logger.warn('the other hosts are not watched', { error });
+  return { start: () => attend(cluster, startup).catch(warn), stop: () => startup.stop() };
+}
+
+async function attend({ launcher, layout: { root }, hosts, host }: RunningCluster, startup: Startup): Promise<void> {
   const { bus, subjects } = launcher;
   const { timers, logger } = host;
   const images = new ImageSync(root, hosts, host);

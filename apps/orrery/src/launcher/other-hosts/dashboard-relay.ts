@@ -6,7 +6,7 @@ import type { Startup } from '@orrery/service';
 import type { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { surveyHost } from '../../channels/hosts/host-survey.ts';
 import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
-import { readServerNote } from '../../data-directory/server-note.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 
 /** A host that takes longer is listed as it last was. */
 const surveyWait: Milliseconds = 1_000;
@@ -47,10 +47,10 @@ export class DashboardRelay {
     if (request.$case === 'search')
       return yield* (await import('../verbs/relay-search.ts')).batchesOf(host, request.value, signal);
     if (request.$case === 'log') return yield* this.logOf(host, to.unit, signal);
-    const { askOnHost, relayPath } = await chaos();
+    const { askOnHost, relayRequest } = await chaos();
     const { data, refusal } = await askOnHost(
       host,
-      relayPath(request.$case, { ...to, service: { name: to.service } }, request.value),
+      relayRequest(request.$case, { ...to, service: { name: to.service } }, request.value),
     );
     if (refusal !== undefined) throw new Error(refusal);
     yield encodeMessage(dashboardv1.RelayedResponse, { data });
@@ -81,7 +81,7 @@ export class DashboardRelay {
 
   /** Every server runs the same services, so those of one that is down can be shown as silent. */
   private presumedOf({ node }: OtherHost): dashboardv1.HostedUnit[] {
-    const server = readServerNote(this.root)?.list.servers.find((one) => one.node === node);
+    const server = readRecord(this.root).server?.list.servers.find((one) => one.node === node);
     if (!server) return [];
     return this.launcher.allPlans.map(({ service, unit, instance }) =>
       unit === instance

@@ -2,6 +2,7 @@ import type { Server } from 'node:http';
 import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
 import { metricsPathsOf } from '@orrery/monitoring';
 import { errorMessage, type Host } from '@orrery/runtime';
+import type { Part } from '@orrery/service';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
 import { otherKubelets } from './other-kubelets.driver.ts';
@@ -25,14 +26,15 @@ export interface ScrapeChoices {
 }
 
 /** `/targets` for HTTP service discovery, and `/instances/NAME/metrics`. Port and token survive restarts of the cluster. */
-export class ScrapeEndpoint {
+export class ScrapeEndpoint implements Part {
   private access: ScrapeAccess | undefined;
   private server: Server | undefined;
   private ownTargets: readonly ScrapeTarget[] = [];
   /** As of the last list of nodes that succeeded. */
   private otherTargets: readonly ScrapeTarget[] = [];
+  private readonly started = Promise.withResolvers<void>();
   /** The last change of the port; they happen one at a time. */
-  private changing: Promise<unknown> = Promise.resolve();
+  private changing: Promise<unknown> = this.started.promise;
   private isStopped = false;
 
   constructor(
@@ -41,11 +43,10 @@ export class ScrapeEndpoint {
     private readonly layout: Pick<ClusterLayout, 'root' | 'kubeconfig'>,
   ) {}
 
-  /** Not before `launched`: Prometheus would forget the targets that do not exist yet. */
-  start(launched: Promise<void>): void {
-    this.changing = launched
-      .then(() => this.resume())
-      .catch((error: unknown) => this.host.logger.warn('metrics are not served', { error }));
+  /** After the services: Prometheus would forget the targets that do not exist yet. */
+  start(): void {
+    const warn = (error: unknown) => this.host.logger.warn('metrics are not served', { error });
+    this.started.resolve(this.resume().catch(warn));
   }
 
   /** Listens, from now on and after each start of the cluster. Throws if a chosen port is taken. */

@@ -21,7 +21,7 @@ export async function leaveCluster(
   await within(unregister(roster, own, apiPort), 'the other servers', cleanUpTimeoutMs, timers).catch(
     (error: unknown) => logger.warn('its Node may be left; orrery host remove deletes it', { error }),
   );
-  await askAdmin(clusterLayout(root).adminSocket, '/leave').catch((error: unknown) =>
+  await askAdmin(clusterLayout(root).adminSocket, ['leave']).catch((error: unknown) =>
     logger.error('not stopped', { error }),
   );
 }

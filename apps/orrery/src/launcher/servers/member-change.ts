@@ -2,10 +2,10 @@ import { Node } from '@orrery/api/objects';
 import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import { resizeMembers } from '@orrery/storage';
 import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import type { VerbRequest } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import type { Server } from '../../data-directory/server-list.ts';
-import { ownServer } from '../../data-directory/server-note.driver.ts';
-import type { DepartureReport } from '../departure.driver.ts';
+import { ownServer } from '../../data-directory/server-list.ts';
 import type { HostCleanup } from './host-cleanup.ts';
 import { removalProblem, withState } from './membership-rules.ts';
 import { natsNameOf } from './server-placement.ts';
@@ -94,7 +94,7 @@ export class MemberChange {
       if (healthy.includes(number)) await this.until(async () => roster.parts.launcher.natsPeers?.gather());
       await leaveStorage();
       // Its services would wait for that member while they stop.
-      await this.ask(server, `/stop/storage-${number}`);
+      await this.ask(server, ['stop', `storage-${number}`]);
     }
     const cleanup = await this.shutDown(server);
     await leaveStorage();
@@ -106,18 +106,16 @@ export class MemberChange {
 
   /** Before its Node is deleted, which a running kubelet would register again. */
   private async shutDown(host: OtherHost): Promise<HostCleanup> {
-    if (!(await this.ask(host, '/now'))) {
+    if (!(await this.ask(host, ['now']))) {
       this.report(`${host.node} does not respond; if it still runs, run orrery down on it`);
       return unreachable;
     }
-    const report = await askAdmin<Partial<DepartureReport>>(
-      this.launcherOf(host),
-      '/leave/wait',
-      departureTimeout,
-    ).catch((error: unknown) => this.report(`${host.node} has not reported its stop: ${errorMessage(error)}`));
+    const report = await askAdmin(this.launcherOf(host), ['leave', 'wait'], departureTimeout).catch((error: unknown) =>
+      this.report(`${host.node} has not reported its stop: ${errorMessage(error)}`),
+    );
     if (!report) return unreachable;
     await this.until(async () => {
-      if (await this.ask(host, '/now')) throw new Error(`${host.node} is still stopping`);
+      if (await this.ask(host, ['now'])) throw new Error(`${host.node} is still stopping`);
     });
     const { data, leftovers } = report;
     if (data === undefined) return { state: 'unknown', cause: 'unreported' };
@@ -127,8 +125,8 @@ export class MemberChange {
   }
 
   /** Whether the host has carried the request out. */
-  private ask(host: OtherHost, path: string): Promise<boolean> {
-    return askAdmin(this.launcherOf(host), path, responseTimeoutMs).then(
+  private ask(host: OtherHost, request: VerbRequest): Promise<boolean> {
+    return askAdmin(this.launcherOf(host), request, responseTimeoutMs).then(
       () => true,
       () => false,
     );

@@ -9,15 +9,19 @@ const timeout: Milliseconds = 30_000;
 /** `launcher` is called for each request, since certificates are renewed. */
 export function remoteCopy(launcher: () => AdminTarget): PeerCopy {
   return {
-    report: () => askAdmin<CopyReport>(launcher(), '/event-copy', timeout),
+    report: () => askAdmin(launcher(), ['event-copy'], timeout) as Promise<CopyReport>,
     recordsFrom: async (stream, sequence) => {
-      const path = `/event-copy/${encodeURIComponent(stream)}/${sequence}`;
-      return (await askAdmin<string[]>(launcher(), path, timeout)).map((record) => Buffer.from(record, 'base64'));
+      const records = (await askAdmin(launcher(), ['event-copy', stream, `${sequence}`], timeout)) as string[];
+      return records.map((record) => Buffer.from(record, 'base64'));
     },
   };
 }
 
-export async function serveCopy(launcher: ClusterLauncher, stream: string, sequence: string): Promise<unknown> {
+export async function serveCopy(
+  launcher: ClusterLauncher,
+  stream?: string,
+  sequence?: string,
+): Promise<CopyReport | string[]> {
   const [copy] = launcher.storedEvents?.copies.values() ?? [];
   if (!copy) throw new Error('this host has no NATS server');
   if (!stream) return copy.report();

@@ -2,8 +2,7 @@ import type { ClusterCertificates, ClusterSpec } from '@orrery/cluster';
 import type { Milliseconds } from '@orrery/runtime';
 import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { remoteLauncher } from '../../channels/hosts/remote-launcher.driver.ts';
-import type { Server, ServerList } from '../../data-directory/server-list.ts';
-import type { ServerNote } from '../../data-directory/server-note.driver.ts';
+import type { Server, ServerList, ServerNote } from '../../data-directory/server-list.ts';
 import type { HostCleanup } from './host-cleanup.ts';
 import type { Applicant } from './membership-rules.ts';
 
@@ -42,10 +41,6 @@ export interface Admission {
   readonly grant?: { readonly keys: object; readonly note: ServerNote };
 }
 
-export function requestPath(verb: 'servers' | 'admit', request: ServerRequest | AdmissionRequest): string {
-  return `/${verb}/${encodeURIComponent(JSON.stringify(request))}`;
-}
-
 export function launcherOf(
   server: Pick<Server, 'node' | 'address'>,
   { authority, admin }: ClusterCertificates,
@@ -60,11 +55,10 @@ export async function askServers(
   certificates: ClusterCertificates,
   request: ServerRequest = { kind: 'report' },
 ): Promise<ServerReport[]> {
-  const path = requestPath('servers', request);
   const results = await Promise.allSettled(
-    servers.map((server) => askAdmin<ServerReport>(launcherOf(server, certificates), path, peerTimeout)),
+    servers.map((server) => askAdmin(launcherOf(server, certificates), ['servers', request], peerTimeout)),
   );
-  return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  return results.flatMap((result) => (result.status === 'fulfilled' ? (result.value as ServerReport) : []));
 }
 
 /** Needs no quorum, so that a server which has been away finds the others, or learns of its removal. */

@@ -1,13 +1,14 @@
 import { nameServersOf, nodeNames, startWithRetries } from '@orrery/cluster';
+import type { Part } from '@orrery/service';
 import { AdminStream } from '../../channels/admin/admin-stream.driver.ts';
-import { deny, type HostApiOptions } from '../../channels/hosts/host-api.driver.ts';
-import { ownServer, type ServerNote } from '../../data-directory/server-note.driver.ts';
+import type { ServerNote } from '../../data-directory/server-list.ts';
+import { ownServer } from '../../data-directory/server-list.ts';
 import { tellParent } from '../launcher-messages.ts';
 import { admitMachines, nodeFactsOf } from '../node-bootstrap/admit-machines.ts';
 import { type AdmittingServer, admitServer } from './admit-server.ts';
 import { leaveCluster } from './leave-cluster.ts';
 import { MemberChange } from './member-change.ts';
-import type { RemovalLine, ServerRequest } from './server-requests.ts';
+import type { Admission, AdmissionRequest, RemovalLine, ServerReport, ServerRequest } from './server-requests.ts';
 import { type RosterParts, ServerRoster } from './server-roster.ts';
 
 /** In a larger pool, each Raft entry and cached object would keep alive the messages to other hosts that were encoded beside it. */
@@ -21,7 +22,7 @@ interface ServerParts extends Omit<RosterParts, 'onChange'>, AdmittingServer {
 }
 
 /** What the launcher of a cluster with `--node-ip` does as one of its servers. See docs/adr/0100. */
-export class ServerRole {
+export class ServerRole implements Part {
   private readonly roster: ServerRoster;
   private readonly stopping = new AbortController();
   private hasStarted = false;
@@ -38,21 +39,15 @@ export class ServerRole {
     );
   }
 
-  get hostApi(): HostApiOptions {
-    const { parts, roster } = this;
-    return {
-      credentials: () => ({
-        authority: parts.certificates().authority.certificate,
-        serving: parts.certificates().apiserver,
-      }),
-      anonymous: async (path) => {
-        const [, json] = /^\/admit\/(.{1,4096})$/.exec(path) ?? [];
-        if (json === undefined) return deny();
-        if (!this.hasStarted)
-          throw new Error('this server is still starting; repeat the command, or name another server');
-        return admitServer(roster, parts, JSON.parse(decodeURIComponent(json)));
-      },
-    };
+  /** For the host API. */
+  credentials() {
+    const { authority, apiserver } = this.parts.certificates();
+    return { authority: authority.certificate, serving: apiserver };
+  }
+
+  admit(request: AdmissionRequest): Promise<Admission> {
+    if (!this.hasStarted) throw new Error('this server is still starting; repeat the command, or name another server');
+    return admitServer(this.roster, this.parts, request);
   }
 
   start(): void {
@@ -77,9 +72,8 @@ export class ServerRole {
     this.roster.stop();
   }
 
-  async respond(json: string): Promise<unknown> {
+  async respond(request: ServerRequest): Promise<ServerReport | AdminStream<RemovalLine>> {
     const { roster } = this;
-    const request: ServerRequest = JSON.parse(json);
     if (request.kind === 'remove')
       return new AdminStream<RemovalLine>(async ({ send, signal }) => {
         const cleanup = await new MemberChange(roster, send, signal).remove(request.node);

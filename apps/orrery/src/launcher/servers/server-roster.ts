@@ -4,8 +4,9 @@ import { type ApiClient, BusApiClient, withCause } from '@orrery/client';
 import type { ClusterCertificates, ClusterLauncher } from '@orrery/cluster';
 import { type Host, type Milliseconds, Turns, WorkLoop } from '@orrery/runtime';
 import { within } from '../../channels/admin/wait-timeout.ts';
-import { type ServerList, serverListIn, serverListKey } from '../../data-directory/server-list.ts';
-import { ownServer, type ServerNote, writeServerNote } from '../../data-directory/server-note.driver.ts';
+import { updateRecord } from '../../data-directory/record-file.driver.ts';
+import type { ServerNote } from '../../data-directory/server-list.ts';
+import { ownServer, type ServerList, serverListIn, serverListKey } from '../../data-directory/server-list.ts';
 import { placementOf } from './server-placement.ts';
 import { askServers, newestList, type ServerReport } from './server-requests.ts';
 
@@ -126,7 +127,7 @@ export class ServerRoster {
   private async apply(list: ServerList): Promise<void> {
     const { root, launcher, host, certificates, onGrowth, onChange } = this.parts;
     if (list.generation > this.note.list.generation) {
-      if (list.lastNumber > 1) await writeServerNote(root, { ...this.note, list });
+      if (list.lastNumber > 1) await updateRecord(root, { server: { ...this.note, list } });
       this.note = { ...this.note, list };
       host.logger.info('servers changed', { servers: list.servers.map(({ node, state }) => `${node} ${state}`) });
     }

@@ -1,8 +1,9 @@
-import { type ClusterCertificates, type ClusterSpec, checkModes, clusterLayout, UsageError } from '@orrery/cluster';
+import { type ClusterCertificates, type ClusterSpec, checkModes, UsageError } from '@orrery/cluster';
 import type { Processes } from '@orrery/runtime';
-import { lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { removalCommand } from '../../data-directory/removal-command.ts';
-import { ownServer, type ServerNote, writeServerNote } from '../../data-directory/server-note.driver.ts';
+import type { ServerNote } from '../../data-directory/server-list.ts';
+import { ownServer } from '../../data-directory/server-list.ts';
 import { natsProblem } from './membership-rules.ts';
 import { newestList } from './server-requests.ts';
 
@@ -15,7 +16,7 @@ export async function checkedNote(
   processes: Processes,
 ): Promise<ServerNote> {
   const note = { ...stored, list: await newestList(stored, certificates) };
-  if (note.list !== stored.list) await writeServerNote(root, note);
+  if (note.list !== stored.list) await updateRecord(root, { server: note });
   const own = ownServer(note);
   if (!own)
     throw new UsageError(
@@ -26,7 +27,7 @@ export async function checkedNote(
   const { list } = note;
   if (address && address !== own.address && list.servers.length === 1) {
     const moved = { ...note, list: { ...list, generation: list.generation + 1, servers: [{ ...own, address }] } };
-    await writeServerNote(root, moved);
+    await updateRecord(root, { server: moved });
     return moved;
   }
   if (address !== own.address)
@@ -34,7 +35,7 @@ export async function checkedNote(
       `this server needs --node-ip ${own.address}; for another address, remove it with orrery host remove and join again`,
     );
   if (list.servers.length === 1) return note;
-  const { port } = lastOptions(clusterLayout(root)) ?? spec;
+  const { port } = readRecord(root).resolved ?? spec;
   if (port !== spec.port) throw new UsageError(`all servers of this cluster need --port ${port}`);
   const problem = natsProblem((await processes.run('nats-server', ['--version'])).stdout, 'this host');
   if (problem) throw new UsageError(problem);

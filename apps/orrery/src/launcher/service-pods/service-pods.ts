@@ -11,6 +11,7 @@ import {
 import { type ApiClient, clusterSource, createInformers, type Lister, withCause } from '@orrery/client';
 import type { ClusterLauncher } from '@orrery/cluster';
 import { formatTime, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
+import type { Part } from '@orrery/service';
 import { withKindPods } from './kind-pods.ts';
 import { isOfLaunch, servicePod } from './service-pod.ts';
 import { servicePodStatus } from './service-pod-status.ts';
@@ -24,7 +25,7 @@ const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 type Launcher = Pick<ClusterLauncher, 'bus' | 'subjects' | 'allUnits' | 'unit' | 'natsPeers'>;
 
 /** Keeps a mirror pod in `kube-system` for each service of a launcher, with the status that `orrery status` shows. */
-export class ServicePods {
+export class ServicePods implements Part {
   private readonly stopping = new AbortController();
   private readonly launch: string;
 
@@ -32,16 +33,15 @@ export class ServicePods {
     private readonly launcher: Launcher,
     private readonly host: Host,
     private readonly planned: PlannedServices,
+    private readonly ready: Promise<void>,
   ) {
     this.launch = host.ids.uuid();
   }
 
-  /** Begins when the cluster is `ready`, so as not to delay that, or a second after its services are `launched`. */
-  start(launched: Promise<void>, ready: Promise<void>): void {
+  /** Begins when the cluster is `ready`, so as not to delay that, or a second after this call. */
+  start(): void {
     const { signal } = this.stopping;
-    Promise.race([ready, launched.then(() => sleepOrStop(this.host.timers, syncInterval, signal))])
-      // The launcher reports a failed start.
-      .catch(() => this.stop())
+    Promise.race([this.ready, sleepOrStop(this.host.timers, syncInterval, signal)])
       .then(() => (signal.aborted ? undefined : this.run(signal)))
       .catch((error: unknown) => {
         if (!signal.aborted) this.host.logger.error('mirror pods of the services are not maintained', { error });

@@ -3,7 +3,9 @@ import type { Predecessor, ProcessRecords } from '@orrery/cluster';
 import { type SharedProcessFile, sharedProcessName } from '@orrery/cluster/basics';
 import type { Disk } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
-import { serverNoteFile } from '../../data-directory/server-note.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
+import type { LauncherProcess } from '../become-launcher.driver.ts';
+import { tellParent } from '../launcher-messages.ts';
 import { openPlainBridge } from './plain-bridge.driver.ts';
 
 /** The cluster that runs cannot be upgraded. Nothing of it was stopped. */
@@ -13,15 +15,25 @@ export class UpgradeError extends Error {
 
 type BusAccess = NonNullable<ServiceFile<unknown>['bus']>;
 
+/** Ends the launcher that runs. Services in its process end with it; others are the predecessor. Containers run on in either case. */
+export async function replaceLauncher(
+  { disk, parts: { records, layout } }: LauncherProcess,
+  processes: boolean,
+): Promise<Predecessor | undefined> {
+  tellParent({ step: 'stopping the old launcher' });
+  if (processes) return takeOver(disk, records, readRecord(layout.root).server !== undefined);
+  await records.earlierUnits();
+  await records.end('launcher', 'SIGTERM');
+  await records.endLeftovers();
+  await records.note('launcher', process.pid);
+  return undefined;
+}
+
 /**
  * Ends the launcher of a cluster whose services are processes, and its NATS servers, which do not outlive it. The services run on, and connect again as
- * soon as a broker listens where theirs did. `disk` is the data folder. Throws `UpgradeError`.
+ * soon as a broker listens where theirs did. `disk` is the data folder. `isServer`: the cluster has had several. Throws `UpgradeError`.
  */
-export async function takeOver(
-  disk: Disk,
-  records: ProcessRecords,
-  onReplaced: (unit: string) => void,
-): Promise<Predecessor> {
+async function takeOver(disk: Disk, records: ProcessRecords, isServer: boolean): Promise<Predecessor> {
   const units = await records.earlierUnits();
   const brokers = units.filter((unit) => /^nats(-\d+)?$/.test(unit));
   const sharing = await sharingUnits(disk, records);
@@ -36,9 +48,7 @@ export async function takeOver(
     : usersInConfiguration(
         await textOf(
           disk,
-          brokers.includes('nats') || (await disk.readFile(serverNoteFile))
-            ? 'nats/nats-server.conf'
-            : 'nats/nats-1/nats-server.conf',
+          brokers.includes('nats') || isServer ? 'nats/nats-server.conf' : 'nats/nats-1/nats-server.conf',
         ),
       );
   // Both kinds are there where an earlier upgrade did not come to its end.
@@ -67,7 +77,7 @@ export async function takeOver(
   return {
     brokerPorts,
     users,
-    onReplaced,
+    onReplaced: (upgraded) => tellParent({ upgraded }),
     end,
     processOf: (unit) => (running.has(unit) ? records.processOf(recordOf(unit)) : undefined),
     bridgeTo: async (broker) => {

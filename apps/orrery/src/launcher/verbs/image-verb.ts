@@ -1,12 +1,12 @@
-import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
+import type { ClusterLauncher } from '@orrery/cluster';
 import { type Cri, imageAnnotations } from '@orrery/cri';
 import { ImageSpec } from '@orrery/proto/cri';
-import type { Host } from '@orrery/runtime';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import type { ImageChange } from '../../nodes/images/image-ledger.driver.ts';
 import { ImageReceiver } from '../../nodes/images/image-receiver.ts';
 import type { NodeImage, NodeImageRequest } from '../../nodes/images/node-images.ts';
+import type { RunningCluster } from '../running-cluster.driver.ts';
 
 /** Passes a request of `orrery image` on to a node's container runtime. */
 export async function imageVerb({ realRuntimes }: ClusterLauncher, request: NodeImageRequest): Promise<unknown> {
@@ -28,19 +28,11 @@ export async function imageVerb({ realRuntimes }: ClusterLauncher, request: Node
   }
 }
 
-interface ReceivingHost {
-  readonly launcher: ClusterLauncher;
-  readonly layout: ClusterLayout;
-  readonly host: Host;
-  readonly ready: Promise<void>;
-  isStarted(): boolean;
-}
-
 /** Takes the images that servers send, and has this host's container runtime follow. */
-export function imageReceiver({ launcher, layout, host, ready, isStarted }: ReceivingHost): ImageReceiver {
+export function imageReceiver({ launcher, layout, host, ready, started }: RunningCluster): ImageReceiver {
   const { root, archives } = layout;
   const follow = async ({ reference: image, isRemoved }: ImageChange): Promise<void> => {
-    const { runtimeSocket } = lastStart(root) ?? {};
+    const { runtimeSocket } = readRecord(root).resolved ?? {};
     if (runtimeSocket && !isRemoved) {
       const { loadImages } = await import('../../nodes/external-runtime/runtime-images.driver.ts');
       await loadImages(runtimeSocket, archives, [image]);
@@ -48,10 +40,10 @@ export function imageReceiver({ launcher, layout, host, ready, isStarted }: Rece
     for (const node of launcher.realRuntimes.keys())
       await imageVerb(launcher, { kind: isRemoved ? 'remove' : 'unpack', node, image });
   };
-  let deferred = ready;
+  let deferred = ready.promise;
   return new ImageReceiver(root, async (change) => {
     handOver(root);
-    if (isStarted()) return follow(change);
+    if (started.isReached) return follow(change);
     // The sender does not wait for a host that is starting.
     deferred = deferred
       .then(() => follow(change))

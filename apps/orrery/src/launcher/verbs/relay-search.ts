@@ -59,8 +59,8 @@ export function relaySearch(
 
 /** What the log collector of another host responds to an `orrery.logs.v1.Query`. */
 export async function* batchesOf(host: OtherHost, query: Uint8Array, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  const path = `/log-batches/${encodeURIComponent(host.node)}/${Buffer.from(query).toString('base64url')}`;
-  for await (const base64 of host.follow<string>(path, signal)) yield Buffer.from(base64, 'base64url');
+  const request = ['log-batches', host.node, Buffer.from(query).toString('base64url')] as const;
+  for await (const base64 of host.follow(request, signal)) yield Buffer.from(base64, 'base64url');
 }
 
 /** The launcher's response to that. */

@@ -1,147 +1,147 @@
 import { chosenVersion } from '@orrery/api/basics';
 import { PROTOCOL_VERSION, type ReplayRequest } from '@orrery/bus';
-import type { ClusterLauncher, ClusterLayout, Readiness } from '@orrery/cluster';
-import type { Host } from '@orrery/runtime';
-import type { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { UnknownVerbError, unknownVerbMessage } from '../../channels/admin/verb-requests.ts';
 import type { HostReport } from '../../channels/hosts/host-survey.ts';
-import type { MappingRequest } from '../../commands/image/mapping-requests.ts';
 import { writeNewFile } from '../../data-directory/backup-file.driver.ts';
-import { lastOptions } from '../../data-directory/known-clusters.driver.ts';
-import { readServerNote } from '../../data-directory/server-note.driver.ts';
+import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
 import { ownBuild } from '../../host/own-build.ts';
-import type { ImageReceiver } from '../../nodes/images/image-receiver.ts';
+import type { ImageChange } from '../../nodes/images/image-ledger.driver.ts';
 import type { NodeImageRequest } from '../../nodes/images/node-images.ts';
-import type { Departure } from '../departure.driver.ts';
+import type { DepartureReport } from '../departure.driver.ts';
 import { type Replacement, replaceInstance, withReplacement } from '../instance-builds.ts';
-import type { LauncherControl } from '../launcher-control.ts';
-import type { LocalBinaries } from '../local-binaries.ts';
+import type { MappingRequest } from '../local-binaries.ts';
 import type { ServiceLogRequest } from '../logs/service-log-feed.ts';
-import type { ScrapeChoices, ScrapeEndpoint } from '../scrapes/scrape-endpoint.driver.ts';
-import type { ServedBuild, ServeSessions } from '../serve-sessions.ts';
+import type { RunningCluster } from '../running-cluster.driver.ts';
+import type { ScrapeChoices } from '../scrapes/scrape-endpoint.driver.ts';
+import type { ServedBuild } from '../serve-sessions.ts';
 import { serveCopy } from '../servers/remote-copy.ts';
+import type { AdmissionRequest, ServerRequest } from '../servers/server-requests.ts';
 import { type EventQuery, eventFeed } from './event-feed.ts';
 import { deleteConsumer, eventSurvey, replayFeed } from './event-verbs.ts';
 import { fullDisks } from './full-disks.ts';
 import { beginCommand, outcomeOf } from './own-commands.driver.ts';
 import type { RelayedSearch } from './relay-search.ts';
+import type { SignIn } from './relay-sign-in.driver.ts';
 
-/** What the verbs act on. */
-export interface RunningCluster {
-  readonly launcher: ClusterLauncher;
-  /** With the cluster's clock. */
-  readonly host: Host;
-  readonly readiness: Readiness;
-  readonly ready: Promise<void>;
-  readonly kubeconfig: string;
-  readonly scrapes: ScrapeEndpoint;
-  readonly time: LauncherControl['time'] | undefined;
-  /** A joined node has neither. */
-  readonly control: Pick<LauncherControl, 'awaitInitialPods'> | undefined;
-  readonly binaries: LocalBinaries | undefined;
-  /** Of a server of a cluster with `--node-ip`: changes which servers there are. */
-  readonly servers: { respond(json: string): unknown } | undefined;
-  readonly layout: ClusterLayout;
-  readonly hosts: ClusterHosts;
-  readonly sessions: ServeSessions;
-  readonly departure: Departure;
-  images(): Promise<ImageReceiver>;
-  isStarted(): boolean;
-  stop(): void;
+type Target = RunningCluster & { readonly body?: AsyncIterable<Uint8Array> | undefined };
+
+/** A verb whose arguments are strings. A missing one is empty. */
+function verb<Result, Args extends (string | undefined)[]>(handle: (cluster: Target, ...args: Args) => Result) {
+  return handle;
 }
 
-/** Gets the decoded segments of the path that follow its name. The result is sent as JSON, or is an `AdminStream`. */
-type Verb = (cluster: RunningCluster, first: string, second: string, body?: AsyncIterable<Uint8Array>) => unknown;
-
-function withJson<Request>(handle: (cluster: RunningCluster, request: Request) => unknown): Verb {
-  return (cluster, json) => handle(cluster, JSON.parse(json));
+/** A verb with one argument, which travels as JSON. */
+function jsonVerb<Result, Args extends [unknown?]>(handle: (cluster: Target, ...args: Args) => Result): typeof handle {
+  return (cluster, ...[json]) => handle(cluster, ...JSON.parse(`[${json}]`));
 }
 
-/** The requests of the admin socket, `/VERB[/FIRST[/SECOND]]`. Commands of other releases send them too, so a path never changes. */
-const verbs: Readonly<Record<string, Verb>> = {
-  status: async ({ launcher }) => (await launcher.status()).map(withReplacement),
-  obstacles: ({ readiness }) => readiness.obstacles(),
-  ready: ({ ready }) => ready,
-  'initial-pods': ({ control }) => control?.awaitInitialPods(),
-  now: ({ host }) => host.clock.now(),
-  paused: ({ time }) => time?.isPaused ?? false,
-  'protocol-version': () => PROTOCOL_VERSION,
-  build: () => ownBuild,
-  shutdown: ({ host, stop }) => void host.timers.after(0, stop),
-  backup: ({ launcher }, file) => writeNewFile(file, launcher.backup()),
+/**
+ * The requests of the admin socket and the host API; clients get their types from here. A result is sent as JSON, or is an `AdminStream`. Commands of
+ * other releases send them too, so a verb never changes.
+ */
+export const verbs = {
+  status: verb(async ({ launcher }) => (await launcher.status()).map(withReplacement)),
+  obstacles: verb(({ readiness }) => readiness.obstacles()),
+  ready: verb(({ ready }) => ready.promise),
+  'initial-pods': verb(({ control }) => control?.awaitInitialPods() ?? { unready: [], stale: [], notices: [] }),
+  now: verb(({ host }) => host.clock.now()),
+  paused: verb(({ control }) => control?.time?.isPaused ?? false),
+  'protocol-version': verb((): number => PROTOCOL_VERSION),
+  build: verb(() => ownBuild),
+  shutdown: verb(({ host, stop }) => void host.timers.after(0, stop)),
+  backup: verb(({ launcher }, file: string) => writeNewFile(file, launcher.backup())),
 
   // These import nothing on demand: the package may have been replaced on disk.
-  host: hostReport,
-  upgrade: withJson<string[]>(({ layout }, flags) => beginCommand(layout.root, 'upgrade', flags)),
-  'upgrade-outcome': ({ layout }) => outcomeOf(layout.root, 'upgrade'),
-  replace: withJson<Replacement>(({ launcher, host }, wanted) => replaceInstance(launcher, host.timers, wanted)),
-  leave: ({ layout, departure }, mode) => (mode === 'wait' ? departure.request() : beginCommand(layout.root, 'down')),
+  host: verb(hostReport),
+  upgrade: jsonVerb(({ layout }, flags: readonly string[]) => beginCommand(layout.root, 'upgrade', flags)),
+  'upgrade-outcome': verb(({ layout }) => outcomeOf(layout.root, 'upgrade')),
+  replace: jsonVerb(({ launcher, host }, wanted: Replacement) => replaceInstance(launcher, host.timers, wanted)),
+  leave: verb(
+    async ({ layout, departure }, mode?: 'wait'): Promise<Partial<DepartureReport>> =>
+      mode === 'wait' ? departure.request() : beginCommand(layout.root, 'down').then(() => ({})),
+  ),
 
-  serve: ({ sessions }, service) => sessions.open(service),
-  'serve-build': withJson<ServedBuild>(({ sessions }, build) => sessions.run(build)),
-  'serve-end': ({ sessions }, service) => sessions.end(service),
+  serve: verb(({ sessions }, service: string) => sessions.open(service)),
+  'serve-build': jsonVerb(({ sessions }, build: ServedBuild) => sessions.run(build)),
+  'serve-end': verb(({ sessions }, service: string) => sessions.end(service)),
 
-  stop: ({ launcher }, unit) => launcher.unitOrMachine(unit).stop(),
-  start: ({ launcher }, unit) => launcher.unitOrMachine(unit).start(),
-  kill: ({ launcher }, unit) => launcher.unitOrMachine(unit).kill(),
-  'step-down': ({ launcher }, unit) => launcher.order(unit, { $case: 'leaveLeadership', value: {} }),
-  'log-level': ({ launcher }, unit, level) => launcher.order(unit, { $case: 'setLogLevel', value: { level } }),
+  stop: verb(({ launcher }, unit: string) => launcher.unitOrMachine(unit).stop()),
+  start: verb(({ launcher }, unit: string) => launcher.unitOrMachine(unit).start()),
+  kill: verb(({ launcher }, unit: string) => launcher.unitOrMachine(unit).kill()),
+  'step-down': verb(({ launcher }, unit: string) => launcher.order(unit, { $case: 'leaveLeadership', value: {} })),
+  'log-level': verb(({ launcher }, unit: string, level: string) =>
+    launcher.order(unit, { $case: 'setLogLevel', value: { level } }),
+  ),
 
-  chaos: async ({ launcher }, subject, base64) => (await import('./relay-chaos.ts')).relay(launcher, subject, base64),
-  history: async ({ launcher }, base64) => (await import('./relay-query.ts')).relayQuery(launcher, base64),
-  dashboard: async ({ launcher, kubeconfig }, user) =>
-    (await import('./relay-sign-in.driver.ts')).relaySignIn(
-      launcher,
-      kubeconfig,
-      user,
-      launcher.allPlans.find(({ service }) => service === 'dashboard')?.unit,
-    ),
+  chaos: verb(async ({ launcher }, subject: string, base64: string) =>
+    (await import('./relay-chaos.ts')).relay(launcher, subject, base64),
+  ),
+  history: verb(async ({ launcher }, base64: string) =>
+    (await import('./relay-query.ts')).relayQuery(launcher, base64),
+  ),
+  dashboard: jsonVerb(async ({ launcher, layout }, user?: SignIn) =>
+    (await import('./relay-sign-in.driver.ts')).relaySignIn(launcher, layout.kubeconfig, user),
+  ),
 
-  events: withJson<EventQuery>(({ launcher, host }, query) => eventFeed(launcher, host.clock, query)),
-  streams: withJson<EventQuery>(async ({ launcher, host }, query) =>
+  events: jsonVerb(({ launcher, host }, query: EventQuery) => eventFeed(launcher, host.clock, query)),
+  streams: jsonVerb(async ({ launcher, host }, query: EventQuery) =>
     (await import('./stream-feed.ts')).streamFeed(launcher, host, query),
   ),
-  'event-survey': ({ launcher, host, layout }, detail) =>
-    eventSurvey(launcher, host, detail === 'identified', readServerNote(layout.root)?.list.servers),
-  replay: withJson<ReplayRequest>(({ launcher }, request) => replayFeed(launcher, request)),
-  'delete-consumer': ({ launcher, host }, service, stream) => deleteConsumer(launcher, host, service, stream),
-  'acknowledge-loss': async ({ launcher }, stream) =>
-    (await launcher.storedEvents?.known.acknowledgeLoss(stream)) ?? [],
-  'event-copy': ({ launcher }, stream, sequence) => serveCopy(launcher, stream, sequence),
-  logs: withJson<RelayedSearch>(async ({ launcher, host, hosts }, search) =>
+  'event-survey': verb(({ launcher, host, layout }, detail?: 'identified') =>
+    eventSurvey(launcher, host, detail === 'identified', readRecord(layout.root).server?.list.servers),
+  ),
+  replay: jsonVerb(({ launcher }, request: ReplayRequest) => replayFeed(launcher, request)),
+  'delete-consumer': verb(({ launcher, host }, service: string, stream: string) =>
+    deleteConsumer(launcher, host, service, stream),
+  ),
+  'acknowledge-loss': verb(
+    async ({ launcher }, stream: string) => (await launcher.storedEvents?.known.acknowledgeLoss(stream)) ?? [],
+  ),
+  'event-copy': verb(({ launcher }, stream?: string, sequence?: string) => serveCopy(launcher, stream, sequence)),
+
+  logs: jsonVerb(async ({ launcher, host, hosts }, search: RelayedSearch) =>
     (await import('./relay-search.ts')).relaySearch(launcher, host, hosts, search),
   ),
-  'log-batches': async ({ launcher }, node, base64) =>
+  'log-batches': verb(async ({ launcher }, node: string, base64: string) =>
     (await import('./relay-search.ts')).relayBatches(launcher, node, base64),
-  'service-logs': withJson<ServiceLogRequest>(async ({ layout }, request) =>
+  ),
+  'service-logs': jsonVerb(async ({ layout }, request: ServiceLogRequest) =>
     (await import('../logs/service-log-feed.ts')).serviceLogFeed(layout.logs, request),
   ),
-  monitoring: withJson<ScrapeChoices>(({ scrapes }, choices) => scrapes.open(choices)),
-  images: withJson<NodeImageRequest>(async ({ launcher }, request) =>
+  monitoring: jsonVerb(({ scrapes }, choices: ScrapeChoices) => scrapes.open(choices)),
+
+  images: jsonVerb(async ({ launcher }, request: NodeImageRequest) =>
     (await import('./image-verb.ts')).imageVerb(launcher, request),
   ),
-  'image-changes': async ({ images }) => (await images()).state(),
-  'image-change': async ({ images }, json, _, archive) => (await images()).receive(JSON.parse(json), archive),
-  servers: ({ servers }, json) => {
-    if (servers === undefined) throw new Error('run this command on a server of a cluster with --node-ip');
-    return servers.respond(json);
-  },
-  mappings: withJson<MappingRequest>(({ binaries }, request) => {
-    if (binaries === undefined) throw new Error('a joined node runs no local binaries');
-    return binaries.respond(request);
-  }),
+  'image-changes': verb(async ({ images }) => (await images()).state()),
+  'image-change': jsonVerb(async ({ images, body }, change: ImageChange) => (await images()).receive(change, body)),
+  mappings: jsonVerb(({ binaries }, request: MappingRequest) =>
+    (binaries ?? fail('a joined node runs no local binaries')).respond(request),
+  ),
+
+  servers: jsonVerb(({ servers }, request: ServerRequest) => (servers ?? fail(noServer)).respond(request)),
+  admit: jsonVerb(({ servers }, request: AdmissionRequest) => (servers ?? fail(noServer)).admit(request)),
 };
 
-export function respond(cluster: RunningCluster, path: string, body?: AsyncIterable<Uint8Array>): unknown {
+/** Throws `UnknownVerbError`, and what the verb throws. */
+export async function respond(cluster: RunningCluster, path: string, body?: Target['body']): Promise<unknown> {
   const [, name = '', first = '', second = ''] = path.split('/').map(decodeURIComponent);
-  const verb = Object.hasOwn(verbs, name) ? verbs[name] : undefined;
-  if (verb === undefined) throw new Error(`there is no ${path} here`);
-  return verb(cluster, first, second, body);
+  if (!Object.hasOwn(verbs, name)) throw new UnknownVerbError(unknownVerbMessage(path));
+  cluster.lock?.check();
+  const handle = verbs[name as keyof typeof verbs] as (cluster: Target, ...args: string[]) => unknown;
+  return handle({ ...cluster, body }, first, second);
 }
 
-async function hostReport({ launcher, layout, hosts, isStarted }: RunningCluster): Promise<HostReport> {
+const noServer = 'run this command on a server of a cluster with --node-ip';
+
+function fail(message: string): never {
+  throw new Error(message);
+}
+
+async function hostReport({ launcher, layout, hosts, started }: RunningCluster): Promise<HostReport> {
   const options = lastOptions(layout);
   return {
-    isStarted: isStarted(),
+    isStarted: started.isReached,
     units: [...(await launcher.status()).map(withReplacement), ...fullDisks(layout.root)],
     build: ownBuild,
     processes: options?.processes === true,

@@ -7,11 +7,6 @@ import { FileDisk, findProgram } from '@orrery/runtime';
 /** Beside the archives: what they were built from. */
 const stampFile = 'hello.stamp';
 
-/** Whatever its tag or digest. */
-export function isExampleImage(reference: string): boolean {
-  return helloImages({}).some((recipe) => reference.startsWith(recipe.reference.replace(/:.*/, '')));
-}
-
 /** The images of the example, from the machine's own busybox and curl, so that the first session needs no registry. */
 export async function ensureExampleImages(layout: ClusterLayout): Promise<void> {
   const [busybox, curl] = await Promise.all([

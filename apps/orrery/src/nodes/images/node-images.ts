@@ -1,10 +1,10 @@
 import {
   AdminAccessError,
-  AdminError,
   AdminTimeoutError,
   askAdmin,
   NotRunningError,
 } from '../../channels/admin/admin-socket.driver.ts';
+import { ifUnknown } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
 
@@ -25,10 +25,9 @@ export interface NodeImage {
 
 /** The nodes with Orrery's real containers. `undefined` where no launcher responds to this user. */
 export function runningNodes(adminSocket: string): Promise<string[] | 'earlierRelease' | undefined> {
-  return askAdmin<string[]>(adminSocket, pathOf({ kind: 'nodes' }), responseTimeoutMs).catch((error: unknown) => {
-    if (error instanceof AdminError) return 'earlierRelease';
+  return ask<string[]>(adminSocket, { kind: 'nodes' }, responseTimeoutMs).catch((error: unknown) => {
     if ([NotRunningError, AdminAccessError, AdminTimeoutError].some((kind) => error instanceof kind)) return undefined;
-    throw error;
+    return ifUnknown('earlierRelease' as const)(error);
   });
 }
 
@@ -38,15 +37,13 @@ export function imagesOfNode(launcher: string | OtherHost, node: string): Promis
 }
 
 /** Has no timeout, since an image may be of any size. Throws as `askAdmin` does. */
-export async function requestOfNode(launcher: string | OtherHost, change: NodeChange): Promise<void> {
-  await ask(launcher, change);
+export function requestOfNode(launcher: string | OtherHost, change: NodeChange): Promise<void> {
+  return ask(launcher, change);
 }
 
 function ask<T>(launcher: string | OtherHost, request: NodeImageRequest, timeoutMs?: number): Promise<T> {
-  const path = pathOf(request);
-  return typeof launcher === 'string' ? askAdmin(launcher, path, timeoutMs) : launcher.ask(path, timeoutMs);
-}
-
-function pathOf(request: NodeImageRequest): string {
-  return `/images/${encodeURIComponent(JSON.stringify(request))}`;
+  const asked = ['images', request] as const;
+  return (
+    typeof launcher === 'string' ? askAdmin(launcher, asked, timeoutMs) : launcher.ask(asked, timeoutMs)
+  ) as Promise<T>;
 }

@@ -5,7 +5,7 @@ import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { type ImageChange, ImageLedger } from './image-ledger.driver.ts';
 
@@ -24,7 +24,7 @@ export async function sendChanges(
   host: Pick<OtherHost, 'node' | 'ask'>,
   changes: readonly ImageChange[],
 ): Promise<string[]> {
-  const theirs = await host.ask<HostImages>('/image-changes', responseTimeoutMs);
+  const theirs = await host.ask(['image-changes'], responseTimeoutMs);
   const times = new Map(theirs.changes.map(({ reference, at }) => [reference, at]));
   const problems: string[] = [];
   for (const change of changes.filter(({ reference, at }) => at > (times.get(reference) ?? 0))) {
@@ -34,7 +34,7 @@ export async function sendChanges(
       if (!isRemoved && theirs.architecture !== process.arch)
         throw new Error(`it is an ${theirs.architecture} host; load the image there`);
       const archive = isRemoved ? undefined : archiveOfImage(reference, clusterLayout(root).archives);
-      await host.ask(`/image-change/${encodeURIComponent(JSON.stringify(change))}`, undefined, archive);
+      await host.ask(['image-change', change], undefined, archive);
     } catch (error) {
       problems.push(`${reference} is ${isRemoved ? 'still' : 'not present'} on ${host.node}: ${errorMessage(error)}`);
     }
@@ -44,7 +44,7 @@ export async function sendChanges(
 
 /** Records a load or removal, in a cluster that may have other hosts. */
 export async function noteChanges(root: string, references: readonly string[], isRemoved: boolean): Promise<void> {
-  const { nodeIps, joined } = lastStart(root) ?? {};
+  const { nodeIps, joined } = readRecord(root).resolved ?? {};
   if (nodeIps || joined) for (const reference of references) await new ImageLedger(root).note(reference, isRemoved);
 }
 

@@ -8,10 +8,10 @@ import type { KeyPair } from '@orrery/service';
 import type { Call } from '../../command-line/command.ts';
 import { type Cluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
 import { removeAtExit } from '../../data-directory/owner.driver.ts';
+import { lifetimeWith, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, readRunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
-import { writeStartNote } from '../../data-directory/start-note.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
-import { runCluster } from '../../launcher/run-cluster.driver.ts';
+import { runServer } from '../../launcher/run-server.driver.ts';
 import { borrowStorage } from './borrow-storage.driver.ts';
 import type { asKubeApiServerFlags } from './envtest-flags.ts';
 import { checkMappings } from './envtest-mappings.ts';
@@ -43,9 +43,9 @@ export async function asKubeApiServer({
   const credentials = await readCredentials(flags);
   const cluster = newTemporaryCluster();
   const { root } = cluster;
-  writeStartNote(root, { ephemeral: true });
+  await updateRecord(root, lifetimeWith(root, { ephemeral: true }));
   removeAtExit(root);
-  writeRunChoice(root, run);
+  await writeRunChoice(root, run);
   // The log goes with the folder, so a crash is told here as well.
   process.on('uncaughtExceptionMonitor', (error) => terminal.note(error.stack ?? error.message));
   endWithParent();
@@ -54,9 +54,10 @@ export async function asKubeApiServer({
   const authorizationConfig = authorizationFile(root, flags, components);
   noteStart(options.kubernetesVersion ?? defaultKubernetesVersion);
   const localEtcd = await borrowStorage(flags, cluster.logFile('storage-1'));
-  await runCluster(
+  await runServer(
     root,
     { ...options, ...localPodOptions(flags, podPort), authorizationConfig },
+    {},
     undefined,
     (plans) => {
       if (credentials.serving) trustInKubeconfig(cluster, credentials.serving);

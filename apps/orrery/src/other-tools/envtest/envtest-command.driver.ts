@@ -42,8 +42,8 @@ export async function envtest(call: Call<typeof envtestCommandFlags>): Promise<v
   const facts = { orrery: [process.execPath, ownCommand], choices, kubectl: realKubectl() };
   const folder = resolve(directory ?? cacheFolder({ ...envtestPrograms(facts), ...(values.run && { run }) }));
   const mappings = values.run ? [`--mappings-from=${folder}`] : [];
-  writeScripts('envtest', folder, envtestPrograms({ ...facts, choices: [...choices, ...mappings] }));
-  writeRunChoice(folder, run);
+  await writeScripts('envtest', folder, envtestPrograms({ ...facts, choices: [...choices, ...mappings] }));
+  await writeRunChoice(folder, run);
   if (command) exitAs(await runSuite(command, folder, terminal));
   else terminal.result({ folder }, folder);
 }

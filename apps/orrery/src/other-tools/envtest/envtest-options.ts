@@ -2,7 +2,7 @@ import { addressInCidr, parseCidrs } from '@orrery/api/objects';
 import { specOfFlags } from '@orrery/cluster/basics';
 import { oneOf, wholeNumber } from '../../command-line/option-values.ts';
 import { withoutFixedPorts } from '../../host/api-port.driver.ts';
-import type { RunOptions } from '../../launcher/run-cluster.driver.ts';
+import type { RunOptions } from '../../launcher/plan-server.ts';
 import { apiFileFlags } from '../../options/up-flags.ts';
 import type { Components } from './presets.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';

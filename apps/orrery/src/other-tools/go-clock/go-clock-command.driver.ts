@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve, sep } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
+import { replaceFile } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { ownRoot } from '../../host/own-package.ts';
 import { CaughtSignals, exitAs, runInForeground } from '../../terminal/foreground.driver.ts';
@@ -28,7 +29,7 @@ export async function goClock({ operands, terminal }: Call): Promise<void> {
       throw new UsageError(
         `Go allows no overlay for the ${go.GOVERSION} that it has downloaded; use this form: orrery go-clock -- go build ./...`,
       );
-    const flag = writeOverlay(go, go.GOROOT);
+    const flag = await writeOverlay(go, go.GOROOT);
     terminal.result({ flag }, flag);
   } catch (error) {
     // A shell ignores the exit status of $(…), and Go would build without the clock.
@@ -40,7 +41,7 @@ export async function goClock({ operands, terminal }: Call): Promise<void> {
 async function runWithOverlay(command: readonly string[], terminal: Terminal): Promise<void> {
   const go = toolchain();
   const root = isDownloaded(go) ? linkTo(go.GOROOT) : go.GOROOT;
-  const flag = writeOverlay(go, root);
+  const flag = await writeOverlay(go, root);
   const variables = {
     GOFLAGS: `${go.GOFLAGS} ${/\s/.test(flag) ? `"${flag}"` : flag}`.trim(),
     ...(isDownloaded(go) && {
@@ -83,17 +84,19 @@ function linkTo(root: string): string {
 }
 
 /** Returns the flag. */
-function writeOverlay({ GOVERSION }: Toolchain, root: string): string {
+async function writeOverlay({ GOVERSION }: Toolchain, root: string): Promise<string> {
   const files = editStandardLibrary(GOVERSION, (path) => readFileSync(join(root, 'src', path), 'utf8'));
   for (const [path, source] of Object.entries(files))
     if (extendedFiles.includes(path)) files[path] = appendGoFiles(source, additionsTo(dirname(path)));
   const directory = cachePath([root, files]);
-  const replaced = Object.entries(files).map(([path, source]) => [
-    join(root, 'src', path),
-    writeAtomically(join(directory, path), source),
-  ]);
-  const overlay = JSON.stringify({ Replace: Object.fromEntries(replaced) });
-  return `-overlay=${writeAtomically(join(directory, 'overlay.json'), overlay)}`;
+  const replaced = Object.keys(files).map((path) => [join(root, 'src', path), join(directory, path)]);
+  files['overlay.json'] = JSON.stringify({ Replace: Object.fromEntries(replaced) });
+  // Another build may be reading them.
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    await replaceFile(join(directory, path), text, { mode: 0o644, syncs: false });
+  }
+  return `-overlay=${join(directory, 'overlay.json')}`;
 }
 
 function additionsTo(goPackage: string): Record<string, string> {
@@ -107,12 +110,4 @@ function additionsTo(goPackage: string): Record<string, string> {
 function cachePath(content: unknown): string {
   const name = createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 12);
   return resolve(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery/go-clock', name);
-}
-
-/** Another build may be reading it. */
-function writeAtomically(path: string, text: string): string {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.${process.pid}`, text);
-  renameSync(`${path}.${process.pid}`, path);
-  return path;
 }

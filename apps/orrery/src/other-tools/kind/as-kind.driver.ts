@@ -15,7 +15,7 @@ const kubeconfigs = () => import('./kind-kubeconfig.driver.ts');
 const loading = () => import('./load-images.ts');
 
 const verbs: Record<KindCall['verb'], (call: KindCall) => Promise<void> | void> = {
-  'create cluster': async (call) => (await import('./create-cluster.driver.ts')).createCluster(call),
+  'create cluster': async (call) => (await import('./create-cluster.driver.ts')).createKindCluster(call),
   'delete cluster': async (call) => (await deleting()).deleteCluster(call),
   'delete clusters': async (call) => (await deleting()).deleteClusters(call),
   'export kubeconfig': async (call) => (await kubeconfigs()).exportKubeconfig(call),

@@ -3,14 +3,11 @@ import { buffer } from 'node:stream/consumers';
 import { chosenVersion } from '@orrery/api/basics';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { errorMessage, parseDuration, SystemTimers } from '@orrery/runtime';
-import { commonFlags } from '../../command-line/command.ts';
-import { defaultValues } from '../../command-line/command-line.ts';
-import { handOver } from '../../data-directory/folder-owner.driver.ts';
-import { replaceKindNote } from '../../data-directory/kind-note.driver.ts';
-import { type Cluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { upCall } from '../../commands/up/up-choices.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { checkUserKubeconfig } from '../../host/kubeconfig/user-kubeconfig.driver.ts';
-import { upFlags } from '../../options/up-flags.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { KindCall } from './kind-call.ts';
@@ -23,7 +20,7 @@ import { type KindPlan, planKindCluster } from './plan-kind-cluster.ts';
 import { usesDocker } from './script-driver.ts';
 
 /** Returns when all nodes are Ready, with or without `--wait`. */
-export async function createCluster(call: KindCall): Promise<void> {
+export async function createKindCluster(call: KindCall): Promise<void> {
   const { flags, script, terminal } = call;
   try {
     const plan = planKindCluster(await readConfig(flags.config), flags, script.flags, process.getuid?.() === 0);
@@ -46,7 +43,7 @@ async function readConfig(file: string | undefined): Promise<KindConfig> {
 
 async function create(plan: KindPlan, call: KindCall): Promise<void> {
   const { flags, script, terminal } = call;
-  const cluster = reserveKindCluster(
+  const cluster = await reserveKindCluster(
     plan.name,
     plan.nodes.map(({ name }) => name),
   );
@@ -54,12 +51,11 @@ async function create(plan: KindPlan, call: KindCall): Promise<void> {
   terminal.note(`Creating cluster "${plan.name}" ...`);
   for (const warning of plan.warnings) terminal.warn(warning);
   try {
-    writeRunChoice(layout.root, script.runChoice());
+    await writeRunChoice(layout.root, script.runChoice());
     await start(layout, plan, terminal);
     await configure(layout, plan, terminal);
     if (parseDuration(flags.wait ?? '0s')) terminal.note(` ✓ Waiting ≤ ${flags.wait} for control-plane = Ready ⏳`);
-    replaceKindNote(layout.root, { ...note, isCreated: true });
-    handOver(layout.root);
+    await updateRecord(layout.root, { kind: { ...note, isCreated: true } });
     await addKindContext(cluster, call);
   } catch (error) {
     if (!flags.retain) await (await import('./delete-cluster.ts')).deleteNodes(cluster, terminal);
@@ -68,11 +64,10 @@ async function create(plan: KindPlan, call: KindCall): Promise<void> {
 }
 
 async function start(layout: Cluster, { flags }: KindPlan, terminal: Terminal): Promise<void> {
-  const values = { ...defaultValues({ ...commonFlags, ...upFlags }), ...flags, name: layout.name };
   const up = usesDocker(flags)
     ? (await import('../../commands/up/docker-up.driver.ts')).upOnDocker
     : (await import('../../commands/up/up-command.driver.ts')).up;
-  await up({ values, given: flags, operands: [], terminal });
+  await up(upCall({ ...flags, name: layout.name }, terminal));
   const options = lastOptions(layout);
   const isSimulated = options?.containers === 'simulated';
   const mode = `Kubernetes ${chosenVersion(options ?? {})}, ${isSimulated ? 'simulated nodes' : 'real containers'}${usesDocker(flags) ? ', in Docker' : ''}`;

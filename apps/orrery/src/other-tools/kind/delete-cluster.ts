@@ -1,7 +1,5 @@
 import { errorMessage } from '@orrery/runtime';
 import { down } from '../../commands/down/down-command.driver.ts';
-import { readDockerNote } from '../../data-directory/docker-note.driver.ts';
-import { downOnDocker } from '../../drivers/docker/docker-down.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { KindCall } from './kind-call.ts';
 import { findKindCluster, type KindCluster, kindClusters } from './kind-clusters.driver.ts';
@@ -29,8 +27,7 @@ export async function deleteClusters(call: KindCall): Promise<void> {
 }
 
 export async function deleteNodes({ name, nodes, layout }: KindCluster, terminal: Terminal): Promise<void> {
-  if (readDockerNote(layout.root)) await downOnDocker(layout.root, { remove: true }, terminal);
-  else await down(layout.root, true, terminal);
+  await down(layout.root, true, terminal);
   if (findKindCluster(name)) throw new KindError(`${layout.root} could not be removed`);
   terminal.note(`Deleted nodes: ${goList(nodes)}`);
 }

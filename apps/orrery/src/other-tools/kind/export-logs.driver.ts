@@ -6,8 +6,8 @@ import { Pod } from '@orrery/api/objects';
 import { HttpApiClient, HttpsTransport, openResponse, readKubeconfigFile } from '@orrery/client';
 import { errorMessage, SystemTimers } from '@orrery/runtime';
 import { containerRoot } from '../../channels/container-link/container-layout.ts';
-import { readDockerNote } from '../../data-directory/docker-note.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { withClusterLink } from '../../drivers/docker/cluster-link.driver.ts';
 import { fetchFiles } from '../../drivers/docker/link-files.driver.ts';
 import { LogFolder } from '../../launcher/logs/log-folder.driver.ts';
@@ -42,7 +42,7 @@ export async function exportLogs({ name, operands, terminal }: KindCall): Promis
 async function exportServiceLogs(cluster: Cluster, directory: string, terminal: Terminal): Promise<void> {
   for (const file of new LogFolder(cluster.logs).files()) copyFileSync(join(cluster.logs, file), join(directory, file));
   // With the Docker driver, this host has only the relay's log.
-  if (readDockerNote(cluster.root))
+  if (readRecord(cluster.root).docker)
     await withClusterLink(cluster, terminal, (link, { name }) =>
       fetchFiles(link, `${containerRoot(name)}/logs`, join(directory, 'container'), terminal),
     );

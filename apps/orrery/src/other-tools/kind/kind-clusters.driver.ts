@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
 import { errorMessage } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
-import { readDockerNote } from '../../data-directory/docker-note.driver.ts';
+import { contentsOf } from '../../data-directory/cluster-entries.ts';
+import type { KindNote } from '../../data-directory/cluster-record.ts';
+import { whileLocked } from '../../data-directory/folder-lock.driver.ts';
 import { makeDataFolder } from '../../data-directory/folder-owner.driver.ts';
-import { createKindNote, type KindNote, readKindNote } from '../../data-directory/kind-note.driver.ts';
 import { type Cluster, chosenCluster, namedClusters } from '../../data-directory/known-clusters.driver.ts';
+import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { reviveRelay } from '../../drivers/docker/cluster-link.driver.ts';
-import { entriesOf } from '../../host/entries-of.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { KindError } from './kind-error.ts';
 
@@ -49,24 +50,29 @@ export async function problemOf(
 
 /** In Docker, the admin socket proves nothing: the relay outlasts a stopped container, and may be killed. Throws `DockerError`. */
 export function isClusterRunning(layout: Cluster, terminal: Terminal): Promise<boolean> {
-  const note = readDockerNote(layout.root);
+  const note = readRecord(layout.root).docker;
   return note ? reviveRelay(layout, note, terminal) : isRunning(layout.adminSocket);
 }
 
 /** Makes the data directory. Of two concurrent calls with one name, one throws. */
-export function reserveKindCluster(name: string, nodes: readonly string[]): KindCluster {
-  const layout = layoutOf(name);
-  if (entriesOf(layout.root).length > 0 && !kindClusterIn(layout))
-    throw new KindError(`Orrery has a cluster named ${layout.name} that kind did not create; choose another name`);
+export async function reserveKindCluster(name: string, nodes: readonly string[]): Promise<KindCluster> {
+  const [layout, kind] = [layoutOf(name), { name, nodes, isCreated: false }];
+  const checkFree = (): void => {
+    if (kindClusterIn(layout)) throw new KindError(`node(s) already exist for a cluster with the name "${name}"`);
+    if (contentsOf(layout.root).length > 0)
+      throw new KindError(`Orrery has a cluster named ${layout.name} that kind did not create; choose another name`);
+  };
+  checkFree();
   makeDataFolder(layout.root);
-  const note = { name, nodes, isCreated: false };
-  if (!createKindNote(layout.root, note))
-    throw new KindError(`node(s) already exist for a cluster with the name "${name}"`);
-  return { ...note, layout };
+  await whileLocked(layout.root, [], async () => {
+    checkFree();
+    await updateRecord(layout.root, { kind });
+  });
+  return { ...kind, layout };
 }
 
 function kindClusterIn(layout: Cluster): KindCluster | undefined {
-  const note = readKindNote(layout.root);
+  const note = readRecord(layout.root).kind;
   return note && layoutOf(note.name).root === layout.root ? { ...note, layout } : undefined;
 }
 

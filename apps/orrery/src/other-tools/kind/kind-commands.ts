@@ -14,6 +14,8 @@ export const kindCommands: readonly Command[] = [
     flagGroups: {
       'Common options': ['run', 'run-env', 'run-mode', 'run-strict', 'kubernetes-version', 'driver', 'driver-image'],
     },
+    cluster: 'none',
+    refuses: ['newCluster'],
     run: async (call) => (await import('./write-kind.driver.ts')).writeKind(call),
   }),
   command({

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, resolve } from 'node:path';
-import { chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { KubeconfigDocument } from '../../host/kubeconfig/kubeconfig-document.ts';
 import { addContext, unmerge, userKubeconfigFile } from '../../host/kubeconfig/user-kubeconfig.driver.ts';
 import type { KindCall } from './kind-call.ts';

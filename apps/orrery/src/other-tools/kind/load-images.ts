@@ -8,10 +8,9 @@ import type { ImageMapping } from '@orrery/service';
 import { listed } from '../../command-line/option-values.ts';
 import { imageLoad } from '../../commands/image/image-command.driver.ts';
 import { requestMappings } from '../../commands/image/mapping-requests.ts';
-import { readDockerNote } from '../../data-directory/docker-note.driver.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
-import { lastStart } from '../../data-directory/last-start.driver.ts';
 import { markImageLoaded } from '../../data-directory/loaded-images.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { forwardedResult } from '../../drivers/docker/forward-command.driver.ts';
 import { archiveInput } from '../../nodes/images/archive-input.driver.ts';
@@ -57,7 +56,7 @@ async function targetOf({ name, flags, terminal }: KindCall): Promise<KindCluste
 }
 
 function hasRealContainers({ layout }: KindCluster): boolean {
-  return lastStart(layout.root)?.containers === 'runc';
+  return readRecord(layout.root).resolved?.containers === 'runc';
 }
 
 /** In a cluster with real containers. `--run` alone asks for simulated nodes. */
@@ -83,7 +82,7 @@ async function load(
   engine: string | undefined,
   { terminal }: KindCall,
 ): Promise<string[]> {
-  if (readDockerNote(layout.root)) {
+  if (readRecord(layout.root).docker) {
     const command = { name: 'image load', flags: { from: engine }, operands: sources };
     const { references } = await forwardedResult<{ references: string[] }>(layout, command, terminal);
     for (const reference of references) terminal.note(`loaded ${reference}`);

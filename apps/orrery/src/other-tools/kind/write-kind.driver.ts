@@ -17,7 +17,12 @@ import { type kindFlags, scriptFlags } from './kind-flags.ts';
 import { usesDocker } from './script-driver.ts';
 
 /** Writes `DIR/kind`. A binary of `--run` need not exist yet: suites build it after they have created the cluster. */
-export function writeKind({ values, given = {}, operands: [directory = ''], terminal }: Call<typeof kindFlags>): void {
+export async function writeKind({
+  values,
+  given = {},
+  operands: [directory = ''],
+  terminal,
+}: Call<typeof kindFlags>): Promise<void> {
   const driver = usesDocker(given) ? { driver: 'docker', 'driver-image': given['driver-image'] } : undefined;
   const flags = {
     ...(driver && { containers: 'runc' }),
@@ -39,8 +44,8 @@ export function writeKind({ values, given = {}, operands: [directory = ''], term
   });
   const { extension, head, run } = scriptFormat();
   const script = head('kind') + run([process.execPath, ownCommand, 'as-kind', choiceFolder, ...words, '--']);
-  writeScripts('kind', folder, { [`kind${extension}`]: script });
+  await writeScripts('kind', folder, { [`kind${extension}`]: script });
   mkdirSync(choiceFolder, { recursive: true });
-  writeRunChoice(choiceFolder, choice);
+  await writeRunChoice(choiceFolder, choice);
   terminal.result({ folder }, folder);
 }

@@ -12,19 +12,17 @@ import { buildImage, busyboxFiles, readNodeOptions, storeArchive } from '@orrery
 import { machineProgramFiles } from '@orrery/deploy';
 import { errorMessage, findProgram, SystemTimers } from '@orrery/runtime';
 import { askAdmin } from '../../../channels/admin/admin-socket.driver.ts';
-import { commonFlags } from '../../../command-line/command.ts';
-import { defaultValues } from '../../../command-line/command-line.ts';
-import { lastOptions } from '../../../data-directory/known-clusters.driver.ts';
+import { runtimeOptionsFile } from '../../../data-directory/initial-snapshot.ts';
+import { readRecord } from '../../../data-directory/record-file.driver.ts';
 import { ownProgram } from '../../../host/own-package.ts';
-import { upFlags } from '../../../options/up-flags.ts';
 import type { Terminal } from '../../../terminal/terminal.ts';
+import { upCall } from '../../up/up-choices.ts';
 import { up } from '../../up/up-command.driver.ts';
 import { judgePod, type PodStep } from './judge-pod.ts';
 import { imageVolume, probeClaim, probeImage, probeKey, probePod, probeService } from './probe-objects.ts';
 import { ProbeError, probeSteps } from './probe-steps.ts';
 
 const pollIntervalMs = 200;
-const runtimeOptionsFile = 'container-runtime.json';
 
 const ignore = (): void => undefined;
 /** What `up` prints is about a cluster that nobody is to use. */
@@ -64,8 +62,7 @@ export class ProbeCluster {
       without: 'dashboard,recorder,log-collector,ingress-controller',
       timeout: `${probeSteps.cluster.timeoutMs}ms`,
     };
-    const values = { ...defaultValues({ ...commonFlags, ...upFlags }), ...given, data: root };
-    await up({ values, given, operands: [], terminal: silent });
+    await up(upCall({ ...given, data: root }, silent));
     await this.adoptRuntimeOptions();
     await storeArchive(await buildProbeImage(), probeImage, archives);
     this.api = new HttpApiClient(readKubeconfigFile(kubeconfig), new SystemTimers(), { environment: {} });
@@ -118,8 +115,8 @@ export class ProbeCluster {
       throw new ProbeError(errorMessage(error), `correct ${source}`);
     });
     copyFileSync(source, join(root, runtimeOptionsFile));
-    for (const verb of ['stop', 'start'])
-      await askAdmin(adminSocket, `/${verb}/container-runtime-node-1`, probeSteps.cluster.timeoutMs);
+    for (const verb of ['stop', 'start'] as const)
+      await askAdmin(adminSocket, [verb, 'container-runtime-node-1'], probeSteps.cluster.timeoutMs);
   }
 }
 
@@ -133,7 +130,7 @@ function explainingExit(error: unknown): never {
 function placeFor(userData: string): string {
   const parent = dirname(userData);
   if (!existsSync(userData)) return placeFor(parent);
-  const isTaken = lastOptions(clusterLayout(userData)) !== undefined;
+  const isTaken = readRecord(userData).resolved !== undefined;
   return isTaken && statSync(parent).dev === statSync(userData).dev && isWritable(parent) ? parent : userData;
 }
 

@@ -1,20 +1,14 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ClusterLauncher, type ClusterSpec, completeNodes, Readiness } from '@orrery/cluster';
-import {
-  type Disk,
-  type HelperProcesses,
-  type Host,
-  type Milliseconds,
-  nextBackoffDelay,
-  releaseMemoryWhenIdle,
-} from '@orrery/runtime';
-import { dropInheritedPermissions } from '../data-directory/inherited-permissions.driver.ts';
-import type { LastStart } from '../data-directory/last-start.driver.ts';
+import { type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
+import type { Part } from '@orrery/service';
+import type { StoredOptions } from '../data-directory/cluster-record.ts';
+import { updateRecord } from '../data-directory/record-file.driver.ts';
+import { marking } from '../data-directory/stored-release.driver.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
-import { checkProxyMode } from './choices/proxy-choice.ts';
+import { adminSocket, awaitingReadiness, hostApi, progressReports, supervisedServices } from './common-parts.driver.ts';
 import { tellParent } from './launcher-messages.ts';
-import { prepareMachineNetwork } from './machine-network/machine-network.driver.ts';
 import { ApiServers } from './node-bootstrap/api-servers.ts';
 import { awaitCluster } from './node-bootstrap/await-cluster.driver.ts';
 import { clockSkewOf } from './node-bootstrap/clock-skew.driver.ts';
@@ -30,7 +24,8 @@ import {
 } from './node-bootstrap/node-credentials.ts';
 import { logShippingOf, planNode } from './node-bootstrap/plan-node.ts';
 import { skewWarnings } from './node-bootstrap/skew-warnings.ts';
-import { serveUntilStopped } from './serve-until-stopped.driver.ts';
+import { checkProxyMode, prepareHost } from './prepare-server.driver.ts';
+import { runningCluster, runParts } from './running-cluster.driver.ts';
 
 /** Between two looks at the machine's address and the age of its certificates; doubled after each failure, which may have left a request in the API. */
 const lookInterval: Milliseconds = 3_000;
@@ -39,8 +34,9 @@ const lookIntervalMax: Milliseconds = 60_000;
 const servicesKubeconfig = 'run/kubeconfig';
 
 /** Runs the services of a joined machine until it is asked to stop. Without `nodeIps` the node follows the machine's address. */
-export async function runNode(root: string, own: ClusterSpec, helper: HelperProcesses | undefined): Promise<void> {
-  const { parts, disk, lock, startedAt, exit } = await becomeLauncher(root, helper);
+export async function runWorker(root: string, spec: ClusterSpec, helper: HelperProcesses | undefined): Promise<void> {
+  const own = await becomeLauncher(root, helper);
+  const { parts, disk, startedAt, exit } = own;
   const { host, childProcesses } = parts;
   const layout = { ...parts.layout, kubeconfig: join(root, servicesKubeconfig) };
   const stored = await readCredentials(disk);
@@ -48,7 +44,7 @@ export async function runNode(root: string, own: ClusterSpec, helper: HelperProc
   const servers = new ApiServers(stored, disk, host, parts.processId);
   await servers.start();
   const identify = async (known: NodeCredentials, { network }: NodeFacts) => {
-    const addresses = own.nodeIps ?? (await addressesTowards(network));
+    const addresses = spec.nodeIps ?? (await addressesTowards(network));
     checkNodeAddresses(addresses, network);
     const credentials = await renewedCredentials(known, addresses, servers.url, host);
     if (!isDeepStrictEqual(credentials, known)) await writeCredentials(disk, credentials);
@@ -65,18 +61,20 @@ export async function runNode(root: string, own: ClusterSpec, helper: HelperProc
     .watch(() => current.credentials)
     .catch((error: unknown) => host.logger.error('API servers not watched', { error }));
   await warnOfSkew(servers.url, stored, facts, host);
-  const logCollector = logShippingOf(own, facts);
+  const logCollector = logShippingOf(spec, facts);
   const prepare = async ({ credentials, addresses }: typeof identity) => {
     await disk.writeFile(servicesKubeconfig, kubeconfigOf({ ...credentials, server: servers.url }));
     return planNode(facts, credentials, addresses, layout, logCollector);
   };
   const plans = await prepare(current);
-  await noteStart(disk, stored, facts, own);
-  const warning = await dropInheritedPermissions(root, childProcesses);
-  if (warning) tellParent({ warning });
-  await prepareMachineNetwork(childProcesses, root, facts.network);
+  // For `orrery down`, which takes the node away, and `orrery upgrade`, which starts it again.
+  const { ipv6, cni } = facts.network;
+  const node = { containers: 'runc', nodes: 1, dualStack: ipv6 !== undefined, cni };
+  const resolved = { ...spec, ...node, joined: { server: stored.server, node: stored.node } } as StoredOptions;
+  await updateRecord(root, { ...marking(undefined), resolved, next: undefined });
+  await prepareHost(root, facts.network, childProcesses);
 
-  const { processes = false } = own;
+  const { processes = false } = spec;
   const bus = processes ? 'nats' : 'memory';
   const launcher = new ClusterLauncher({ ...parts, plans, bus, processes, isWorker: true });
   const follow = async (): Promise<void> => {
@@ -89,10 +87,35 @@ export async function runNode(root: string, own: ClusterSpec, helper: HelperProc
   };
   const nodes = completeNodes({ nodes: [stored.node], without: facts.without, cni: facts.network.cni });
   const readiness = new Readiness(launcher, host, { nodes, startedAt, kubeconfig: layout.kubeconfig });
-  const hostApi = { credentials: () => current.credentials };
-  releaseMemoryWhenIdle(host.timers, host.logger);
-  const afterStart = async () => repeat(follow, host);
-  await exit(await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, { hostApi }));
+  const cluster = runningCluster(own, { layout, launcher, readiness });
+
+  await runParts(cluster, [
+    adminSocket(cluster),
+    hostApi(cluster, () => current.credentials),
+    progressReports(cluster),
+    supervisedServices(cluster),
+    repeating(follow, host),
+    cluster.started,
+    cluster.scrapes,
+    awaitingReadiness(cluster),
+  ]);
+}
+
+function repeating(look: () => Promise<void>, { timers, logger }: Host): Part {
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const run = async (): Promise<void> => {
+    for (let delay = lookInterval; await sleepOrStop(timers, delay, signal).then(() => !signal.aborted); ) {
+      try {
+        await look();
+        delay = lookInterval;
+      } catch (error) {
+        logger.warn("the node's address and certificates are not up to date", { error });
+        delay = nextBackoffDelay(delay, lookIntervalMax);
+      }
+    }
+  };
+  return { start: () => void run(), stop: () => stopping.abort() };
 }
 
 async function warnOfSkew(
@@ -109,34 +132,4 @@ async function warnOfSkew(
     logger.warn('this host differs from its cluster', { warning });
     tellParent({ warning });
   }
-}
-
-/** Tells `orrery down` what it has to take away, and `orrery upgrade` what to start again. */
-function noteStart(
-  disk: Disk,
-  { server, node }: NodeCredentials,
-  { network: { ipv6, cni } }: NodeFacts,
-  own: ClusterSpec,
-): Promise<void> {
-  const start: LastStart = {
-    containers: 'runc',
-    nodes: 1,
-    dualStack: ipv6 !== undefined,
-    cni,
-    joined: { server, node },
-  };
-  return disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify({ ...own, ...start })}\n`));
-}
-
-/** Until the process ends. */
-function repeat(look: () => Promise<void>, host: Host, pause = lookInterval): void {
-  host.timers.after(pause, () => {
-    look().then(
-      () => repeat(look, host),
-      (error: unknown) => {
-        host.logger.warn("the node's address and certificates are not up to date", { error });
-        repeat(look, host, nextBackoffDelay(pause, lookIntervalMax));
-      },
-    );
-  });
 }

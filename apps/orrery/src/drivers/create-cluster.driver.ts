@@ -1,0 +1,158 @@
+import { createHash } from 'node:crypto';
+import { chmodSync, existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UsageError } from '@orrery/cluster/basics';
+import { DiskFullError, errorMessage } from '@orrery/runtime';
+import { AdminTimeoutError, askAdmin } from '../channels/admin/admin-socket.driver.ts';
+import { timedOut, WaitTimeoutError } from '../channels/admin/wait-timeout.ts';
+import { contentsOf, isClusterEntry } from '../data-directory/cluster-entries.ts';
+import { otherLaunchers, whileLocked } from '../data-directory/folder-lock.driver.ts';
+import { makeDataFolder } from '../data-directory/folder-owner.driver.ts';
+import { fullDiskIn } from '../data-directory/free-space.driver.ts';
+import { runtimeOptionsFile } from '../data-directory/initial-snapshot.ts';
+import type { Cluster } from '../data-directory/known-clusters.driver.ts';
+import { removedIfKilled } from '../data-directory/owner.driver.ts';
+import { lifetimeWith, readRecord, recordFile, updateRecord } from '../data-directory/record-file.driver.ts';
+import { removeEntries } from '../data-directory/remove-data.driver.ts';
+import { interruptible } from '../terminal/interruption.driver.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import { StartError } from './native/launch.driver.ts';
+
+/** One way to create a cluster, or to resume one. */
+export interface Creation {
+  /** As users repeat it: `fork`, `up --from FILE`. */
+  readonly way: string;
+  /** What `vacate` has returned, and the command has accepted. */
+  readonly found?: readonly string[];
+  readonly ephemeral?: boolean;
+  /** Writes what the first start needs, durably. Whatever it writes is deleted if it does not finish. */
+  readonly fill?: ((signal: AbortSignal) => Promise<void>) | undefined;
+  /** Resolves with the process ID of the launcher, when the cluster is ready. */
+  readonly launch?: ((signal?: AbortSignal) => Promise<number | undefined>) | undefined;
+  /** After a failed launch, by default the data stays, and the services stop if the launch has timed out. */
+  readonly afterFailure?: 'delete' | 'keepTrying' | undefined;
+  readonly timeoutMs?: number;
+}
+
+const digest = createHash('sha256')
+  .update(JSON.stringify([process.cwd(), ...process.argv.slice(2)]))
+  .digest('hex');
+const pollIntervalMs = 100;
+
+// Loaded where needed: whatever a command loads delays the cluster's own start.
+const stopping = () => import('./stop-cluster.driver.ts');
+
+/** Whether the same command line has filled this directory, and was killed before it had reported its result. */
+export function isRepeat(root: string): boolean {
+  const { creation, unfilled } = readRecord(root);
+  return creation?.digest === digest && !unfilled;
+}
+
+/**
+ * Deletes what a killed command of the same way has half written, and returns the entries that this one has to use or refuse. Throws `UsageError` where
+ * another way has not finished, and `FolderLockedError`.
+ */
+export async function vacate(root: string, way: string | undefined, terminal: Terminal): Promise<string[]> {
+  const { creation, unfilled } = readRecord(root);
+  if (unfilled && (way === undefined || way !== (creation?.way ?? way)))
+    throw new UsageError(
+      `the creation of ${root} has not finished; repeat orrery ${creation?.way ?? 'up --from FILE'}`,
+    );
+  if (unfilled) await whileLocked(root, partnersIn(root), () => discard(root, unfilled, terminal));
+  return isRepeat(root) ? [] : contentsOf(root);
+}
+
+/** Locks the data directory, fills it, launches the cluster, and undoes that after a failure. After a crash at any point, the same command completes it. */
+export async function createCluster(
+  cluster: Cluster,
+  creation: Creation,
+  terminal: Terminal,
+): Promise<number | undefined> {
+  const { root } = cluster;
+  const { way, found, ephemeral, fill, launch, afterFailure } = creation;
+  const isNewDirectory = !existsSync(root);
+  makeDataFolder(root);
+  return whileLocked(root, partnersIn(root), async () => {
+    const [repeats, before] = [isRepeat(root), contentsOf(root)];
+    const kept = fill && !repeats ? before : undefined;
+    if (kept?.some((name) => isClusterEntry(name) && !found?.includes(name)))
+      throw new UsageError(`another command has filled ${root} meanwhile`);
+    if (repeats) terminal.note(`completing the interrupted orrery ${way}`);
+    const message = `interrupted; ${cluster.name ?? root} was not created`;
+    // Until the launcher runs, nothing else watches the owner.
+    const unwatch = ephemeral && fill ? removedIfKilled([root]) : undefined;
+    let disposable = kept;
+    try {
+      // Volumes keep their modes, so only the directory keeps others from their data and setuid files.
+      if (kept) chmodSync(root, 0o700);
+      const mark = (kept || !readRecord(root).resolved) && { creation: { way, digest }, unfilled: kept };
+      await updateRecord(root, { ...lifetimeWith(root, { ephemeral }), ...mark });
+      if (kept && fill) await interruptible(fill, message);
+      await updateRecord(root, { unfilled: undefined, ...(!launch && { creation: undefined }) });
+      if (afterFailure !== 'delete') disposable = undefined;
+      const earlier = repeats ? await awaitLauncher(cluster, creation.timeoutMs) : undefined;
+      const pid = earlier ?? (await (disposable && launch ? interruptible(launch, message) : launch?.()));
+      await updateRecord(root, { creation: undefined });
+      return pid;
+    } catch (error) {
+      await undo(root, creation, disposable, error, terminal).catch((failure: unknown) =>
+        terminal.warn(`not undone: ${errorMessage(failure)}`),
+      );
+      if (isNewDirectory && disposable) (await stopping()).removeIfEmpty(root);
+      throw error instanceof DiskFullError
+        ? new StartError(fullDiskIn(root) ?? error.message, { cause: error })
+        : error;
+    } finally {
+      unwatch?.();
+    }
+  });
+}
+
+/** Docker's relay holds the lock while its container is stopped, and the launcher of a killed command may be starting. */
+function partnersIn(root: string): number[] {
+  return readRecord(root).docker || isRepeat(root) ? otherLaunchers(root).map(({ processId }) => processId) : [];
+}
+
+/** Of a killed command. `undefined` where there is none, or it exits. */
+async function awaitLauncher({ root, adminSocket }: Cluster, timeoutMs = 0): Promise<number | undefined> {
+  for (let [launcher] = otherLaunchers(root); launcher; [launcher] = otherLaunchers(root)) {
+    try {
+      await askAdmin(adminSocket, ['ready'], timeoutMs);
+      return launcher.processId;
+    } catch (error) {
+      if (error instanceof AdminTimeoutError) throw await timedOut('the cluster to be ready', timeoutMs, adminSocket);
+      await sleep(pollIntervalMs);
+    }
+  }
+  return undefined;
+}
+
+async function undo(
+  root: string,
+  { ephemeral, afterFailure }: Creation,
+  kept: readonly string[] | undefined,
+  error: unknown,
+  terminal: Terminal,
+): Promise<void> {
+  const { stopCluster, removeCluster } = await stopping();
+  if (ephemeral) return stopCluster(root, terminal).then(() => removeCluster(root, terminal));
+  // A full disk takes no record, and is freed all the same.
+  await updateRecord(root, kept ? { unfilled: kept } : { creation: undefined }).catch(() => undefined);
+  if (kept) return discard(root, kept, terminal);
+  if (readRecord(root).docker || (error instanceof WaitTimeoutError && afterFailure !== 'keepTrying'))
+    await stopCluster(root, terminal);
+}
+
+async function discard(root: string, kept: readonly string[], terminal: Terminal): Promise<void> {
+  const { stopCluster, removeCluster } = await stopping();
+  const isCopy = ['restore', 'fork'].includes(readRecord(root).creation?.way ?? '');
+  const { leftovers } = await stopCluster(root, terminal);
+  if (leftovers) throw new UsageError(leftovers);
+  // Elsewhere these are the user's, but a restore and a fork write them.
+  await removeEntries(
+    root,
+    ['encryption.yaml', runtimeOptionsFile].filter((name) => !kept.includes(name) && isCopy),
+  );
+  await removeCluster(root, terminal, kept);
+  if (kept.includes(recordFile)) await updateRecord(root, { creation: undefined });
+}

@@ -1,0 +1,80 @@
+import type { CertificateNames, ServicePlan } from '@orrery/cluster';
+import { apiServerNames, etcdServerNames, machineNames, nodeAddress, planCluster, shapeOf } from '@orrery/cluster';
+import type { ClusterLayout } from '@orrery/cluster/basics';
+import type { Logger } from '@orrery/runtime';
+import type { ClusterCertificates, ClusterNetwork, MonitoringPorts } from '@orrery/service';
+import { readRecord } from '../data-directory/record-file.driver.ts';
+import type { Mode } from '../options/mode-choice.ts';
+import type { PodApi } from '../options/pod-api.ts';
+import { podApiOf } from '../options/pod-api.ts';
+import type { UpOptions } from '../options/up-options.ts';
+import { isInRange } from './node-bootstrap/node-address-rules.ts';
+import { importUserServices } from './user-services/import-user-services.driver.ts';
+
+/** How a cluster runs, after `auto` has been resolved. */
+export type RunOptions = UpOptions &
+  Pick<Mode, 'bus' | 'containers'> & {
+    readonly podApi?: PodApi;
+    /** Default true. */
+    readonly hasRecorder?: boolean;
+  };
+
+/** What the cluster consists of, once it has certificates. */
+export async function planner(
+  layout: ClusterLayout,
+  options: RunOptions,
+  nodes: readonly string[],
+  logger: Logger,
+): Promise<(certificates: ClusterCertificates, serverNumber?: number) => ServicePlan[]> {
+  const userServices = await importUserServices(options.userServices);
+  const { addOns, volumeProvisioner, hasRecorder = true } = options;
+  const shape = {
+    ...shapeOf(options, logger),
+    nodes,
+    addOns,
+    volumeProvisioner,
+    // A fork has no note.
+    hasKindNetwork: Boolean(options.likeKind || readRecord(layout.root).kind),
+    monitoringPorts: monitoringPorts(options),
+    ...(!hasRecorder && { recorder: undefined }),
+  };
+  return (certificates, serverNumber) => planCluster({ ...shape, serverNumber }, layout, certificates, userServices);
+}
+
+/** Upstream's ports where a cluster is more than an experiment in one process, unless others were asked for. */
+export function monitoringPorts(options: RunOptions): MonitoringPorts {
+  const isServed = options.containers === 'runc' || options.processes;
+  const { controllerManagerPort: manager = isServed ? 10_257 : 0, schedulerPort: scheduler = isServed ? 10_259 : 0 } =
+    options;
+  return { ...(manager > 0 && { 'controller-manager': manager }), ...(scheduler > 0 && { scheduler }) };
+}
+
+/** Of all certificates that the cluster's servers have. */
+export function certificateNames(
+  options: RunOptions,
+  nodes: readonly string[],
+  { hosts, gatewayIp, spansMachines }: ClusterNetwork,
+): CertificateNames {
+  const { loadBalancerCidr: pool } = options;
+  const ownNames = machineNames().filter((name) => !(pool && isInRange(name, pool)));
+  const address = hosts || spansMachines ? gatewayIp : nodeAddress(options);
+  return {
+    apiserver: [
+      ...new Set([
+        ...apiServerNames(),
+        gatewayIp,
+        ...ownNames,
+        ...podApiOf(options).addresses,
+        ...(options.tlsSans ?? []),
+      ]),
+    ],
+    ...(Object.keys(monitoringPorts(options)).length > 0 && {
+      monitoring: [...new Set(['localhost', '127.0.0.1', address, ...ownNames])],
+    }),
+    nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1', hosts?.[node]?.address ?? address]])),
+    ...(options.containers === 'runc' && { hasMetricsServer: true }),
+    ...(spansMachines && { hasWebhookAuthority: true }),
+    ...(options.etcdPort !== undefined && { etcd: etcdServerNames }),
+    ...(options.bus === 'nats' && { broker: ['localhost', '127.0.0.1', ...(spansMachines ? [gatewayIp] : [])] }),
+  };
+}
