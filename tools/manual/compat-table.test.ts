@@ -3,9 +3,9 @@ import { expect, it } from '@jest/globals';
 import { earlierBehaviours } from '@orrery/runtime';
 
 it.each(Object.entries(earlierBehaviours))(
-  'the upgrade guide has the table of ORRERY_COMPAT=%s; UPDATE_GOLDEN=1 writes it',
+  'the reference of changes has the table of ORRERY_COMPAT=%s; UPDATE_GOLDEN=1 writes it',
   (version, behaviours) => {
-    const path = new URL('../../docs/guides/upgrade.md', import.meta.url);
+    const path = new URL('../../docs/reference/release-changes.md', import.meta.url);
     const rows = Object.values(behaviours).map(({ now, earlier, instead }) => `| ${now} | ${earlier} | ${instead} |\n`);
     const head = `| by default | with \`${version}\` | without it, use |\n`;
     const table = `${head}|---|---|---|\n${rows.join('')}\n`;

@@ -6,7 +6,7 @@ const untilFirst = {
     instead: '`--data .orrery`',
   },
   forgetsFlags: {
-    now: 'A cluster [remembers the flags](clusters.md#remembered-options) of `orrery up`.',
+    now: 'A cluster [remembers the flags](../guides/clusters.md#remembered-options) of `orrery up`.',
     earlier: 'Flags apply to one start.',
     instead: '`--reset all`',
   },
@@ -28,17 +28,17 @@ const untilFirst = {
   budgetEndsNoTrial: {
     now: 'The `--budget` of `orrery explore` ends the whole run.',
     earlier: 'The baseline, running trials and confirmations finish after it.',
-    instead: 'a larger budget, with [`--strict`](explore.md#in-ci)',
+    instead: 'a larger budget, with [`--strict`](../guides/explore.md#in-ci)',
   },
   exploresOnHost: {
-    now: 'Beside `config/default`, `orrery explore` runs the operator [in its pod](explore-deployment.md).',
+    now: 'Beside `config/default`, `orrery explore` runs the operator [in its pod](../guides/explore-deployment.md).',
     earlier: 'It runs on the host.',
     instead: '`--deploy none`',
   },
   everyFaultFails: {
     now: '`testReconciler` only warns for `drift`, `recreate`, `lost-pod`, `lost-node` and `round-trip`.',
     earlier: 'It fails for them.',
-    instead: '[`failOn`](controllers.md#finding-bugs)',
+    instead: '[`failOn`](../guides/controllers.md#finding-bugs)',
   },
   ignoresUnknownInstances: {
     now: '`cluster.crash` and `cluster.stop` reject a name that is not in `cluster.units`.',
@@ -58,7 +58,7 @@ const untilFirst = {
   noRunChecks: {
     now: 'A simulated Job, Helm test or operator gets a Warning event and a log line if it did not run.',
     earlier: 'It passes silently.',
-    instead: '[an exemption](simulated-pods.md#containers-that-did-not-run)',
+    instead: '[an exemption](../guides/simulated-pods.md#containers-that-did-not-run)',
   },
   defaultClassWins: {
     now: 'With simulated pods, a PVC without a class [binds to a PV without one](../differences.md#volumes).',
@@ -77,7 +77,7 @@ const untilSecond = {
   noVerificationEvents: {
     now: 'Simulated pods get the Event `Simulated`, and Jobs can get the Warning `NotVerified`.',
     earlier: 'They get neither.',
-    instead: '[an exemption](simulated-pods.md#containers-that-did-not-run)',
+    instead: '[an exemption](../guides/simulated-pods.md#containers-that-did-not-run)',
   },
   unrunExecPasses: {
     now: "With `--run-strict`, a `kubectl exec` that did not run exits with 127, as does a local binary's probe or hook.",
@@ -87,7 +87,7 @@ const untilSecond = {
   fewerExploreChecks: {
     now: '`orrery explore` has situations, generated updates and further checks that fail a `--strict` run.',
     earlier: 'It leaves them out, except with `--require-core`.',
-    instead: '[`--accepted`](explore.md#in-ci)',
+    instead: '[`--accepted`](../guides/explore.md#in-ci)',
   },
   acceptsNoBreakSpaces: {
     now: 'A YAML file that is indented with no-break spaces is an error.',
@@ -99,7 +99,7 @@ const untilSecond = {
 /** Where 0.3.0 and 0.4.0 do. */
 const untilThird = {
   sendsAsPromise: {
-    now: "A service's `client.send` emits every response of the handler, and fails with the object of an `RpcException`, [as on Nest](own-service.md#compared-with-nests-nats-transport).",
+    now: "A service's `client.send` emits every response of the handler, and fails with the object of an `RpcException`, [as on Nest](../guides/own-service.md#compared-with-nests-nats-transport).",
     earlier: 'It emits only the last response, and fails with an `Error`.',
     instead: '`client.sendAsync`',
   },
@@ -108,7 +108,7 @@ const untilThird = {
 /** Where 0.4.0 and 0.5.0 do. */
 const untilFourth = {
   damagedMemberStops: {
-    now: 'A storage member with a damaged WAL [repairs itself](storage.md#damaged-disks) from the other members.',
+    now: 'A storage member with a damaged WAL [repairs itself](../guides/storage.md#damaged-disks) from the other members.',
     earlier: 'It stops, and must be replaced by hand.',
     instead: 'nothing: the damaged files are kept',
   },
@@ -128,7 +128,10 @@ const fromThird = { ...untilThird, ...untilFourth };
 
 type Behaviour = keyof typeof untilFirst | keyof typeof untilSecond | keyof typeof fromThird;
 
-/** What `ORRERY_COMPAT` restores, by the last release that behaved so. The upgrade guide's tables are generated from it. */
+/**
+ * What `ORRERY_COMPAT` restores, by the last release that behaved so. The tables of docs/reference/release-changes.md are generated from it, so its
+ * links are relative to that page.
+ */
 export const earlierBehaviours = {
   '0.4.0': untilFourth,
   '0.3.0': untilThird,
