@@ -1,6 +1,6 @@
 /**
- * Version of what services tell each other: messages on the bus, entries of the registry log, leases. Raise it with each release. Release 1 did not say its
- * version.
+ * Version of what services tell each other: messages on the bus, entries of the registry log, leases. Raise it only when services must tell two releases
+ * apart. Version 1 did not state its number.
  */
 export const PROTOCOL_VERSION = 2;
 
