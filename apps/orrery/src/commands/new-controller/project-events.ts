@@ -43,6 +43,7 @@ message CountResponse {
 }
 `,
     'src/messages.ts': `import { defineMessages } from 'orrery/nest';
+import { Change, CountRequest, CountResponse } from './generated/changes.ts';
 
 export const ${kind}Messages = defineMessages({
   name: '${name}',
@@ -91,6 +92,7 @@ ${nestImports}
 import { EventPattern, MessagePattern } from '@nestjs/microservices';
 import { defineOperator } from 'orrery/controller';
 import { HOST, type Host, operatorService } from 'orrery/nest';
+import { Change, type CountRequest, type CountResponse } from './generated/changes.ts';
 import { ${kind}Messages } from './messages.ts';
 
 @Controller()
