@@ -34,7 +34,8 @@ export class VolumeProvisioner implements SaveFollower {
       const keeping = new CoalescedSync(
         async (triggers) => {
           const caused = withCause(api, { controller: 'volume-provisioner', triggers });
-          const prefersClassless = config.simulated && !keepsEarlier('defaultClassWins');
+          const prefersClassless =
+            config.simulated && !config.ignoresClasslessVolumes && !keepsEarlier('defaultClassWins');
           await install(caused, classes.lister.list(), prefersClassless);
           await keepClasslessPreference(caused, classes.lister.list(), prefersClassless);
           await keepDefaultClass(caused, classes.lister.list());

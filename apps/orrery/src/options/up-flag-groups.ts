@@ -16,7 +16,16 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'timeout',
   ],
   'Run your code': ['run', 'run-env', 'run-mode', 'run-strict', 'service'],
-  'Tests and CI': ['from', 'ephemeral', 'detach', 'owner', 'start-time', 'control-api', 'simulated-backends'],
+  'Tests and CI': [
+    'from',
+    'ephemeral',
+    'detach',
+    'owner',
+    'start-time',
+    'control-api',
+    'simulated-backends',
+    'classless-volumes',
+  ],
   Components: [
     'processes',
     'node-processes',

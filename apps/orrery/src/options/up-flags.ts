@@ -54,6 +54,11 @@ export const clusterFlags = {
     value: 'healthy|unreachable',
     about: 'webhooks and APIServices of simulated pods: allow everything, or fail (default healthy)',
   },
+  'classless-volumes': {
+    value: 'preferred|ignored',
+    about:
+      'with simulated pods, PVs without a class for a PVC without one (default preferred)\nignored: it gets the default class, as upstream',
+  },
   'run-strict': { about: 'fail simulated Jobs, Helm tests and operators that would pass without running' },
   'control-api': {
     value: 'on|off',

@@ -37,6 +37,7 @@ export interface ClusterShape
     | 'cloudProvider'
     | 'addOns'
     | 'runsLocalBinaries'
+    | 'classlessVolumes'
     | 'runStrict'
     | 'controlApi'
     | 'simulatedBackends'

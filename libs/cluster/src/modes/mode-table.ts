@@ -179,6 +179,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     kind: kept,
   },
   simulatedBackends: { ...configuration, ...inFile, ...inEveryFork, kind: kept },
+  classlessVolumes: { ...configuration, ...inEveryCopy },
   runStrict: { ...configuration, ...inFile, ...inEveryFork, kind: kept, envtest: kept },
   controlApi: {
     ...configuration,

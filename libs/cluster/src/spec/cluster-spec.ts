@@ -27,6 +27,8 @@ export interface ClusterSpec {
   readonly containers?: 'auto' | 'runc' | 'simulated';
   /** Whether the webhooks and APIServices of simulated pods allow everything, or fail. */
   readonly simulatedBackends?: 'healthy' | 'unreachable';
+  /** With simulated pods, `preferred`: a PVC without a class binds to a PV without one, in spite of the default class. `ignored`: as upstream. */
+  readonly classlessVolumes?: 'preferred' | 'ignored';
   /** A simulated Job, Helm test or operator fails where it would pass without running. */
   readonly runStrict?: boolean;
   /** Serves the clock, snapshots and faults. Default: with simulated pods. */

@@ -42,6 +42,7 @@ export const specFields = {
   nodeProcesses: { flag: 'node-processes', kind: choice('separate', 'shared'), usual: 'separate' },
   containers: { flag: 'containers', kind: choice('auto', 'runc', 'simulated'), usual: 'auto' },
   simulatedBackends: { flag: 'simulated-backends', kind: choice('healthy', 'unreachable') },
+  classlessVolumes: { flag: 'classless-volumes', kind: choice('preferred', 'ignored'), usual: 'preferred' },
   runStrict: { flag: 'run-strict', kind: toggle, usual: false },
   controlApi: { flag: 'control-api', kind: onOff },
   startTime: { flag: 'start-time', kind: values.time },

@@ -17,6 +17,8 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly runsLocalBinaries?: boolean;
   /** A simulated Job, Helm test or operator fails where it would pass without running. */
   readonly runStrict?: boolean;
+  /** `ignored`: also with simulated pods, a PVC without a class gets the default class, and no PV without one. */
+  readonly classlessVolumes?: 'preferred' | 'ignored';
   /** Nodes make volumes for claims. Left out: they do with real containers or `addOns`. */
   readonly volumeProvisioner?: boolean;
   /** Left out: `healthy` with `addOns`, else `unreachable`. */
