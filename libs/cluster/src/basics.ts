@@ -17,6 +17,7 @@ export { instrumentObstacles, obstacleTo } from './modes/instruments.ts';
 export { cellOf } from './modes/mode-table.ts';
 export { type Cell, modesOf, runModes, startModes } from './modes/modes.ts';
 export { displacedFields } from './modes/override-spec.ts';
+export { withV1Defaults } from './modes/v1-defaults.ts';
 export { directoryIdentity } from './process-records/directory-identity.driver.ts';
 export {
   endWithParent,
@@ -27,7 +28,14 @@ export {
 } from './process-records/process-facts.driver.ts';
 export { ProcessRecords } from './process-records/process-records.driver.ts';
 export { checkReferences, logFields } from './spec/check-references.ts';
-export { type ClusterSpec, type ConfigFile, type SpecField, specHeader, type TextFile } from './spec/cluster-spec.ts';
+export {
+  type ClusterSpec,
+  type ConfigFile,
+  type SpecField,
+  specHeader,
+  specV1,
+  type TextFile,
+} from './spec/cluster-spec.ts';
 export { type PublishedPort, publishedPort } from './spec/host-mappings.ts';
 export { choiceOf, listed, numberOf } from './spec/option-values.ts';
 export { SpecError } from './spec/spec-error.ts';

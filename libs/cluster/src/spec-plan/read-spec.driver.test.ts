@@ -62,8 +62,11 @@ describe('a specification in a file', () => {
   });
 
   it.each([
-    ['', 'must begin with "apiVersion: orrery.dev/v1alpha1" and "kind: Cluster"'],
-    ['kind: Cluster\napiVersion: orrery.dev/v2', ':2: apiVersion must be orrery.dev/v1alpha1, not "orrery.dev/v2"'],
+    ['', 'must begin with "apiVersion: orrery.dev/v1" and "kind: Cluster"'],
+    [
+      'kind: Cluster\napiVersion: orrery.dev/v2',
+      ':2: apiVersion must be orrery.dev/v1 or orrery.dev/v1alpha1, not "orrery.dev/v2"',
+    ],
     ['kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4', "orrery kind reads kind's files"],
   ])('that is only %j is rejected', (content, message) => {
     expect(() => read(content)).toThrow(message);

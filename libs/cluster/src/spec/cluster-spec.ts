@@ -1,5 +1,8 @@
-/** The `apiVersion` and `kind` with which a specification is written and stored. */
+/** The `apiVersion` and `kind` with which a specification is stored: its defaults never change. */
 export const specHeader = { apiVersion: 'orrery.dev/v1alpha1', kind: 'Cluster' } as const;
+
+/** The other `apiVersion` that users write. It has the same fields, and the defaults of `withV1Defaults`. */
+export const specV1 = 'orrery.dev/v1';
 
 /** The path of a YAML or JSON file, or the document itself. */
 export type ConfigFile = string | Readonly<Record<string, unknown>>;

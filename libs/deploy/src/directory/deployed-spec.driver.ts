@@ -7,6 +7,7 @@ import {
   UsageError,
   withoutFields,
   withoutUsual,
+  withV1Defaults,
 } from '@orrery/cluster';
 import { selfContained } from '@orrery/cluster/user-files';
 import { type Command, defaultFlags, type Flags } from '../plan/choices.ts';
@@ -26,7 +27,9 @@ export function deployedSpec(command: Command, last: State | undefined): Deploye
     kubernetesVersion: last?.spec?.kubernetesVersion,
     ...withoutFields(config?.spec ?? last?.spec ?? {}, reset),
   };
-  const fit = () => fitToMode('deployment', selfContained({ ...base, ...overrides }, '.'));
+  const asked = { ...base, ...overrides };
+  const complete = config?.isV1 ? withV1Defaults(asked, asked, ['deployment']) : asked;
+  const fit = () => fitToMode('deployment', selfContained(complete, '.'));
   const fitted = config ? config.locating(overrides, fit) : fit();
   const { nodes, containers, topology, natsUrl, userServices, ...spec } = fitted.spec;
   // Nothing is written before the components' files have proved good.

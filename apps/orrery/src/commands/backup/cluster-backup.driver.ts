@@ -144,6 +144,7 @@ function restoredSpec(options: StoredOptions, topology: string | undefined, same
   const spec = specOf({
     ...original,
     ...(original.topology === 'ha' && original.bus === 'memory' && { bus: undefined }),
+    ...(original.topology !== 'ha' && !original.processes && { nodeProcesses: undefined }),
   });
   return {
     spec: fitToMode('restore', spec, { sameConfig }).spec,

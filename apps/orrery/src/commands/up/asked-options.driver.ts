@@ -17,9 +17,10 @@ import { flagsToRemember, type GivenFlags, inheritedFlags, oneTimeFields } from 
 import type { upFlags } from '../../options/up-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
+import type { AskedOfV1 } from './file-defaults.ts';
 import { optionsOf } from './up-choices.ts';
 
-export type AskedOptions = UpOptions & Pick<RunOptions, 'flags'>;
+export type AskedOptions = UpOptions & Pick<RunOptions, 'flags'> & AskedOfV1;
 
 /**
  * The options of a command line, on top of those that the cluster remembers. Flags override the file of `--config`. A file that is given now replaces
@@ -49,7 +50,11 @@ export async function askedOptions(
   const written: ClusterSpec = withoutFields(file?.spec ?? {}, unused);
   const spec = { ...specOfFlags(values), ...withoutFields(written, displacedFields(written, overrides)), ...overrides };
   const resolve = () => optionsOf(spec, values.ephemeral, isNamed);
-  return { ...(file ? file.locating(overrides, resolve) : resolve()), flags: flagsToRemember(flags, process.cwd()) };
+  return {
+    ...(file ? file.locating(overrides, resolve) : resolve()),
+    flags: flagsToRemember(flags, process.cwd()),
+    ...(file?.isV1 && { askedOfV1: spec }),
+  };
 }
 
 async function fileOf(path: string | undefined, advice = ''): Promise<WrittenSpec | undefined> {

@@ -35,6 +35,7 @@ import { announce, mergeKubeconfig } from './announce.driver.ts';
 import { type AskedOptions, askedOptions } from './asked-options.driver.ts';
 import { withContainerDefaults } from './container-defaults.ts';
 import { checkCreatable, checkDataPath } from './data-path.driver.ts';
+import { withFileDefaults } from './file-defaults.ts';
 import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
 import { ownerOf, withPort } from './up-choices.ts';
@@ -82,7 +83,7 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
 
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;
-  const options = withContainerDefaults({ ...(await withPort(asked, cluster)), bus, containers });
+  const options = withContainerDefaults(withFileDefaults({ ...(await withPort(asked, cluster)), bus, containers }));
   const choices = { ephemeral, owner, timeoutMs, runChoice, isImport: file !== undefined };
   const startWith = (all: RunOptions) => start(cluster, all, choices, terminal);
   const pid = await (file ? file.start(cluster, options, startWith) : startWith(options));
