@@ -15,6 +15,7 @@ import { consumerCommands } from './commands/events/consumer-commands.ts';
 import { exploreCommands } from './commands/explore/explore-commands.ts';
 import { historyCommands } from './commands/history/history-commands.ts';
 import { mappingCommands } from './commands/image/mapping-commands.ts';
+import { initCommand } from './commands/init/init-command.ts';
 import { instanceCommands } from './commands/instance-commands.ts';
 import { joinCommands } from './commands/join/join-commands.ts';
 import { isSearch, searchFlags } from './commands/logs/search-flags.ts';
@@ -37,6 +38,7 @@ const storage = () => import('./commands/storage/storage-command.driver.ts');
 
 /** All commands; `command-line/jobs.ts` orders them for the help. Each loads its code when it runs, so that `orrery status` answers at once. */
 export const commands: readonly Command[] = [
+  initCommand,
   command({
     name: 'up',
     operands: ['[CLUSTER]'],
@@ -51,7 +53,10 @@ export const commands: readonly Command[] = [
     ],
     flags: upFlags,
     flagGroups: upFlagGroups,
-    run: async (call) => (await import('./commands/up/driver-choice.driver.ts')).upWithDriver(call),
+    run: async (call) => {
+      const { withProjectConfig } = await import('./commands/init/project-config.driver.ts');
+      await (await import('./commands/up/driver-choice.driver.ts')).upWithDriver(await withProjectConfig(call));
+    },
   }),
   command({
     name: 'down',

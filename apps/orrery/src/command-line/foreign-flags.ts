@@ -17,7 +17,7 @@ interface Line {
 const indifferent = /^(up|version|doctor|settle|time \w+)$/;
 /** They act on no existing cluster. */
 const standalone =
-  /^(list|check|envtest|kind|go-clock|new controller|types|chaos library|completion|config schema|deployment (write|images)|restore|storage (restore|snapshot-status))$/;
+  /^(init|list|check|envtest|kind|go-clock|new controller|types|chaos library|completion|config schema|deployment (write|images)|restore|storage (restore|snapshot-status))$/;
 /** They set up a cluster or an API server of their own. */
 const creating = /^(envtest|explore|kind|fork|import|deployment write)$/;
 

@@ -2,7 +2,7 @@ import type { Command } from './command.ts';
 
 /** What users do, with the first word of each command for it. The common ones come first. */
 const jobs: Readonly<Record<string, readonly string[]>> = {
-  'Run a cluster': ['up', 'down', 'status', 'list', 'config', 'doctor', 'image'],
+  'Run a cluster': ['init', 'up', 'down', 'status', 'list', 'config', 'doctor', 'image'],
   'Test your code': ['envtest', 'explore', 'check', 'kind', 'go-clock', 'new', 'types'],
   'Find out why': ['why', 'dashboard', 'logs', 'events', 'diff', 'at', 'recording'],
   'Control time and state': ['time', 'settle', 'snapshot', 'fork', 'import'],

@@ -3,7 +3,7 @@ import type { Command, Flags } from './command.ts';
 
 /** Commands of kubectl, Helm, kind, minikube and Docker, and what to type instead. */
 const habits: readonly (readonly [typed: RegExp, advice: string])[] = [
-  [/^(start|init|(create cluster|cluster create)\b.*)$/, 'to start a cluster, run orrery up'],
+  [/^(start|(create cluster|cluster create)\b.*)$/, 'to start a cluster, run orrery up'],
   [/^(stop|delete|destroy|(delete cluster|cluster delete)\b.*)$/, 'to stop a cluster, run orrery down'],
   [/^restart$/, 'to restart a cluster, run orrery down and then orrery up'],
   [/^(ls|ps|get clusters|cluster list)$/, 'to list the clusters, run orrery list'],

@@ -38,6 +38,8 @@ export async function startRealCluster(options: RealClusterOptions = {}): Promis
   const { name, kubeconfig, snapshot } = await runOrrery<Started>('up', [
     newName(),
     ...['--ephemeral', '--detach', `--owner=${process.pid}`, '--containers=runc', '--control-api=on'],
+    // A test's cluster does not depend on an orrery.yaml in the working directory.
+    '--reset=config',
     ...(fromFile === undefined ? [] : [`--from=${fromFile}`]),
     ...flags,
   ]);

@@ -1,3 +1,4 @@
+import { initialFiles } from '../init/initial-files.ts';
 import { eventDependencies, eventDevDependencies, eventSources, eventsReadme } from './project-events.ts';
 import { projectManifests } from './project-manifests.ts';
 import type { ProjectNames } from './project-names.ts';
@@ -28,6 +29,7 @@ export function projectFiles(names: ProjectNames, archive: string, hasEvents = f
   return {
     ...projectSources(names),
     ...(hasEvents && eventSources(names)),
+    ...initialFiles(),
     'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
     'manifests.yaml': projectManifests(names),
     'README.md': readme(names) + (hasEvents ? eventsReadme : ''),
@@ -63,7 +65,7 @@ Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what become
 
 ## On your machine
 
-Against the cluster of your kubeconfig; \`npx --no-install orrery up --bus memory\` starts one.
+Against the cluster of your kubeconfig; \`npx --no-install orrery up --bus memory\` starts one, from \`orrery.yaml\`.
 
     npm run --silent manifests | kubectl apply -f -
     kubectl apply -f sample.yaml

@@ -21,7 +21,7 @@ const rejected = (reason: string): Place => ({ kind: 'rejected', reason });
 const places: readonly (readonly [names: RegExp, Place])[] = [
   [/^(up|down|fork)$/, { kind: 'driver' }],
   [
-    /^(list|doctor|envtest|explore|check|kind|driver-image|go-clock|new controller|types|import|restore|config schema)$/,
+    /^(init|list|doctor|envtest|explore|check|kind|driver-image|go-clock|new controller|types|import|restore|config schema)$/,
     host,
   ],
   [/^(dashboard|monitoring|at|chaos library|storage snapshot-status|deployment .+|help|version|completion)$/, host],

@@ -1,0 +1,54 @@
+import { readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { decodeText, errorMessage } from '@orrery/runtime';
+import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
+import type { Call } from '../../command-line/command.ts';
+import { listed } from '../../command-line/option-values.ts';
+import { readDockerNote } from '../../data-directory/docker-note.driver.ts';
+import { rememberedFlags } from '../../data-directory/flags-file.driver.ts';
+import { type Cluster, chosenCluster, lastOptions } from '../../data-directory/known-clusters.driver.ts';
+import type { upFlags } from '../../options/up-flags.ts';
+
+type UpCall = Call<typeof upFlags>;
+
+export const projectFile = 'orrery.yaml';
+
+/** By the text outside of comments, so that a file with a syntax error counts too, and gets its error. `simulation.orrery.dev/v1` is another group. */
+export function namesV1(file: string): boolean {
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) return false;
+  return /^[^#\r\n]*(?<![\w.])orrery\.dev\/v1\b/im.test(decodeText(readFileSync(file)));
+}
+
+/** An `orrery up` that makes a new cluster gets the current directory's file of `orrery.dev/v1` as its `--config`. */
+export async function withProjectConfig(call: UpCall): Promise<UpCall> {
+  const { values, given, operands, terminal } = call;
+  const isReset = values.reset?.flatMap(listed).some((name) => name === 'config' || name === 'all');
+  if (isReset || (values.config ?? values.from) !== undefined || isInDriverContainer()) return call;
+  try {
+    if (!namesV1(projectFile)) return call;
+  } catch (error) {
+    terminal.warn(`${projectFile} is not used: ${errorMessage(error)}`);
+    return call;
+  }
+  const isTemporary = values.ephemeral && (operands[0] ?? values.name ?? values.data) === undefined;
+  const cluster = chosenCluster(values, operands[0]);
+  // The start itself explains a data directory that cannot be read.
+  const existing = isTemporary
+    ? undefined
+    : await existingFlags(cluster).catch(() => ({ config: resolve(projectFile) }));
+  if (existing === undefined) {
+    terminal.note(`using ${projectFile} of this directory; --reset config starts a cluster without it`);
+    return { ...call, values: { ...values, config: projectFile }, given: { ...given, config: projectFile } };
+  }
+  if (existing.config !== resolve(projectFile))
+    terminal.note(`${projectFile} is not used, as the cluster keeps its options; --config ${projectFile} applies it`);
+  return call;
+}
+
+/** `undefined` for a new cluster. A restored backup has flags before its first start, and a joined worker has none. */
+async function existingFlags(cluster: Cluster): Promise<{ readonly config?: string | undefined } | undefined> {
+  const hasRun = lastOptions(cluster) !== undefined;
+  const note = readDockerNote(cluster.root);
+  if (note) return hasRun ? { config: note.files?.config } : undefined;
+  return (await rememberedFlags(cluster.root)) ?? (hasRun ? {} : undefined);
+}
