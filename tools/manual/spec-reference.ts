@@ -45,7 +45,7 @@ Generated from \`libs/cluster/src/spec/spec-fields.ts\` and \`libs/cluster/src/m
 
 ## Fields
 
-Each field has the meaning and the default of its [flag](command-line.md#up).
+Each field has the meaning and the default of its [flag](command-line.md#up). A file of \`orrery.dev/v1\` [changes six defaults](../guides/configuration.md#the-defaults-of-orrery-init).
 
 ${table(['field', 'flag', 'value'], fields)}
 
