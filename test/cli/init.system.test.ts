@@ -74,8 +74,8 @@ it('a deployment and a test cluster get the defaults that they can have, and the
   expect(settings).toMatchObject({ ignoresClasslessVolumes: true });
   expect(JSON.parse(read('inner/apiserver/config/apiserver.json')).settings.kubernetesVersion).toBe('1.36');
 
-  await using cluster = await startCluster({ config: join(user.home, 'new/project/orrery.yaml') });
-  const { items } = await cluster.api.list(StorageClass);
+  const cluster = await startCluster({ config: join(user.home, 'new/project/orrery.yaml') });
+  const { items } = await cluster.api.list(StorageClass).finally(() => cluster.close());
   expect(items.map(({ metadata }) => metadata.annotations?.[preference])).toEqual([undefined]);
 });
 

@@ -186,7 +186,7 @@ describe('the help', () => {
     const listed = helpOf().match(/(?<=^ {2})[a-z][a-z-]*( [a-z-]+)?(?= |$)/gm) ?? [];
     const names = commands.filter(({ internal }) => !internal).map(({ name }) => name);
     expect(listed.toSorted()).toEqual(names.toSorted());
-    expect(helpOf()).toMatch(/^usage.*\n\nRun a cluster\n {2}up /);
+    expect(helpOf()).toMatch(/^usage.*\n\nRun a cluster\n {2}init /);
   });
 
   it('lists each flag once, in sections of at most 12', () => {
