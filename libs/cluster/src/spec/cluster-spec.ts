@@ -1,5 +1,8 @@
-/** The `apiVersion` and `kind` with which a specification is written and stored. */
+/** The `apiVersion` and `kind` with which a specification is stored: its defaults never change. */
 export const specHeader = { apiVersion: 'orrery.dev/v1alpha1', kind: 'Cluster' } as const;
+
+/** The other `apiVersion` that users write. It has the same fields, and the defaults of `withV1Defaults`. */
+export const specV1 = 'orrery.dev/v1';
 
 /** The path of a YAML or JSON file, or the document itself. */
 export type ConfigFile = string | Readonly<Record<string, unknown>>;
@@ -27,6 +30,8 @@ export interface ClusterSpec {
   readonly containers?: 'auto' | 'runc' | 'simulated';
   /** Whether the webhooks and APIServices of simulated pods allow everything, or fail. */
   readonly simulatedBackends?: 'healthy' | 'unreachable';
+  /** With simulated pods, `preferred`: a PVC without a class binds to a PV without one, in spite of the default class. `ignored`: as upstream. */
+  readonly classlessVolumes?: 'preferred' | 'ignored';
   /** A simulated Job, Helm test or operator fails where it would pass without running. */
   readonly runStrict?: boolean;
   /** Serves the clock, snapshots and faults. Default: with simulated pods. */

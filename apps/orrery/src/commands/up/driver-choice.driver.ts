@@ -4,11 +4,13 @@ import { oneOf } from '../../command-line/option-values.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import type { upFlags } from '../../options/up-flags.ts';
+import { withProjectConfig } from '../init/project-config.driver.ts';
 
 type UpCall = Call<typeof upFlags>;
 
 /** `orrery up` with the driver that the flag, the data directory or else the environment chooses. Throws `UsageError`. */
-export async function upWithDriver(call: UpCall): Promise<void> {
+export async function upWithDriver(typed: UpCall): Promise<void> {
+  const call = withProjectConfig(typed);
   const { values, operands } = call;
   if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
   const cluster = chosenCluster(values, operands[0]);

@@ -33,6 +33,7 @@ import { announce, mergeKubeconfig } from './announce.driver.ts';
 import { type AskedOptions, askedOptions } from './asked-options.driver.ts';
 import { withContainerDefaults } from './container-defaults.ts';
 import { checkCreatable, checkDataPath } from './data-path.driver.ts';
+import { withFileDefaults } from './file-defaults.ts';
 import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
 import { ownerOf, wayOf, withPort } from './up-choices.ts';
@@ -79,7 +80,7 @@ async function bringUp(call: Call<typeof upFlags>): Promise<void> {
 
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;
-  const options = withContainerDefaults({ ...(await withPort(asked, cluster)), bus, containers });
+  const options = withContainerDefaults(withFileDefaults({ ...(await withPort(asked, cluster)), bus, containers }));
   const flags = { ...asked.flags, ...(file && { config: join(cluster.root, ownConfigFile) }) };
   // The other servers need this one for their quorum.
   const keepsTrying = (readRecord(cluster.root).server?.list.servers.length ?? 1) > 1;
