@@ -137,6 +137,16 @@ it('does not begin again silently when its volume has gone', async () => {
   expect(existsSync(inHome('.orrery'))).toBe(false);
 });
 
+it('gives a cluster the defaults of orrery init, also after a restart', async () => {
+  const inProject = (script: string) => type(`cd project; ${script}`);
+  await type('orrery init project');
+  expect(await inProject('orrery up fresh')).toContain('using orrery.yaml');
+  expect(await inProject('orrery down fresh; orrery up fresh')).not.toContain('is not used');
+  const shown = JSON.parse(await inProject('orrery config view fresh --json'));
+  expect(shown).toMatchObject({ kubernetesVersion: '1.36', containers: 'runc', controlApi: true, hostPaths: 'node' });
+  await inProject('orrery down fresh --remove');
+});
+
 it('says that the engine has too little memory', async () => {
   await engine.host.shell(
     "sed 's/^MemTotal:.*/MemTotal: 500000 kB/' /proc/meminfo > ~/meminfo; mount --bind ~/meminfo /proc/meminfo",
