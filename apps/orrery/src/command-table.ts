@@ -1,25 +1,29 @@
 import { UsageError } from '@orrery/cluster/basics';
-import { type Command, command } from './command-line/command.ts';
+import type { Command } from './command-line/command.ts';
+import {
+  internalCommand,
+  onChosenCluster,
+  onRunningCluster,
+  onStoredCluster,
+  standalone,
+} from './command-line/command.ts';
 import { completionScripts } from './command-line/completion.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
 import { help, overview } from './command-line/help.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 import { checkFlags } from './commands/check/check-flags.ts';
-import { configCommands } from './commands/config/config-commands.ts';
-import { containerCommands } from './commands/container/container-commands.ts';
 import { controlCommands } from './commands/control/control-commands.ts';
-import { typesCommand } from './commands/crd-types/types-command.ts';
 import { dashboardCommand } from './commands/dashboard/dashboard-command.ts';
 import { deploymentCommands } from './commands/deployment/deployment-commands.ts';
 import { consumerCommands } from './commands/events/consumer-commands.ts';
 import { exploreCommands } from './commands/explore/explore-commands.ts';
 import { historyCommands } from './commands/history/history-commands.ts';
 import { mappingCommands } from './commands/image/mapping-commands.ts';
-import { initCommand } from './commands/init/init-command.ts';
 import { instanceCommands } from './commands/instance-commands.ts';
 import { joinCommands } from './commands/join/join-commands.ts';
 import { isSearch, searchFlags } from './commands/logs/search-flags.ts';
 import { monitoringCommands } from './commands/monitoring/monitoring-commands.ts';
+import { processCommands } from './commands/process-commands.ts';
 import { statusCommand } from './commands/status/status-command.ts';
 import { backupFlags, restoreChoices, restoreFlags, snapshotFlags } from './commands/storage/storage-flags.ts';
 import { upgradeFlags } from './commands/upgrade/upgrade-flags.ts';
@@ -37,8 +41,13 @@ const storage = () => import('./commands/storage/storage-command.driver.ts');
 
 /** All commands; `command-line/jobs.ts` orders them for the help. Each loads its code when it runs, so that `orrery status` answers at once. */
 export const commands: readonly Command[] = [
-  initCommand,
-  command({
+  standalone({
+    name: 'init',
+    operands: ['[DIR]'],
+    summary: 'write an orrery.yaml with the recommended defaults, for orrery up',
+    run: async (call) => (await import('./commands/init/init.driver.ts')).init(call),
+  }),
+  onChosenCluster({
     name: 'up',
     operands: ['[CLUSTER]'],
     summary: 'start or resume a cluster, and wait until it is ready',
@@ -52,11 +61,10 @@ export const commands: readonly Command[] = [
     ],
     flags: upFlags,
     flagGroups: upFlagGroups,
-    cluster: 'chosen',
     refuses: 'nothing',
-    run: async (call) => (await import('./commands/up/driver-choice.driver.ts')).upWithDriver(call),
+    run: async (call) => (await import('./commands/up/up-command.driver.ts')).upAsTyped(call),
   }),
-  command({
+  onStoredCluster({
     name: 'down',
     operands: ['[CLUSTER]'],
     summary: 'stop a cluster and keep its data',
@@ -67,7 +75,6 @@ export const commands: readonly Command[] = [
       },
       timeout: { ...timeoutFlag('30s').timeout, about: 'grace period before services are killed' },
     },
-    cluster: 'stored',
     inDocker: 'host',
     refuses: ['allTargets'],
     run: async ({ values, operands, terminal }) => {
@@ -77,7 +84,7 @@ export const commands: readonly Command[] = [
       else await down(root, values.remove, terminal, timeoutOf(values));
     },
   }),
-  command({
+  onStoredCluster({
     name: 'upgrade',
     operands: ['[CLUSTER]'],
     summary: 'upgrade a running cluster to this version, without stopping its containers',
@@ -87,33 +94,44 @@ export const commands: readonly Command[] = [
       'orrery upgrade --instance scheduler-1',
     ],
     flags: upgradeFlags,
-    cluster: 'stored',
     inDocker: { rejected: 'orrery down and orrery up start it on the image of this version, with its data' },
     refuses: ['allTargets'],
     run: async (call) => (await import('./commands/upgrade/run-upgrade.ts')).runUpgrade(call),
   }),
-  command({
+  standalone({
     name: 'list',
     summary: 'list named and ephemeral clusters, and the one in this directory',
-    cluster: 'none',
     run: async (call) => (await import('./commands/list/list-command.ts')).list(call),
   }),
   statusCommand,
-  ...configCommands,
+  onStoredCluster({
+    name: 'config view',
+    operands: ['[CLUSTER]'],
+    summary: "print a cluster's specification, without its secrets",
+    examples: ['orrery config view dev'],
+    run: async (call) => (await import('./commands/config/view-command.ts')).view(call),
+  }),
+  standalone({
+    name: 'config schema',
+    summary: 'print the JSON Schema of the file of --config, for editors',
+    run: async ({ terminal }) => {
+      const schema = (await import('./commands/config/spec-schema.ts')).specSchema();
+      terminal.result(schema, JSON.stringify(schema, undefined, 2));
+    },
+  }),
   dashboardCommand,
   ...deploymentCommands,
   ...monitoringCommands,
-  command({
+  standalone({
     name: 'doctor',
     summary: 'check what this host can run, and print fixes',
     flags: { probe: { about: 'run a real pod in a temporary cluster, offline; exit with 1 if a step fails' } },
-    cluster: 'none',
     run: async (call) =>
       call.values.probe
         ? (await import('./commands/doctor/probe/probe-command.driver.ts')).probe(call)
         : (await import('./commands/doctor/doctor-command.driver.ts')).doctor(call),
   }),
-  command({
+  onRunningCluster({
     name: 'logs',
     operands: ['[SERVICE]'],
     summary: "print the logs of a service, an instance or all of them; or search the pods' recent logs",
@@ -124,7 +142,6 @@ export const commands: readonly Command[] = [
       'orrery logs --pods -f --json',
     ],
     flags: { ...followFlags, ...searchFlags },
-    cluster: 'running',
     refuses: ['someObjects', 'anotherState'],
     run: async ({ values, operands: [service], terminal }) => {
       const [cluster, lines] = [chosenCluster(values), following(values)];
@@ -134,7 +151,7 @@ export const commands: readonly Command[] = [
     },
   }),
   ...consumerCommands,
-  command({
+  onRunningCluster({
     name: 'events',
     operands: ['[SUBJECT]'],
     summary: 'print object changes from the registry log; with -f, also bus messages',
@@ -145,7 +162,6 @@ export const commands: readonly Command[] = [
       'orrery events -f api.system:kube-scheduler --json',
     ],
     flags: followFlags,
-    cluster: 'running',
     refuses: ['someObjects', 'someLines', 'anotherState'],
     run: async ({ values, operands, terminal }) =>
       (await import('./commands/events/events-command.ts')).events(
@@ -160,13 +176,12 @@ export const commands: readonly Command[] = [
   ...exploreCommands,
   ...instanceCommands,
   ...joinCommands,
-  command({
+  standalone({
     name: 'new controller',
     operands: ['NAME', '[DIR]'],
     summary: 'scaffold an operator: kind, reconciler, test, manifests, Dockerfile',
     examples: ['orrery new controller website'],
     flags: { events: { about: 'add a webhook, a finalizer, and a second Nest service that consumes protobuf events' } },
-    cluster: 'none',
     run: async ({ operands: [name = '', folder = name], values, terminal }) => {
       const { newController } = await import('./commands/new-controller/new-controller.driver.ts');
       const lines: string[] = [];
@@ -174,8 +189,17 @@ export const commands: readonly Command[] = [
       terminal.result({ folder }, lines.join('\n'));
     },
   }),
-  typesCommand,
-  command({
+  standalone({
+    name: 'types',
+    operands: ['PATH', '[PATH...]'],
+    summary: 'print TypeScript kinds for the CRDs in files or directories; - is standard input',
+    examples: ['orrery types config/crd/bases --out src/kinds.ts', 'kubectl get crds -o yaml | orrery types -'],
+    flags: { out: { value: 'FILE', about: 'write them to this file instead' } },
+    refuses: ['moreInput', 'outputFile'],
+    run: async ({ values, operands, terminal }) =>
+      (await import('./commands/crd-types/write-types.driver.ts')).writeTypes(operands, values.out, terminal),
+  }),
+  standalone({
     name: 'check',
     operands: ['[PATH...]'],
     summary: 'show what each Kubernetes version rejects, drops or deprecates in manifests',
@@ -185,11 +209,10 @@ export const commands: readonly Command[] = [
       'orrery check charts/shop -f prod.yaml -n shop --kubernetes-version 1.35..1.38',
     ],
     flags: checkFlags,
-    cluster: 'none',
     refuses: ['moreInput', 'stricterVerdict', 'outputFile', 'admission'],
     run: async (call) => (await import('./commands/check/check-command.driver.ts')).check(call),
   }),
-  command({
+  standalone({
     name: 'envtest',
     operands: ['[DIR]', '[-- COMMAND...]'],
     summary: "write envtest's binaries; run COMMAND with them, or print their directory",
@@ -199,41 +222,37 @@ export const commands: readonly Command[] = [
       'orrery envtest bin/k8s --preset full --nodes 3',
     ],
     flags: envtestCommandFlags,
-    cluster: 'none',
     refuses: ['moreInput', 'stricterVerdict', 'newCluster'],
     run: async (call) => (await import('./other-tools/envtest/envtest-command.driver.ts')).envtest(call),
   }),
-  command({
+  onChosenCluster({
     name: 'driver-image',
     summary: 'build the image of --driver docker if it is missing, and print its name',
     examples: ['docker tag "$(orrery driver-image)" registry.example/orrery'],
-    cluster: 'chosen',
     run: async ({ terminal }) => {
       const { ensureDriverImage } = await import('./drivers/docker/driver-image.driver.ts');
       const image = await ensureDriverImage(process.env.ORRERY_DRIVER_IMAGE || undefined, terminal);
       terminal.result({ image }, image);
     },
   }),
-  command({
+  standalone({
     name: 'go-clock',
     operands: ['[-- COMMAND...]'],
     summary: "print the Go build flag that makes timers follow the cluster's clock, or run COMMAND with it",
     examples: ['orrery go-clock -- go build -o bin/manager ./cmd', 'go test "$(orrery go-clock)" ./...'],
-    cluster: 'none',
     run: async (call) => (await import('./other-tools/go-clock/go-clock-command.driver.ts')).goClock(call),
   }),
   ...kindCommands,
-  command({
+  onStoredCluster({
     name: 'image build',
     operands: ['REFERENCE'],
     summary: 'build an image from a static binary',
     flags: { binary: { value: 'FILE', default: 'busybox', about: 'a path, or a binary on PATH' } },
-    cluster: 'stored',
     inDocker: { inputs: ['binary'] },
     run: async ({ values, operands: [reference = ''], terminal }) =>
       (await images()).imageBuild(chosenCluster(values).root, reference, values.binary, terminal),
   }),
-  command({
+  onStoredCluster({
     name: 'image load',
     operands: ['IMAGE', '[IMAGE...]'],
     summary: 'load images into the nodes, from Docker, Podman or archive files',
@@ -244,38 +263,34 @@ export const commands: readonly Command[] = [
         about: 'where the images are (default: a file of that name, Docker, then Podman)',
       },
     },
-    cluster: 'stored',
     run: async ({ values, operands, terminal }) => {
       await (await images()).imageLoad(chosenCluster(values).root, operands, values.from, terminal);
     },
   }),
-  command({
+  onStoredCluster({
     name: 'image list',
     summary: 'list the loaded images, and those on the running nodes',
-    cluster: 'stored',
     run: async ({ values, terminal }) => (await imageList()).imageList(chosenCluster(values).root, terminal),
   }),
-  command({
+  onStoredCluster({
     name: 'image remove',
     operands: ['IMAGE', '[IMAGE...]'],
     summary: 'remove images, by name or ID, and free their layers; running containers keep theirs',
     examples: ['orrery image remove my-app:dev'],
-    cluster: 'stored',
     run: async ({ values, operands, terminal }) =>
       (await imageList()).imageRemove(chosenCluster(values).root, operands, terminal),
   }),
   ...mappingCommands,
-  command({
+  onRunningCluster({
     name: 'backup',
     operands: ['DIR'],
     summary: "back up a cluster's state, keys and certificates",
-    cluster: 'running',
     inDocker: { outputs: [0] },
     refuses: ['anotherState', 'volumeData'],
     run: async ({ values, operands: [folder = ''], terminal }) =>
       (await wholeCluster()).backUp(chosenCluster(values), folder, terminal),
   }),
-  command({
+  standalone({
     name: 'restore',
     operands: ['DIR'],
     summary: 'create a data directory from a backup',
@@ -285,106 +300,75 @@ export const commands: readonly Command[] = [
       ...sameConfigFlag,
       driver: { ...driverFlags.driver, about: 'the driver of the orrery up command that this prints' },
     },
-    cluster: 'none',
     refuses: ['someObjects'],
     run: async ({ values, operands: [folder = ''], terminal }) =>
       (await wholeCluster()).restore(chosenCluster(values), folder, values, terminal),
   }),
-  command({
+  onRunningCluster({
     name: 'storage backup',
     operands: ['FILE'],
     summary: 'save a snapshot, like etcdctl snapshot save',
     flags: backupFlags,
-    cluster: 'running',
     inDocker: { outputs: [0] },
     refuses: ['anotherState', 'volumeData'],
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageBackup(chosenCluster(values), file, terminal, values['from-member']),
   }),
-  command({
+  standalone({
     name: 'storage restore',
     operands: ['FILE'],
     summary: 'restore storage from an Orrery or etcd snapshot',
     flags: restoreFlags,
-    cluster: 'none',
     inDocker: { inputs: [0] },
     refuses: ['someObjects'],
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageRestore(chosenCluster(values).root, file, restoreChoices(values), terminal),
   }),
-  command({
+  standalone({
     name: 'storage snapshot-status',
     operands: ['FILE'],
     summary: "print a snapshot's hash, revision, key count and size",
     flags: snapshotFlags,
-    cluster: 'none',
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageSnapshotStatus(file, values['skip-hash-check'], terminal),
   }),
-  command({
+  standalone({
     name: 'completion',
     operands: ['bash|zsh|fish'],
     summary: 'print a shell completion script',
     examples: ['source <(orrery completion bash)', 'orrery completion fish | source'],
-    cluster: 'none',
     run: ({ operands: [shell = ''], terminal }) => {
       const script = completionScripts.get(shell);
       if (script === undefined) throw new UsageError(`orrery completion knows bash, zsh and fish, not "${shell}"`);
       terminal.result({ script }, script);
     },
   }),
-  command({
+  standalone({
     name: 'version',
     summary: 'print the version and the commit',
     flags: { version: { about: 'works without the command: orrery --version' } },
-    cluster: 'none',
     run: async ({ terminal }) => {
       const { buildText, ownBuild } = await import('./host/own-build.ts');
       terminal.result(ownBuild, `orrery ${buildText(ownBuild)}`);
     },
   }),
-  command({
+  standalone({
     name: 'help',
     operands: ['[COMMAND...]'],
     summary: 'list the commands, or the options of one',
-    cluster: 'none',
     run: ({ operands, terminal }) => terminal.print(help(operands, commands, terminal.paint)),
   }),
-  command({
+  internalCommand({
     name: 'overview',
     summary: 'what orrery prints without arguments',
-    internal: true,
     run: ({ terminal }) => terminal.print(overview(commands, terminal.paint)),
   }),
   ...launcherCommands,
-  ...containerCommands,
-  command({
-    name: 'run-relay',
-    summary: "be this host's end of a cluster in Docker; orrery up starts it",
-    internal: true,
-    run: async (call) => (await import('./drivers/docker/relay.driver.ts')).runRelay(call),
-  }),
-  command({
-    name: 'run-service',
-    operands: ['MODULE', 'FILE'],
-    summary: 'be the process of a --service; the launcher starts it',
-    internal: true,
-    run: async ({ operands: [module = '', file = ''] }) =>
-      (await import('./launcher/user-services/run-user-service.ts')).runUserService(module, file),
-  }),
-  command({
-    name: 'run-simulated-nodes',
-    operands: ['DIRECTORY'],
-    summary: 'be the process of --node-processes shared; the launcher starts it',
-    internal: true,
-    run: async ({ operands: [root = ''] }) =>
-      (await import('./launcher/run-simulated-nodes.ts')).runSimulatedNodes(root),
-  }),
-  command({
+  ...processCommands,
+  internalCommand({
     name: 'complete',
     operands: ['[WORD...]'],
     summary: 'the ways to finish the last word; completion scripts ask it',
-    internal: true,
     run: async (call) => (await import('./commands/completion/complete-command.ts')).complete(call, commands),
   }),
 ];

@@ -1,19 +1,18 @@
-import { type Command, command } from './command-line/command.ts';
+import type { Command } from './command-line/command.ts';
+import { internalCommand } from './command-line/command.ts';
 import { asKubeApiServerFlags } from './other-tools/envtest/envtest-flags.ts';
 
 /** The commands that run a cluster in their process. `tools/bundle/orrery-program.mjs` names them too. */
 export const launcherCommands: readonly Command[] = [
-  command({
+  internalCommand({
     name: 'run',
     summary: 'be the launcher of a data directory; orrery up and orrery join start it',
-    internal: true,
     run: async (call) => (await import('./launcher/cluster-process.ts')).runLauncher(call),
   }),
-  command({
+  internalCommand({
     name: 'as-kube-apiserver',
     operands: ['[FLAG...]'],
     summary: "be envtest's kube-apiserver",
-    internal: true,
     flags: asKubeApiServerFlags,
     run: async (call) => (await import('./other-tools/envtest/as-kube-apiserver.driver.ts')).asKubeApiServer(call),
   }),

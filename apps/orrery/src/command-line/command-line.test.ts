@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { UsageError } from '@orrery/cluster/basics';
 import { commands } from '../command-table.ts';
 import { restoreChoices } from '../commands/storage/storage-flags.ts';
 import { upOptions } from '../options/up-options.ts';
 import { groupedFlags } from './command.ts';
-import { parseCommandLine, UsageError } from './command-line.ts';
+import { parseCommandLine } from './command-line.ts';
 import { completions } from './completion.ts';
 import { help, overview } from './help.ts';
 import { timeoutOf } from './timeout-flag.ts';

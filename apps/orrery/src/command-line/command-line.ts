@@ -5,10 +5,6 @@ import { type Call, type Command, commonFlags, type Flags, type Values } from '.
 import { refuseForeignFlags } from './foreign-flags.ts';
 import { dashProblem, flagAdvice, operandAdvice, unknownCommand } from './usage-advice.ts';
 
-export type { UpOptions } from '../options/up-options.ts';
-export { dataFolderDefault } from './command.ts';
-export { UsageError };
-
 export interface CommandLine extends Omit<Call, 'terminal'> {
   readonly command: Command;
   /** Flags of other commands that would not change this one's result. */

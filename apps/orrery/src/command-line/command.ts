@@ -71,10 +71,7 @@ export interface Command<F extends Flags = Record<never, Flag>> {
   readonly flags?: F & Flags;
   /** Headings for a long list of flags, the common ones first. */
   readonly flagGroups?: FlagGroups;
-  /**
-   * The existing cluster that it acts on: `chosen` by its flags; or else also the running one that `KUBECONFIG` names, for a command that needs a
-   * `running` cluster, or works on a `stored` one too.
-   */
+  /** The existing cluster that it acts on: see `standalone` and the following. */
   readonly cluster?: 'none' | 'chosen' | 'stored' | 'running';
   /** Default: in the container for a `stored` or `running` cluster, and otherwise on the host. */
   readonly inDocker?: DockerPlace | ((operands: readonly string[]) => DockerPlace);
@@ -95,8 +92,17 @@ export function groupedFlags({ flags = {}, flagGroups }: Command): [heading: str
 }
 
 /** Gives `run` the types of the entry's own flags. */
-export function command<F extends Flags = Record<never, Flag>>(
-  entry: Command<F> & (Required<Pick<Command, 'cluster'>> | { internal: true }),
-): Command {
-  return entry;
+function declaring(place: Pick<Command, 'cluster' | 'internal'>) {
+  return <F extends Flags = Record<never, Flag>>(entry: Command<F>): Command => ({ ...entry, ...place });
 }
+
+/** It acts on no existing cluster. */
+export const standalone = declaring({ cluster: 'none' });
+/** It acts on the cluster that its flags choose. */
+export const onChosenCluster = declaring({ cluster: 'chosen' });
+/** Or else on the running one that `KUBECONFIG` names, unless `./.orrery` has a cluster. */
+export const onStoredCluster = declaring({ cluster: 'stored' });
+/** Or else on that one, unless a cluster runs in `./.orrery`. */
+export const onRunningCluster = declaring({ cluster: 'running' });
+/** Only programs call it. */
+export const internalCommand = declaring({ internal: true });

@@ -1,8 +1,8 @@
 import { AdminTimeoutError, askAdmin } from '../channels/admin/admin-socket.driver.ts';
-import { isClockPaused, pausedClockNotice } from '../channels/admin/paused-clock.ts';
-import { timedOut } from '../channels/admin/wait-timeout.ts';
+import { isClockPaused, pausedClockNotice, timedOut } from '../channels/admin/wait-timeout.ts';
 import { findElsewhere } from '../channels/hosts/find-instance.ts';
-import { type Command, command } from '../command-line/command.ts';
+import type { Command } from '../command-line/command.ts';
+import { onRunningCluster } from '../command-line/command.ts';
 import { timeoutFlag, timeoutOf } from '../command-line/timeout-flag.ts';
 import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
 import { chaosCommands } from './chaos/chaos-commands.ts';
@@ -23,12 +23,11 @@ function order(
   summary: string,
   ...more: string[]
 ): Command {
-  return command({
+  return onRunningCluster({
     name,
     operands: ['INSTANCE', ...more],
     summary,
     flags: timeoutFlag('2m'),
-    cluster: 'running',
     refuses: ['stop', 'start', 'kill'].includes(name) ? ['allTargets'] : [],
     run: async ({ values, operands, terminal }) => {
       const cluster = chosenCluster(values);

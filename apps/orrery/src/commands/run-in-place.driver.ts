@@ -1,5 +1,4 @@
-import type { FlagValues } from '@orrery/cluster/basics';
-import { UsageError } from '@orrery/cluster/basics';
+import { type FlagValues, UsageError } from '@orrery/cluster/basics';
 import { NotRunningError } from '../channels/admin/admin-socket.driver.ts';
 import type { Call, DockerPlace } from '../command-line/command.ts';
 import type { CommandLine } from '../command-line/command-line.ts';

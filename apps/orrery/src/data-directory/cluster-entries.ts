@@ -1,5 +1,6 @@
 import { draftSuffix } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';
+import { quoted } from '../terminal/quoted.ts';
 
 /** A directory with one of these is a data directory. They are deleted in this order. */
 export const clusterMarks: readonly string[] = [
@@ -42,4 +43,9 @@ export function contentsOf(root: string): string[] {
 /** Whether an entry of this name is of no use without the cluster. */
 export function isKnownEntry(name: string): boolean {
   return isClusterEntry(name) || otherEntries.has(name);
+}
+
+/** What every message names that advises deleting a data directory. Unlike `rm`, it stops the containers first, and never deletes through a mount. */
+export function removalCommand(root: string): string {
+  return `orrery down --remove --data ${quoted(root)}`;
 }

@@ -1,5 +1,4 @@
-import type { ClusterSpec } from '@orrery/cluster/basics';
-import { nodeNames } from '@orrery/cluster/basics';
+import { type ClusterSpec, nodeNames } from '@orrery/cluster/basics';
 import type { MergedContext } from '../host/kubeconfig/user-kubeconfig.driver.ts';
 import type { GivenFlags } from '../options/remembered-flags.ts';
 import type { UpOptions } from '../options/up-options.ts';

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { chownSync, existsSync, mkdtempSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type ClusterLayout, clusterLayout } from '@orrery/cluster/basics';
+import { type ClusterLayout, clusterLayout, UsageError } from '@orrery/cluster/basics';
 import { fitsSocketAddress } from '@orrery/runtime';
-import { dataFolderDefault, UsageError } from '../command-line/command-line.ts';
+import { dataFolderDefault } from '../command-line/command.ts';
 import { entriesOf } from '../host/entries-of.driver.ts';
 import { sudoCaller, userHome } from '../host/sudo.driver.ts';
 

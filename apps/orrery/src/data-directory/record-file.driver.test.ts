@@ -6,7 +6,7 @@ import { optionsOfSpec } from '../options/up-options.ts';
 import type { ClusterRecord } from './cluster-record.ts';
 import { lifetimeWith, readRecord, recordFile, updateRecord } from './record-file.driver.ts';
 import { releasedSections } from './released-files.driver.ts';
-import { checkFormat, marking, storedRelease } from './stored-release.driver.ts';
+import { checkFormat, marking, storedRelease } from './stored-spec.driver.ts';
 
 let root: string;
 beforeEach(() => {

@@ -1,9 +1,14 @@
 import { readlinkSync } from 'node:fs';
-import type { ClusterSpec, FlagValues } from '@orrery/cluster/basics';
-import { flagWords, ProcessRecords, specOfFlags, withoutFields } from '@orrery/cluster/basics';
+import {
+  type ClusterSpec,
+  type FlagValues,
+  flagWords,
+  ProcessRecords,
+  specOfFlags,
+  withoutFields,
+} from '@orrery/cluster/basics';
 import { flagsIn } from '../options/remembered-flags.ts';
-import type { UpOptions } from '../options/up-options.ts';
-import { specOf } from '../options/up-options.ts';
+import { specOf, type UpOptions } from '../options/up-options.ts';
 import type { ClusterRecord, DockerNote, StoredOptions } from './cluster-record.ts';
 
 /** A file in which releases up to 0.4.0 keep a section of the record. It is still written, for their commands. */

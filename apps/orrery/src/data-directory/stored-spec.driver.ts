@@ -1,15 +1,20 @@
+import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import type { ClusterSpec, FieldEntry } from '@orrery/cluster/basics';
-import { flagsOfSpec } from '@orrery/cluster/basics';
+import type { ReleaseChoice } from '@orrery/api/basics';
+import { chosenVersion, isBefore } from '@orrery/api/basics';
+import { type ClusterSpec, type FieldEntry, flagsOfSpec, UsageError } from '@orrery/cluster/basics';
 import { replaceFile } from '@orrery/runtime';
-import type { GivenFlags } from '../options/remembered-flags.ts';
-import { flagsToRemember } from '../options/remembered-flags.ts';
+import { entriesOf } from '../host/entries-of.driver.ts';
+import { flagsToRemember, type GivenFlags } from '../options/remembered-flags.ts';
 import { specOf } from '../options/up-options.ts';
+import { removalCommand } from './cluster-entries.ts';
 import type { ClusterRecord, StoredOptions } from './cluster-record.ts';
 import type { Cluster } from './known-clusters.driver.ts';
 import { readRecord, updateRecord } from './record-file.driver.ts';
 import { askedSpec, launcherFolder } from './released-files.driver.ts';
 
+/** Layout of the data directory; a number that this code does not know is refused instead of guessed at. */
+const directoryFormat = 1;
 /** The flags from which the next `orrery up` starts; `undefined` where the data directory has no cluster yet. */
 export function rememberedFlags(root: string): GivenFlags | undefined {
   const { asked, resolved } = readRecord(root);
@@ -44,4 +49,56 @@ export async function lastSpec(
 ): Promise<{ spec: ClusterSpec; problems: string[] }> {
   const { withContents } = await import('@orrery/cluster/user-files');
   return withContents(options.spec ?? specOf(options), await launcherFolder(root), isWanted);
+}
+
+/** The folder holds data that this version cannot read. Nothing was changed in it. */
+export class DataFolderVersionError extends Error {
+  override readonly name = 'DataFolderVersionError';
+  constructor(
+    readonly folder: string,
+    readonly found: string,
+  ) {
+    super(
+      `the data directory ${folder} has format ${found}; this version of orrery reads format ${directoryFormat}. ` +
+        `Start the version that wrote it, choose another directory with --data, or start over with ${removalCommand(folder)}`,
+    );
+  }
+}
+
+/** Throws `DataFolderVersionError`. */
+export function checkFormat(root: string): void {
+  const { format } = readRecord(root).directory ?? { format: directoryFormat };
+  if (format !== directoryFormat) throw new DataFolderVersionError(root, String(format));
+}
+
+/** The change of the record that marks a directory as ours, with the Kubernetes version that was chosen for its cluster, if any. */
+export function marking(kubernetesVersion: string | undefined): ClusterRecord {
+  return { directory: { format: directoryFormat, kubernetesVersion } };
+}
+
+/** The version of the cluster in a data directory; `undefined` where none has run. */
+export function storedRelease(root: string): ReleaseChoice | undefined {
+  const { directory, resolved } = readRecord(root);
+  const { kubernetesVersion } = directory ?? resolved ?? {};
+  if (kubernetesVersion !== undefined) return { kubernetesVersion };
+  // `orrery storage restore` writes neither options nor keys: its snapshot may be of any version.
+  const hasRun = resolved !== undefined || existsSync(join(root, 'certificates.json'));
+  return hasRun && entriesOf(join(root, 'services')).length > 0 ? {} : undefined;
+}
+
+/** The options with the version of the data directory. Only an upgrade may ask for another, and only for a later one. Throws `UsageError`. */
+export function withStoredRelease<T extends ReleaseChoice>(asked: T, root: string, isUpgrade = false): T {
+  const stored = storedRelease(root);
+  if (stored === undefined) return asked;
+  if (asked.kubernetesVersion === undefined) return { ...asked, ...stored };
+  const [from, to] = [chosenVersion(stored), chosenVersion(asked)];
+  const state = `the cluster in ${root} is Kubernetes ${from}`;
+  if (isBefore(to, from)) throw new UsageError(`${state} and cannot be downgraded to ${to}; start a new cluster`);
+  if (from === to || isUpgrade) return asked;
+  throw new UsageError(`${state}; orrery upgrade --kubernetes-version ${to} upgrades it`);
+}
+
+export function wrongDriver(root: string, runs: 'in' | 'without'): UsageError {
+  const cure = 'choose another name or directory, or move it with orrery snapshot export and --from';
+  return new UsageError(`the cluster in ${root} runs ${runs} Docker; ${cure}`);
 }

@@ -20,7 +20,7 @@ import {
 import { onUncaughtError } from '@orrery/service';
 import { FolderLock } from '../data-directory/folder-lock.driver.ts';
 import { keepPrivate } from '../data-directory/private-files.driver.ts';
-import { checkFormat } from '../data-directory/stored-release.driver.ts';
+import { checkFormat } from '../data-directory/stored-spec.driver.ts';
 import { installationFor, ownInstallation } from './instance-builds.ts';
 import { tellParent } from './launcher-messages.ts';
 

@@ -1,11 +1,9 @@
 import { flushCompileCache } from 'node:module';
-import type { Milliseconds, Timer } from '@orrery/runtime';
-import { collectByHeapGrowth, errorMessage, useCompilerTiers } from '@orrery/runtime';
+import { collectByHeapGrowth, errorMessage, type Milliseconds, type Timer, useCompilerTiers } from '@orrery/runtime';
 import type { Part } from '@orrery/service';
 import { serveAdmin } from '../channels/admin/admin-socket.driver.ts';
-import { pausedClockNotice } from '../channels/admin/paused-clock.ts';
-import type { HostCredentials } from '../channels/hosts/host-api.driver.ts';
-import { serveHostApi } from '../channels/hosts/host-api.driver.ts';
+import { pausedClockNotice } from '../channels/admin/wait-timeout.ts';
+import { type HostCredentials, serveHostApi } from '../channels/hosts/host-api.driver.ts';
 import { tellParent } from './launcher-messages.ts';
 import type { RunningCluster } from './running-cluster.driver.ts';
 import { respond } from './verbs/verb-table.ts';

@@ -1,5 +1,4 @@
-import type { LauncherParts } from '@orrery/cluster';
-import { apiServerAddresses, machineCount } from '@orrery/cluster';
+import { apiServerAddresses, type LauncherParts, machineCount } from '@orrery/cluster';
 import type { Host } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
 import { freeApiPort } from '../host/api-port.driver.ts';

@@ -1,7 +1,7 @@
 import { nodeNames, UsageError } from '@orrery/cluster/basics';
 import type { Disk } from '@orrery/runtime';
-import type { UpOptions } from '../command-line/command-line.ts';
 import { importedNodesFile } from '../data-directory/initial-snapshot.ts';
+import type { UpOptions } from '../options/up-options.ts';
 
 /**
  * The nodes of a data directory. An imported cluster keeps its own whatever the options say, and runs none of the add-ons that would rewrite its

@@ -1,12 +1,19 @@
-import type { CertificateNames, ServicePlan } from '@orrery/cluster';
-import { apiServerNames, etcdServerNames, machineNames, nodeAddress, planCluster, shapeOf } from '@orrery/cluster';
-import type { ClusterLayout } from '@orrery/cluster/basics';
+import {
+  apiServerNames,
+  type CertificateNames,
+  type ClusterLayout,
+  etcdServerNames,
+  machineNames,
+  nodeAddress,
+  planCluster,
+  type ServicePlan,
+  shapeOf,
+} from '@orrery/cluster';
 import type { Logger } from '@orrery/runtime';
 import type { ClusterCertificates, ClusterNetwork, MonitoringPorts } from '@orrery/service';
 import { readRecord } from '../data-directory/record-file.driver.ts';
 import type { Mode } from '../options/mode-choice.ts';
-import type { PodApi } from '../options/pod-api.ts';
-import { podApiOf } from '../options/pod-api.ts';
+import { type PodApi, podApiOf } from '../options/pod-api.ts';
 import type { UpOptions } from '../options/up-options.ts';
 import { isInRange } from './node-bootstrap/node-address-rules.ts';
 import { importUserServices } from './user-services/import-user-services.driver.ts';

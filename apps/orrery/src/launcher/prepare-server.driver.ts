@@ -1,7 +1,13 @@
-import type { ServicePlan } from '@orrery/cluster';
-import { CertificateKeeper, ExternalBroker, networkOf } from '@orrery/cluster';
-import type { ClusterLayout } from '@orrery/cluster/basics';
-import { natsAccessOf, parseNatsUrl, UsageError } from '@orrery/cluster/basics';
+import {
+  CertificateKeeper,
+  type ClusterLayout,
+  ExternalBroker,
+  natsAccessOf,
+  networkOf,
+  parseNatsUrl,
+  type ServicePlan,
+  UsageError,
+} from '@orrery/cluster';
 import { withContents } from '@orrery/cluster/user-files';
 import { defaultDashboardPort } from '@orrery/dashboard';
 import { proxyModeObstacle } from '@orrery/kube-proxy';
@@ -11,8 +17,7 @@ import { isInDriverContainer } from '../channels/container-link/relay-client.dri
 import type { NextStart, StoredOptions } from '../data-directory/cluster-record.ts';
 import { dropInheritedPermissions } from '../data-directory/inherited-permissions.driver.ts';
 import { readRecord, updateRecord } from '../data-directory/record-file.driver.ts';
-import { marking, withStoredRelease } from '../data-directory/stored-release.driver.ts';
-import { rememberedFlags, remembering } from '../data-directory/stored-spec.driver.ts';
+import { marking, rememberedFlags, remembering, withStoredRelease } from '../data-directory/stored-spec.driver.ts';
 import { checkExternalRuntime } from '../nodes/external-runtime/external-runtime.driver.ts';
 import { specOf } from '../options/up-options.ts';
 import type { LauncherProcess } from './become-launcher.driver.ts';
@@ -20,10 +25,9 @@ import { occupyAccount } from './external-nats/cluster-account.driver.ts';
 import { withNodes } from './imported-cluster.ts';
 import { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
-import { prepareMachineNetwork } from './machine-network/machine-network.driver.ts';
+import { prepareMachineNetwork, removeStaleCniConfig } from './machine-network/machine-network.driver.ts';
 import { checkNodeAddresses } from './node-bootstrap/node-addresses.driver.ts';
-import type { RunOptions } from './plan-server.ts';
-import { certificateNames, monitoringPorts, planner } from './plan-server.ts';
+import { certificateNames, monitoringPorts, planner, type RunOptions } from './plan-server.ts';
 
 /** Checks the options against the host and the data directory, records them, and prepares the host. Wrong options change nothing. */
 export async function prepareServer(
@@ -75,8 +79,7 @@ export async function prepareServer(
   });
 
   if (isReal) await prepareHost(root, network, processes);
-  if (options.rootless)
-    await (await import('./machine-network/stale-cni-config.driver.ts')).removeStaleCniConfig(layout, nodes);
+  if (options.rootless) await removeStaleCniConfig(layout, nodes);
   return {
     options,
     spec,

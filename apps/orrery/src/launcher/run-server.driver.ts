@@ -1,7 +1,6 @@
 import { BusApiClient } from '@orrery/client';
 import { ClusterLauncher, completeNodes, Readiness, type ServicePlan } from '@orrery/cluster';
-import type { HelperProcesses } from '@orrery/runtime';
-import { unlessAborted } from '@orrery/runtime';
+import { type HelperProcesses, unlessAborted } from '@orrery/runtime';
 import type { ClusterCertificates, Part } from '@orrery/service';
 import { isInDriverContainer } from '../channels/container-link/relay-client.driver.ts';
 import type { NextStart } from '../data-directory/cluster-record.ts';
@@ -9,15 +8,13 @@ import { explainingDenial, handOver } from '../data-directory/folder-owner.drive
 import { readRecord, updateRecord } from '../data-directory/record-file.driver.ts';
 import { remembering } from '../data-directory/stored-spec.driver.ts';
 import { buildText, ownBuild } from '../host/own-build.ts';
-import type { LauncherProcess } from './become-launcher.driver.ts';
-import { becomeLauncher } from './become-launcher.driver.ts';
+import { becomeLauncher, type LauncherProcess } from './become-launcher.driver.ts';
 import { adminSocket, awaitingReadiness, hostApi, progressReports, supervisedServices } from './common-parts.driver.ts';
 import { tellParent } from './launcher-messages.ts';
 import { LocalBinaries } from './local-binaries.ts';
 import type { RunOptions } from './plan-server.ts';
 import { prepareServer } from './prepare-server.driver.ts';
-import type { RunningCluster } from './running-cluster.driver.ts';
-import { runningCluster, runParts } from './running-cluster.driver.ts';
+import { type RunningCluster, runningCluster, runParts } from './running-cluster.driver.ts';
 import { placementOf } from './servers/server-placement.ts';
 import { ServicePods } from './service-pods/service-pods.ts';
 import { recordUpgrade } from './upgrade-entry.ts';

@@ -5,13 +5,12 @@ import { type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay, s
 import type { Part } from '@orrery/service';
 import type { StoredOptions } from '../data-directory/cluster-record.ts';
 import { updateRecord } from '../data-directory/record-file.driver.ts';
-import { marking } from '../data-directory/stored-release.driver.ts';
+import { marking } from '../data-directory/stored-spec.driver.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
 import { adminSocket, awaitingReadiness, hostApi, progressReports, supervisedServices } from './common-parts.driver.ts';
 import { tellParent } from './launcher-messages.ts';
 import { ApiServers } from './node-bootstrap/api-servers.ts';
 import { awaitCluster } from './node-bootstrap/await-cluster.driver.ts';
-import { clockSkewOf } from './node-bootstrap/clock-skew.driver.ts';
 import { JoinError } from './node-bootstrap/join-error.ts';
 import type { NodeFacts } from './node-bootstrap/join-objects.ts';
 import { addressesTowards, checkNodeAddresses } from './node-bootstrap/node-addresses.driver.ts';
@@ -23,7 +22,7 @@ import {
   writeCredentials,
 } from './node-bootstrap/node-credentials.ts';
 import { logShippingOf, planNode } from './node-bootstrap/plan-node.ts';
-import { skewWarnings } from './node-bootstrap/skew-warnings.ts';
+import { clockSkewOf, skewWarnings } from './node-bootstrap/skew-warnings.driver.ts';
 import { checkProxyMode, prepareHost } from './prepare-server.driver.ts';
 import { runningCluster, runParts } from './running-cluster.driver.ts';
 

@@ -1,8 +1,7 @@
 import type { ClusterLauncher, Readiness } from '@orrery/cluster';
 import type { ClusterLayout } from '@orrery/cluster/basics';
 import { releaseMemoryWhenIdle } from '@orrery/runtime';
-import type { Part } from '@orrery/service';
-import { Startup } from '@orrery/service';
+import { type Part, Startup } from '@orrery/service';
 import { ClusterHosts } from '../channels/hosts/cluster-hosts.driver.ts';
 import type { ImageReceiver } from '../nodes/images/image-receiver.ts';
 import type { LauncherProcess } from './become-launcher.driver.ts';

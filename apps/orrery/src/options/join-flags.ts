@@ -1,5 +1,4 @@
-import type { ClusterSpec, FlagValues } from '@orrery/cluster/basics';
-import { specOfFlags, UsageError } from '@orrery/cluster/basics';
+import { type ClusterSpec, type FlagValues, specOfFlags, UsageError } from '@orrery/cluster/basics';
 import type { Flags, Values } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { foregroundFlag, logFlags } from './up-flags.ts';

@@ -1,3 +1,4 @@
+import { UsageError } from '@orrery/cluster/basics';
 import type { Flags } from '../command-line/command.ts';
 
 /** Never passed on as arguments, which every user of the host can read: see `writeRunChoice`. */
@@ -14,3 +15,10 @@ export const localBinaryFlags = {
       'namespaces: such pods have their own mounts and IP\nauto: plain processes where the host denies that (default)',
   },
 } satisfies Flags;
+
+/** For `--driver docker`. Throws `UsageError`. */
+export function refuseLocalBinaries(given: object): void {
+  const local = Object.keys(localBinaryFlags).find((flag) => flag in given);
+  if (local)
+    throw new UsageError(`--driver docker cannot have --${local}: this host's binaries cannot run in the container`);
+}

@@ -3,8 +3,7 @@ import { UsageError } from '@orrery/cluster/basics';
 import { hostChecks } from '../host/host-checks.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { type Program, programs } from '../host/packages.ts';
-import type { LastStart } from './mode-choice.ts';
-import { chooseMode, containerWarnings, type ModeOptions } from './mode-choice.ts';
+import { chooseMode, containerWarnings, type LastStart, type ModeOptions } from './mode-choice.ts';
 
 const without = (...missing: Program[]): Pick<HostFacts, 'programs'> => ({
   programs: Object.fromEntries(

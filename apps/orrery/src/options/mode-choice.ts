@@ -1,6 +1,6 @@
-import { flagText, rejectionsOf } from '@orrery/cluster/basics';
-import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { flagText, rejectionsOf, UsageError } from '@orrery/cluster/basics';
 import { type HostCheck, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
+import type { UpOptions } from './up-options.ts';
 
 /** More nodes are simulated unless real ones are asked for: each has its own images and rules. */
 const realNodesByDefaultMax = 5;

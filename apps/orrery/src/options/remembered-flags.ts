@@ -1,7 +1,14 @@
 import { resolve } from 'node:path';
-import { absoluteValue, displacedFields, fieldOfFlag, specFields, specOfFlags } from '@orrery/cluster/basics';
+import {
+  absoluteValue,
+  displacedFields,
+  fieldOfFlag,
+  specFields,
+  specOfFlags,
+  UsageError,
+} from '@orrery/cluster/basics';
 import type { Flags, Values } from '../command-line/command.ts';
-import { skim, UsageError } from '../command-line/command-line.ts';
+import { skim } from '../command-line/command-line.ts';
 import { clusterFlags, configFlag } from './up-flags.ts';
 
 /** Flags of `orrery up` as they were given, without defaults: what was left to the host is chosen again at each start. */

@@ -1,5 +1,5 @@
 import { type SpecField, type SpecFlag, specFields } from '@orrery/cluster/basics';
-import type { Flag, Flags } from '../command-line/command.ts';
+import type { Call, Flag, Flags, Values } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { localBinaryFlags } from './local-binary-flags.ts';
 import { releaseFlags } from './release-flags.ts';
@@ -196,3 +196,6 @@ export const upFlags = {
   owner: { value: 'PID', about: 'stop the cluster when this process exits' },
   ...clusterFlags,
 } satisfies Flags;
+
+export type UpCall = Call<typeof upFlags>;
+export type UpValues = Values<typeof upFlags>;

@@ -29,8 +29,7 @@ import {
 } from '@orrery/runtime';
 import { configured, type RunningService, type ServiceContext, type Startup, startService } from '@orrery/service';
 import type { AnyBuiltInService } from '../cluster-plan/built-in-services.ts';
-import type { AnyService, ServicePlan } from '../cluster-plan/service-plan.ts';
-import { clusterDomainOf } from '../cluster-plan/service-plan.ts';
+import { type AnyService, clusterDomainOf, type ServicePlan } from '../cluster-plan/service-plan.ts';
 import { services } from '../services.ts';
 import type { LauncherAccess } from './service-discovery.ts';
 

@@ -6,8 +6,15 @@ import { dirname } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { connectToSocket, errorMessage, listenOnSocket } from '@orrery/runtime';
 import { AdminStream } from './admin-stream.driver.ts';
-import type { LineOf, ResponseTo, VerbRequest } from './verb-requests.ts';
-import { AdminError, failureOf, pathOf, UnknownVerbError } from './verb-requests.ts';
+import {
+  AdminError,
+  failureOf,
+  type LineOf,
+  pathOf,
+  type ResponseTo,
+  UnknownVerbError,
+  type VerbRequest,
+} from './verb-requests.ts';
 
 /** A request's arguments are in its path, such as the result of an experiment. */
 export const requestBytesMax = 4 * 2 ** 20;

@@ -1,7 +1,8 @@
 import type { Timers } from '@orrery/runtime';
 import { askAdmin } from './admin-socket.driver.ts';
-import { isClockPaused, pausedClockNotice } from './paused-clock.ts';
 
+export const pausedClockNotice = "the cluster's clock is paused; orrery time resume lets it run";
+const timeoutMs = 5_000;
 /** For requests that a launcher responds to at once, unless it is frozen. */
 export const responseTimeoutMs = 15_000;
 
@@ -35,4 +36,9 @@ export async function within<T>(work: Promise<T>, awaited: string, timeoutMs: nu
   } finally {
     timer.cancel();
   }
+}
+
+/** False also where the launcher does not respond, or is of a release that does not know the request. */
+export function isClockPaused(adminSocket: string): Promise<boolean> {
+  return askAdmin(adminSocket, ['paused'], timeoutMs).catch(() => false);
 }

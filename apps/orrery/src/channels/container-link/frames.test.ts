@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { decodeFrames, encodeFrame } from './frames.ts';
+import { decodeFrames, encodeFrame } from './frames.driver.ts';
 
 const decoded = (chunks: readonly Uint8Array[]): Promise<{ channel: number; data: Buffer }[]> =>
   Readable.from(decodeFrames(Readable.from(chunks))).toArray();

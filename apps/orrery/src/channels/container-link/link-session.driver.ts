@@ -10,8 +10,7 @@ import { connectToSocket, dial, errorMessage, replaceFile, splice } from '@orrer
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import { ownProgram } from '../../host/own-package.ts';
 import { volumePath } from './container-layout.ts';
-import { receiveDatagrams, sendDatagram } from './datagrams.driver.ts';
-import { encodeFrame } from './frames.ts';
+import { encodeFrame, receiveDatagrams, sendDatagram } from './frames.driver.ts';
 import {
   decodeHeader,
   encodeHeader,

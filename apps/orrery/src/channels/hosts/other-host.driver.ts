@@ -3,8 +3,14 @@ import { pipeline } from 'node:stream/promises';
 import { errorMessage, plain } from '@orrery/runtime';
 import { readBody } from '@orrery/runtime/http';
 import { AdminTimeoutError, linesOf, NotRunningError, type RemoteLauncher } from '../admin/admin-socket.driver.ts';
-import type { LineOf, ResponseTo, VerbRequest } from '../admin/verb-requests.ts';
-import { AdminError, failureOf, pathOf } from '../admin/verb-requests.ts';
+import {
+  AdminError,
+  failureOf,
+  type LineOf,
+  pathOf,
+  type ResponseTo,
+  type VerbRequest,
+} from '../admin/verb-requests.ts';
 import type { RemoteHost } from './remote-launcher.driver.ts';
 
 /** Of a response, or a line of a stream: a worker must not fill a server's memory. */

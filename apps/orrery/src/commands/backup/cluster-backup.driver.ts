@@ -18,8 +18,13 @@ import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { askedSpec, migratedOptions } from '../../data-directory/released-files.driver.ts';
-import { marking } from '../../data-directory/stored-release.driver.ts';
-import { lastSpec, rememberedFlags, remembering, writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
+import {
+  lastSpec,
+  marking,
+  rememberedFlags,
+  remembering,
+  writeOwnConfig,
+} from '../../data-directory/stored-spec.driver.ts';
 import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
 import { specOf } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';

@@ -1,11 +1,12 @@
-import { type Command, command } from '../../command-line/command.ts';
+import type { Command } from '../../command-line/command.ts';
+import { onRunningCluster, standalone } from '../../command-line/command.ts';
 import { controllerFlags, experimentFlags, reachFlags, seedFlags, sweepFlags } from './chaos-flags.ts';
 
 const faults = () => import('./fault-commands.ts');
 const experiments = () => import('./experiment-commands.driver.ts');
 
 export const chaosCommands: readonly Command[] = [
-  command({
+  onRunningCluster({
     name: 'chaos inject',
     operands: ['FAULT', '[FIELD=VALUE...]'],
     summary: 'inject a fault and wait until it expires; chaos library lists the kinds',
@@ -16,67 +17,59 @@ export const chaosCommands: readonly Command[] = [
       'orrery chaos inject kill podLabels=app=web count=1 every=10s times=6',
     ],
     flags: seedFlags,
-    cluster: 'running',
     refuses: ['someObjectsInDefault', 'faultDuration'],
     run: async (call) => (await faults()).inject(call),
   }),
-  command({
+  onRunningCluster({
     name: 'chaos list',
     summary: 'list active faults',
     flags: reachFlags,
-    cluster: 'running',
     run: async (call) => (await faults()).list(call),
   }),
-  command({
+  onRunningCluster({
     name: 'chaos end',
     summary: 'clear active faults',
     flags: reachFlags,
-    cluster: 'running',
     run: async (call) => (await faults()).end(call),
   }),
-  command({
+  standalone({
     name: 'chaos library',
     operands: ['[EXPERIMENT]'],
     summary: 'list fault kinds and built-in experiments, or print one as YAML',
-    cluster: 'none',
     run: async (call) => (await experiments()).library(call),
   }),
-  command({
+  onRunningCluster({
     name: 'chaos run',
     operands: ['EXPERIMENT'],
     summary: 'run a built-in experiment, or those in a file; exits with 1 unless all pass',
     examples: ['orrery chaos run scheduler-gone --report report.html', 'orrery chaos run ./mine.yaml --seed 7'],
     flags: experimentFlags,
-    cluster: 'running',
     inDocker: ([name = '']) => ({ inputs: /[./\\]/.test(name) ? [0] : [], outputs: ['report', 'recording'] }),
     refuses: ['someObjectsInDefault', 'stricterVerdict', 'outputFile', 'someTrials', 'faultDuration'],
     run: async (call) => (await experiments()).run(call),
   }),
-  command({
+  onRunningCluster({
     name: 'chaos sweep',
     operands: ['[SERVICE...]'],
     summary: 'kill, freeze and partition each service in turn, and list what stopped or was lost',
     examples: ['orrery chaos sweep --report report.html', 'orrery chaos sweep storage scheduler --duration 5s'],
     flags: sweepFlags,
-    cluster: 'running',
     inDocker: { outputs: ['report', 'recording'] },
     refuses: ['someObjectsInDefault', 'stricterVerdict', 'outputFile', 'someTrials'],
     run: async (call) => (await import('./sweep-command.driver.ts')).sweepCommand(call),
   }),
-  command({
+  onRunningCluster({
     name: 'chaos controller',
     summary: 'install the Experiment CRD and run its objects until Ctrl-C',
     flags: controllerFlags,
-    cluster: 'running',
     refuses: ['someObjectsInDefault'],
     run: async (call) => (await experiments()).controller(call),
   }),
-  command({
+  onRunningCluster({
     name: 'chaos report',
     operands: ['EXPERIMENT', 'FILE'],
     summary: "write the report of an Experiment's last run, as HTML",
     flags: reachFlags,
-    cluster: 'running',
     inDocker: { outputs: [1] },
     run: async (call) => (await experiments()).report(call),
   }),

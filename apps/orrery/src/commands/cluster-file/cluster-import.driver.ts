@@ -1,8 +1,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { chosenVersion, isBefore } from '@orrery/api/basics';
-import { type WrittenSpec, writtenSpec } from '@orrery/cluster';
-import { flagText, nodeNames, UsageError } from '@orrery/cluster/basics';
+import { flagText, nodeNames, UsageError, type WrittenSpec, writtenSpec } from '@orrery/cluster';
 import {
   importArchive,
   installPortableImages,
@@ -12,7 +11,6 @@ import {
 import { encodeSnapshot, SnapshotStore } from '@orrery/control';
 import { errorMessage, FileDisk, systemProcesses } from '@orrery/runtime';
 import { CutOffError, SparseMapError, TarFormatError } from '@orrery/runtime/tar';
-import type { Call } from '../../command-line/command.ts';
 import { isClusterEntry } from '../../data-directory/cluster-entries.ts';
 import { syncFileSystem } from '../../data-directory/free-space.driver.ts';
 import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
@@ -22,10 +20,10 @@ import { markImageLoaded } from '../../data-directory/loaded-images.driver.ts';
 import { writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { containerUmask } from '../../launcher/cluster-process.ts';
 import type { RunOptions } from '../../launcher/plan-server.ts';
-import { withoutServicePods } from '../../launcher/service-pods/without-service-pods.ts';
+import { withoutServicePods } from '../../launcher/service-pods/service-pod.ts';
 import { ensureExampleImages } from '../../nodes/images/example-images.ts';
 import { copyFolder } from '../../nodes/volume-data/volume-places.ts';
-import type { upFlags } from '../../options/up-flags.ts';
+import type { UpCall } from '../../options/up-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
 import { sizeText, withProgress } from '../../terminal/with-progress.ts';
 import { ClusterFileError, FileDecoder, fileBytesMax, tooLarge } from './file-format.ts';
@@ -33,10 +31,8 @@ import { type FileHead, readHead } from './file-head.ts';
 import { hostAccessWarnings } from './file-objects.ts';
 import { fileSpec } from './file-spec.ts';
 import type { TreeRules } from './tree-check.ts';
+import { volumeRules } from './tree-check.ts';
 import { copyTree, unpackTrees } from './tree-tar.driver.ts';
-import { volumeRules } from './volume-rules.ts';
-
-type UpCall = Call<typeof upFlags>;
 
 /** The objects and volumes of a snapshot depend on these. */
 const fixedFields = [

@@ -13,8 +13,7 @@ import {
   writeTar,
 } from '@orrery/runtime/tar';
 import fc from 'fast-check';
-import { checkedTree, type TreeRules } from './tree-check.ts';
-import { volumeRules } from './volume-rules.ts';
+import { checkedTree, type TreeRules, volumeRules } from './tree-check.ts';
 
 const anyContent: TreeRules = { tops: ['a'], isContent: () => true };
 const directory = (path: string): TarMember => ({ path, type: 'directory' });

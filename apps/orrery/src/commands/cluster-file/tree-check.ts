@@ -1,5 +1,8 @@
+import { populatedHostPaths } from '@orrery/kubelet';
 import { type TarEntry, TarFormatError } from '@orrery/runtime/tar';
 
+const inVolume = /^[^/]+\/(volumes|pods\/[^/]+\/(volumes\/kubernetes\.io~empty-dir|saved\/memory))\/[^/]+\/./s;
+const inHostPaths = /^[^/]+\/host-paths(\/.+)$/s;
 /** What a tree in a snapshot file may contain. Paths have a character for each byte. */
 export interface TreeRules {
   /** The directories at its top. It must have all of them, and nothing else. */
@@ -95,4 +98,15 @@ function attributesOf({ path, attributes }: TarEntry, { overlayPrefix }: TreeRul
 
 function invalid(path: string, why: string): TarFormatError {
   return new TarFormatError(`${JSON.stringify(Buffer.from(path.slice(0, 200), 'latin1').toString())} ${why}`);
+}
+
+/** For the saved volumes of these nodes. A volume itself is never a symbolic link, which would be mounted from wherever it leads. */
+export function volumeRules(nodes: readonly string[]): TreeRules {
+  return {
+    tops: nodes,
+    isContent(path) {
+      const hostPath = inHostPaths.exec(path)?.[1];
+      return hostPath === undefined ? inVolume.test(path) : !populatedHostPaths.includes(hostPath);
+    },
+  };
 }

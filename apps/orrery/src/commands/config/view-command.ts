@@ -2,8 +2,7 @@ import { type ClusterSpec, specHeader, UsageError } from '@orrery/cluster/basics
 import type { Call } from '../../command-line/command.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
-import { storedRelease } from '../../data-directory/stored-release.driver.ts';
-import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
+import { lastSpec, storedRelease } from '../../data-directory/stored-spec.driver.ts';
 import { specText } from '../../options/spec-text.ts';
 
 const redacted = 'REDACTED';

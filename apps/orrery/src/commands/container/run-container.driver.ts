@@ -3,12 +3,9 @@ import { terminateSelf } from '@orrery/cluster/basics';
 import { readyLine } from '../../channels/container-link/container-layout.ts';
 import { LinkServer } from '../../channels/container-link/link-server.driver.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
-import type { Call } from '../../command-line/command.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import type { upFlags } from '../../options/up-flags.ts';
+import type { UpCall } from '../../options/up-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-
-type UpCall = Call<typeof upFlags>;
 
 /** In the container's own file system, which outlasts `docker restart`. The driver makes a new container for each `orrery up`. */
 const startedFile = '/etc/orrery-started';

@@ -9,5 +9,5 @@ import { launchCopy } from '../control/start-copy.driver.ts';
 export async function startFork({ values, terminal }: Call<ReturnType<typeof timeoutFlag>>): Promise<void> {
   const target = chosenCluster(values);
   await launchCopy(target, undefined, { timeoutMs: timeoutOf(values) }, terminal);
-  if (lastOptions(target)?.containers === 'runc') for (const warning of await awaitPods(target)) terminal.warn(warning);
+  if (lastOptions(target)?.containers === 'runc') await awaitPods(target, terminal);
 }

@@ -1,4 +1,5 @@
-import { type Command, command } from '../../command-line/command.ts';
+import type { Command } from '../../command-line/command.ts';
+import { onChosenCluster, onRunningCluster } from '../../command-line/command.ts';
 import {
   advanceFlags,
   exportFlags,
@@ -12,64 +13,57 @@ import {
 const requests = () => import('./control-requests.ts');
 
 export const controlCommands: readonly Command[] = [
-  command({
+  onRunningCluster({
     name: 'time now',
     summary: "print the cluster's time",
-    cluster: 'running',
     refuses: 'nothing',
     run: async (call) => (await requests()).now(call),
   }),
-  command({
+  onRunningCluster({
     name: 'time advance',
     operands: ['DURATION'],
     summary: "advance the cluster's clock; timers fire in order",
     examples: ['orrery time advance 6h'],
     flags: advanceFlags,
-    cluster: 'running',
     refuses: 'nothing',
     run: async (call) => (await requests()).advance(call),
   }),
-  command({
+  onRunningCluster({
     name: 'time pause',
     summary: "stop the cluster's clock",
-    cluster: 'running',
     refuses: 'nothing',
     run: async (call) => (await requests()).setPaused(call, true),
   }),
-  command({
+  onRunningCluster({
     name: 'time resume',
     summary: "let the cluster's clock run again",
-    cluster: 'running',
     refuses: 'nothing',
     run: async (call) => (await requests()).setPaused(call, false),
   }),
-  command({
+  onRunningCluster({
     name: 'settle',
     summary: 'wait until no controller has work left',
     flags: settleFlags,
-    cluster: 'running',
     refuses: 'nothing',
     run: async (call) => (await requests()).settle(call),
   }),
-  command({
+  onRunningCluster({
     name: 'snapshot save',
     operands: ['NAME'],
     summary: 'save all objects and the time of a running cluster',
     flags: saveFlags,
-    cluster: 'running',
     refuses: ['anotherState'],
     run: async (call) => (await requests()).save(call),
   }),
-  command({
+  onRunningCluster({
     name: 'snapshot restore',
     operands: ['NAME'],
     summary: 'reset a running cluster to a snapshot',
     flags: operationFlags,
-    cluster: 'running',
     refuses: ['someObjects', 'anotherState'],
     run: async (call) => (await requests()).restore(call),
   }),
-  command({
+  onRunningCluster({
     name: 'snapshot export',
     operands: ['NAME', 'FILE'],
     summary: 'write a snapshot to a file, from which orrery up --from starts a cluster',
@@ -78,36 +72,32 @@ export const controlCommands: readonly Command[] = [
       'orrery snapshot export seeded - | zstd -o seeded.zst',
     ],
     flags: exportFlags,
-    cluster: 'running',
     inDocker: { outputs: [1] },
     run: async (call) => (await import('../cluster-file/export-command.driver.ts')).exportSnapshot(call),
   }),
-  command({
+  onRunningCluster({
     name: 'snapshot list',
     summary: "list a cluster's snapshots",
-    cluster: 'running',
     run: async (call) => (await requests()).list(call),
   }),
-  command({
+  onRunningCluster({
     name: 'snapshot delete',
     operands: ['NAME'],
     summary: 'delete a snapshot',
-    cluster: 'running',
     refuses: ['allTargets'],
     run: async (call) => (await requests()).remove(call),
   }),
-  command({
+  onRunningCluster({
     name: 'fork',
     operands: ['CLUSTER'],
     summary: 'start an independent copy of a cluster, by default a simulated one',
     examples: ['orrery fork what-if', 'orrery fork before --name dev --at 10m'],
     flags: forkFlags,
-    cluster: 'running',
     inDocker: 'host',
     refuses: ['anotherState', 'currentContext', 'otherThanOriginal'],
     run: async (call) => (await import('./fork-command.driver.ts')).fork(call),
   }),
-  command({
+  onChosenCluster({
     name: 'import',
     operands: ['CLUSTER', '[FILE...]'],
     summary: 'start a simulated copy of any cluster, from a dump, a support bundle or a kubeconfig',
@@ -117,7 +107,6 @@ export const controlCommands: readonly Command[] = [
       'kubectl get nodes,ns,all,pdb,pv,pvc,sc,csinodes,quota,limits,events -A -o json | orrery import staging -',
     ],
     flags: importFlags,
-    cluster: 'chosen',
     refuses: ['someObjects', 'anotherState', 'volumeData', 'currentContext', 'newCluster'],
     run: async (call) => (await import('./import-command.ts')).importCluster(call),
   }),

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import type { FlagValues } from '@orrery/cluster/basics';
-import { UsageError } from '@orrery/cluster/basics';
+import { type FlagValues, UsageError } from '@orrery/cluster/basics';
 import { FileDisk, replaceFile } from '@orrery/runtime';
 import { containerRoot } from '../../channels/container-link/container-layout.ts';
 import type { ListedFile } from '../../channels/container-link/link-requests.ts';
@@ -19,8 +18,8 @@ import { remoteArguments } from '../../drivers/docker/remote-arguments.ts';
 import { remoteResult } from '../../drivers/docker/remote-command.driver.ts';
 import { startContainer } from '../../drivers/docker/start-container.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
-import { upOnDocker } from '../up/docker-up.driver.ts';
 import { upCall } from '../up/up-choices.ts';
+import { up } from '../up/up-command.driver.ts';
 import { forkFlags } from './control-flags.ts';
 import { copyResult, newNamedCluster } from './named-copy.ts';
 
@@ -65,7 +64,7 @@ export async function forkOnDocker({ values, given = {}, operands, terminal }: C
   };
   const launch = async () => {
     // A command that was killed after its last step has left a cluster that has stopped since.
-    if (relay === undefined) await upOnDocker(upCall({ name }, { ...terminal, result: () => undefined }));
+    if (relay === undefined) await up(upCall({ name, driver: 'docker' }, { ...terminal, result: () => undefined }));
     return relay;
   };
   const pid = await createCluster(

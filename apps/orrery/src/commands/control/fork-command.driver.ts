@@ -1,28 +1,30 @@
 import { chosenVersion } from '@orrery/api/basics';
 import { encodeObject, storageKeyOf } from '@orrery/api/objects';
-import { flagsOfSpec, specOfFlags, UsageError } from '@orrery/cluster/basics';
+import type { ClusterSpec } from '@orrery/cluster/basics';
+import { fitToMode, flagsOfSpec, specOfFlags, UsageError } from '@orrery/cluster/basics';
+import { selfContained } from '@orrery/cluster/user-files';
 import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
 import { objectOf, refText } from '@orrery/history';
 import { VolumeDirectory } from '@orrery/kubelet';
 import { FileDisk, formatTime, keepsEarlier, systemIds } from '@orrery/runtime';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import type { Call } from '../../command-line/command.ts';
-import type { UpOptions } from '../../command-line/command-line.ts';
 import { isInheritedByForks } from '../../command-line/foreign-flags.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { askedSpec } from '../../data-directory/released-files.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
-import { rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
+import { lastSpec, rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
 import { withNodes } from '../../launcher/imported-cluster.ts';
 import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
 import { flagsToRemember } from '../../options/remembered-flags.ts';
+import type { UpOptions } from '../../options/up-options.ts';
 import { withHistory } from '../history/with-history.ts';
 import { printRemarks, runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
-import { forkSpec } from './fork-spec.driver.ts';
 import { newNamedCluster } from './named-copy.ts';
 import { checkRealFork, copyNodeData } from './real-fork.driver.ts';
 import { startCopy } from './start-copy.driver.ts';
@@ -85,7 +87,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   for (const warning of warnings) terminal.warn(warning);
   for (const warning of new VolumeDirectory(localPodsDirectory(source.root)).snapshotWarnings()) terminal.warn(warning);
   const { value, lines } = await startCopy(target, snapshot, kept, timeoutMs, terminal);
-  if (real && !isInDriverContainer()) for (const warning of await awaitPods(target)) terminal.warn(warning);
+  if (real && !isInDriverContainer()) await awaitPods(target, terminal);
   terminal.result(value, ...lines);
 }
 
@@ -142,4 +144,30 @@ function pastState(call: Call, when: string): Promise<Omit<Snapshot, 'nodes'>> {
     const [last] = await history.changes({ upTo: revision, limit: 1, newestFirst: true });
     return { objects, timeMs: last?.timeMs ?? (await history.span()).first.timeMs };
   });
+}
+
+/** What a fork keeps of its original's specification, and what it drops. Throws `UsageError` if a file that it keeps cannot be read. */
+async function forkSpec(
+  source: Cluster,
+  options: StoredOptions,
+  {
+    real,
+    sameConfig,
+    hasOwnPorts,
+  }: { readonly real: boolean; readonly sameConfig: boolean; readonly hasOwnPorts: boolean },
+): Promise<{ spec: ClusterSpec; warnings: readonly string[] }> {
+  const original = (await lastSpec(source, options)).spec;
+  const { spec, warnings } = fitToMode(
+    real ? 'realFork' : 'fork',
+    hasOwnPorts ? { ...original, publish: undefined } : original,
+    { sameConfig },
+  );
+  const without = spec.without?.filter((name) => !isOnlyInOriginal(name, original, spec));
+  return { spec: selfContained({ ...spec, without }, '.'), warnings };
+}
+
+/** A replica of `--topology ha`, or an instance of a service that only real containers have. */
+function isOnlyInOriginal(instance: string, original: ClusterSpec, fork: ClusterSpec): boolean {
+  if (original.topology === 'ha' && /^(scheduler|controller-manager)-\d$/.test(instance)) return true;
+  return fork.containers !== 'runc' && /^(kube-proxy|pod-network|dns|metrics-server)-/.test(instance);
 }

@@ -1,4 +1,5 @@
-import { command, type Flags } from '../../command-line/command.ts';
+import type { Flags } from '../../command-line/command.ts';
+import { onRunningCluster } from '../../command-line/command.ts';
 
 export const dashboardFlags = {
   'no-open': { about: 'only print the address' },
@@ -6,13 +7,12 @@ export const dashboardFlags = {
   port: { value: 'N', about: 'serve a recording on 127.0.0.1:N (default: a free port)' },
 } satisfies Flags;
 
-export const dashboardCommand = command({
+export const dashboardCommand = onRunningCluster({
   name: 'dashboard',
   operands: ['[FILE]'],
   summary: "open a cluster's dashboard, or a recording, in the browser",
   examples: ['orrery dashboard', 'orrery dashboard --kubeconfig jane.yaml --no-open', 'orrery dashboard run.orrery'],
   flags: dashboardFlags,
-  cluster: 'running',
   inDocker: ([file]) => (file ? 'host' : 'relay'),
   refuses: ['anotherState'],
   run: async (call) => (await import('./open-dashboard.driver.ts')).openDashboard(call),

@@ -3,7 +3,8 @@ import { plain } from '@orrery/runtime';
 import { askAdmin, followAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { AdminError } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
-import { type Command, command } from '../../command-line/command.ts';
+import type { Command } from '../../command-line/command.ts';
+import { onRunningCluster } from '../../command-line/command.ts';
 import { wholeNumber } from '../../command-line/option-values.ts';
 import { timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
@@ -11,7 +12,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 
 /** They precede `events` in the table, which would take their second word for a subject. */
 export const consumerCommands: readonly Command[] = [
-  command({
+  onRunningCluster({
     name: 'events replay',
     operands: ['SERVICE'],
     summary: 'have a service handle its dead letters again, and delete those that succeed',
@@ -20,7 +21,6 @@ export const consumerCommands: readonly Command[] = [
       sequence: { value: 'N', about: 'replay only the dead letter that orrery events shows as #N' },
       timeout: { ...timeoutFlag('1m').timeout, about: 'how long to wait for each dead letter' },
     },
-    cluster: 'running',
     refuses: ['someObjects', 'someLines'],
     run: ({ values, operands: [service = ''], terminal }) => {
       const sequence =
@@ -30,12 +30,11 @@ export const consumerCommands: readonly Command[] = [
       return replay(chosenCluster(values).adminSocket, { service, sequence, timeoutMs: timeoutOf(values) }, terminal);
     },
   }),
-  command({
+  onRunningCluster({
     name: 'events delete-consumer',
     operands: ['SERVICE', 'STREAM'],
     summary: 'delete the consumer of a service that no longer consumes a stream',
     examples: ['orrery events delete-consumer billing orders'],
-    cluster: 'running',
     run: async ({ values, operands: [service = '', stream = ''], terminal }) => {
       const { adminSocket } = chosenCluster(values);
       const { backlog } = await askAdmin(adminSocket, ['delete-consumer', service, stream], responseTimeoutMs);
@@ -45,12 +44,11 @@ export const consumerCommands: readonly Command[] = [
       );
     },
   }),
-  command({
+  onRunningCluster({
     name: 'events acknowledge-loss',
     operands: ['STREAM'],
     summary: 'accept that the events which orrery status reports as lost are gone',
     examples: ['orrery events acknowledge-loss orders'],
-    cluster: 'running',
     run: ({ values, operands: [stream = ''], terminal }) =>
       import('./acknowledge-loss.ts').then(({ acknowledgeLoss }) =>
         acknowledgeLoss(chosenCluster(values), stream, terminal),

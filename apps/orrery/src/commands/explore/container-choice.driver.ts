@@ -5,13 +5,18 @@ import type { Scenario } from '@orrery/explore';
 import { errorMessage } from '@orrery/runtime';
 import type { Values } from '../../command-line/command.ts';
 import { oneOf } from '../../command-line/option-values.ts';
+import { hostChecks, problemAndFix } from '../../host/host-checks.ts';
 import { hostFacts } from '../../host/host-facts.driver.ts';
+import type { HostFacts, RootlessFacts } from '../../host/host-facts.ts';
 import { ownCommand } from '../../host/own-package.ts';
+import { inPlaceOfRoot, rootlessChecks } from '../../host/rootless-checks.ts';
 import { rootlessFacts } from '../../host/rootless-facts.driver.ts';
 import type { localBinaryFlags } from '../../options/local-binary-flags.ts';
 import { type containerFlags, imageFlagNames } from './container-flags.ts';
-import { containerObstacles } from './container-obstacles.ts';
 
+/** Root maps its own IDs. */
+const checksOfUsers = ['subordinate-ids', 'newuidmap'];
+const onOverlay = 'the temporary directory is on overlayfs, which cannot hold container layers: set TMPDIR to a volume';
 type Choice = Values<typeof containerFlags & typeof localBinaryFlags>;
 
 /** Throws `UsageError`, also for a host that cannot run real containers, and the error of a file that cannot be read. */
@@ -50,4 +55,14 @@ async function checkFiles({ 'image-archive': archives = [], 'runtime-config': co
   await readNodeOptions(config).catch((cause: unknown) => {
     throw new UsageError(errorMessage(cause), { cause });
   });
+}
+
+/** What keeps trial workers from running real containers, each with its fix. They have the namespaces of a rootless cluster, also for root. */
+function containerObstacles(facts: HostFacts, user: RootlessFacts): string[] {
+  const rootless = facts.isRoot ? { ...user, restrictedBinary: undefined } : user;
+  const ofNamespaces = facts.platform === 'linux' ? rootlessChecks({ ...facts, rootless }) : [];
+  return inPlaceOfRoot(hostChecks(facts), ofNamespaces)
+    .filter(({ ok, name, neededFor }) => !ok && (neededFor === 'containers' || name === 'static-busybox'))
+    .filter(({ name }) => !(facts.isRoot && checksOfUsers.includes(name)))
+    .map((check) => (check.name === 'data-folder' ? onOverlay : problemAndFix(check)));
 }

@@ -1,9 +1,10 @@
-import { type Command, command } from '../../command-line/command.ts';
+import type { Command } from '../../command-line/command.ts';
+import { internalCommand, onChosenCluster } from '../../command-line/command.ts';
 import { exploreFlagGroups, exploreFlags } from './explore-flags.ts';
 import { runcWorkerCommand } from './runc-worker-command.ts';
 
 export const exploreCommands: readonly Command[] = [
-  command({
+  onChosenCluster({
     name: 'explore',
     operands: ['COMMAND', '[ARGUMENT...]'],
     summary: 'find bugs in an unmodified operator by injecting faults',
@@ -13,15 +14,13 @@ export const exploreCommands: readonly Command[] = [
     ],
     flags: exploreFlags,
     flagGroups: exploreFlagGroups,
-    cluster: 'chosen',
     refuses: ['anotherThanDefault', 'moreInput', 'stricterVerdict', 'outputFile', 'newCluster'],
     run: async (call) => (await import('./run-exploration.driver.ts')).runExploration(call),
   }),
-  command({
+  internalCommand({
     name: 'explore-worker',
     operands: ['DIR'],
     summary: 'run the trials of orrery explore',
-    internal: true,
     run: async ({ operands: [directory = ''] }) => (await import('@orrery/explore')).serveTrials(directory),
   }),
   runcWorkerCommand,

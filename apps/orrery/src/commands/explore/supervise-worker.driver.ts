@@ -3,10 +3,9 @@ import { join } from 'node:path';
 import { rootlessVariable } from '@orrery/runtime';
 import { serveHostLoopback } from '../../channels/rootless/host-loopback.driver.ts';
 import { namespaceCommand } from '../../host/rootless/namespace-command.ts';
-import { RootlessError } from '../../host/rootless/rootless-error.ts';
 import { describeHost } from '../../host/rootless/rootless-host.driver.ts';
 import { startUplink } from '../../host/rootless/uplink.driver.ts';
-import { spawnInUserNamespace } from '../../host/rootless/user-namespace.driver.ts';
+import { RootlessError, spawnInUserNamespace } from '../../host/rootless/user-namespace.driver.ts';
 
 /** It outlives this process, may delete the files of containers, and sees none of their mounts. */
 const thenRemove = '"$@"; status=$?; rm -rf --one-file-system -- "$0"; exit $status';

@@ -1,9 +1,10 @@
-import { type Command, command } from '../../command-line/command.ts';
+import type { Command } from '../../command-line/command.ts';
+import { onRunningCluster } from '../../command-line/command.ts';
 import { diffFlags, readFlags, sourceFlags, whyFlags } from './history-flags.ts';
 
 /** The commands that read the recorded past. */
 export const historyCommands: readonly Command[] = [
-  command({
+  onRunningCluster({
     name: 'at',
     operands: ['WHEN', '[COMMAND...]'],
     summary: 'run a client against the cluster as it was at a revision, a time, or a duration ago',
@@ -13,23 +14,21 @@ export const historyCommands: readonly Command[] = [
       'orrery at 2026-01-01T12:00:00Z',
     ],
     flags: readFlags,
-    cluster: 'running',
     inDocker: 'relay',
     refuses: ['someObjectsInDefault'],
     run: async (call) => (await import('./at-command.driver.ts')).runAt(call),
   }),
-  command({
+  onRunningCluster({
     name: 'diff',
     operands: ['WHEN', '[WHEN]'],
     summary: 'print what changed between two moments, or since one',
     examples: ['orrery diff 10m', 'orrery diff 400 412 -n shop --kind deployment'],
     flags: diffFlags,
-    cluster: 'running',
     inDocker: { inputs: ['encryption-provider-config'] },
     refuses: ['someObjects', 'someLines', 'anotherState', 'stricterVerdict', 'outputFile'],
-    run: async (call) => (await import('./history-queries.ts')).printDiff(call),
+    run: async (call) => (await import('./history-queries.driver.ts')).printDiff(call),
   }),
-  command({
+  onRunningCluster({
     name: 'why',
     operands: ['[KIND[/NAME]]', '[NAME]', '[FIELD]'],
     summary: "say what is wrong with an object and what led to its last write, or list the cluster's problems",
@@ -40,20 +39,18 @@ export const historyCommands: readonly Command[] = [
       'orrery why deploy/web spec.replicas -n shop --at 10m',
     ],
     flags: whyFlags,
-    cluster: 'running',
     inDocker: { inputs: ['encryption-provider-config'] },
     refuses: ['someObjects', 'someLines', 'anotherState', 'stricterVerdict', 'outputFile'],
     run: async (call) => (await import('./why-command.ts')).printWhy(call),
   }),
-  command({
+  onRunningCluster({
     name: 'recording save',
     operands: ['FILE'],
     summary: "save a cluster's history as one file, with Secret values masked",
     examples: ['orrery recording save run.orrery'],
     flags: sourceFlags,
-    cluster: 'running',
     inDocker: { outputs: [0] },
     refuses: ['anotherState'],
-    run: async (call) => (await import('./save-command.driver.ts')).save(call),
+    run: async (call) => (await import('./history-queries.driver.ts')).save(call),
   }),
 ];

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import { clusterLayout } from '@orrery/cluster/basics';
+import { clusterLayout, UsageError } from '@orrery/cluster/basics';
 import {
   buildImage,
   busyboxFiles,
@@ -11,7 +11,6 @@ import {
 } from '@orrery/container-runtime';
 import { normalizeImageReference } from '@orrery/cri';
 import { errorMessage, findProgram, plain } from '@orrery/runtime';
-import { UsageError } from '../../command-line/command-line.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { loadImages } from '../../nodes/external-runtime/runtime-images.driver.ts';

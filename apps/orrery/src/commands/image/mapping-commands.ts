@@ -1,4 +1,4 @@
-import { command } from '../../command-line/command.ts';
+import { onRunningCluster } from '../../command-line/command.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { localBinaryFlags } from '../../options/local-binary-flags.ts';
 import { requestMappings } from './mapping-requests.ts';
@@ -7,13 +7,12 @@ import { mappingLines, mappingTable, mappingWarnings } from './mapping-texts.ts'
 const notInContainer = { rejected: "this host's binaries cannot run in the container; use orrery image load" };
 
 export const mappingCommands = [
-  command({
+  onRunningCluster({
     name: 'image map',
     operands: ['IMAGE=COMMAND'],
     summary: 'run a local binary in the containers of an image; running ones restart',
     examples: ['orrery image map controller:latest=bin/manager --run-env GOCOVERDIR=coverage'],
     flags: { 'run-env': localBinaryFlags['run-env'], 'run-mode': localBinaryFlags['run-mode'] },
-    cluster: 'running',
     inDocker: notInContainer,
     run: async ({ values, operands, terminal }) => {
       const map = (await import('./run-choice.driver.ts')).runnableChoiceOf({ ...values, run: operands });
@@ -21,20 +20,18 @@ export const mappingCommands = [
       terminal.result(report, ...mappingLines(report));
     },
   }),
-  command({
+  onRunningCluster({
     name: 'image unmap',
     operands: ['IMAGE'],
     summary: 'simulate the containers of an image again; running ones restart',
-    cluster: 'running',
     inDocker: notInContainer,
     refuses: ['allTargets'],
     run: async ({ values, operands: [unmap = ''], terminal }) =>
       terminal.result(await requestMappings(chosenCluster(values).adminSocket, { unmap }), `unmapped ${unmap}`),
   }),
-  command({
+  onRunningCluster({
     name: 'image mappings',
     summary: 'list the images that run a local binary, with their containers and PIDs',
-    cluster: 'running',
     inDocker: notInContainer,
     run: async ({ values, terminal }) => {
       const report = await requestMappings(chosenCluster(values).adminSocket, {});

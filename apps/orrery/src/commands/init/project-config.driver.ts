@@ -2,14 +2,11 @@ import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { decodeText, errorMessage } from '@orrery/runtime';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
-import type { Call } from '../../command-line/command.ts';
-import { listed } from '../../command-line/option-values.ts';
-import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
-import type { upFlags } from '../../options/up-flags.ts';
-
-type UpCall = Call<typeof upFlags>;
+import type { UpCall } from '../../options/up-flags.ts';
+import { directoryOf, isReset } from '../up/up-choices.ts';
 
 export const projectFile = 'orrery.yaml';
 
@@ -21,18 +18,16 @@ export function namesV1(file: string): boolean {
 
 /** An `orrery up` that makes a new cluster gets the current directory's file of `orrery.dev/v1` as its `--config`. */
 export function withProjectConfig(call: UpCall): UpCall {
-  const { values, given, operands, terminal } = call;
-  const isReset = values.reset?.flatMap(listed).some((name) => name === 'config' || name === 'all');
-  if (isReset || (values.config ?? values.from) !== undefined || isInDriverContainer()) return call;
+  const { values, given, terminal } = call;
+  if (isReset(values, 'config') || (values.config ?? values.from) !== undefined || isInDriverContainer()) return call;
   try {
     if (!namesV1(projectFile)) return call;
   } catch (error) {
     terminal.warn(`${projectFile} is not used: ${errorMessage(error)}`);
     return call;
   }
-  const isTemporary = values.ephemeral && (operands[0] ?? values.name ?? values.data) === undefined;
-  const cluster = chosenCluster(values, operands[0]);
-  const existing = isTemporary ? undefined : existingFlags(cluster);
+  const cluster = directoryOf(call);
+  const existing = cluster && existingFlags(cluster);
   if (existing === undefined) {
     terminal.note(`using ${projectFile} of this directory; --reset config starts a cluster without it`);
     return { ...call, values: { ...values, config: projectFile }, given: { ...given, config: projectFile } };

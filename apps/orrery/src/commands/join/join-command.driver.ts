@@ -8,8 +8,7 @@ import type { Call, Values } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
-import type { Creation } from '../../drivers/create-cluster.driver.ts';
-import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
+import { type Creation, createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
 import { launch } from '../../drivers/native/launch.driver.ts';
 import { hostChecks, obstaclesTo, problemAndFix } from '../../host/host-checks.ts';
 import { hostFacts } from '../../host/host-facts.driver.ts';
@@ -24,8 +23,8 @@ import {
 } from '../../launcher/node-bootstrap/node-credentials.ts';
 import { ensureExampleImages } from '../../nodes/images/example-images.ts';
 import { checkNodeName, invitationOf, type joinFlags, nodeSpecOf, serverUrl } from '../../options/join-flags.ts';
+import { withForeground } from '../up/stay-with-cluster.driver.ts';
 import { checkVacant } from '../up/vacancy.driver.ts';
-import { withForeground } from '../up/with-foreground.ts';
 import { enrollServer, joinIdFile, joinIdOf, startServer } from './join-server.driver.ts';
 
 export function join(call: Call<typeof joinFlags>): Promise<void> {

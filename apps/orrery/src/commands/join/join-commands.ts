@@ -1,4 +1,5 @@
-import { type Command, command } from '../../command-line/command.ts';
+import type { Command } from '../../command-line/command.ts';
+import { onChosenCluster, onRunningCluster } from '../../command-line/command.ts';
 import { timeoutFlag } from '../../command-line/timeout-flag.ts';
 import { joinFlags, tokenFlags } from '../../options/join-flags.ts';
 
@@ -6,44 +7,40 @@ const noOtherHosts = { rejected: 'other hosts cannot reach the container' };
 
 /** The commands that change which hosts a cluster has. */
 export const joinCommands: readonly Command[] = [
-  command({
+  onRunningCluster({
     name: 'token create',
     summary: 'create a bootstrap token and print the join command; needs up --node-ip',
     flags: tokenFlags,
-    cluster: 'running',
     inDocker: noOtherHosts,
     run: async (call) => (await import('./token-command.ts')).createToken(call),
   }),
-  command({
+  onChosenCluster({
     name: 'join',
     operands: ['HOST:PORT'],
     summary: 'join this host to a cluster as a worker or a server, until orrery down',
     flags: joinFlags,
-    cluster: 'chosen',
+    flagGroups: { 'First join': ['token', 'token-file', 'discovery-token-ca-cert-hash', 'control-plane', 'node-name'] },
     inDocker: noOtherHosts,
     run: async (call) => (await import('./join-command.driver.ts')).join(call),
   }),
-  command({
+  onChosenCluster({
     name: 'host remove',
     operands: ['NODE'],
     summary: 'remove another host, dead or alive, unless that would break the quorum',
     flags: timeoutFlag('5m'),
-    cluster: 'chosen',
     inDocker: noOtherHosts,
     run: async (call) => (await import('./remove-host.ts')).removeHost(call),
   }),
-  command({
+  onChosenCluster({
     name: 'host reset-quorum',
     summary: 'make this stopped server the only one, when most servers are lost for good',
-    cluster: 'chosen',
     inDocker: noOtherHosts,
     run: async (call) => (await import('./reset-quorum.driver.ts')).resetQuorum(call),
   }),
-  command({
+  onChosenCluster({
     name: 'host unit',
     summary: 'print a systemd unit that starts this host at boot',
-    cluster: 'chosen',
     inDocker: noOtherHosts,
-    run: async (call) => (await import('./print-unit.driver.ts')).printUnit(call),
+    run: async (call) => (await import('./systemd-unit.driver.ts')).printUnit(call),
   }),
 ];

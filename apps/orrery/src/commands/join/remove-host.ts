@@ -4,10 +4,10 @@ import { AdminError } from '../../channels/admin/verb-requests.ts';
 import { within } from '../../channels/admin/wait-timeout.ts';
 import type { Call } from '../../command-line/command.ts';
 import { type timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
+import { removalCommand } from '../../data-directory/cluster-entries.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
-import { removalCommand } from '../../data-directory/removal-command.ts';
-import type { HostCleanup } from '../../launcher/servers/host-cleanup.ts';
+import type { HostCleanup } from '../../launcher/servers/server-requests.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 const unknownCauses = {

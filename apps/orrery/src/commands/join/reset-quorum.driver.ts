@@ -10,8 +10,7 @@ import { readRecord, updateRecord } from '../../data-directory/record-file.drive
 import { ownServer } from '../../data-directory/server-list.ts';
 import { askServers } from '../../launcher/servers/server-requests.ts';
 import { bumpRevision } from '../backup/cluster-backup.driver.ts';
-import { writeOfflineBackup } from '../storage/offline-backup.driver.ts';
-import { restoreMembers } from '../storage/storage-command.driver.ts';
+import { restoreMembers, writeOfflineBackup } from '../storage/storage-command.driver.ts';
 
 /** More changes than the lost servers can have made without this one, so that they take the new list for the newer. */
 const generationJump = 1_000;

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { systemdUnit } from './systemd-unit.ts';
+import { systemdUnit } from './systemd-unit.driver.ts';
 
 it('a unit passes on a path that has quotes, specifiers, variables and a line break', () => {
   const root = '/srv/"a" %h $HOME\nUser=7';

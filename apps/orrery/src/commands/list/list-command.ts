@@ -1,7 +1,6 @@
 import { errorMessage } from '@orrery/runtime';
 import { askAdmin, isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
-import { isClockPaused } from '../../channels/admin/paused-clock.ts';
-import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
+import { isClockPaused, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import type { Call } from '../../command-line/command.ts';
 import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import { ForeignClusterError } from '../../data-directory/folder-owner.driver.ts';

@@ -1,4 +1,5 @@
-import { type Command, command, type Flags } from '../../command-line/command.ts';
+import type { Command, Flags } from '../../command-line/command.ts';
+import { internalCommand, onRunningCluster } from '../../command-line/command.ts';
 
 export const monitoringFlags = {
   interval: { value: 'SECONDS', default: '15', about: 'between scrapes, and between evaluations of the rules' },
@@ -8,21 +9,19 @@ export const monitoringFlags = {
 } satisfies Flags;
 
 export const monitoringCommands: readonly Command[] = [
-  command({
+  onRunningCluster({
     name: 'monitoring',
     operands: ['DIR'],
     summary: "write a running cluster's Prometheus configuration, alert rules and Grafana boards",
     examples: ['orrery monitoring monitoring', 'orrery monitoring monitoring --name dev --interval 5'],
     flags: monitoringFlags,
-    cluster: 'running',
     inDocker: 'relay',
     run: async (call) => (await import('./write-monitoring.driver.ts')).writeMonitoring(call),
   }),
-  command({
+  internalCommand({
     name: 'nats-exporter',
     operands: ['PORT', '[HOST:PORT...]'],
     summary: 'serve the metrics of deployed NATS servers, each at /metrics/HOST',
-    internal: true,
     run: async (call) => (await import('./nats-exporter.driver.ts')).exportNats(call),
   }),
 ];

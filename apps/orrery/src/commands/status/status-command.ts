@@ -1,11 +1,10 @@
 import type { UnitStatus } from '@orrery/cluster/basics';
 import { keepsEarlier } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
-import { isClockPaused, pausedClockNotice } from '../../channels/admin/paused-clock.ts';
-import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
+import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { surveyHosts } from '../../channels/hosts/host-survey.ts';
-import { command } from '../../command-line/command.ts';
+import { onRunningCluster } from '../../command-line/command.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { withHostProcessIds } from '../../host/rootless/host-process-ids.driver.ts';
@@ -23,12 +22,11 @@ class UnhealthyError extends Error {
   }
 }
 
-export const statusCommand = command({
+export const statusCommand = onRunningCluster({
   name: 'status',
   operands: ['[CLUSTER]'],
   summary: "show each service's process, health, version, role and lag, on every host",
   flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
-  cluster: 'running',
   refuses: ['anotherState', 'stricterVerdict'],
   run: async ({ values, operands, terminal }) => {
     const cluster = chosenCluster(values, operands[0]);

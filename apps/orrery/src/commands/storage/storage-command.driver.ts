@@ -2,14 +2,13 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type ClusterLayout, clusterLayout, clusterName, UsageError } from '@orrery/cluster/basics';
 import { createLogger, FileDisk, systemRandom } from '@orrery/runtime';
-import { type BackupStatus, backupStatus, restoreBackup } from '@orrery/storage';
+import { type BackupStatus, backupStatus, offlineBackup, restoreBackup } from '@orrery/storage';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
-import { openForReading } from '../../data-directory/backup-file.driver.ts';
+import { openForReading, writeNewFile } from '../../data-directory/backup-file.driver.ts';
 import { whileLocked } from '../../data-directory/folder-lock.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
-import { checkFormat, marking } from '../../data-directory/stored-release.driver.ts';
+import { checkFormat, marking } from '../../data-directory/stored-spec.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { writeOfflineBackup } from './offline-backup.driver.ts';
 import { snapshotTable } from './snapshot-table.ts';
 import type { RestoreChoices } from './storage-flags.ts';
 
@@ -99,4 +98,11 @@ export async function statusOf(path: string, skipHashCheck: boolean): Promise<Ba
   } finally {
     await file.close();
   }
+}
+
+/** Writes a stopped member's state into a new file. The caller holds the lock of the data directory. */
+export function writeOfflineBackup(root: string, member: string, file: string): Promise<void> {
+  const folder = clusterLayout(root).service(member);
+  const host = { disk: new FileDisk(folder), random: systemRandom, logger: createLogger({ level: 'warn' }) };
+  return writeNewFile(file, offlineBackup(host, { cluster: clusterName, member, folder }));
 }

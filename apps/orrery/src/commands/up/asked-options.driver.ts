@@ -9,25 +9,26 @@ import {
   specOfFlags,
   withoutFields,
 } from '@orrery/cluster/basics';
-import type { Call } from '../../command-line/command.ts';
 import { listed } from '../../command-line/option-values.ts';
 import type { NextStart } from '../../data-directory/cluster-record.ts';
 import { localBinaryFlags } from '../../options/local-binary-flags.ts';
 import { flagsToRemember, type GivenFlags, inheritedFlags, oneTimeFields } from '../../options/remembered-flags.ts';
-import type { upFlags } from '../../options/up-flags.ts';
+import type { UpCall } from '../../options/up-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
-import type { AskedOfV1 } from './file-defaults.ts';
 import { optionsOf } from './up-choices.ts';
 
-export type AskedOptions = UpOptions & Pick<NextStart, 'flags'> & AskedOfV1;
+export interface AskedOptions extends UpOptions, Pick<NextStart, 'flags'> {
+  /** With a file of `orrery.dev/v1`: the fields of the file and the flags, with their usual values too. */
+  readonly askedOfV1?: ClusterSpec | undefined;
+}
 
 /**
  * The options of a command line, on top of those that the cluster remembers. Flags override the file of `--config`. A file that is given now replaces
  * the remembered flags of its fields. `carried` takes the place of such a file. Throws `UsageError`.
  */
 export async function askedOptions(
-  { values, given = {}, terminal }: Call<typeof upFlags>,
+  { values, given = {}, terminal }: UpCall,
   remembered: GivenFlags,
   isNamed: boolean,
   carried?: WrittenSpec,

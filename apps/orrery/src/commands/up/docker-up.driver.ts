@@ -1,16 +1,13 @@
-import { statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { type FlagValues, listed, specOfFlags, UsageError } from '@orrery/cluster/basics';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { containerApiPort } from '../../channels/container-link/container-layout.ts';
-import type { Call } from '../../command-line/command.ts';
-import { timeoutOf } from '../../command-line/timeout-flag.ts';
 import type { DockerNote } from '../../data-directory/cluster-record.ts';
-import { type Cluster, chosenCluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { removeEntries } from '../../data-directory/remove-data.driver.ts';
 import { rememberedFlags, remembering } from '../../data-directory/stored-spec.driver.ts';
-import type { Creation } from '../../drivers/create-cluster.driver.ts';
-import { createCluster, isRepeat, vacate } from '../../drivers/create-cluster.driver.ts';
+import { isRepeat, vacate } from '../../drivers/create-cluster.driver.ts';
 import {
   checkEngine,
   containerState,
@@ -27,18 +24,15 @@ import { startContainer } from '../../drivers/docker/start-container.driver.ts';
 import { StartFiles } from '../../drivers/docker/start-files.driver.ts';
 import { stopCluster } from '../../drivers/stop-cluster.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
-import { localBinaryFlags } from '../../options/local-binary-flags.ts';
+import { localBinaryFlags, refuseLocalBinaries } from '../../options/local-binary-flags.ts';
 import { inheritedFlags } from '../../options/remembered-flags.ts';
+import type { UpCall } from '../../options/up-flags.ts';
 import { upFlags } from '../../options/up-flags.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
-import { down } from '../down/down-command.driver.ts';
-import { announce, mergeKubeconfig, type Started } from './announce.driver.ts';
-import { checkCreatable, checkDataPath } from './data-path.driver.ts';
-import { ownerOf, wayOf } from './up-choices.ts';
+import type { Started } from './announce.driver.ts';
+import { isReset, wayOf } from './up-choices.ts';
+import type { UpPlan } from './up-command.driver.ts';
 import { needsStart } from './up-mappings.driver.ts';
-import { checkVacant } from './vacancy.driver.ts';
-
-type UpCall = Call<typeof upFlags>;
+import { checkDataPath, checkVacant } from './vacancy.driver.ts';
 
 /** What the container's `up` has reported. */
 type Reported = Pick<Started, 'dashboard' | 'snapshot'>;
@@ -46,63 +40,56 @@ type Reported = Pick<Started, 'dashboard' | 'snapshot'>;
 /** These concern this host. */
 const hostFlags = ['driver', 'driver-image', 'port', 'owner', 'detach', 'foreground', 'kubeconfig-merge', 'json'];
 
-/** `orrery up --driver docker`: runs the same `up` in a container. Throws `UsageError`, `DockerError` and `StartError`. */
-export async function upOnDocker(call: UpCall): Promise<void> {
-  const { values, operands, terminal } = call;
-  const typed = ownFlags(call);
-  const chosen = chosenCluster(values, operands[0]);
-  const isTemporary = values.ephemeral && chosen.name === undefined && values.data === undefined;
-  const owner = ownerOf(values);
-  const { found, former, moved } = isTemporary ? { found: [], moved: [] } : await checkedDirectory(chosen, call);
-  // What a restore has remembered goes to the container with its data.
-  const remembered =
-    former || isTemporary ? {} : inheritedFlags(rememberedFlags(chosen.root) ?? {}, typed, resetOf(call));
-  const given = { ...remembered, ...typed };
+/** `orrery up --driver docker` runs the same `up` in a container. Throws `UsageError`, `DockerError` and `StartError`. */
+export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPlan> {
+  const { values, terminal } = call;
+  const typed: FlagValues = Object.fromEntries(Object.entries(call.given ?? {}).filter(([flag]) => flag in upFlags));
+  refuseLocalBinaries(typed);
+  const { found, former, moved = [] } = chosen ? await checkedDirectory(chosen, call) : {};
+  const remembered = inheritedFlags(
+    (chosen && readRecord(chosen.root).asked && rememberedFlags(chosen.root)) ?? {},
+    typed,
+    resetOf(call),
+  );
+  // The container remembers its flags itself, apart from those of a restore, which go there with its data.
+  const given = former ? typed : { ...remembered, ...typed };
   const files = await StartFiles.read(given, former?.files);
-  if (values['kubeconfig-merge'])
-    (await import('../../host/kubeconfig/user-kubeconfig.driver.ts')).checkUserKubeconfig();
-  const image = values['driver-image'] ?? (isReset(call, 'driver-image') ? undefined : former?.image);
+  const image = values['driver-image'] ?? (isReset(values, 'driver-image') ? undefined : former?.image);
   const engine = await checkEngine();
-  if (former && !isRepeat(chosen.root)) await volumeWithData(chosen, former);
+  if (chosen && former && !isRepeat(chosen.root)) await volumeWithData(chosen, former);
   const choices = { image: await imageOf({ image }, terminal), isEphemeral: values.ephemeral };
 
-  const begun = performance.now();
-  const cluster = isTemporary ? newTemporaryCluster() : chosen;
-  const { root, name } = cluster;
-  const container = former?.container ?? newContainerName(name);
-  const givenPort = specOfFlags(given).port ?? (isReset(call, 'port') ? undefined : former?.givenPort);
-  const port = givenPort ?? files.written.port ?? (values.ephemeral || name !== undefined ? 0 : containerApiPort);
-  let reported: Reported = {};
-  let relay: number | undefined;
-  const start = async (): Promise<number | undefined> => {
-    // Each start has a new container, so that it runs this version's image. The relay of a stopped one may still have the former port.
-    if (former) await stopCluster(root, terminal).then(() => removeContainer(container));
-    const note: DockerNote = {
-      ...(former ?? { format: 1, container, name, volume: values.ephemeral ? undefined : container }),
-      ...{ engine, image, givenPort, port: port || (await freeApiPort(former?.port)), files: files.paths, owner },
+  return async (cluster, { owner, create }) => {
+    const { root, name } = cluster;
+    const container = former?.container ?? newContainerName(name);
+    const givenPort = specOfFlags(given).port ?? (isReset(values, 'port') ? undefined : former?.givenPort);
+    const port = givenPort ?? files.written.port ?? (values.ephemeral || name !== undefined ? 0 : containerApiPort);
+    let reported: Reported = {};
+    let relay: number | undefined;
+    const start = async (): Promise<void> => {
+      const note: DockerNote = {
+        ...(former ?? { format: 1, container, name, volume: values.ephemeral ? undefined : container }),
+        ...{ engine, image, givenPort, port: port || (await freeApiPort(former?.port)), files: files.paths, owner },
+      };
+      relay = await startContainer(cluster, note, choices, terminal, async (link) => {
+        await sendEntries(link, cluster, note, moved, terminal);
+        reported = await upInContainer(link, note, { given, files }, call);
+      });
     };
-    return startContainer(cluster, note, choices, terminal, async (link) => {
-      await sendEntries(link, cluster, note, moved, terminal);
-      reported = await upInContainer(link, note, { given, files }, call);
-    });
+    const resume = async (): Promise<number | undefined> => {
+      // A cluster that has only lost its relay keeps its pods.
+      const runs = lastOptions(cluster) && !needsStart(cluster, call) && (await containerState(container))?.Running;
+      if (runs) return startRelay(cluster, terminal);
+      // Each start has a new container, so that it runs this version's image.
+      await stopCluster(root, terminal);
+      await removeContainer(container);
+      return start().then(() => relay);
+    };
+    const pid = await create(former ? { launch: resume } : { found, fill: start, launch: async () => relay });
+    await removeEntries(root, moved);
+    await updateRecord(root, remembering(root, { ...remembered, ...typed }));
+    return { ...reported, pid, container };
   };
-  const steps: Pick<Creation, 'fill' | 'launch'> = former
-    ? {
-        launch: async () =>
-          (values.ephemeral || needsStart(cluster, call) ? undefined : await resumedRelay(cluster, former, terminal)) ??
-          start(),
-      }
-    : { fill: async () => void (relay = await start()), launch: async () => relay };
-  const creation = { way: wayOf(call), found, ephemeral: values.ephemeral, timeoutMs: timeoutOf(values), ...steps };
-  const pid = await createCluster(cluster, creation, terminal);
-  await removeEntries(root, moved);
-  const asked = inheritedFlags(readRecord(root).asked ?? {}, given, resetOf(call));
-  await updateRecord(root, remembering(root, { ...asked, ...given }));
-  const tookMs = Math.round(performance.now() - begun);
-  const context = values['kubeconfig-merge'] ? await mergeKubeconfig(cluster, terminal) : undefined;
-  const stays = values.foreground || (values.ephemeral && !values.detach);
-  if ((await announce({ ...reported, cluster, tookMs, pid, owner, context, container }, stays, terminal)) === 'signal')
-    await down(root, false, terminal);
 }
 
 /** `former` is the cluster that this start resumes, and `moved` are the entries with which a new one begins. Throws where the directory cannot have this start. */
@@ -112,8 +99,7 @@ async function checkedDirectory(
 ): Promise<{ found: string[]; moved: string[]; former?: DockerNote }> {
   const { root, adminSocket } = cluster;
   const { values, terminal } = call;
-  checkDataPath(values.data);
-  checkCreatable(root);
+  checkDataPath(root, values.data);
   const found = await vacate(root, wayOf(call), terminal);
   const { docker: former, resolved } = readRecord(root);
   const moved = former ? [] : await entriesToMove(cluster, found);
@@ -124,31 +110,8 @@ async function checkedDirectory(
   return { found, moved, former };
 }
 
-/** A cluster that has only lost its relay keeps its container and its pods. */
-async function resumedRelay(
-  cluster: Cluster,
-  { container }: DockerNote,
-  terminal: Terminal,
-): Promise<number | undefined> {
-  const runs = lastOptions(cluster) && (await containerState(container))?.Running;
-  return runs ? startRelay(cluster, terminal) : undefined;
-}
-
-/** Without the flags of other commands. Throws `UsageError`. */
-function ownFlags({ given = {}, values }: UpCall): FlagValues {
-  timeoutOf(values);
-  const local = Object.keys(localBinaryFlags).find((flag) => flag in given);
-  if (local)
-    throw new UsageError(`--driver docker cannot have --${local}: this host's binaries cannot run in the container`);
-  return Object.fromEntries(Object.entries(given).filter(([flag]) => flag in upFlags));
-}
-
 function resetOf({ values: { reset = [] } }: UpCall): string[] {
   return reset.flatMap(listed).filter((flag) => flag !== 'driver-image' && !Object.hasOwn(localBinaryFlags, flag));
-}
-
-function isReset({ values: { reset = [] } }: UpCall, flag: string): boolean {
-  return reset.flatMap(listed).some((name) => name === flag || name === 'all');
 }
 
 async function upInContainer(
@@ -160,11 +123,9 @@ async function upInContainer(
   const { values, terminal } = call;
   const { from, ephemeral } = values;
   const names = new FileNames(await link.ask<string>({ kind: 'directory' }));
-  const isFile = from !== undefined && from !== '-' && statSync(from, { throwIfNoEntry: false }) !== undefined;
-  if (from !== undefined && !isFile && !/^(-|docker|podman)$/.test(from))
-    throw new UsageError(`--from: there is no file ${from}`);
-  const copy = isFile ? names.add(from) : from;
-  if (isFile && copy) await sendFile(link, from, copy, terminal);
+  if (from && from !== '-' && !existsSync(from)) throw new UsageError(`--from: there is no file ${from}`);
+  const copy = from && from !== '-' ? names.add(from) : from;
+  if (from && copy && copy !== from) await sendFile(link, from, copy, terminal);
   const flags = {
     ...(await files.send(link, given, names)),
     ...Object.fromEntries(hostFlags.map((flag) => [flag, undefined])),

@@ -6,11 +6,12 @@ import {
   rejectionsOf,
   type SpecField,
   specFields,
+  UsageError,
 } from '@orrery/cluster/basics';
-import { type UpOptions, UsageError } from '../../command-line/command-line.ts';
 import { nodesOf } from '../../data-directory/cluster-record.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
+import type { UpOptions } from '../../options/up-options.ts';
 import { nodesFlagOf } from '../../options/up-options.ts';
 
 /** Throws `UsageError` where the options change what the data directory has fixed. */

@@ -1,5 +1,5 @@
 import { join, relative, resolve, sep } from 'node:path';
-import { dataFolderDefault } from '../../command-line/command-line.ts';
+import { dataFolderDefault } from '../../command-line/command.ts';
 import { quoted, quotedForPowerShell } from '../../terminal/quoted.ts';
 
 /** What there is to say about a cluster that has come up. Paths are absolute. */

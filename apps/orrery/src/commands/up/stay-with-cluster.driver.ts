@@ -1,10 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ProcessRecords } from '@orrery/cluster/basics';
+import type { Call } from '../../command-line/command.ts';
+import type { timeoutFlag } from '../../command-line/timeout-flag.ts';
 import { isLockedByOther } from '../../data-directory/folder-lock.driver.ts';
+import type { foregroundFlag } from '../../options/up-flags.ts';
 import { CaughtSignals } from '../../terminal/foreground.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { down } from '../down/down-command.driver.ts';
 
+/** A host that boots first waits for the others. */
+const longestTimeout = '24h';
 const pollIntervalMs = 500;
 
 class LauncherDiedError extends Error {
@@ -23,11 +27,22 @@ export async function stayWithCluster(root: string, start: () => Promise<void>, 
   await Promise.race([start(), signalled]);
   while (!signals.first && isLockedByOther(root)) await Promise.race([sleep(pollIntervalMs), signalled]);
   if (signals.first) {
-    await down(root, false, terminal);
+    await (await import('../down/down-command.driver.ts')).down(root, false, terminal);
     // The start may still be waiting.
     process.exit(0);
   }
   signals.close();
   if ((await ProcessRecords.of(root).earlierUnits()).includes('launcher'))
     throw new LauncherDiedError(`the launcher has died; its logs are in ${root}/logs`);
+}
+
+/** Runs a command that starts a launcher in `root`, as its `--foreground` asks. */
+export async function withForeground<C extends Call<typeof foregroundFlag & ReturnType<typeof timeoutFlag>>>(
+  call: C,
+  root: string,
+  start: (call: C) => Promise<void>,
+): Promise<void> {
+  if (!call.values.foreground) return start(call);
+  const patient = { ...call, values: { ...call.values, timeout: call.given?.timeout ?? longestTimeout } };
+  await stayWithCluster(root, () => start(patient), call.terminal);
 }

@@ -1,20 +1,29 @@
-import type { FlagValues } from '@orrery/cluster/basics';
-import { type ClusterSpec, processFacts, UsageError } from '@orrery/cluster/basics';
+import {
+  type ClusterSpec,
+  checkModes,
+  type FlagValues,
+  listed,
+  processFacts,
+  UsageError,
+  withV1Defaults,
+} from '@orrery/cluster/basics';
 import { keepsEarlier } from '@orrery/runtime';
-import type { Call, Values } from '../../command-line/command.ts';
+import { containerApiPort } from '../../channels/container-link/container-layout.ts';
+import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import { commonFlags } from '../../command-line/command.ts';
 import { defaultValues } from '../../command-line/command-line.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { freeApiPort, withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { optionThatNeedsNats } from '../../options/mode-choice.ts';
+import type { UpCall, UpValues } from '../../options/up-flags.ts';
 import { upFlags } from '../../options/up-flags.ts';
 import { optionsOfSpec, type UpOptions } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import type { AskedOptions } from './asked-options.driver.ts';
 import { callerOf } from './caller.ts';
-
-type UpValues = Values<typeof upFlags>;
 
 /** Named and ephemeral clusters run beside others, so their defaults share no port; ephemeral ones need nothing but Node. */
 export function optionsOf(spec: ClusterSpec, ephemeral: boolean, isNamed: boolean): UpOptions {
@@ -40,11 +49,40 @@ export function ownerOf({ owner, ephemeral, detach }: UpValues): number | undefi
 }
 
 /** For `createCluster`. */
-export function wayOf({ values }: Call<typeof upFlags>): string {
+export function wayOf({ values }: UpCall): string {
   return values.from === undefined ? 'up' : 'up --from FILE';
 }
 
 /** `orrery up` with these flags, as a step of another command. */
-export function upCall(given: FlagValues, terminal: Terminal): Call<typeof upFlags> {
-  return { values: { ...defaultValues({ ...commonFlags, ...upFlags }), ...given }, given, operands: [], terminal };
+export function upCall(given: FlagValues, terminal: Terminal): UpCall {
+  return {
+    values: { ...defaultValues({ ...commonFlags, ...upFlags }), driver: 'native', ...given },
+    given,
+    operands: [],
+    terminal,
+  };
+}
+
+/**
+ * Adds the defaults of `orrery.dev/v1`, once the modes are decided. In the container of `--driver docker`, the API has its usual port, and hostPaths are
+ * in the volume: the container's own files do not outlast it. Throws `SpecError` for what a remembered flag or a snapshot file asks for in vain.
+ */
+export function withDriverDefaults<T extends AskedOptions>(asked: T): T {
+  const modes = isInDriverContainer() ? (['docker'] as const) : [];
+  const options = asked.askedOfV1 ? withV1Defaults(asked, asked.askedOfV1, modes) : asked;
+  if (modes.length === 0) return options;
+  checkModes(options, modes);
+  return { ...options, port: containerApiPort, ...(options.containers === 'runc' && { hostPaths: 'node' }) };
+}
+
+/** The directory that the command line chooses; `undefined` for a new temporary one. */
+export function directoryOf({ values, operands: [name] }: UpCall): Cluster | undefined {
+  return values.ephemeral && (name ?? values.name ?? values.data) === undefined
+    ? undefined
+    : chosenCluster(values, name);
+}
+
+/** Whether `--reset` drops a remembered flag. */
+export function isReset({ reset = [] }: UpValues, flag: string): boolean {
+  return reset.flatMap(listed).some((name) => name === flag || name === 'all');
 }

@@ -1,201 +1,88 @@
-import { existsSync, rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { featureGateWarnings } from '@orrery/api/basics';
-import { checkModes, machineCniFolder, modesOf, specOfFlags } from '@orrery/cluster/basics';
-import { keepsEarlier } from '@orrery/runtime';
-import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
-import { WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
-import type { Call } from '../../command-line/command.ts';
+import { statSync } from 'node:fs';
+import { UsageError } from '@orrery/cluster/basics';
+import { oneOf } from '../../command-line/option-values.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
-import type { NextStart } from '../../data-directory/cluster-record.ts';
-import { explainingDenial, handOver } from '../../data-directory/folder-owner.driver.ts';
-import { type Cluster, chosenCluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
-import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
-import type { RunChoice } from '../../data-directory/run-choice-file.driver.ts';
-import { readRunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
-import { withStoredRelease } from '../../data-directory/stored-release.driver.ts';
-import { ownConfigFile, rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
+import { readRecord } from '../../data-directory/record-file.driver.ts';
+import { wrongDriver } from '../../data-directory/stored-spec.driver.ts';
 import type { Creation } from '../../drivers/create-cluster.driver.ts';
-import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
-import type { Deadline } from '../../drivers/native/launch.driver.ts';
-import { launch, StartError } from '../../drivers/native/launch.driver.ts';
-import { problemAndFix } from '../../host/host-checks.ts';
-import { missingLoopbackAliases } from '../../host/loopback-aliases.driver.ts';
-import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
-import type { upFlags } from '../../options/up-flags.ts';
-import { specOf } from '../../options/up-options.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
-import { withProgress } from '../../terminal/with-progress.ts';
-import type { ClusterImport } from '../cluster-file/cluster-import.driver.ts';
-import { currentMappings } from '../image/mapping-requests.ts';
-import { announceMappings } from '../image/mapping-texts.ts';
+import { createCluster } from '../../drivers/create-cluster.driver.ts';
+import type { UpCall } from '../../options/up-flags.ts';
+import { withProjectConfig } from '../init/project-config.driver.ts';
+import type { Started } from './announce.driver.ts';
 import { announce, mergeKubeconfig } from './announce.driver.ts';
-import { type AskedOptions, askedOptions } from './asked-options.driver.ts';
-import { withContainerDefaults } from './container-defaults.ts';
-import { checkCreatable, checkDataPath } from './data-path.driver.ts';
-import { withFileDefaults } from './file-defaults.ts';
-import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
-import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
-import { ownerOf, wayOf, withPort } from './up-choices.ts';
-import { fittedToMappings, givenRunChoice, mapIfRunning, withRememberedChoice } from './up-mappings.driver.ts';
-import { checkVacant } from './vacancy.driver.ts';
-import { withForeground } from './with-foreground.ts';
+import { withForeground } from './stay-with-cluster.driver.ts';
+import { directoryOf, ownerOf, wayOf } from './up-choices.ts';
 
-// Loaded where needed: whatever this process loads delays the cluster's own.
-const userKubeconfig = () => import('../../host/kubeconfig/user-kubeconfig.driver.ts');
-const importing = () => import('../cluster-file/cluster-import.driver.ts');
+/** What a driver does once its checks have passed. */
+export type UpPlan = (
+  cluster: Cluster,
+  start: {
+    readonly owner: number | undefined;
+    readonly timeoutMs: number;
+    create(steps: Omit<Creation, 'way'>): Promise<number | undefined>;
+  },
+) => Promise<Pick<Started, 'pid' | 'dashboard' | 'run' | 'snapshot' | 'container'>>;
 
-const dashboardTimeoutMs = 3000;
+/** Only the command that a user types reads the file of `orrery init`. */
+export const upAsTyped = (call: UpCall): Promise<void> => up(withProjectConfig(call));
 
-export async function up(given: Call<typeof upFlags>): Promise<void> {
-  const call = withoutImageSource(given);
-  const { values, operands } = call;
+/** `orrery up` with the driver that the flag, the data directory or else the environment chooses. Throws `UsageError`. */
+export async function up(typed: UpCall): Promise<void> {
+  const call = withoutImageSource(typed);
+  const { values } = call;
+  if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
+  const chosen = directoryOf(call);
+  const { docker, resolved, unfilled } = chosen ? readRecord(chosen.root) : {};
+  const { ORRERY_DRIVER: preferred, ORRERY_DRIVER_IMAGE: preferredImage } =
+    !(docker || resolved) || unfilled ? process.env : {};
+  const driver = values.driver ?? (preferred || (docker ? 'docker' : 'native'));
+  if (oneOf('driver', driver, ['native', 'docker']) === 'docker') {
+    const image = values['driver-image'] ?? (preferredImage || undefined);
+    const { planOnDocker } = await import('./docker-up.driver.ts');
+    return bringUp({ ...call, values: { ...values, 'driver-image': image } }, planOnDocker, values.foreground);
+  }
+  if (chosen && docker) throw wrongDriver(chosen.root, 'in');
+  if (values['driver-image'] !== undefined) throw new UsageError('--driver-image needs --driver docker');
+  const { planNative } = await import('./native-up.driver.ts');
   // An ephemeral cluster is in the foreground anyway.
-  await (values.ephemeral ? bringUp(call) : withForeground(call, chosenCluster(values, operands[0]).root, bringUp));
+  await (chosen && !values.ephemeral
+    ? withForeground(call, chosen.root, (own) => bringUp(own, planNative))
+    : bringUp(call, planNative));
 }
 
 /** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */
-async function bringUp(call: Call<typeof upFlags>): Promise<void> {
-  const { values, operands, terminal } = call;
-  const { ephemeral, 'kubeconfig-merge': merges } = values;
-  const chosen = chosenCluster(values, operands[0]);
-  const owner = ownerOf(values);
-  const timeoutMs = timeoutOf(values);
-  const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
-  const givenChoice = await givenRunChoice(values);
-  if (!isTemporary && (await mapIfRunning(chosen, givenChoice, call))) return;
-  const file = values.from === undefined ? undefined : await (await importing()).ClusterImport.open(values.from, call);
-  const found = isTemporary ? [] : await checkedDirectory(chosen, call, file);
-  const asked = isTemporary ? await askedOptions(call, {}, false, file?.spec) : await fittedTo(chosen, call, file);
-  file?.checkOptions(asked);
-  for (const warning of featureGateWarnings(asked)) terminal.warn(warning);
-  // What is wrong with these is better said before anything starts.
-  if (asked.storage !== undefined) (await import('@orrery/cluster')).etcdChoice(asked);
-  if (merges) (await userKubeconfig()).checkUserKubeconfig();
-  const runChoice = isTemporary ? givenChoice : withRememberedChoice(givenChoice, chosen.root, values);
-  const fitted = fittedToMappings(asked, runChoice, values);
-  const { bus, containers } = modeOnHost(fitted, isTemporary ? undefined : chosen.root, terminal);
-  const aliases = asked.topology === 'ha' && (await missingLoopbackAliases());
-  if (aliases) throw new StartError(problemAndFix(aliases));
-
+async function bringUp(
+  call: UpCall,
+  planOf: (call: UpCall, chosen?: Cluster) => Promise<UpPlan | undefined>,
+  stays = false,
+): Promise<void> {
+  const { values, terminal } = call;
+  const { ephemeral, detach, 'kubeconfig-merge': merges } = values;
+  const [chosen, owner, timeoutMs] = [directoryOf(call), ownerOf(values), timeoutOf(values)];
+  if (merges) (await import('../../host/kubeconfig/user-kubeconfig.driver.ts')).checkUserKubeconfig();
+  const plan = await planOf(call, chosen);
+  if (!plan) return;
   const begun = performance.now();
-  const cluster = isTemporary ? newTemporaryCluster() : chosen;
-  const options = withContainerDefaults(withFileDefaults({ ...(await withPort(asked, cluster)), bus, containers }));
-  const flags = { ...asked.flags, ...(file && { config: join(cluster.root, ownConfigFile) }) };
-  // The other servers need this one for their quorum.
-  const keepsTrying = (readRecord(cluster.root).server?.list.servers.length ?? 1) > 1;
-  const awaited = keepsTrying
-    ? 'the server to be ready; its services keep trying until orrery down'
-    : 'the cluster to be ready';
-  const next = { spec: specOf(options), owner, flags };
-  const creation: Creation = {
-    way: wayOf(call),
-    found,
-    ephemeral,
-    timeoutMs,
-    fill: file && ((signal) => file.fill(cluster, options, signal)),
-    launch: (signal) => start(cluster, next, runChoice, { timeoutMs, awaited, signal }, terminal),
-    afterFailure: file ? 'delete' : keepsTrying ? 'keepTrying' : undefined,
-  };
-  const pid = await createCluster(cluster, creation, terminal);
-  if (file && containers === 'runc') {
-    const waiting = async () => 'waiting for the pods to be Ready again';
-    for (const warning of await withProgress(terminal, waiting, awaitPods(cluster))) terminal.warn(warning);
-  }
+  const cluster = chosen ?? newTemporaryCluster();
+  const create = (steps: Omit<Creation, 'way'>) =>
+    createCluster(cluster, { way: wayOf(call), ephemeral, timeoutMs, ...steps }, terminal);
+  const started = await plan(cluster, { owner, timeoutMs, create });
   const tookMs = Math.round(performance.now() - begun);
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
-  if (options.cni)
-    terminal.note(
-      `the nodes stay NotReady until you apply a network plugin's manifests, or put its configuration in ${options.nodes > 1 ? cluster.node('NODE').cniConfig : machineCniFolder}`,
-    );
-  const dashboard = await dashboardAddress(cluster);
-  const run = runChoice.mappings.length > 0 ? await currentMappings(cluster.adminSocket) : undefined;
-  announceMappings(run, terminal);
-  const started = { cluster, tookMs, pid, owner, context, dashboard, run, snapshot: file?.name };
-  if ((await announce(started, ephemeral && !values.detach, terminal)) === 'signal')
-    await (await import('../down/down-command.driver.ts')).down(cluster.root, false, terminal);
+  const ending = await announce(
+    { ...started, cluster, tookMs, owner, context },
+    stays || (ephemeral && !detach),
+    terminal,
+  );
+  if (ending === 'signal') await (await import('../down/down-command.driver.ts')).down(cluster.root, false, terminal);
 }
 
 /** Scripts pass one set of flags to all their commands, and `image load` has a `--from` too. */
-function withoutImageSource(call: Call<typeof upFlags>): Call<typeof upFlags> {
+function withoutImageSource(call: UpCall): UpCall {
   const { from = '' } = call.values;
   if (!/^(docker|podman)$/.test(from) || statSync(from, { throwIfNoEntry: false })?.isFile()) return call;
   call.terminal.warn(`--from ${from} is for orrery image load, and is ignored`);
-  return { ...call, values: { ...call.values, from: undefined } };
-}
-
-/** `undefined` where it does not run: `orrery dashboard` says why. */
-function dashboardAddress({ adminSocket }: Cluster): Promise<string | undefined> {
-  return askAdmin(adminSocket, ['dashboard'], dashboardTimeoutMs).then(
-    ({ url }) => url,
-    () => undefined,
-  );
-}
-
-/** Returns its contents. Throws where this start cannot use them. */
-async function checkedDirectory(cluster: Cluster, call: Call<typeof upFlags>, file?: ClusterImport): Promise<string[]> {
-  const { root } = cluster;
-  const { values, terminal } = call;
-  // A mistake in the command line is reported first, whatever the directory contains.
-  const typed = specOfFlags(values);
-  checkModes(
-    typed,
-    modesOf(typed).filter((mode) => mode !== 'oneProcess'),
-  );
-  checkDataPath(values.data);
-  checkCreatable(root);
-  const isRetry = readRecord(root).unfilled !== undefined;
-  const found = await vacate(root, file && wayOf(call), terminal).catch(explainingDenial(root));
-  file?.checkContents(root, found, isRetry);
-  await checkVacant(cluster, values.ephemeral);
-  return found;
-}
-
-/** The options with what the data directory has decided. Throws where they contradict it. */
-async function fittedTo(cluster: Cluster, call: Call<typeof upFlags>, file?: ClusterImport): Promise<AskedOptions> {
-  const { root, name } = cluster;
-  const { values, terminal } = call;
-  const remembered = keepsEarlier('forgetsFlags') ? {} : rememberedFlags(root);
-  const asked = await askedOptions(call, remembered ?? {}, name !== undefined, file?.spec);
-  checkFixedOptions(root, asked);
-  for (const warning of [nodeCountWarning(root, asked.nodes), brokerChangeWarning(lastOptions(cluster), asked)])
-    if (warning) terminal.warn(warning);
-  const options = withStoredRelease(asked, root);
-  if (!options.runtimeConfig || values['runtime-config'] || values.config !== undefined) return options;
-  // The cluster may have been upgraded since the option was given.
-  return (await import('@orrery/cluster/runtime-config')).withoutAbsentApis(options);
-}
-
-async function start(
-  cluster: Cluster,
-  next: NextStart,
-  runChoice: RunChoice,
-  deadline: Deadline,
-  terminal: Terminal,
-): Promise<number | undefined> {
-  const { root, archives, kubeconfig } = cluster;
-  const { containers, runtimeSocket } = next.spec;
-  const [earlierChoice, hadKubeconfig] = [readRunChoice(root), existsSync(kubeconfig)];
-  const changesChoice = JSON.stringify(earlierChoice) !== JSON.stringify(runChoice);
-  try {
-    if (changesChoice) await writeRunChoice(root, runChoice);
-    if (containers === 'runc') {
-      await (await import('../../nodes/images/example-images.ts')).ensureExampleImages(cluster);
-      await (await import('../../nodes/images/runtime-options.ts')).warnOfRuntimeOptions(root, terminal);
-    }
-    const pid = await launch(cluster, next, deadline, terminal);
-    if (runtimeSocket)
-      await (await import('../../nodes/external-runtime/runtime-images.driver.ts')).loadMissingImages(
-        runtimeSocket,
-        archives,
-        terminal,
-      );
-    return pid;
-  } catch (error) {
-    // Its launcher keeps trying.
-    if (error instanceof WaitTimeoutError && readRecord(root).server) throw error;
-    if (changesChoice && existsSync(root)) await writeRunChoice(root, earlierChoice).then(() => handOver(root));
-    if (!hadKubeconfig) rmSync(kubeconfig, { force: true });
-    throw pointingToDoctor(error);
-  }
+  return { ...call, values: { ...call.values, from: undefined }, given: { ...call.given, from: undefined } };
 }

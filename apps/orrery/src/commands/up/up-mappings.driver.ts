@@ -1,19 +1,16 @@
 import { flagWords, UsageError } from '@orrery/cluster/basics';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
-import type { Call, Values } from '../../command-line/command.ts';
-import { listed } from '../../command-line/option-values.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
 import { runObstacle } from '../../options/pod-api.ts';
 import { flagsToRemember } from '../../options/remembered-flags.ts';
-import type { upFlags } from '../../options/up-flags.ts';
+import type { UpCall, UpValues } from '../../options/up-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
 import { requestMappings } from '../image/mapping-requests.ts';
 import { mappingLines } from '../image/mapping-texts.ts';
-
-type UpValues = Values<typeof upFlags>;
+import { isReset } from './up-choices.ts';
 
 /** Throws `UsageError`. */
 export async function givenRunChoice(values: UpValues): Promise<RunChoice> {
@@ -22,14 +19,13 @@ export async function givenRunChoice(values: UpValues): Promise<RunChoice> {
 }
 
 /** Adds what the data directory remembers and `--reset` does not drop. */
-export function withRememberedChoice(given: RunChoice, root: string, { reset = [] }: UpValues): RunChoice {
-  const isReset = (flag: string) => reset.flatMap(listed).some((name) => name === flag || name === 'all');
+export function withRememberedChoice(given: RunChoice, root: string, values: UpValues): RunChoice {
   const { mode, mappings } = readRunChoice(root);
-  const kept = (isReset('run') ? [] : mappings)
+  const kept = (isReset(values, 'run') ? [] : mappings)
     .filter(({ image }) => !given.mappings.some((mapping) => mapping.image === image))
-    .map((mapping) => (isReset('run-env') ? { ...mapping, env: {} } : mapping));
+    .map((mapping) => (isReset(values, 'run-env') ? { ...mapping, env: {} } : mapping));
   return {
-    mode: given.mode ?? (isReset('run-mode') ? undefined : mode),
+    mode: given.mode ?? (isReset(values, 'run-mode') ? undefined : mode),
     mappings: [...kept, ...given.mappings],
   };
 }
@@ -43,7 +39,7 @@ export function fittedToMappings(options: UpOptions, { mappings }: RunChoice, { 
 }
 
 /** `up --run` on a running cluster. False if the cluster does not run, or if the command line asks for more than mappings. */
-export async function mapIfRunning(cluster: Cluster, map: RunChoice, call: Call<typeof upFlags>): Promise<boolean> {
+export async function mapIfRunning(cluster: Cluster, map: RunChoice, call: UpCall): Promise<boolean> {
   const { name, root, kubeconfig, adminSocket } = cluster;
   if (map.mappings.length === 0 || !(await isRunning(adminSocket)) || needsStart(cluster, call)) return false;
   const report = await requestMappings(adminSocket, { map });
@@ -52,7 +48,7 @@ export async function mapIfRunning(cluster: Cluster, map: RunChoice, call: Call<
 }
 
 /** Flags that the cluster already has need none, so the command that started it can be repeated. */
-export function needsStart(cluster: Cluster, { values, given = {} }: Call<typeof upFlags>): boolean {
+export function needsStart(cluster: Cluster, { values, given = {} }: UpCall): boolean {
   const { ephemeral, reset, owner, 'kubernetes-version': version } = values;
   if (ephemeral || reset || owner || values.from || values['start-time']) return true;
   if (values['kubeconfig-merge'] && !readRecord(cluster.root).lifetime?.merged) return true;

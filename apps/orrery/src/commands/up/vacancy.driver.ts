@@ -1,4 +1,7 @@
-import { UsageError } from '@orrery/cluster/basics';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { dirname, isAbsolute } from 'node:path';
+import { clusterLayout, UsageError } from '@orrery/cluster/basics';
+import { fitsSocketAddress } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { contentsOf } from '../../data-directory/cluster-entries.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
@@ -18,5 +21,21 @@ export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise
     throw new UsageError(
       `--ephemeral would delete ${root}, which is not empty; choose another name or directory, or none`,
     );
+  }
+}
+
+/** Throws `StartError` where a file is in the way of the data directory, where this user may not create it, or where a relative `--data` alone exceeds a socket's address. */
+export function checkDataPath(root: string, data: string | undefined): void {
+  if (data !== undefined && !isAbsolute(data) && !fitsSocketAddress(clusterLayout(data).adminSocket))
+    throw new StartError(`${data} is too long; choose a shorter path with --data, or an absolute one`);
+  let nearest = root;
+  while (!existsSync(nearest) && dirname(nearest) !== nearest) nearest = dirname(nearest);
+  const advice = 'choose another data directory with --data';
+  if (!statSync(nearest).isDirectory()) throw new StartError(`${nearest} is not a directory; ${advice}`);
+  if (nearest === root) return;
+  try {
+    accessSync(nearest, constants.W_OK);
+  } catch (cause) {
+    throw new StartError(`cannot create ${root}: permission denied in ${nearest}; ${advice}`, { cause });
   }
 }

@@ -12,7 +12,7 @@ import { fullDiskIn } from '../../data-directory/free-space.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { launcherFolder } from '../../data-directory/released-files.driver.ts';
-import { checkFormat, storedRelease } from '../../data-directory/stored-release.driver.ts';
+import { checkFormat, storedRelease } from '../../data-directory/stored-spec.driver.ts';
 import { launch, StartError } from '../../drivers/native/launch.driver.ts';
 import { withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { buildText, ownBuild } from '../../host/own-build.ts';

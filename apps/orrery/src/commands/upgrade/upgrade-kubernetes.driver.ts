@@ -1,16 +1,18 @@
-import { chosenVersion } from '@orrery/api/basics';
+import { chosenVersion, featureGateWarnings } from '@orrery/api/basics';
+import { qualifiedResource } from '@orrery/api/objects';
+import type { ApiOptions } from '@orrery/cluster/runtime-config';
+import { servedTable, withoutAbsentApis } from '@orrery/cluster/runtime-config';
 import { FileDisk } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { checkUnlocked } from '../../data-directory/folder-lock.driver.ts';
 import { explainingDenial } from '../../data-directory/folder-owner.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
-import { checkFormat, marking, storedRelease, withStoredRelease } from '../../data-directory/stored-release.driver.ts';
+import { checkFormat, marking, storedRelease, withStoredRelease } from '../../data-directory/stored-spec.driver.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { announceUpgrade } from '../../launcher/upgrade-entry.ts';
 import { releaseOptions } from '../../options/release-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { releaseUpgrade } from './release-upgrade.ts';
 import { checkRoom, relaunch } from './upgrade-command.driver.ts';
 
 /** Moves a running or stopped cluster to a later Kubernetes version. All versions store objects alike, so none is rewritten, and one write of the record commits the upgrade. */
@@ -42,4 +44,24 @@ export async function upgradeKubernetes(
   checkUnlocked(root);
   await updateRecord(root, marking(to)).catch(explainingDenial(root));
   terminal.result(result, `${text}; orrery up starts the cluster`);
+}
+
+/** The options of a cluster at a later Kubernetes version, and what it loses there. */
+function releaseUpgrade(before: ApiOptions, kubernetesVersion: string): { options: ApiOptions; warnings: string[] } {
+  const options = withoutAbsentApis({ ...before, kubernetesVersion });
+  const removed = before.runtimeConfig?.filter((setting) => !options.runtimeConfig?.includes(setting)) ?? [];
+  const kept = servedResources(options);
+  const lost = [...servedResources(before)].filter((resource) => !kept.has(resource));
+  const warnings = [
+    ...removed.map(
+      (setting) => `--runtime-config ${setting} no longer applies: Kubernetes ${kubernetesVersion} lacks that API`,
+    ),
+    ...lost.map((resource) => `${resource} are no longer served; their objects stay in storage`),
+    ...featureGateWarnings(options),
+  ];
+  return { options, warnings };
+}
+
+function servedResources(options: ApiOptions): Set<string> {
+  return new Set(servedTable(options).all().map(qualifiedResource));
 }

@@ -7,8 +7,7 @@ import { containerHostVariable } from '@orrery/runtime';
 import { containerRoot, relaySocket, volumePath } from '../../channels/container-link/container-layout.ts';
 import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import { DockerError, docker, spawnDocker, unlessMissing } from './docker-cli.driver.ts';
-import type { EngineFacts } from './engine-problems.ts';
-import { engineObstacle, outOfMemory } from './engine-problems.ts';
+import { type EngineFacts, engineObstacle, outOfMemory } from './engine-problems.ts';
 import { Link } from './link.driver.ts';
 
 /** As `docker inspect` reports it. */

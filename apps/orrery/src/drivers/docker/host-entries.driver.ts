@@ -1,6 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '@orrery/cluster/basics';
 import { errorMessage } from '@orrery/runtime';
 import { containerRoot } from '../../channels/container-link/container-layout.ts';
 import type { ListedFile } from '../../channels/container-link/link-requests.ts';
@@ -9,6 +8,7 @@ import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import { runtimeOptionsFile } from '../../data-directory/initial-snapshot.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { recordFile } from '../../data-directory/record-file.driver.ts';
+import { wrongDriver } from '../../data-directory/stored-spec.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { Link } from './link.driver.ts';
@@ -27,11 +27,6 @@ export async function entriesToMove({ root, archives }: Cluster, found: readonly
   const hasImages =
     found.includes('images') && (await (await import('@orrery/container-runtime')).archivedImages(archives)).length > 0;
   return found.filter((name) => (isMarked && restoredEntries.includes(name)) || (hasImages && name === 'images'));
-}
-
-export function wrongDriver(root: string, runs: 'in' | 'without'): UsageError {
-  const cure = 'choose another name or directory, or move it with orrery snapshot export and --from';
-  return new UsageError(`the cluster in ${root} runs ${runs} Docker; ${cure}`);
 }
 
 /** Copies entries into the container's data directory. Users put `container-runtime.json` on this host, so each start makes its copy the same. */

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, isIPv6, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { splice } from '@orrery/runtime';
-import { receiveDatagrams, sendDatagram } from '../../channels/container-link/datagrams.driver.ts';
+import { receiveDatagrams, sendDatagram } from '../../channels/container-link/frames.driver.ts';
 import type { LinkRequest } from '../../channels/container-link/link-requests.ts';
 import type { Link } from './link.driver.ts';
 

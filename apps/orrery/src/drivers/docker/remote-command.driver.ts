@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { decodeFrames } from '../../channels/container-link/frames.ts';
+import { decodeFrames } from '../../channels/container-link/frames.driver.ts';
 import { CaughtSignals, type Exit } from '../../terminal/foreground.driver.ts';
 import { jsonMessagesVariable } from '../../terminal/message-line.driver.ts';
 import { terminalAbilities } from '../../terminal/system-terminal.driver.ts';

@@ -1,6 +1,9 @@
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
-import { type ClusterLayout, heapEnvironment, withAbsolutePaths } from '@orrery/cluster/basics';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClusterSpec, ConfigFile } from '@orrery/cluster/basics';
+import { type ClusterLayout, fieldEntries, heapEnvironment, withAbsolutePaths } from '@orrery/cluster/basics';
+import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
 import type { NextStart } from '../../data-directory/cluster-record.ts';
@@ -10,8 +13,8 @@ import { updateRecord } from '../../data-directory/record-file.driver.ts';
 import { ownProgram } from '../../host/own-package.ts';
 import type { LauncherMessage } from '../../launcher/launcher-messages.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { withSecretsStored } from './secret-files.driver.ts';
 
+const directory = 'config-files';
 const progressIntervalMs = 300;
 
 /** The cluster did not come up; the message says why, as far as its log tells. */
@@ -147,4 +150,22 @@ function exitReason(layout: ClusterLayout, killedBy: string | null): string {
     : '';
   const reasons = [written, killedBy && `the launcher was killed by ${killedBy}`, fullDiskIn(layout.root)];
   return reasons.filter(Boolean).join('\n') || 'the cluster exited during startup';
+}
+
+/** Secret and reloaded documents become files of the data directory: `config view` and backups know them only by their paths. */
+async function withSecretsStored(root: string, spec: ClusterSpec): Promise<ClusterSpec> {
+  const paths: Record<string, string> = {};
+  for (const [field, { flag, isSecret, isReloaded }] of fieldEntries) {
+    const name = `${directory}/${flag}`;
+    const file = spec[field] as ConfigFile | undefined;
+    if (!(isSecret || isReloaded) || file === join(root, name)) continue;
+    if (typeof file !== 'object') {
+      rmSync(join(root, name), { force: true });
+      continue;
+    }
+    const { contentOf } = await import('@orrery/cluster/user-files');
+    await new FileDisk(root).writeFile(name, contentOf(field, file));
+    paths[field] = join(root, name);
+  }
+  return { ...spec, ...paths };
 }

@@ -1,7 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterLayout } from '@orrery/cluster/basics';
-import { clusterLayout, ProcessRecords } from '@orrery/cluster/basics';
+import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster/basics';
 import { AdminTimeoutError, askAdmin, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { otherLaunchers } from '../../data-directory/folder-lock.driver.ts';

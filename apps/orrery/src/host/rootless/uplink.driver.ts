@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { uplinkCidr } from './namespace-command.ts';
-import { RootlessError } from './rootless-error.ts';
+import { RootlessError } from './user-namespace.driver.ts';
 
 const restartDelayMs = 1_000;
 

@@ -8,7 +8,6 @@ import { quoted } from '../../terminal/quoted.ts';
 import { mustRun } from '../network-commands.ts';
 import { rootlessFacts } from '../rootless-facts.driver.ts';
 import { idMapArguments } from '../subordinate-ids.ts';
-import { RootlessError } from './rootless-error.ts';
 import { rootIdMax } from './rootless-host.driver.ts';
 
 /** A command that runs as root of a new user namespace. */
@@ -79,4 +78,9 @@ export async function runInUserNamespace(command: readonly string[]): Promise<vo
   const { child, exited } = await spawnInUserNamespace(command);
   const [errors, exitCode] = await Promise.all([text(child.stderr as Readable), exited]);
   if (exitCode !== 0) throw new RootlessError(errors.trim().split('\n')[0] || `${command[0]} exited with ${exitCode}`);
+}
+
+/** The host has refused something that a rootless cluster needs. */
+export class RootlessError extends Error {
+  override readonly name = 'RootlessError';
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { loadBalancerCidr, nodeCidr, nodeCidrIpv6 } from '@orrery/cluster';
-import { IpNodeNetwork, routeProtocol, sinkDevice } from '@orrery/pod-network';
+import type { ClusterLayout } from '@orrery/cluster/basics';
+import { cniFile, IpNodeNetwork, routeProtocol, sinkDevice } from '@orrery/pod-network';
 import { CommandNotFoundError, FileDisk, forEachBounded, type Processes } from '@orrery/runtime';
 import { type ClusterNetwork, inEachFamily } from '@orrery/service';
 import { claimMachine, machineBridge } from '../../host/machine-claim.driver.ts';
@@ -116,4 +117,9 @@ export async function loadBridgeFilter(processes: Processes): Promise<void> {
   }
   for (const tables of ['iptables', 'ip6tables', 'arptables'])
     await new IpNodeNetwork(processes).setParameter(`net/bridge/bridge-nf-call-${tables}`, '0');
+}
+
+/** For nodes in new namespaces: with the configuration of their last start they would be Ready before they have a network. */
+export async function removeStaleCniConfig(layout: ClusterLayout, nodes: readonly string[]): Promise<void> {
+  for (const node of nodes) await new FileDisk(layout.node(node).cniConfig).remove(cniFile);
 }

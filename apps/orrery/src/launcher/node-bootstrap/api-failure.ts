@@ -2,7 +2,7 @@ import { ApiError, codeOf } from '@orrery/api/objects';
 import { ApiUnreachableError, type ClusterAccess } from '@orrery/client';
 import { WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
 import { JoinError, UnavailableError } from './join-error.ts';
-import { clockRemedy } from './skew-warnings.ts';
+import { clockRemedy } from './skew-warnings.driver.ts';
 
 const newToken = 'orrery token create prints a new join command';
 

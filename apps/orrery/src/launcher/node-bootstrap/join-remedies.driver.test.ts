@@ -7,10 +7,9 @@ import { PROTOCOL_VERSION } from '@orrery/bus';
 import { CertificateAuthority } from '@orrery/certificates';
 import type { ClusterAccess } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
-import { clockSkewOf } from './clock-skew.driver.ts';
 import { withApi } from './cluster-discovery.ts';
 import { UnavailableError } from './join-error.ts';
-import { skewWarnings } from './skew-warnings.ts';
+import { clockSkewOf, skewWarnings } from './skew-warnings.driver.ts';
 
 const day = 86_400_000;
 let listener: Server | undefined;

@@ -3,8 +3,7 @@ import { type ClusterSpec, fitToMode, services, sharedKeysOf } from '@orrery/clu
 import { selfContained } from '@orrery/cluster/user-files';
 import { errorMessage, type Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import type { ServerList } from '../../data-directory/server-list.ts';
-import { ownServer } from '../../data-directory/server-list.ts';
+import { ownServer, type ServerList } from '../../data-directory/server-list.ts';
 import { checkNodeName } from '../../options/join-flags.ts';
 import { serverGroup } from '../node-bootstrap/bootstrap-token.ts';
 import { JoinError } from '../node-bootstrap/join-error.ts';

@@ -4,11 +4,10 @@ import { resizeMembers } from '@orrery/storage';
 import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import type { VerbRequest } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
-import type { Server } from '../../data-directory/server-list.ts';
-import { ownServer } from '../../data-directory/server-list.ts';
-import type { HostCleanup } from './host-cleanup.ts';
+import { ownServer, type Server } from '../../data-directory/server-list.ts';
 import { removalProblem, withState } from './membership-rules.ts';
 import { natsNameOf } from './server-placement.ts';
+import type { HostCleanup } from './server-requests.ts';
 import { askServers, launcherOf } from './server-requests.ts';
 import type { ServerRoster } from './server-roster.ts';
 

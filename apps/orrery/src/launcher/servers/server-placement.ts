@@ -2,8 +2,7 @@ import { createHmac } from 'node:crypto';
 import type { ClusterCertificates, HostPlacement } from '@orrery/cluster';
 import { invariant } from '@orrery/runtime';
 import { natsRoutePort, natsStandInPort } from '../../channels/hosts/host-ports.ts';
-import type { ServerNote } from '../../data-directory/server-list.ts';
-import { ownServer } from '../../data-directory/server-list.ts';
+import { ownServer, type ServerNote } from '../../data-directory/server-list.ts';
 import { remoteCopy } from './remote-copy.ts';
 import { launcherOf } from './server-requests.ts';
 

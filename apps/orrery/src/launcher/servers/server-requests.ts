@@ -3,7 +3,6 @@ import type { Milliseconds } from '@orrery/runtime';
 import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { remoteLauncher } from '../../channels/hosts/remote-launcher.driver.ts';
 import type { Server, ServerList, ServerNote } from '../../data-directory/server-list.ts';
-import type { HostCleanup } from './host-cleanup.ts';
 import type { Applicant } from './membership-rules.ts';
 
 const peerTimeout: Milliseconds = 10_000;
@@ -69,3 +68,11 @@ export async function newestList({ number, list }: ServerNote, certificates: Clu
   );
   return reports.reduce((newest, report) => (report.list.generation > newest.generation ? report.list : newest), list);
 }
+
+/** What is known of a removed host's containers and volumes. */
+export type HostCleanup =
+  /** `data` is its data directory. */
+  | { readonly state: 'complete'; readonly data: string }
+  | { readonly state: 'incomplete'; readonly data: string; readonly leftovers: string }
+  /** `unreported`: it has stopped, but its release does not say when the rest is done. */
+  | { readonly state: 'unknown'; readonly cause: 'unreachable' | 'unreported' };

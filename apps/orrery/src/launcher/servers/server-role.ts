@@ -1,8 +1,7 @@
 import { nameServersOf, nodeNames, startWithRetries } from '@orrery/cluster';
 import type { Part } from '@orrery/service';
 import { AdminStream } from '../../channels/admin/admin-stream.driver.ts';
-import type { ServerNote } from '../../data-directory/server-list.ts';
-import { ownServer } from '../../data-directory/server-list.ts';
+import { ownServer, type ServerNote } from '../../data-directory/server-list.ts';
 import { tellParent } from '../launcher-messages.ts';
 import { admitMachines, nodeFactsOf } from '../node-bootstrap/admit-machines.ts';
 import { type AdmittingServer, admitServer } from './admit-server.ts';

@@ -5,8 +5,13 @@ import type { ClusterCertificates, ClusterLauncher } from '@orrery/cluster';
 import { type Host, type Milliseconds, Turns, WorkLoop } from '@orrery/runtime';
 import { within } from '../../channels/admin/wait-timeout.ts';
 import { updateRecord } from '../../data-directory/record-file.driver.ts';
-import type { ServerNote } from '../../data-directory/server-list.ts';
-import { ownServer, type ServerList, serverListIn, serverListKey } from '../../data-directory/server-list.ts';
+import {
+  ownServer,
+  type ServerList,
+  type ServerNote,
+  serverListIn,
+  serverListKey,
+} from '../../data-directory/server-list.ts';
 import { placementOf } from './server-placement.ts';
 import { askServers, newestList, type ServerReport } from './server-requests.ts';
 

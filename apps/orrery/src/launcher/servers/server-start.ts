@@ -1,9 +1,8 @@
 import { type ClusterCertificates, type ClusterSpec, checkModes, UsageError } from '@orrery/cluster';
 import type { Processes } from '@orrery/runtime';
+import { removalCommand } from '../../data-directory/cluster-entries.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
-import { removalCommand } from '../../data-directory/removal-command.ts';
-import type { ServerNote } from '../../data-directory/server-list.ts';
-import { ownServer } from '../../data-directory/server-list.ts';
+import { ownServer, type ServerNote } from '../../data-directory/server-list.ts';
 import { natsProblem } from './membership-rules.ts';
 import { newestList } from './server-requests.ts';
 

@@ -1,5 +1,7 @@
 import {
   type Draft,
+  decodeObject,
+  isServicePod,
   type Node,
   type Pod,
   serviceInstanceAnnotation,
@@ -8,6 +10,7 @@ import {
   servicePodNamespace,
   servicePodSource,
 } from '@orrery/api/objects';
+import type { Snapshot } from '@orrery/control';
 import { ORRERY_VERSION } from '@orrery/service';
 import type { ShownService } from './shown-services.ts';
 
@@ -42,4 +45,13 @@ export function servicePod(shown: ShownService, node: Node, launch: string): Dra
 
 export function isOfLaunch({ metadata }: Pod, launch: string): boolean {
   return metadata.annotations?.['kubernetes.io/config.mirror'] === launch;
+}
+
+/** For an ephemeral copy. It keeps no mirror pods of its services, so nothing would replace those of its original. */
+export function withoutServicePods(snapshot: Snapshot): Snapshot {
+  const prefix = `/registry/core/pods/${servicePodNamespace}/`;
+  const objects = snapshot.objects.filter(
+    ({ key, value }) => !key.startsWith(prefix) || !isServicePod(decodeObject<Pod>(value)),
+  );
+  return { ...snapshot, objects };
 }

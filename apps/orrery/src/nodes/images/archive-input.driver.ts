@@ -1,7 +1,7 @@
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { UsageError } from '@orrery/cluster/basics';
 import type { ArchiveInput } from '@orrery/container-runtime';
-import { UsageError } from '../../command-line/command-line.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 class MissingArchiveError extends Error {

@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { UsageError } from '@orrery/cluster/basics';
 import { CriError, parseImageReference } from '@orrery/cri';
 import { CommandNotFoundError, systemProcesses } from '@orrery/runtime';
-import { UsageError } from '../../command-line/command-line.ts';
 import { oneOf } from '../../command-line/option-values.ts';
 import { sudoCaller } from '../../host/sudo.driver.ts';
 

@@ -14,11 +14,10 @@ import { freeApiPort } from '../../host/api-port.driver.ts';
 import { runServer } from '../../launcher/run-server.driver.ts';
 import { borrowStorage } from './borrow-storage.driver.ts';
 import type { asKubeApiServerFlags } from './envtest-flags.ts';
-import { checkMappings } from './envtest-mappings.ts';
 import { authorizationConfiguration, envtestOptions, localPodOptions } from './envtest-options.ts';
 import { type Credentials, envtestPlans } from './envtest-plans.ts';
 import { envtestRelease } from './envtest-release.ts';
-import { apiServerChoice, type Components, chosenComponents, environmentChoice } from './presets.ts';
+import { apiServerChoice, type Components, checkMappings, chosenComponents, environmentChoice } from './presets.ts';
 import { noteStart } from './run-suite.driver.ts';
 import { type ApiServerFlags, apiServerFlags, UpstreamFlags } from './upstream-flags.ts';
 

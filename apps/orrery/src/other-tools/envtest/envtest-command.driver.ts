@@ -13,11 +13,10 @@ import { releaseOptions } from '../../options/release-options.ts';
 import { exitAs } from '../../terminal/foreground.driver.ts';
 import { isForeign, writeScripts } from '../wrapper-scripts/script-files.driver.ts';
 import type { envtestCommandFlags } from './envtest-flags.ts';
-import { checkMappings } from './envtest-mappings.ts';
 import { envtestPrograms } from './envtest-programs.ts';
 import { envtestRelease } from './envtest-release.ts';
 import { newerLibrariesWarning } from './newer-libraries.driver.ts';
-import { choiceFlags, chosenComponents, environmentChoice } from './presets.ts';
+import { checkMappings, choiceFlags, chosenComponents, environmentChoice } from './presets.ts';
 import { runSuite } from './run-suite.driver.ts';
 
 /** Writes the programs that envtest starts, and runs the command after `--` with them, or prints their folder for `KUBEBUILDER_ASSETS`. */

@@ -2,6 +2,7 @@ import { UsageError } from '@orrery/cluster/basics';
 import { enabledControllers, UnknownControllerError } from '@orrery/controller-manager';
 import type { Values } from '../../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../../command-line/option-values.ts';
+import type { RunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import type { envtestFlags } from './envtest-flags.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 
@@ -92,4 +93,9 @@ function allowedControllers(entries: readonly string[]): string[] {
       ? new UsageError(`--controllers: ${cause.message}`, { cause })
       : cause;
   }
+}
+
+/** Throws `UsageError` where no pod could run the binaries. */
+export function checkMappings({ mappings }: RunChoice, { nodes, addOns }: Components): void {
+  if (mappings.length > 0 && (nodes === 0 || !addOns)) throw new UsageError('--run needs --preset full, with a node');
 }

@@ -5,10 +5,10 @@ import { type RunChoice, readRunChoice } from '../../data-directory/run-choice-f
 import type { Terminal } from '../../terminal/terminal.ts';
 import { kindHelp, parseKindArguments } from './kind-arguments.ts';
 import type { KindCall } from './kind-call.ts';
+import { getClusters, getNodes } from './kind-clusters.driver.ts';
 import { KindError } from './kind-error.ts';
 import type { scriptFlags } from './kind-flags.ts';
 import { kindVersion, kindVersionLine } from './kind-version.ts';
-import { getClusters, getNodes } from './list-clusters.ts';
 
 const deleting = () => import('./delete-cluster.ts');
 const kubeconfigs = () => import('./kind-kubeconfig.driver.ts');

@@ -4,6 +4,7 @@ import { chosenVersion } from '@orrery/api/basics';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { errorMessage, parseDuration, SystemTimers } from '@orrery/runtime';
 import { upCall } from '../../commands/up/up-choices.ts';
+import { up } from '../../commands/up/up-command.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
@@ -64,9 +65,6 @@ async function create(plan: KindPlan, call: KindCall): Promise<void> {
 }
 
 async function start(layout: Cluster, { flags }: KindPlan, terminal: Terminal): Promise<void> {
-  const up = usesDocker(flags)
-    ? (await import('../../commands/up/docker-up.driver.ts')).upOnDocker
-    : (await import('../../commands/up/up-command.driver.ts')).up;
   await up(upCall({ ...flags, name: layout.name }, terminal));
   const options = lastOptions(layout);
   const isSimulated = options?.containers === 'simulated';

@@ -9,6 +9,7 @@ import { type Cluster, chosenCluster, namedClusters } from '../../data-directory
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { reviveRelay } from '../../drivers/docker/cluster-link.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import type { KindCall } from './kind-call.ts';
 import { KindError } from './kind-error.ts';
 
 /** A named cluster of Orrery that `kind create cluster` has made. */
@@ -82,4 +83,21 @@ function layoutOf(name: string): Cluster {
   if (fitting === name) return chosenCluster({ name: `kind-${name}` });
   const hash = createHash('sha256').update(name).digest('hex').slice(0, 8);
   return chosenCluster({ name: `kind-${fitting.slice(0, 18)}-${hash}` });
+}
+
+/** As for kind, a stopped cluster still exists. A Makefile then skips its creation, hence the warning. */
+export async function getClusters({ terminal }: KindCall): Promise<void> {
+  const clusters = kindClusters();
+  if (clusters.length === 0) terminal.note('No kind clusters found.');
+  for (const cluster of clusters) {
+    terminal.print(cluster.name);
+    const problem = await problemOf(cluster, terminal);
+    if (problem !== undefined) terminal.warn(problem);
+  }
+}
+
+export function getNodes({ name, flags: { 'all-clusters': isOfAll }, terminal }: KindCall): void {
+  const nodes = kindClusters().flatMap((cluster) => (isOfAll || cluster.name === name ? cluster.nodes : []));
+  if (nodes.length > 0) terminal.print(nodes.join('\n'));
+  else terminal.note(isOfAll ? 'No kind nodes for any cluster.' : `No kind nodes found for cluster "${name}".`);
 }

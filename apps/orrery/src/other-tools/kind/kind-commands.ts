@@ -1,8 +1,9 @@
-import { type Command, command } from '../../command-line/command.ts';
+import type { Command } from '../../command-line/command.ts';
+import { internalCommand, standalone } from '../../command-line/command.ts';
 import { kindFlags, scriptFlags } from './kind-flags.ts';
 
 export const kindCommands: readonly Command[] = [
-  command({
+  standalone({
     name: 'kind',
     operands: ['DIR'],
     summary: 'write a kind executable that creates Orrery clusters, and print its directory',
@@ -14,15 +15,13 @@ export const kindCommands: readonly Command[] = [
     flagGroups: {
       'Common options': ['run', 'run-env', 'run-mode', 'run-strict', 'kubernetes-version', 'driver', 'driver-image'],
     },
-    cluster: 'none',
     refuses: ['newCluster'],
     run: async (call) => (await import('./write-kind.driver.ts')).writeKind(call),
   }),
-  command({
+  internalCommand({
     name: 'as-kind',
     operands: ['DIR', '[WORD...]'],
     summary: 'be kind, with the image mappings that are stored in DIR',
-    internal: true,
     flags: scriptFlags,
     run: async (call) => (await import('./as-kind.driver.ts')).asKind(call),
   }),

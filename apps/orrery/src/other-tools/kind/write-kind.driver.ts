@@ -1,12 +1,12 @@
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { flagsOfSpec, flagWords } from '@orrery/cluster/basics';
+import { flagsOfSpec, flagWords, UsageError } from '@orrery/cluster/basics';
 import type { Call } from '../../command-line/command.ts';
-import { defaultValues, UsageError } from '../../command-line/command-line.ts';
+import { defaultValues } from '../../command-line/command-line.ts';
 import { runChoiceOf } from '../../commands/image/run-choice.driver.ts';
 import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { ownCommand } from '../../host/own-package.ts';
-import { localBinaryFlags } from '../../options/local-binary-flags.ts';
+import { refuseLocalBinaries } from '../../options/local-binary-flags.ts';
 import { runObstacle } from '../../options/pod-api.ts';
 import { flagsToRemember } from '../../options/remembered-flags.ts';
 import { clusterFlags } from '../../options/up-flags.ts';
@@ -29,9 +29,7 @@ export async function writeKind({
     ...Object.fromEntries(Object.entries(given).filter(([name]) => name in scriptFlags)),
   };
   const options = upOptions({ ...defaultValues(clusterFlags), ...flags });
-  const local = driver && Object.keys(localBinaryFlags).find((flag) => flag in given);
-  if (local)
-    throw new UsageError(`--driver docker cannot have --${local}: this host's binaries cannot run in the container`);
+  if (driver) refuseLocalBinaries(given);
   const obstacle = values.run && runObstacle(options);
   if (obstacle) throw new UsageError(obstacle);
   const choice = runChoiceOf(values);

@@ -1,6 +1,11 @@
-import { diff, diffText, resolveKind, resolveSince } from '@orrery/history';
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { UsageError } from '@orrery/cluster/basics';
+import { diff, diffText, resolveKind, resolveSince, saveRecording } from '@orrery/history';
+import { formatTime, plain } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
-import type { diffFlags } from './history-flags.ts';
+import type { diffFlags, sourceFlags } from './history-flags.ts';
+import { openHistory } from './open-history.driver.ts';
 import { withHistory } from './with-history.ts';
 
 /** `orrery diff`. */
@@ -20,4 +25,17 @@ export function printDiff(call: Call<typeof diffFlags>): Promise<void> {
     });
     terminal.result(changes, diffText(changes, terminal.paint));
   });
+}
+
+/** `orrery recording save`. Nothing is decrypted for it. */
+export async function save(call: Call<typeof sourceFlags>): Promise<void> {
+  const [file = ''] = call.operands;
+  if (!existsSync(dirname(file))) throw new UsageError(`cannot write ${file}: there is no directory ${dirname(file)}`);
+  const span = await saveRecording((await openHistory(call)).history, file);
+  const { first, last } = span;
+  const times = `${formatTime(first.timeMs)} to ${formatTime(last.timeMs)}`;
+  call.terminal.result(
+    { file, ...span },
+    `Saved revisions ${first.revision} to ${last.revision} (${times}) in ${plain(file)}`,
+  );
 }

@@ -1,0 +1,44 @@
+import type { Command } from '../command-line/command.ts';
+import { internalCommand } from '../command-line/command.ts';
+import { timeoutFlag } from '../command-line/timeout-flag.ts';
+import { upFlags } from '../options/up-flags.ts';
+
+/** The processes that launchers and the Docker driver start. */
+export const processCommands: readonly Command[] = [
+  internalCommand({
+    name: 'run-container',
+    summary: "be the entrypoint of the Docker driver's image",
+    flags: upFlags,
+    run: async (call) => (await import('./container/run-container.driver.ts')).runContainer(call),
+  }),
+  internalCommand({
+    name: 'serve-link',
+    summary: "run one of the host's commands on the volume of a stopped cluster",
+    run: async () => (await import('../channels/container-link/link-server.driver.ts')).serveOnce(),
+  }),
+  internalCommand({
+    name: 'start-fork',
+    summary: 'start a fork whose data directory another container has written',
+    flags: timeoutFlag('15m'),
+    run: async (call) => (await import('./container/start-fork.driver.ts')).startFork(call),
+  }),
+  internalCommand({
+    name: 'run-relay',
+    summary: "be this host's end of a cluster in Docker; orrery up starts it",
+    run: async (call) => (await import('../drivers/docker/relay.driver.ts')).runRelay(call),
+  }),
+  internalCommand({
+    name: 'run-service',
+    operands: ['MODULE', 'FILE'],
+    summary: 'be the process of a --service; the launcher starts it',
+    run: async ({ operands: [module = '', file = ''] }) =>
+      (await import('../launcher/user-services/run-user-service.ts')).runUserService(module, file),
+  }),
+  internalCommand({
+    name: 'run-simulated-nodes',
+    operands: ['DIRECTORY'],
+    summary: 'be the process of --node-processes shared; the launcher starts it',
+    run: async ({ operands: [root = ''] }) =>
+      (await import('../launcher/run-simulated-nodes.ts')).runSimulatedNodes(root),
+  }),
+];
