@@ -1,6 +1,6 @@
 import { UsageError } from '@orrery/cluster/basics';
-import type { Command } from './command-line/command.ts';
 import {
+  type Command,
   internalCommand,
   onChosenCluster,
   onRunningCluster,

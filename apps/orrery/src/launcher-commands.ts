@@ -1,5 +1,4 @@
-import type { Command } from './command-line/command.ts';
-import { internalCommand } from './command-line/command.ts';
+import { type Command, internalCommand } from './command-line/command.ts';
 import { asKubeApiServerFlags } from './other-tools/envtest/envtest-flags.ts';
 
 /** The commands that run a cluster in their process. `tools/bundle/orrery-program.mjs` names them too. */

@@ -30,7 +30,6 @@ export {
 export { apiServerAddresses, machineCount } from './cluster-plan/ha-topology.ts';
 export type { AnyService, ServicePlan, UserService } from './cluster-plan/service-plan.ts';
 export * from './events.ts';
-export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export type { CopyReport, PeerCopy } from './launcher/broker-health/peer-copy.ts';
 export { busServices, rightsInMemory } from './launcher/bus-services.ts';
 export type { BusTap, TappedMessage } from './launcher/bus-tap.ts';

@@ -1,8 +1,7 @@
 import { AdminTimeoutError, askAdmin } from '../channels/admin/admin-socket.driver.ts';
 import { isClockPaused, pausedClockNotice, timedOut } from '../channels/admin/wait-timeout.ts';
-import { findElsewhere } from '../channels/hosts/find-instance.ts';
-import type { Command } from '../command-line/command.ts';
-import { onRunningCluster } from '../command-line/command.ts';
+import { findElsewhere } from '../channels/hosts/host-survey.ts';
+import { type Command, onRunningCluster } from '../command-line/command.ts';
 import { timeoutFlag, timeoutOf } from '../command-line/timeout-flag.ts';
 import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
 import { chaosCommands } from './chaos/chaos-commands.ts';

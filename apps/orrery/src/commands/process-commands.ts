@@ -1,5 +1,4 @@
-import type { Command } from '../command-line/command.ts';
-import { internalCommand } from '../command-line/command.ts';
+import { type Command, internalCommand } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { upFlags } from '../options/up-flags.ts';
 
@@ -20,7 +19,7 @@ export const processCommands: readonly Command[] = [
     name: 'start-fork',
     summary: 'start a fork whose data directory another container has written',
     flags: timeoutFlag('15m'),
-    run: async (call) => (await import('./container/start-fork.driver.ts')).startFork(call),
+    run: async (call) => (await import('./container/run-container.driver.ts')).startFork(call),
   }),
   internalCommand({
     name: 'run-relay',
@@ -32,13 +31,12 @@ export const processCommands: readonly Command[] = [
     operands: ['MODULE', 'FILE'],
     summary: 'be the process of a --service; the launcher starts it',
     run: async ({ operands: [module = '', file = ''] }) =>
-      (await import('../launcher/user-services/run-user-service.ts')).runUserService(module, file),
+      (await import('../launcher/user-services/import-user-services.driver.ts')).runUserService(module, file),
   }),
   internalCommand({
     name: 'run-simulated-nodes',
     operands: ['DIRECTORY'],
     summary: 'be the process of --node-processes shared; the launcher starts it',
-    run: async ({ operands: [root = ''] }) =>
-      (await import('../launcher/run-simulated-nodes.ts')).runSimulatedNodes(root),
+    run: async ({ operands: [root = ''] }) => (await import('../launcher/cluster-process.ts')).runSimulatedNodes(root),
   }),
 ];

@@ -28,7 +28,7 @@ export async function runInPlace(line: CommandLine, call: Call): Promise<void> {
   const note = cluster && readRecord(cluster.root).docker;
   if (place === 'host' || !cluster || !note) return command.run(call);
   if (place === 'relay') {
-    if (await (await import('../drivers/docker/cluster-link.driver.ts')).reviveRelay(cluster, note, call.terminal))
+    if (await (await import('../drivers/docker/docker-cluster.driver.ts')).reviveRelay(cluster, note, call.terminal))
       return command.run(call);
     throw new NotRunningError(`with --driver docker, orrery ${name} needs a running cluster; orrery up starts it`);
   }

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import type { ReleaseChoice } from '@orrery/api/basics';
-import { chosenVersion, isBefore } from '@orrery/api/basics';
+import { chosenVersion, isBefore, type ReleaseChoice } from '@orrery/api/basics';
 import { type ClusterSpec, type FieldEntry, flagsOfSpec, UsageError } from '@orrery/cluster/basics';
 import { replaceFile } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';

@@ -20,7 +20,7 @@ const dockerEntries = [
   'unfinished-import.json',
 ];
 
-const onDocker = () => import('./docker/docker-down.driver.ts');
+const onDocker = () => import('./docker/docker-cluster.driver.ts');
 
 /** Stops a cluster of either driver, and keeps its data. `stopped` is false where none ever ran. */
 export async function stopCluster(

@@ -1,7 +1,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Processes } from '@orrery/runtime';
-import { MachineNetworkError, mustRun } from './network-commands.ts';
+import { CommandError } from '../terminal/terminal.ts';
+import { mustRun } from './network-commands.ts';
 
 /**
  * The cluster's bridge on the machine: pods hang on it where the machine is the node, nodes otherwise. It is also the lock on the cluster's address
@@ -11,16 +12,15 @@ export const machineBridge = 'orrery0';
 /** Without a fixed one a bridge takes the lowest of its ports', and neighbours go on sending to the old one. */
 const hardwareAddress = '02:6f:72:72:00:01';
 
-/** Makes the bridge, or finds it from an earlier start. Throws `MachineNetworkError` where another cluster has it. */
+/** Makes the bridge, or finds it from an earlier start. Throws `CommandError` where another cluster has it. */
 export async function claimMachine(processes: Processes, root: string): Promise<void> {
   const own = realpathSync(root);
   const add = ['link', 'add', machineBridge, 'address', hardwareAddress, 'type', 'bridge'];
   const { exitCode, stderr } = await processes.run('ip', add);
   const holder = exitCode === 0 ? own : await holderOf(processes);
-  if (holder === undefined)
-    throw new MachineNetworkError(`the bridge ${machineBridge} cannot be made: ${stderr.trim()}`);
+  if (holder === undefined) throw new CommandError(`the bridge ${machineBridge} cannot be made: ${stderr.trim()}`);
   if (isOtherCluster(holder, own)) {
-    throw new MachineNetworkError(
+    throw new CommandError(
       `the bridge ${machineBridge} and the addresses of pods and services are taken by the cluster in ${holder}; ` +
         'stop it with `orrery down --data DIR`, or start this one with --containers simulated',
     );

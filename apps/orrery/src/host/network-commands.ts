@@ -1,15 +1,11 @@
 import type { Processes } from '@orrery/runtime';
+import { CommandError } from '../terminal/terminal.ts';
 
-/** The machine's network cannot be set up for a cluster; the message says what is in the way. */
-export class MachineNetworkError extends Error {
-  override readonly name = 'MachineNetworkError';
-}
-
-/** The output of a command that has to succeed. Throws `MachineNetworkError`. */
+/** The output of a command that has to succeed. Throws `CommandError`. */
 export async function mustRun(processes: Processes, command: readonly string[], input = ''): Promise<string> {
   const [program = '', ...args] = command;
   const { exitCode, stdout, stderr } = await processes.run(program, args, { input });
-  if (exitCode !== 0) throw new MachineNetworkError(`${command.join(' ')} failed: ${stderr.trim()}`);
+  if (exitCode !== 0) throw new CommandError(`${command.join(' ')} failed: ${stderr.trim()}`);
   return stdout;
 }
 

@@ -19,7 +19,7 @@ import {
 } from '@orrery/runtime';
 import { onUncaughtError } from '@orrery/service';
 import { FolderLock } from '../data-directory/folder-lock.driver.ts';
-import { keepPrivate } from '../data-directory/private-files.driver.ts';
+import { keepPrivate } from '../data-directory/folder-owner.driver.ts';
 import { checkFormat } from '../data-directory/stored-spec.driver.ts';
 import { installationFor, ownInstallation } from './instance-builds.ts';
 import { tellParent } from './launcher-messages.ts';

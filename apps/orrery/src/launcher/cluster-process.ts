@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster/basics';
+import { clusterLayout, UsageError } from '@orrery/cluster/basics';
 import { HelperProcesses, rootlessHost } from '@orrery/runtime';
 import type { Call } from '../command-line/command.ts';
 import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
@@ -32,4 +32,10 @@ export async function runLauncher({ values }: Call): Promise<void> {
     containers: isReal ? 'runc' : 'simulated',
   } as const;
   await (await import('./run-server.driver.ts')).runServer(root, options, next, helper);
+}
+
+/** Never resolves: the process exits on a signal. */
+export async function runSimulatedNodes(root: string): Promise<void> {
+  (await import('@orrery/cluster')).runSharedProcess(clusterLayout(root));
+  return new Promise(() => undefined);
 }

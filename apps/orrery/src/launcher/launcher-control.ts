@@ -92,7 +92,7 @@ export class LauncherControl {
     const { containers, runtimeSocket, nodeIps } = this.options;
     const volumes =
       containers === 'runc' && !runtimeSocket && !nodeIps
-        ? (await import('./launcher-volumes.ts')).launcherVolumes(launcher, layout, host, this.options)
+        ? (await import('./remove-containers.ts')).launcherVolumes(launcher, layout, host, this.options)
         : undefined;
     const addresses =
       containers === 'runc'

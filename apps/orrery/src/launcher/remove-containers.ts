@@ -1,12 +1,14 @@
 import { MemoryBroker, Subjects } from '@orrery/bus';
+import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
 import {
   type ContainerRuntimeSettings,
   containerRuntimeService,
   type RuncDriverConfig,
 } from '@orrery/container-runtime';
 import { InProcessCriEndpoint } from '@orrery/cri';
-import { forEachBounded, type Host } from '@orrery/runtime';
+import { forEachBounded, type Host, systemHost } from '@orrery/runtime';
 import { type ClusterNetwork, ORRERY_VERSION, startService } from '@orrery/service';
+import { NodeVolumeData } from '../nodes/volume-data/node-volume-data.driver.ts';
 
 /** Pods that are removed at once: each mostly waits for programs of its own. */
 const removalsMax = 16;
@@ -43,4 +45,29 @@ export async function removeContainers(
   cri.close();
   await running.stop();
   await bus.close();
+}
+
+/** The volumes of a launcher's nodes with real containers. */
+export function launcherVolumes(
+  launcher: ClusterLauncher,
+  layout: ClusterLayout,
+  host: Host,
+  network: { readonly cni?: 'none' },
+): NodeVolumeData {
+  const runtimes = launcher.allPlans.flatMap((plan) => (plan.service === 'container-runtime' ? plan : []));
+  return new NodeVolumeData({
+    layout,
+    host,
+    nodes: runtimes.map(({ instance }) => instance),
+    async removePods(node) {
+      for (const { unit, settings } of runtimes.filter(({ instance }) => instance === node)) {
+        const driver = { ...settings.driver, localPods: launcher.localPods };
+        await removeContainers(
+          { ...settings, driver },
+          network,
+          systemHost({ ...host, dataFolder: layout.service(unit) }),
+        );
+      }
+    },
+  });
 }

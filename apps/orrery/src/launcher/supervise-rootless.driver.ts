@@ -8,11 +8,11 @@ import { FolderLock } from '../data-directory/folder-lock.driver.ts';
 import { ownProgram } from '../host/own-package.ts';
 import { initRecord } from '../host/rootless/host-process-ids.driver.ts';
 import { inDelegatedCgroup, namespaceCommand } from '../host/rootless/namespace-command.ts';
-import { describeHost } from '../host/rootless/rootless-host.driver.ts';
 import { startUplink } from '../host/rootless/uplink.driver.ts';
-import { RootlessError, spawnInUserNamespace } from '../host/rootless/user-namespace.driver.ts';
+import { describeHost, spawnInUserNamespace } from '../host/rootless/user-namespace.driver.ts';
 import { hasDelegatedCgroups } from '../host/rootless-checks.ts';
 import { rootlessFacts } from '../host/rootless-facts.driver.ts';
+import { CommandError } from '../terminal/terminal.ts';
 import { type LauncherMessage, tellParent } from './launcher-messages.ts';
 
 /**
@@ -38,7 +38,7 @@ export async function superviseRootless(root: string, takesOver: boolean): Promi
     else tellParent(message);
   });
   const init = Number(await nextLine());
-  if (!init) throw new RootlessError('the namespaces of a rootless cluster could not be created');
+  if (!init) throw new CommandError('the namespaces of a rootless cluster could not be created');
   await Promise.all([records.note(initRecord, init), startUplink(init)]);
   const proceed = () => child.stdin?.write('\n');
   proceed();

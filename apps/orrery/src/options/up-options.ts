@@ -1,3 +1,4 @@
+import type { ReleaseChoice } from '@orrery/api/basics';
 import {
   type ClusterSpec,
   checkModes,
@@ -9,6 +10,8 @@ import {
   withoutFields,
   withoutUsual,
 } from '@orrery/cluster/basics';
+import type { Values } from '../command-line/command.ts';
+import type { releaseFlags } from './release-flags.ts';
 
 /** A specification as a launcher runs it: checked, and with its defaults. */
 export interface UpOptions extends ClusterSpec {
@@ -63,4 +66,10 @@ export function specOf(options: ClusterSpec & Pick<UpOptions, 'imported'>): Clus
 /** An imported cluster has its own list of nodes, which may be empty or longer than `--nodes` allows. */
 export function nodesFlagOf({ nodes = 1, imported }: Partial<Pick<UpOptions, 'nodes' | 'imported'>>): number {
   return imported ? Math.min(Math.max(nodes, 1), nodesMax) : nodes;
+}
+
+/** Only what was asked for, with the version as `1.35`. Throws `UsageError`. */
+export function releaseOptions(values: Partial<Values<typeof releaseFlags>>): ReleaseChoice {
+  const { 'kubernetes-version': version, 'feature-gates': gates = [] } = values;
+  return specOfFlags({ 'kubernetes-version': version, 'feature-gates': gates.length > 0 ? gates : undefined });
 }

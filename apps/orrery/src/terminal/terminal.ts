@@ -20,3 +20,8 @@ export interface Terminal {
   /** Progress where no line can be rewritten. With `--json` it lacks the prefix, by which programs recognize warnings. */
   progressLine(text: string): void;
 }
+
+/** A command has failed for a reason that its message gives in full. Unlike a plain `Error`, it is printed without a stack. */
+export class CommandError extends Error {
+  override readonly name = 'CommandError';
+}

@@ -4,8 +4,7 @@ import type { ClusterCertificates } from '@orrery/service';
 import { nodesOf } from '../../data-directory/cluster-record.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { ownServer } from '../../data-directory/server-list.ts';
-import { OtherHost } from './other-host.driver.ts';
-import { type RemoteHost, remoteLauncher } from './remote-launcher.driver.ts';
+import { OtherHost, type RemoteHost, remoteLauncher } from './other-host.driver.ts';
 
 /** The addresses of the Nodes with Orrery's kubelet, by name, as a server has last seen them. */
 export const nodeAddressesFile = 'node-addresses.json';

@@ -1,5 +1,8 @@
+import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { pipeline } from 'node:stream/promises';
+import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
+import type { KeyPair } from '@orrery/certificates';
 import { errorMessage, plain } from '@orrery/runtime';
 import { readBody } from '@orrery/runtime/http';
 import { AdminTimeoutError, linesOf, NotRunningError, type RemoteLauncher } from '../admin/admin-socket.driver.ts';
@@ -11,8 +14,9 @@ import {
   type ResponseTo,
   type VerbRequest,
 } from '../admin/verb-requests.ts';
-import type { RemoteHost } from './remote-launcher.driver.ts';
+import { hostApiPort } from './host-ports.ts';
 
+const connectTimeoutMs = 4_000;
 /** Of a response, or a line of a stream: a worker must not fill a server's memory. */
 const responseBytesMax = 16 * 2 ** 20;
 /** Below the five seconds after which the host closes an idle connection. */
@@ -87,4 +91,49 @@ export class OtherHost implements RemoteHost {
     if (cause instanceof AdminError) return Object.assign(cause, { message: `${this.node}: ${plain(cause.message)}` });
     return new NotRunningError(`the connection to ${this.node} failed: ${plain(errorMessage(cause))}`, { cause });
   }
+}
+
+export interface RemoteHost {
+  readonly node: string;
+  readonly address: string;
+  readonly isServer: boolean;
+}
+
+/** The launcher of another host, for `askAdmin` and `followAdmin`. `authority` is the cluster's CA. */
+export function remoteLauncher(
+  { node, address, isServer }: RemoteHost,
+  authority: string,
+  admin?: KeyPair,
+): RemoteLauncher {
+  const name = `${node} (${address}:${hostApiPort})`;
+  return {
+    name,
+    async connect() {
+      const socket = connect({
+        host: address,
+        port: hostApiPort,
+        ca: authority,
+        cert: admin?.certificate,
+        key: admin?.key,
+        // Workers get certificates for addresses only, so none can pass for a server.
+        checkServerIdentity: (_, certificate) =>
+          isServer ? checkServerIdentity('kubernetes', certificate) : checkWorker(node, certificate),
+      }).setKeepAlive(true, connectTimeoutMs);
+      const signal = AbortSignal.timeout(connectTimeoutMs);
+      try {
+        await once(socket, 'secureConnect', { signal });
+        return socket;
+      } catch (cause) {
+        socket.destroy();
+        throw new NotRunningError(`cannot reach ${name}: ${signal.aborted ? 'timeout' : errorMessage(cause)}`, {
+          cause,
+        });
+      }
+    },
+  };
+}
+
+/** By name, because a worker may write any address into its Node, also that of another host. */
+function checkWorker(node: string, { subject }: PeerCertificate): Error | undefined {
+  return subject?.CN === `system:node:${node}` ? undefined : new Error('another host has its address');
 }

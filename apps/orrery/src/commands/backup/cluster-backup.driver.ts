@@ -28,7 +28,7 @@ import {
 import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
 import { specOf } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { CommandError, type Terminal } from '../../terminal/terminal.ts';
 import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
 
 const FORMAT = 1;
@@ -52,19 +52,14 @@ interface Manifest {
   readonly checksums: Readonly<Record<string, string>>;
 }
 
-/** A backup cannot be made, or what is to be restored is none. Nothing was changed. */
-export class ClusterBackupError extends Error {
-  override readonly name = 'ClusterBackupError';
-}
-
 /** Saves all that a running cluster cannot make anew into a new folder: its objects, its authorities and keys, and the keys of what it stores encrypted. */
 export async function backUp(cluster: Cluster, target: string, terminal: Terminal): Promise<void> {
   await askAdmin(cluster.adminSocket, ['status']);
   const options = lastOptions(cluster);
   if (!options?.storageReplicas || rejectionsOf('restore', options).length > 0)
-    throw new ClusterBackupError('no storage service runs here; back up where the objects are kept');
+    throw new CommandError('no storage service runs here; back up where the objects are kept');
   const folder = resolve(target);
-  if (existsSync(folder)) throw new ClusterBackupError(`${folder} exists already; a backup never replaces anything`);
+  if (existsSync(folder)) throw new CommandError(`${folder} exists already; a backup never replaces anything`);
   mkdirSync(dirname(folder), { recursive: true });
   mkdirSync(folder, { mode: 0o700 });
   try {
@@ -186,15 +181,13 @@ function manifestIn(folder: string): Manifest {
     manifest = JSON.parse(new TextDecoder().decode(readFileSync(join(folder, files.manifest))));
   } catch (cause) {
     const remedy = 'for a single file of storage there is orrery storage restore';
-    throw new ClusterBackupError(`${folder} has no ${files.manifest} that is JSON in UTF-8; ${remedy}`, { cause });
+    throw new CommandError(`${folder} has no ${files.manifest} that is JSON in UTF-8; ${remedy}`, { cause });
   }
   if (manifest?.format !== FORMAT) {
-    throw new ClusterBackupError(
-      `the backup ${folder} has format ${manifest?.format}; this version reads format ${FORMAT}`,
-    );
+    throw new CommandError(`the backup ${folder} has format ${manifest?.format}; this version reads format ${FORMAT}`);
   }
   if (!manifest.options?.storageReplicas || !manifest.checksums) {
-    throw new ClusterBackupError(`${join(folder, files.manifest)} lacks the cluster's options or the checksums`);
+    throw new CommandError(`${join(folder, files.manifest)} lacks the cluster's options or the checksums`);
   }
   return { ...(manifest as Manifest), options: migratedOptions(manifest.options) };
 }
@@ -202,7 +195,7 @@ function manifestIn(folder: string): Manifest {
 function checked(path: string, checksum: string | undefined): Buffer {
   const content = existsSync(path) ? readFileSync(path) : undefined;
   if (content && checksumOf(content) === checksum) return content;
-  throw new ClusterBackupError(`${path} is ${content ? 'not as it was saved' : 'missing'}`);
+  throw new CommandError(`${path} is ${content ? 'not as it was saved' : 'missing'}`);
 }
 
 function checksumOf(content: Buffer): string {

@@ -1,5 +1,4 @@
-import type { Command } from '../../command-line/command.ts';
-import { onRunningCluster, standalone } from '../../command-line/command.ts';
+import { type Command, onRunningCluster, standalone } from '../../command-line/command.ts';
 import { controllerFlags, experimentFlags, reachFlags, seedFlags, sweepFlags } from './chaos-flags.ts';
 
 const faults = () => import('./fault-commands.ts');

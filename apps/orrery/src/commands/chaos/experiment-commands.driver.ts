@@ -25,9 +25,8 @@ import { type Clock, formatDuration, type Milliseconds, plain } from '@orrery/ru
 import { stringify } from 'yaml';
 import type { Call } from '../../command-line/command.ts';
 import { table } from '../../terminal/table.ts';
-import { asUsage, seedOf } from './as-usage.ts';
 import type { controllerFlags, experimentFlags, reachFlags } from './chaos-flags.ts';
-import { withChaos } from './reach-cluster.driver.ts';
+import { asUsage, seedOf, withChaos } from './reach-cluster.driver.ts';
 
 const fileBytesMax = 8 * 2 ** 20;
 

@@ -2,9 +2,8 @@ import { faultOfWords, strikesText } from '@orrery/chaos';
 import { formatDuration, plain } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { table } from '../../terminal/table.ts';
-import { asUsage, seedOf } from './as-usage.ts';
 import type { reachFlags, seedFlags } from './chaos-flags.ts';
-import { withChaos } from './reach-cluster.driver.ts';
+import { asUsage, seedOf, withChaos } from './reach-cluster.driver.ts';
 
 export async function inject(call: Call<typeof seedFlags>): Promise<void> {
   const { operands, values, terminal } = call;

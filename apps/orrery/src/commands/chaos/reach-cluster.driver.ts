@@ -1,5 +1,5 @@
 import { NatsBus, Subjects } from '@orrery/bus';
-import { Chaos, type ChaosCluster, clusterOnBus, serviceInstance } from '@orrery/chaos';
+import { Chaos, type ChaosCluster, ChaosError, clusterOnBus, serviceInstance } from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
 import { firstDocumentOf } from '@orrery/cluster/user-files';
@@ -132,4 +132,19 @@ function warningsOn(terminal: Terminal): Logger {
     terminal.warn(plain(error instanceof Error ? `${message}: ${error.message}` : message));
   const logger: Logger = { debug: () => undefined, info: () => undefined, warn, error: warn, child: () => logger };
   return logger;
+}
+
+/** Makes a wrong description a mistake of the command line; `place` names where it stands. */
+export function asUsage<T>(read: () => T, place = ''): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw cause instanceof ChaosError ? new UsageError(place + cause.message, { cause }) : cause;
+  }
+}
+
+export function seedOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (/^\d{1,9}$/.test(text)) return Number(text);
+  throw new UsageError(`--seed must be a whole number of up to nine digits, not "${text}"`);
 }

@@ -4,7 +4,7 @@ import { withoutAbsentApis } from '@orrery/cluster/runtime-config';
 import { isChart, ManifestError } from '@orrery/manifests';
 import type { Call, Values } from '../../command-line/command.ts';
 import { listed, oneOf } from '../../command-line/option-values.ts';
-import { releaseOptions } from '../../options/release-options.ts';
+import { releaseOptions } from '../../options/up-options.ts';
 import type { checkFlags } from './check-flags.ts';
 import { readInputs } from './check-input.driver.ts';
 import { checkReport, reportText } from './check-report.ts';

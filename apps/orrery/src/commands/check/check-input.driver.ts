@@ -1,4 +1,4 @@
-import { type ApiObject, apiVersionOf } from '@orrery/api/objects';
+import { type ApiObject, apiVersionOf, parseApiVersion } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
 import { type ApiOptions, servedTable } from '@orrery/cluster/runtime-config';
 import {
@@ -7,11 +7,11 @@ import {
   isChart,
   isKustomization,
   ManifestError,
+  type ScannedDocument,
   scanChart,
   scanKustomization,
 } from '@orrery/manifests';
 import { scanManifestsAt } from '../../command-line/manifests-at.driver.ts';
-import { withDuplicates } from './duplicates.ts';
 import type { CheckedDocument } from './finding.ts';
 
 type ChartFlags = Pick<ChartRelease, 'values' | 'set' | 'apiVersions' | 'namespace'> & {
@@ -92,4 +92,20 @@ function explainNested(error: unknown): never {
   if (error instanceof ManifestError && !error.cause && (isChart(error.origin) || isKustomization(error.origin)))
     throw new UsageError(`${error.origin} is rendered only if you name it: orrery check ${error.origin}`);
   throw error;
+}
+
+/** Warns of each object that an earlier one of `documents` also defines. */
+function withDuplicates(documents: readonly ScannedDocument[]): CheckedDocument[] {
+  const origins = new Map<string, string>();
+  return documents.map((document) => {
+    const { apiVersion, kind } = document.object;
+    const { namespace, name, annotations } = (document.object as ApiObject).metadata;
+    // Helm creates and deletes a hook apart from the release's other objects.
+    const key = [parseApiVersion(apiVersion)?.group, kind, namespace, name, annotations?.['helm.sh/hook']]
+      .map((part) => (typeof part === 'string' ? part : ''))
+      .join('/');
+    const earlier = name ? origins.get(key) : undefined;
+    origins.set(key, earlier ?? document.origin);
+    return { ...document, findings: earlier ? [{ verdict: 'warning', message: `also defined in ${earlier}` }] : [] };
+  });
 }

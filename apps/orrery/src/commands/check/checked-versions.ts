@@ -1,6 +1,6 @@
 import { chosenVersion, existsIn, isBefore, type KubernetesVersion, kubernetesVersions } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
-import { releaseOptions } from '../../options/release-options.ts';
+import { releaseOptions } from '../../options/up-options.ts';
 
 /** `1.33,1.36..1.38`, oldest first; either end of a range may be left out. Throws `UsageError`. */
 export function checkedVersions(list = '..'): KubernetesVersion[] {

@@ -21,17 +21,16 @@ import { writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { containerUmask } from '../../launcher/cluster-process.ts';
 import type { RunOptions } from '../../launcher/plan-server.ts';
 import { withoutServicePods } from '../../launcher/service-pods/service-pod.ts';
-import { ensureExampleImages } from '../../nodes/images/example-images.ts';
+import { ensureExampleImages } from '../../nodes/images/prepare-images.ts';
 import { copyFolder } from '../../nodes/volume-data/volume-places.ts';
 import type { UpCall } from '../../options/up-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
 import { sizeText, withProgress } from '../../terminal/with-progress.ts';
 import { ClusterFileError, FileDecoder, fileBytesMax, tooLarge } from './file-format.ts';
 import { type FileHead, readHead } from './file-head.ts';
+import { fileSpec } from './file-manifest.ts';
 import { hostAccessWarnings } from './file-objects.ts';
-import { fileSpec } from './file-spec.ts';
-import type { TreeRules } from './tree-check.ts';
-import { volumeRules } from './tree-check.ts';
+import { type TreeRules, volumeRules } from './tree-check.ts';
 import { copyTree, unpackTrees } from './tree-tar.driver.ts';
 
 /** The objects and volumes of a snapshot depend on these. */

@@ -22,8 +22,7 @@ import { copyFolder } from '../../nodes/volume-data/volume-places.ts';
 import { sizeText, withProgress } from '../../terminal/with-progress.ts';
 import type { exportFlags } from '../control/control-flags.ts';
 import { ClusterFileError, encodeFile, type Section, tooLarge } from './file-format.ts';
-import { type FileManifest, objectsBytesMax } from './file-manifest.ts';
-import { fileSpec } from './file-spec.ts';
+import { type FileManifest, fileSpec, objectsBytesMax } from './file-manifest.ts';
 import { packTrees } from './tree-tar.driver.ts';
 import { usedImages } from './used-images.ts';
 

@@ -1,5 +1,5 @@
 import { parseJson } from '@orrery/api/simulation';
-import type { ClusterSpec } from '@orrery/cluster/basics';
+import { type ClusterSpec, decisionsOf, fitToMode, flagText, mapFields } from '@orrery/cluster/basics';
 import type { PortableImage, UsedImage } from '@orrery/container-runtime';
 import { ClusterFileError } from './file-format.ts';
 
@@ -53,4 +53,16 @@ export function decodeManifest(bytes: Buffer, file: string): FileManifest {
   const manifest = parseJson(bytes.toString());
   if (!isManifest(manifest)) throw new ClusterFileError(`${file} is invalid: its manifest is malformed`);
   return manifest as FileManifest;
+}
+
+/** What a snapshot file keeps of a specification. The export applies this, and the import again, because the file may come from anybody. */
+export function fileSpec(original: ClusterSpec): { spec: ClusterSpec; dropped: string[]; warnings: readonly string[] } {
+  const given = mapFields(original, (value) => value ?? undefined);
+  const { spec, warnings } = fitToMode('file', given);
+  const dropped = decisionsOf('file', given).flatMap(({ field, outcome }) =>
+    outcome === 'dropped' ? flagText(field, given) : [],
+  );
+  // With the default, the file's hostPath volumes and local PVs would mount the files of the host that imports it.
+  const mode: ClusterSpec = spec.containers === 'runc' ? { hostPaths: 'node' } : { containers: 'simulated' };
+  return { spec: { ...spec, ...mode, controlApi: true }, dropped, warnings };
 }

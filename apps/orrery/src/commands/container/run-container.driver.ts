@@ -3,9 +3,14 @@ import { terminateSelf } from '@orrery/cluster/basics';
 import { readyLine } from '../../channels/container-link/container-layout.ts';
 import { LinkServer } from '../../channels/container-link/link-server.driver.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
+import type { Call } from '../../command-line/command.ts';
+import { type timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { lastOptions } from '../../data-directory/record-file.driver.ts';
+import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
 import type { UpCall } from '../../options/up-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { launchCopy } from '../control/start-copy.driver.ts';
 
 /** In the container's own file system, which outlasts `docker restart`. The driver makes a new container for each `orrery up`. */
 const startedFile = '/etc/orrery-started';
@@ -46,4 +51,11 @@ function startOf(call: UpCall, isRestart: boolean, isByHand: boolean): UpCall {
 /** Standard output has the ready line alone. */
 function quiet(terminal: Terminal): Terminal {
   return { ...terminal, result: () => undefined, note: terminal.warn };
+}
+
+/** The second half of `orrery fork` under the Docker driver: the original's container has written the data directory. */
+export async function startFork({ values, terminal }: Call<ReturnType<typeof timeoutFlag>>): Promise<void> {
+  const target = chosenCluster(values);
+  await launchCopy(target, undefined, { timeoutMs: timeoutOf(values) }, terminal);
+  if (lastOptions(target)?.containers === 'runc') await awaitPods(target, terminal);
 }

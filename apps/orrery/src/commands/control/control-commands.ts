@@ -1,5 +1,4 @@
-import type { Command } from '../../command-line/command.ts';
-import { onChosenCluster, onRunningCluster } from '../../command-line/command.ts';
+import { type Command, onChosenCluster, onRunningCluster } from '../../command-line/command.ts';
 import {
   advanceFlags,
   exportFlags,

@@ -12,7 +12,7 @@ import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { createCluster } from '../../drivers/create-cluster.driver.ts';
 import { newContainerName, volumeOf } from '../../drivers/docker/cluster-container.driver.ts';
-import { imageOf, withClusterLink } from '../../drivers/docker/cluster-link.driver.ts';
+import { imageOf, withClusterLink } from '../../drivers/docker/docker-cluster.driver.ts';
 import type { Link } from '../../drivers/docker/link.driver.ts';
 import { remoteArguments } from '../../drivers/docker/remote-arguments.ts';
 import { remoteResult } from '../../drivers/docker/remote-command.driver.ts';
@@ -21,7 +21,7 @@ import { freeApiPort } from '../../host/api-port.driver.ts';
 import { upCall } from '../up/up-choices.ts';
 import { up } from '../up/up-command.driver.ts';
 import { forkFlags } from './control-flags.ts';
-import { copyResult, newNamedCluster } from './named-copy.ts';
+import { copyResult, newNamedCluster } from './start-copy.driver.ts';
 
 /** The original's container writes the fork's data directory into their volume, where it can link the images, and a second container starts it. */
 export async function forkOnDocker({ values, given = {}, operands, terminal }: Call<typeof forkFlags>): Promise<void> {

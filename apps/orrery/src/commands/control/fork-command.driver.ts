@@ -1,7 +1,6 @@
 import { chosenVersion } from '@orrery/api/basics';
 import { encodeObject, storageKeyOf } from '@orrery/api/objects';
-import type { ClusterSpec } from '@orrery/cluster/basics';
-import { fitToMode, flagsOfSpec, specOfFlags, UsageError } from '@orrery/cluster/basics';
+import { type ClusterSpec, fitToMode, flagsOfSpec, specOfFlags, UsageError } from '@orrery/cluster/basics';
 import { selfContained } from '@orrery/cluster/user-files';
 import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
 import { objectOf, refText } from '@orrery/history';
@@ -12,22 +11,21 @@ import type { Call } from '../../command-line/command.ts';
 import { isInheritedByForks } from '../../command-line/foreign-flags.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
 import type { StoredOptions } from '../../data-directory/cluster-record.ts';
+import { withNodes } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { askedSpec } from '../../data-directory/released-files.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { lastSpec, rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
-import { withNodes } from '../../launcher/imported-cluster.ts';
 import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
 import { flagsToRemember } from '../../options/remembered-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
 import { withHistory } from '../history/with-history.ts';
 import { printRemarks, runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
-import { newNamedCluster } from './named-copy.ts';
 import { checkRealFork, copyNodeData } from './real-fork.driver.ts';
-import { startCopy } from './start-copy.driver.ts';
+import { newNamedCluster, startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of another. */
 export async function fork(call: Call<typeof forkFlags>): Promise<void> {

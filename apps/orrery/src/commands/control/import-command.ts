@@ -4,12 +4,11 @@ import { planImport } from '@orrery/control/import';
 import { readDumps } from '@orrery/manifests';
 import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
-import { releaseOptions } from '../../options/release-options.ts';
+import { releaseOptions } from '../../options/up-options.ts';
 import type { importFlags } from './control-flags.ts';
 import { importReportLines } from './import-report.ts';
-import { newNamedCluster } from './named-copy.ts';
 import { readCluster } from './read-cluster.ts';
-import { startCopy } from './start-copy.driver.ts';
+import { newNamedCluster, startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of a dump or of a running cluster, and reports how it differs. */
 export async function importCluster({ values, operands, terminal }: Call<typeof importFlags>): Promise<void> {

@@ -1,4 +1,4 @@
-import { flagsOfSpec } from '@orrery/cluster/basics';
+import { flagsOfSpec, UsageError } from '@orrery/cluster/basics';
 import { encodeSnapshot, type Snapshot, SnapshotStore } from '@orrery/control';
 import { FileDisk, systemProcesses } from '@orrery/runtime';
 import { containerApiPort } from '../../channels/container-link/container-layout.ts';
@@ -6,20 +6,19 @@ import { isInDriverContainer } from '../../channels/container-link/relay-client.
 import { syncFileSystem } from '../../data-directory/free-space.driver.ts';
 import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../../data-directory/initial-snapshot.ts';
-import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { marking, remembering, writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
-import { type Creation, createCluster } from '../../drivers/create-cluster.driver.ts';
+import { type Creation, createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
 import { type Deadline, launch } from '../../drivers/native/launch.driver.ts';
 import { freeApiPort, withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { withoutServicePods } from '../../launcher/service-pods/service-pod.ts';
-import type { UpOptions } from '../../options/up-options.ts';
-import { specOf } from '../../options/up-options.ts';
+import { specOf, type UpOptions } from '../../options/up-options.ts';
+import { quoted } from '../../terminal/quoted.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { currentMappings } from '../image/mapping-requests.ts';
 import { announceMappings } from '../image/mapping-texts.ts';
-import { copyResult } from './named-copy.ts';
 
 interface CopyOptions extends Partial<UpOptions> {
   readonly runChoice?: RunChoice;
@@ -93,4 +92,28 @@ export function launchCopy(
 ) {
   const next = { spec: specOf(lastOptions(target) ?? {}), owner };
   return launch(target, next, { ...deadline, awaited: 'the copy to be ready' }, terminal);
+}
+
+/** Throws `UsageError` where a cluster has that name. */
+export async function newNamedCluster(name: string | undefined, way: string, terminal: Terminal): Promise<Cluster> {
+  const target = chosenCluster({ name });
+  if ((await vacate(target.root, way, terminal)).length === 0) return target;
+  throw new UsageError(`a cluster named ${name} exists; orrery down ${name} --remove deletes it`);
+}
+
+/** For the terminal. */
+export function copyResult(
+  cluster: Cluster,
+  { pid, objects, owner }: { pid: number | undefined; objects: number | undefined; owner: number | undefined },
+): { value: object; lines: string[] } {
+  const { name, root, kubeconfig } = cluster;
+  const port = lastOptions(cluster)?.port;
+  return {
+    value: { name, server: `https://127.0.0.1:${port}`, port, kubeconfig, data: root, pid, owner },
+    lines: [
+      `${name} is ready${objects === undefined ? '' : `, with ${objects} objects`}; orrery down ${name} --remove deletes it`,
+      `  export KUBECONFIG=${quoted(kubeconfig)}`,
+      ...(owner === undefined ? [] : [`It stops when process ${owner} exits.`]),
+    ],
+  };
 }

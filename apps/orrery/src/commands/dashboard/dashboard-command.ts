@@ -1,5 +1,4 @@
-import type { Flags } from '../../command-line/command.ts';
-import { onRunningCluster } from '../../command-line/command.ts';
+import { type Flags, onRunningCluster } from '../../command-line/command.ts';
 
 export const dashboardFlags = {
   'no-open': { about: 'only print the address' },

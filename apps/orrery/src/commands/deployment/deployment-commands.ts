@@ -1,5 +1,4 @@
-import type { Command } from '../../command-line/command.ts';
-import { onChosenCluster, standalone } from '../../command-line/command.ts';
+import { type Command, onChosenCluster, standalone } from '../../command-line/command.ts';
 import { deploymentFlagGroups, deploymentFlags } from './deployment-flags.ts';
 
 const deployment = () => import('./deployment.driver.ts');

@@ -1,13 +1,13 @@
-import type { ReplayRequest } from '@orrery/bus';
-import { plain } from '@orrery/runtime';
+import { type ReplayRequest, unionOf } from '@orrery/bus';
+import { errorMessage, plain } from '@orrery/runtime';
 import { askAdmin, followAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { AdminError } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
-import type { Command } from '../../command-line/command.ts';
-import { onRunningCluster } from '../../command-line/command.ts';
+import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { type Command, onRunningCluster } from '../../command-line/command.ts';
 import { wholeNumber } from '../../command-line/option-values.ts';
 import { timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
-import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** They precede `events` in the table, which would take their second word for a subject. */
@@ -49,10 +49,7 @@ export const consumerCommands: readonly Command[] = [
     operands: ['STREAM'],
     summary: 'accept that the events which orrery status reports as lost are gone',
     examples: ['orrery events acknowledge-loss orders'],
-    run: ({ values, operands: [stream = ''], terminal }) =>
-      import('./acknowledge-loss.ts').then(({ acknowledgeLoss }) =>
-        acknowledgeLoss(chosenCluster(values), stream, terminal),
-      ),
+    run: ({ values, operands: [stream = ''], terminal }) => acknowledgeLoss(chosenCluster(values), stream, terminal),
   }),
 ];
 
@@ -66,4 +63,24 @@ async function replay(adminSocket: string, request: ReplayRequest, terminal: Ter
   if (!(await isRunning(adminSocket))) throw new AdminError('the cluster has stopped during the replay');
   if (failed > 0) throw new AdminError(`${failed} of ${total} failed; what fails stays a dead letter`);
   if (total === 0) terminal.note(`${request.service} has no dead letters`);
+}
+
+/** Each server records the loss for itself. */
+async function acknowledgeLoss({ adminSocket, root }: Cluster, stream: string, terminal: Terminal): Promise<void> {
+  const request = ['acknowledge-loss', stream] as const;
+  const own = await askAdmin(adminSocket, request, responseTimeoutMs);
+  const servers = new ClusterHosts(root).others().filter(({ isServer }) => isServer);
+  const others = servers.map((server) =>
+    server.ask(request, responseTimeoutMs).catch((error: unknown) => {
+      terminal.warn(
+        `${server.node} may still report the loss; repeat this command when it runs: ${errorMessage(error)}`,
+      );
+      return [];
+    }),
+  );
+  const sequences = unionOf([own, ...(await Promise.all(others))].flat());
+  if (sequences.length === 0)
+    throw new AdminError(`the stream "${stream}" has no unacknowledged loss; orrery status names those that have`);
+  const ranges = sequences.map(({ from, to }) => `from #${from} to #${to}`).join(', ');
+  terminal.result({ stream, sequences }, `acknowledged that the stream ${stream} has lost events ${ranges}`);
 }

@@ -3,7 +3,7 @@ import { UsageError } from '@orrery/cluster/basics';
 import type { DeployOptions } from '@orrery/explore';
 import { keepsEarlier } from '@orrery/runtime';
 import type { Values } from '../../command-line/command.ts';
-import { releaseOptions } from '../../options/release-options.ts';
+import { releaseOptions } from '../../options/up-options.ts';
 import { imageFlagNames } from './container-flags.ts';
 import type { exploreFlags } from './explore-flags.ts';
 

@@ -1,7 +1,7 @@
-import type { Command } from '../../command-line/command.ts';
-import { internalCommand, onChosenCluster } from '../../command-line/command.ts';
+import { UsageError } from '@orrery/cluster/basics';
+import { type Command, internalCommand, onChosenCluster } from '../../command-line/command.ts';
+import { imageFlags } from './container-flags.ts';
 import { exploreFlagGroups, exploreFlags } from './explore-flags.ts';
-import { runcWorkerCommand } from './runc-worker-command.ts';
 
 export const exploreCommands: readonly Command[] = [
   onChosenCluster({
@@ -23,5 +23,16 @@ export const exploreCommands: readonly Command[] = [
     summary: 'run the trials of orrery explore',
     run: async ({ operands: [directory = ''] }) => (await import('@orrery/explore')).serveTrials(directory),
   }),
-  runcWorkerCommand,
+  // Runs twice for each worker: on the host, and then in the namespaces that it has made there.
+  internalCommand({
+    name: 'explore-runc-worker',
+    operands: ['NODES', 'DIR'],
+    summary: 'run the trials of orrery explore with real containers',
+    flags: { ...imageFlags, inside: { about: 'the namespaces exist' } },
+    async run({ values, operands: [nodes, directory = ''] }) {
+      if (process.send === undefined) throw new UsageError('only orrery explore starts this command');
+      if (!values.inside) return (await import('./supervise-worker.driver.ts')).superviseWorker(directory);
+      return (await import('./runc-worker.driver.ts')).serveRealTrials(directory, Number(nodes), values);
+    },
+  }),
 ];

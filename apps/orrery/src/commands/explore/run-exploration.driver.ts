@@ -25,7 +25,7 @@ import { ManifestError } from '@orrery/manifests';
 import { formatDuration, keepsEarlier, type Milliseconds, parseDurationWithDays, plainLines } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../../command-line/option-values.ts';
-import { releaseOptions } from '../../options/release-options.ts';
+import { releaseOptions } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { containersOf, workerProgramOf } from './container-choice.driver.ts';
 import { deployFlagNames, deployOptionsOf } from './deploy-options.ts';

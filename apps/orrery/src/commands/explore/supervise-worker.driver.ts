@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { rootlessVariable } from '@orrery/runtime';
 import { serveHostLoopback } from '../../channels/rootless/host-loopback.driver.ts';
 import { namespaceCommand } from '../../host/rootless/namespace-command.ts';
-import { describeHost } from '../../host/rootless/rootless-host.driver.ts';
 import { startUplink } from '../../host/rootless/uplink.driver.ts';
-import { RootlessError, spawnInUserNamespace } from '../../host/rootless/user-namespace.driver.ts';
+import { describeHost, spawnInUserNamespace } from '../../host/rootless/user-namespace.driver.ts';
+import { CommandError } from '../../terminal/terminal.ts';
 
 /** It outlives this process, may delete the files of containers, and sees none of their mounts. */
 const thenRemove = '"$@"; status=$?; rm -rf --one-file-system -- "$0"; exit $status';
@@ -44,7 +44,7 @@ export async function superviseWorker(directory: string): Promise<never> {
   process.on('disconnect', () => process.exit());
   if (!process.connected) process.exit();
   const init = Number(await nextLine());
-  if (!init) throw new RootlessError('the namespaces of a trial could not be created');
+  if (!init) throw new CommandError('the namespaces of a trial could not be created');
   await Promise.all([serveHostLoopback(host.socket), startUplink(init)]);
   child.stdin?.write('\n');
   process.exit(await exited);

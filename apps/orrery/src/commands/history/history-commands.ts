@@ -1,5 +1,4 @@
-import type { Command } from '../../command-line/command.ts';
-import { onRunningCluster } from '../../command-line/command.ts';
+import { type Command, onRunningCluster } from '../../command-line/command.ts';
 import { diffFlags, readFlags, sourceFlags, whyFlags } from './history-flags.ts';
 
 /** The commands that read the recorded past. */

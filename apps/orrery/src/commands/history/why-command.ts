@@ -19,8 +19,7 @@ import { logReader } from '../../launcher/live-diagnosis.ts';
 import { fullDisks } from '../../launcher/verbs/full-disks.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
-import { clusterStatus } from '../status/cluster-status.ts';
-import { unhealthySentence } from '../status/status-table.ts';
+import { clusterStatus, unhealthySentence } from '../status/status-table.ts';
 import type { whyFlags } from './history-flags.ts';
 import { withHistory } from './with-history.ts';
 

@@ -10,7 +10,7 @@ import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { imagesOfNode, requestOfNode, runningNodes } from '../../nodes/images/node-images.ts';
 import { noteChanges, shareChanges } from '../../nodes/images/share-images.ts';
 import { table } from '../../terminal/table.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { CommandError, type Terminal } from '../../terminal/terminal.ts';
 
 /** One image under one name. */
 interface ListedImage {
@@ -21,10 +21,6 @@ interface ListedImage {
   readonly isLoaded: boolean;
   /** The running nodes that have unpacked it. */
   readonly nodes: string[];
-}
-
-class ImageNotRemovedError extends Error {
-  override readonly name = 'ImageNotRemovedError';
 }
 
 export async function imageList(root: string, terminal: Terminal): Promise<void> {
@@ -63,7 +59,7 @@ export async function imageRemove(root: string, operands: readonly string[], ter
   }
   handOver(root);
   await shareChanges(root, loaded, terminal);
-  if (failures.length > 0) throw new ImageNotRemovedError(failures.join('\n  '));
+  if (failures.length > 0) throw new CommandError(failures.join('\n  '));
   terminal.result({ removed: names }, ...names.map((name) => `removed ${plain(name)}`));
 }
 
@@ -73,8 +69,7 @@ function matching(operand: string, images: readonly ListedImage[]): ListedImage[
   const found = images.filter(({ reference, id }) =>
     digits ? id?.startsWith(`sha256:${digits}`) : reference === name,
   );
-  if (found.length === 0)
-    throw new ImageNotRemovedError(`there is no image ${operand}; orrery image list shows the images`);
+  if (found.length === 0) throw new CommandError(`there is no image ${operand}; orrery image list shows the images`);
   return found;
 }
 

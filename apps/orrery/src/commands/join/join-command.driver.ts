@@ -21,7 +21,7 @@ import {
   requestCertificate,
   writeCredentials,
 } from '../../launcher/node-bootstrap/node-credentials.ts';
-import { ensureExampleImages } from '../../nodes/images/example-images.ts';
+import { ensureExampleImages } from '../../nodes/images/prepare-images.ts';
 import { checkNodeName, invitationOf, type joinFlags, nodeSpecOf, serverUrl } from '../../options/join-flags.ts';
 import { withForeground } from '../up/stay-with-cluster.driver.ts';
 import { checkVacant } from '../up/vacancy.driver.ts';

@@ -14,7 +14,7 @@ import { FileDisk, SystemTimers, systemIds, systemProcesses } from '@orrery/runt
 import { askAdmin, isRunning, NotRunningError } from '../../channels/admin/admin-socket.driver.ts';
 import { within } from '../../channels/admin/wait-timeout.ts';
 import { hostApiPort } from '../../channels/hosts/host-ports.ts';
-import { remoteLauncher } from '../../channels/hosts/remote-launcher.driver.ts';
+import { remoteLauncher } from '../../channels/hosts/other-host.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';

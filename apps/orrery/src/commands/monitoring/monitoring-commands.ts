@@ -1,5 +1,4 @@
-import type { Command, Flags } from '../../command-line/command.ts';
-import { internalCommand, onRunningCluster } from '../../command-line/command.ts';
+import { type Command, type Flags, internalCommand, onRunningCluster } from '../../command-line/command.ts';
 
 export const monitoringFlags = {
   interval: { value: 'SECONDS', default: '15', about: 'between scrapes, and between evaluations of the rules' },

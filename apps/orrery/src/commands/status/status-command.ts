@@ -12,8 +12,7 @@ import { fullDisks } from '../../launcher/verbs/full-disks.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
 import { currentMappings } from '../image/mapping-requests.ts';
 import { mappingTable, mappingWarnings } from '../image/mapping-texts.ts';
-import { clusterStatus } from './cluster-status.ts';
-import { hostSection, statusTable } from './status-table.ts';
+import { clusterStatus, hostSection, statusTable } from './status-table.ts';
 
 class UnhealthyError extends Error {
   override readonly name = 'UnhealthyError';

@@ -14,7 +14,7 @@ import {
   newContainerName,
   removeContainer,
 } from '../../drivers/docker/cluster-container.driver.ts';
-import { imageOf, startRelay, volumeWithData } from '../../drivers/docker/cluster-link.driver.ts';
+import { imageOf, startRelay, volumeWithData } from '../../drivers/docker/docker-cluster.driver.ts';
 import { entriesToMove, sendEntries } from '../../drivers/docker/host-entries.driver.ts';
 import type { Link } from '../../drivers/docker/link.driver.ts';
 import { sendFile } from '../../drivers/docker/link-files.driver.ts';
@@ -26,8 +26,7 @@ import { stopCluster } from '../../drivers/stop-cluster.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
 import { localBinaryFlags, refuseLocalBinaries } from '../../options/local-binary-flags.ts';
 import { inheritedFlags } from '../../options/remembered-flags.ts';
-import type { UpCall } from '../../options/up-flags.ts';
-import { upFlags } from '../../options/up-flags.ts';
+import { type UpCall, upFlags } from '../../options/up-flags.ts';
 import type { Started } from './announce.driver.ts';
 import { isReset, wayOf } from './up-choices.ts';
 import type { UpPlan } from './up-command.driver.ts';

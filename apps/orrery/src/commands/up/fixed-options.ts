@@ -11,8 +11,7 @@ import {
 import { nodesOf } from '../../data-directory/cluster-record.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
-import type { UpOptions } from '../../options/up-options.ts';
-import { nodesFlagOf } from '../../options/up-options.ts';
+import { nodesFlagOf, type UpOptions } from '../../options/up-options.ts';
 
 /** Throws `UsageError` where the options change what the data directory has fixed. */
 export function checkFixedOptions(root: string, options: UpOptions): void {

@@ -131,8 +131,9 @@ async function start(
   try {
     if (changesChoice) await writeRunChoice(root, runChoice);
     if (containers === 'runc') {
-      await (await import('../../nodes/images/example-images.ts')).ensureExampleImages(cluster);
-      await (await import('../../nodes/images/runtime-options.ts')).warnOfRuntimeOptions(root, terminal);
+      const images = await import('../../nodes/images/prepare-images.ts');
+      await images.ensureExampleImages(cluster);
+      await images.warnOfRuntimeOptions(root, terminal);
     }
     const pid = await launch(cluster, next, deadline, terminal);
     if (runtimeSocket)

@@ -5,15 +5,11 @@ import type { timeoutFlag } from '../../command-line/timeout-flag.ts';
 import { isLockedByOther } from '../../data-directory/folder-lock.driver.ts';
 import type { foregroundFlag } from '../../options/up-flags.ts';
 import { CaughtSignals } from '../../terminal/foreground.driver.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { CommandError, type Terminal } from '../../terminal/terminal.ts';
 
 /** A host that boots first waits for the others. */
 const longestTimeout = '24h';
 const pollIntervalMs = 500;
-
-class LauncherDiedError extends Error {
-  override readonly name = 'LauncherDiedError';
-}
 
 /**
  * `--foreground`: runs `start`, and stays while a launcher has the data directory, also through an upgrade. A signal stops the cluster. Throws if the
@@ -33,7 +29,7 @@ export async function stayWithCluster(root: string, start: () => Promise<void>, 
   }
   signals.close();
   if ((await ProcessRecords.of(root).earlierUnits()).includes('launcher'))
-    throw new LauncherDiedError(`the launcher has died; its logs are in ${root}/logs`);
+    throw new CommandError(`the launcher has died; its logs are in ${root}/logs`);
 }
 
 /** Runs a command that starts a launcher in `root`, as its `--foreground` asks. */

@@ -12,14 +12,12 @@ import { containerApiPort } from '../../channels/container-link/container-layout
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import { commonFlags } from '../../command-line/command.ts';
 import { defaultValues } from '../../command-line/command-line.ts';
-import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { freeApiPort, withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { optionThatNeedsNats } from '../../options/mode-choice.ts';
-import type { UpCall, UpValues } from '../../options/up-flags.ts';
-import { upFlags } from '../../options/up-flags.ts';
+import { type UpCall, type UpValues, upFlags } from '../../options/up-flags.ts';
 import { optionsOfSpec, type UpOptions } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { AskedOptions } from './asked-options.driver.ts';

@@ -1,15 +1,23 @@
+import { isWithinSkew, VersionSkewError } from '@orrery/bus';
 import { UsageError } from '@orrery/cluster/basics';
-import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
+import { findElsewhere } from '../../channels/hosts/host-survey.ts';
 import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/timeout-flag.ts';
-import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
+import { buildText, ownBuild } from '../../host/own-build.ts';
+import { ownInstallation, type Replacement } from '../../launcher/instance-builds.ts';
+import { UpgradeError } from '../../launcher/take-over/take-over.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
 import { upgrade } from './upgrade-command.driver.ts';
 import type { upgradeFlags } from './upgrade-flags.ts';
-import { reportOtherBuilds, upgradeOtherHosts } from './upgrade-hosts.ts';
-import { upgradeInstance } from './upgrade-instance.ts';
+import { guardQuorum, reportOtherBuilds, upgradeOtherHosts } from './upgrade-hosts.ts';
 import { upgradeKubernetes } from './upgrade-kubernetes.driver.ts';
 
+/** The instance is down meanwhile, so it does not get the whole of an upgrade's time. */
+const startTimeoutMaxMs = 120_000;
 /** `orrery upgrade`. */
 export async function runUpgrade({ values, operands, terminal }: Call<typeof upgradeFlags>): Promise<void> {
   const [cluster, timeoutMs] = [chosenCluster(values, operands[0]), timeoutOf(values)];
@@ -25,4 +33,28 @@ export async function runUpgrade({ values, operands, terminal }: Call<typeof upg
   else await upgradeKubernetes(cluster, version, timeoutMs, terminal);
   if (isForAll) await upgradeOtherHosts(cluster, version, timeoutMs, terminal);
   if (await isRunning(cluster.adminSocket)) await reportOtherBuilds(cluster, terminal);
+}
+
+/** `orrery upgrade --instance`: has one instance of this host run this build. */
+async function upgradeInstance(
+  cluster: Cluster,
+  instance: string,
+  timeoutMs: number,
+  terminal: Terminal,
+): Promise<void> {
+  const { root, adminSocket } = cluster;
+  const other = await findElsewhere(cluster, instance);
+  if (other)
+    throw new UpgradeError(
+      `${instance} is not on this host; install the build on ${other.host.node}, and run this command there`,
+    );
+  const version = String(await askAdmin(adminSocket, ['protocol-version'], responseTimeoutMs));
+  if (!isWithinSkew(version)) throw new VersionSkewError(`the cluster in ${root}`, version);
+  if (/^storage-\d+$/.test(instance)) await guardQuorum(root, terminal);
+  const replacement: Replacement = { ...ownInstallation, instance, timeoutMs: Math.min(timeoutMs, startTimeoutMaxMs) };
+  await askAdmin(adminSocket, ['replace', replacement], replacement.timeoutMs + startTimeoutMaxMs);
+  terminal.result(
+    { data: root, instance, build: ownBuild },
+    `${instance} runs ${buildText(ownBuild)} until this host is upgraded or restarted`,
+  );
 }

@@ -21,7 +21,7 @@ import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { nodeSpecOf } from '../../options/join-flags.ts';
 import { specOf } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { guardQuorum } from './quorum-guard.ts';
+import { guardQuorum } from './upgrade-hosts.ts';
 
 /** Has this version run the cluster that another one runs, with the same options. Containers run on. Throws `UpgradeError` and `VersionSkewError`. */
 export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {

@@ -2,15 +2,21 @@ import { errorMessage, plain, SystemClock, SystemTimers } from '@orrery/runtime'
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { responseTimeoutMs, WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
-import { type HostReport, surveyHost, surveyHosts } from '../../channels/hosts/host-survey.ts';
+import {
+  type HostReport,
+  type SurveyedHost,
+  surveyHost,
+  surveyHosts,
+  unitsOfHost,
+} from '../../channels/hosts/host-survey.ts';
 import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { buildText } from '../../host/own-build.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import type { CommandOutcome } from '../../launcher/verbs/own-commands.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { problemsOf } from './quorum-guard.ts';
 
+const quorumServices = ['host', 'disk', 'nats', 'storage', 'apiserver'];
 const lookIntervalMs = 500;
 
 /** After this host: has each other one run `orrery upgrade` in turn, servers first. Stops at the first that fails; an unreachable one fails the command at its end. */
@@ -87,4 +93,25 @@ export async function reportOtherBuilds({ root, adminSocket }: Cluster, terminal
     const difference = report ? differenceOf(report) : `may run another build: ${problem}`;
     if (difference) terminal.note(plain(`${host.node} ${difference}`));
   }
+}
+
+/** Before this server's storage member restarts. Throws `UpgradeError` unless the other servers are a healthy quorum; one other never is. */
+export async function guardQuorum(root: string, terminal: Terminal): Promise<void> {
+  const others = new ClusterHosts(root).others().filter(({ isServer }) => isServer);
+  if (others.length === 1) terminal.warn('two servers have no quorum while one restarts: writes stop until it is back');
+  if (others.length < 2) return;
+  const problems = (await surveyHosts(others)).flatMap((server) => problemsOf(server)[0] ?? []);
+  const [healthy, quorum] = [others.length - problems.length, Math.floor((others.length + 1) / 2) + 1];
+  if (healthy >= quorum) return;
+  const summary = `nothing was upgraded: a quorum needs ${quorum} healthy servers, and without this one there would be ${healthy}`;
+  throw new UpgradeError(
+    [summary, ...problems, 'start or repair them, or remove a lost one with orrery host remove'].join('\n  '),
+  );
+}
+
+/** What keeps a server from counting towards the quorum. */
+export function problemsOf(host: SurveyedHost): string[] {
+  return unitsOfHost(host)
+    .filter(({ healthy, service }) => !healthy && quorumServices.includes(service))
+    .map(({ instance, message, state }) => `${instance}: ${message || state}`);
 }

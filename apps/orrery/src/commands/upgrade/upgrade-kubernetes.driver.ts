@@ -1,7 +1,6 @@
 import { chosenVersion, featureGateWarnings } from '@orrery/api/basics';
 import { qualifiedResource } from '@orrery/api/objects';
-import type { ApiOptions } from '@orrery/cluster/runtime-config';
-import { servedTable, withoutAbsentApis } from '@orrery/cluster/runtime-config';
+import { type ApiOptions, servedTable, withoutAbsentApis } from '@orrery/cluster/runtime-config';
 import { FileDisk } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { checkUnlocked } from '../../data-directory/folder-lock.driver.ts';
@@ -11,7 +10,7 @@ import { lastOptions, readRecord, updateRecord } from '../../data-directory/reco
 import { checkFormat, marking, storedRelease, withStoredRelease } from '../../data-directory/stored-spec.driver.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { announceUpgrade } from '../../launcher/upgrade-entry.ts';
-import { releaseOptions } from '../../options/release-options.ts';
+import { releaseOptions } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { checkRoom, relaunch } from './upgrade-command.driver.ts';
 

@@ -7,7 +7,7 @@ import { checkOutput } from '../../host/private-output.driver.ts';
 import { isArchive, isStandardInput } from '../../nodes/images/archive-input.driver.ts';
 import type { Exit } from '../../terminal/foreground.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { withClusterLink } from './cluster-link.driver.ts';
+import { withClusterLink } from './docker-cluster.driver.ts';
 import type { Link } from './link.driver.ts';
 import { fetchFiles, sendFile } from './link-files.driver.ts';
 import { FileNames, remoteArguments } from './remote-arguments.ts';

@@ -1,12 +1,13 @@
 import { once } from 'node:events';
+import { StringDecoder } from 'node:string_decoder';
+import { UsageError } from '@orrery/cluster/basics';
 import { decodeFrames } from '../../channels/container-link/frames.driver.ts';
 import { CaughtSignals, type Exit } from '../../terminal/foreground.driver.ts';
-import { jsonMessagesVariable } from '../../terminal/message-line.driver.ts';
+import { jsonMessagesVariable, type MessageKind } from '../../terminal/message-line.driver.ts';
 import { terminalAbilities } from '../../terminal/system-terminal.driver.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { CommandError, type Terminal } from '../../terminal/terminal.ts';
 import { connectionLost, type Link } from './link.driver.ts';
 import type { FileNames } from './remote-arguments.ts';
-import { RemoteReport } from './remote-report.ts';
 
 /** How a command in the container meets this process's input and output. */
 export interface RemoteIo {
@@ -65,4 +66,42 @@ export async function remoteResult<T>(
   }).finally(() => terminal.progress(''));
   if (exit === 0) return JSON.parse(Buffer.concat(output).toString() || '{}');
   throw report.failure(exit);
+}
+
+/** Repeats on this terminal what a command in the container writes to its standard error as JSON lines. */
+class RemoteReport {
+  private readonly decoder = new StringDecoder();
+  private rest = '';
+  private error: string | undefined;
+
+  constructor(
+    private readonly terminal: Terminal,
+    private readonly translate: (text: string) => string,
+  ) {}
+
+  add(data: Buffer): void {
+    const lines = (this.rest + this.decoder.write(data)).split('\n');
+    this.rest = lines.pop() ?? '';
+    for (const { kind, message } of lines.map(messageOf)) {
+      if (kind === 'error') this.error = this.translate(message);
+      else this.terminal[kind](this.translate(message));
+    }
+  }
+
+  failure(exit: Exit): Error {
+    const how = typeof exit === 'number' ? `exited with ${exit}` : `was terminated by ${exit}`;
+    const message = this.error ?? `the command in the cluster's container ${how}`;
+    return exit === 2 ? new UsageError(message) : new CommandError(message);
+  }
+}
+
+/** Node's own output, such as a crash, is a warning. */
+function messageOf(line: string): { kind: MessageKind; message: string } {
+  try {
+    const { kind, message } = JSON.parse(line);
+    if (/^(error|warn|note|progress)$/.test(kind) && typeof message === 'string') return { kind, message };
+  } catch {
+    // It is not JSON.
+  }
+  return { kind: 'warn', message: line };
 }

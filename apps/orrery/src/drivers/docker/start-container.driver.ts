@@ -7,7 +7,7 @@ import { CaughtSignals } from '../../terminal/foreground.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { StartError } from '../native/launch.driver.ts';
 import { type ContainerChoices, exitReason, runContainer } from './cluster-container.driver.ts';
-import { startRelay } from './cluster-link.driver.ts';
+import { startRelay } from './docker-cluster.driver.ts';
 import { Link } from './link.driver.ts';
 import { readText } from './link-files.driver.ts';
 

@@ -1,8 +1,14 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterSpec, ConfigFile } from '@orrery/cluster/basics';
-import { type ClusterLayout, fieldEntries, heapEnvironment, withAbsolutePaths } from '@orrery/cluster/basics';
+import {
+  type ClusterLayout,
+  type ClusterSpec,
+  type ConfigFile,
+  fieldEntries,
+  heapEnvironment,
+  withAbsolutePaths,
+} from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';

@@ -1,11 +1,7 @@
 import { pasteProblem } from '@orrery/api/yaml';
 import { decodeText } from '@orrery/runtime';
 import { type Document, isMap, isSeq, parse, parseDocument, YAMLSeq } from 'yaml';
-
-/** A kubeconfig cannot be changed safely. It was left as it is. */
-export class KubeconfigFileError extends Error {
-  override readonly name = 'KubeconfigFileError';
-}
+import { CommandError } from '../../terminal/terminal.ts';
 
 const lists = ['clusters', 'users', 'contexts'] as const;
 
@@ -13,7 +9,7 @@ const lists = ['clusters', 'users', 'contexts'] as const;
 export class KubeconfigDocument {
   private readonly document: Document;
 
-  /** Takes UTF-8, or UTF-16 with a byte-order mark, as kubectl does. Throws `KubeconfigFileError`. */
+  /** Takes UTF-8, or UTF-16 with a byte-order mark, as kubectl does. Throws `CommandError`. */
   constructor(
     bytes: Buffer,
     private readonly file: string,
@@ -91,7 +87,7 @@ export class KubeconfigDocument {
   }
 
   private refuse(reason: string): never {
-    throw new KubeconfigFileError(`${this.file} is no kubeconfig: ${reason}; repair it or move it away`);
+    throw new CommandError(`${this.file} is no kubeconfig: ${reason}; repair it or move it away`);
   }
 }
 

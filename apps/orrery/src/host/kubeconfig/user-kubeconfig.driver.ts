@@ -4,8 +4,9 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { replaceFile } from '@orrery/runtime';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { CommandError } from '../../terminal/terminal.ts';
 import { asCaller, sudoCaller, userHome } from '../sudo.driver.ts';
-import { KubeconfigDocument, KubeconfigFileError } from './kubeconfig-document.ts';
+import { KubeconfigDocument } from './kubeconfig-document.ts';
 
 /** A cluster's entries in the user's kubeconfig. */
 export interface MergedContext {
@@ -20,7 +21,7 @@ const lockRetryMs = 30;
 
 export const userKubeconfigFile = (): string => join(userHome(), '.kube/config');
 
-/** Throws `KubeconfigFileError` where `merge` could not read the file. */
+/** Throws `CommandError` where `merge` could not read the file. */
 export function checkUserKubeconfig(file = userKubeconfigFile()): void {
   read(file);
 }
@@ -93,5 +94,5 @@ async function takeLock(lock: string): Promise<void> {
       await sleep(lockRetryMs);
     }
   }
-  throw new KubeconfigFileError(`another process is changing the kubeconfig; if none is, remove ${lock}`);
+  throw new CommandError(`another process is changing the kubeconfig; if none is, remove ${lock}`);
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
+import { CommandError } from '../../terminal/terminal.ts';
 import { uplinkCidr } from './namespace-command.ts';
-import { RootlessError } from './user-namespace.driver.ts';
 
 const restartDelayMs = 1_000;
 
@@ -25,7 +25,7 @@ export function startUplink(processId: number): Promise<void> {
       });
       child.stdio[3]?.on('data', () => resolve());
       child.on('error', reject).on('close', () => {
-        reject(new RootlessError(`slirp4netns failed: ${errors.trim()}`));
+        reject(new CommandError(`slirp4netns failed: ${errors.trim()}`));
         setTimeout(start, restartDelayMs).unref();
       });
     };

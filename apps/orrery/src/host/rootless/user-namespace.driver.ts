@@ -1,15 +1,19 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { systemProcesses } from '@orrery/runtime';
+import { type RootlessHost, systemProcesses } from '@orrery/runtime';
 import { quoted } from '../../terminal/quoted.ts';
+import { CommandError } from '../../terminal/terminal.ts';
 import { mustRun } from '../network-commands.ts';
 import { rootlessFacts } from '../rootless-facts.driver.ts';
-import { idMapArguments } from '../subordinate-ids.ts';
-import { rootIdMax } from './rootless-host.driver.ts';
+import { idCount, idMapArguments } from '../subordinate-ids.ts';
 
+/** The highest ID in a user namespace of root. */
+export const rootIdMax = 2 ** 32 - 3;
 /** A command that runs as root of a new user namespace. */
 export interface NamespaceChild {
   readonly child: ChildProcess;
@@ -42,7 +46,7 @@ export async function spawnInUserNamespace(
   const lines = createInterface(child.stdout as Readable)[Symbol.asyncIterator]();
   const nextLine = async (): Promise<string | undefined> => (await lines.next()).value;
   if ((await nextLine()) === undefined)
-    throw new RootlessError(`cannot create a user namespace: ${program} exited with ${await exited}`);
+    throw new CommandError(`cannot create a user namespace: ${program} exited with ${await exited}`);
   try {
     if (process.getuid?.() === 0) keepIds(child);
     else await mapSubordinateIds(child);
@@ -77,10 +81,18 @@ function keepIds({ pid }: ChildProcess): void {
 export async function runInUserNamespace(command: readonly string[]): Promise<void> {
   const { child, exited } = await spawnInUserNamespace(command);
   const [errors, exitCode] = await Promise.all([text(child.stderr as Readable), exited]);
-  if (exitCode !== 0) throw new RootlessError(errors.trim().split('\n')[0] || `${command[0]} exited with ${exitCode}`);
+  if (exitCode !== 0) throw new CommandError(errors.trim().split('\n')[0] || `${command[0]} exited with ${exitCode}`);
 }
 
-/** The host has refused something that a rootless cluster needs. */
-export class RootlessError extends Error {
-  override readonly name = 'RootlessError';
+/** For the processes in a user namespace of `spawnInUserNamespace`. */
+export function describeHost(socket: string, hasCgroups: boolean): RootlessHost {
+  const { uids, gids } = rootlessFacts();
+  const isRoot = process.getuid?.() === 0;
+  return {
+    socket,
+    hasCgroups,
+    uidMax: isRoot ? rootIdMax : idCount(uids),
+    gidMax: isRoot ? rootIdMax : idCount(gids),
+    imageCache: resolve(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery', 'images'),
+  };
 }

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import { loadBalancerCidr, nodeCidr, nodeCidrIpv6 } from '@orrery/cluster';
-import type { ClusterLayout } from '@orrery/cluster/basics';
+import { type ClusterLayout, loadBalancerCidr, nodeCidr, nodeCidrIpv6 } from '@orrery/cluster';
 import { cniFile, IpNodeNetwork, routeProtocol, sinkDevice } from '@orrery/pod-network';
 import { CommandNotFoundError, FileDisk, forEachBounded, type Processes } from '@orrery/runtime';
 import { type ClusterNetwork, inEachFamily } from '@orrery/service';
 import { claimMachine, machineBridge } from '../../host/machine-claim.driver.ts';
-import { ipBatch, MachineNetworkError, mustRun } from '../../host/network-commands.ts';
+import { ipBatch, mustRun } from '../../host/network-commands.ts';
+import { CommandError } from '../../terminal/terminal.ts';
 import { connectNode, ensureNamespaces } from './node-namespaces.driver.ts';
 import { openUplink } from './node-uplink.ts';
 
@@ -14,7 +14,7 @@ const nodesAtOnceMax = 8;
 
 /**
  * Prepares the machine for the cluster in the folder `root`, before its services start: the bridge, the gateway's address, and the nodes that are hosts
- * of their own. Finishes what an earlier start has left. Throws `MachineNetworkError`.
+ * of their own. Finishes what an earlier start has left. Throws `CommandError`.
  */
 export async function prepareMachineNetwork(
   processes: Processes,
@@ -23,7 +23,7 @@ export async function prepareMachineNetwork(
 ): Promise<void> {
   const { ipv6, spansMachines } = network;
   if (ipv6 && !existsSync('/proc/sys/net/ipv6'))
-    throw new MachineNetworkError('dual stack needs IPv6, which this kernel lacks');
+    throw new CommandError('dual stack needs IPv6, which this kernel lacks');
   for (const range of neededRanges(network)) await mustBeFree(processes, range);
   await claimMachine(processes, root);
   await loadBridgeFilter(processes);
@@ -97,7 +97,7 @@ async function mustBeFree(processes: Processes, range: string): Promise<void> {
   ]);
   const taken = (JSON.parse(listed) as ShownRoute[]).find((route) => !isOrrerys(route));
   if (taken === undefined) return;
-  throw new MachineNetworkError(
+  throw new CommandError(
     `the cluster needs the CIDR ${range}, but this host routes ${taken.dst} to ${taken.dev ?? 'nowhere'}; ` +
       'remove that route, or start with --containers simulated',
   );

@@ -7,8 +7,7 @@ import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ownServer, type Server } from '../../data-directory/server-list.ts';
 import { removalProblem, withState } from './membership-rules.ts';
 import { natsNameOf } from './server-placement.ts';
-import type { HostCleanup } from './server-requests.ts';
-import { askServers, launcherOf } from './server-requests.ts';
+import { askServers, type HostCleanup, launcherOf } from './server-requests.ts';
 import type { ServerRoster } from './server-roster.ts';
 
 const retryDelay: Milliseconds = 300;

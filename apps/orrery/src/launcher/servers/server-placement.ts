@@ -1,11 +1,13 @@
 import { createHmac } from 'node:crypto';
-import type { ClusterCertificates, HostPlacement } from '@orrery/cluster';
-import { invariant } from '@orrery/runtime';
+import type { ClusterCertificates, ClusterLauncher, CopyReport, HostPlacement, PeerCopy } from '@orrery/cluster';
+import { invariant, type Milliseconds } from '@orrery/runtime';
+import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { natsRoutePort, natsStandInPort } from '../../channels/hosts/host-ports.ts';
 import { ownServer, type ServerNote } from '../../data-directory/server-list.ts';
-import { remoteCopy } from './remote-copy.ts';
 import { launcherOf } from './server-requests.ts';
 
+/** A report reads all of the server's events. */
+const timeout: Milliseconds = 30_000;
 export const natsNameOf = (number: number): string => `nats-${number}`;
 
 /** Of a server that has not been removed. */
@@ -28,4 +30,28 @@ export function placementOf(note: ServerNote, certificates: () => ClusterCertifi
     formerPeers: numbers.filter((one) => !servers.some(({ number }) => number === one)).map(natsNameOf),
     isShrinking: servers.some(({ state }) => state === 'leaving'),
   };
+}
+
+/** Both sides of `/event-copy[/STREAM/SEQUENCE]`, through which servers repair their event streams without NATS. */
+
+/** `launcher` is called for each request, since certificates are renewed. */
+export function remoteCopy(launcher: () => AdminTarget): PeerCopy {
+  return {
+    report: () => askAdmin(launcher(), ['event-copy'], timeout) as Promise<CopyReport>,
+    recordsFrom: async (stream, sequence) => {
+      const records = (await askAdmin(launcher(), ['event-copy', stream, `${sequence}`], timeout)) as string[];
+      return records.map((record) => Buffer.from(record, 'base64'));
+    },
+  };
+}
+
+export async function serveCopy(
+  launcher: ClusterLauncher,
+  stream?: string,
+  sequence?: string,
+): Promise<CopyReport | string[]> {
+  const [copy] = launcher.storedEvents?.copies.values() ?? [];
+  if (!copy) throw new Error('this host has no NATS server');
+  if (!stream) return copy.report();
+  return (await copy.recordsFrom(stream, Number(sequence))).map((record) => record.toString('base64'));
 }

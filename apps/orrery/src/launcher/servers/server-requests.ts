@@ -1,7 +1,7 @@
 import type { ClusterCertificates, ClusterSpec } from '@orrery/cluster';
 import type { Milliseconds } from '@orrery/runtime';
 import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
-import { remoteLauncher } from '../../channels/hosts/remote-launcher.driver.ts';
+import { remoteLauncher } from '../../channels/hosts/other-host.driver.ts';
 import type { Server, ServerList, ServerNote } from '../../data-directory/server-list.ts';
 import type { Applicant } from './membership-rules.ts';
 

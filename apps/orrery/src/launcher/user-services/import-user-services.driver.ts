@@ -1,7 +1,8 @@
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { loadUserServices, UsageError, type UserService } from '@orrery/cluster';
-import { ORRERY_VERSION } from '@orrery/service';
+import { textOf } from '@orrery/cluster/user-files';
+import { ORRERY_VERSION, runService } from '@orrery/service';
 
 /** A service gets this process's bus and host, whose interfaces have only grown since the first of these. */
 const compatibleVersions = ['0.2.0', '0.3.0', '0.4.0', ORRERY_VERSION];
@@ -37,4 +38,9 @@ function importProblem(file: string, error: unknown): string {
   const frames = (stack ?? '').split('\n').filter((line) => /^ +at (?!.*(node:|dist[\\/]programs))/.test(line));
   // Node reports the place of a syntax error only for the main module.
   return [String(error), ...frames, ...(isUnparsed ? ['running the file with node shows where'] : [])].join('\n');
+}
+
+/** The process of a `--service` with `--processes`. `serviceFile` is the configuration that the launcher wrote. */
+export async function runUserService(module: string, serviceFile: string): Promise<void> {
+  for (const service of await importUserServices([module])) await runService(service, JSON.parse(textOf(serviceFile)));
 }

@@ -14,7 +14,7 @@ import type { ServiceLogRequest } from '../logs/service-log-feed.ts';
 import type { RunningCluster } from '../running-cluster.driver.ts';
 import type { ScrapeChoices } from '../scrapes/scrape-endpoint.driver.ts';
 import type { ServedBuild } from '../serve-sessions.ts';
-import { serveCopy } from '../servers/remote-copy.ts';
+import { serveCopy } from '../servers/server-placement.ts';
 import type { AdmissionRequest, ServerRequest } from '../servers/server-requests.ts';
 import { type EventQuery, eventFeed } from './event-feed.ts';
 import { deleteConsumer, eventSurvey, replayFeed } from './event-verbs.ts';
@@ -25,12 +25,7 @@ import type { SignIn } from './relay-sign-in.driver.ts';
 
 type Target = RunningCluster & { readonly body?: AsyncIterable<Uint8Array> | undefined };
 
-/** A verb whose arguments are strings. A missing one is empty. */
-function verb<Result, Args extends (string | undefined)[]>(handle: (cluster: Target, ...args: Args) => Result) {
-  return handle;
-}
-
-/** A verb with one argument, which travels as JSON. */
+/** A verb with one argument, which travels as JSON. Those of other verbs are strings, and empty where they are missing. */
 function jsonVerb<Result, Args extends [unknown?]>(handle: (cluster: Target, ...args: Args) => Result): typeof handle {
   return (cluster, ...[json]) => handle(cluster, ...JSON.parse(`[${json}]`));
 }
@@ -40,45 +35,39 @@ function jsonVerb<Result, Args extends [unknown?]>(handle: (cluster: Target, ...
  * other releases send them too, so a verb never changes.
  */
 export const verbs = {
-  status: verb(async ({ launcher }) => (await launcher.status()).map(withReplacement)),
-  obstacles: verb(({ readiness }) => readiness.obstacles()),
-  ready: verb(({ ready }) => ready.promise),
-  'initial-pods': verb(({ control }) => control?.awaitInitialPods() ?? { unready: [], stale: [], notices: [] }),
-  now: verb(({ host }) => host.clock.now()),
-  paused: verb(({ control }) => control?.time?.isPaused ?? false),
-  'protocol-version': verb((): number => PROTOCOL_VERSION),
-  build: verb(() => ownBuild),
-  shutdown: verb(({ host, stop }) => void host.timers.after(0, stop)),
-  backup: verb(({ launcher }, file: string) => writeNewFile(file, launcher.backup())),
+  status: async ({ launcher }) => (await launcher.status()).map(withReplacement),
+  obstacles: ({ readiness }) => readiness.obstacles(),
+  ready: ({ ready }) => ready.promise,
+  'initial-pods': ({ control }) => control?.awaitInitialPods() ?? { unready: [], stale: [], notices: [] },
+  now: ({ host }) => host.clock.now(),
+  paused: ({ control }) => control?.time?.isPaused ?? false,
+  'protocol-version': (): number => PROTOCOL_VERSION,
+  build: () => ownBuild,
+  shutdown: ({ host, stop }) => void host.timers.after(0, stop),
+  backup: ({ launcher }, file: string) => writeNewFile(file, launcher.backup()),
 
   // These import nothing on demand: the package may have been replaced on disk.
-  host: verb(hostReport),
+  host: hostReport,
   upgrade: jsonVerb(({ layout }, flags: readonly string[]) => beginCommand(layout.root, 'upgrade', flags)),
-  'upgrade-outcome': verb(({ layout }) => outcomeOf(layout.root, 'upgrade')),
+  'upgrade-outcome': ({ layout }) => outcomeOf(layout.root, 'upgrade'),
   replace: jsonVerb(({ launcher, host }, wanted: Replacement) => replaceInstance(launcher, host.timers, wanted)),
-  leave: verb(
-    async ({ layout, departure }, mode?: 'wait'): Promise<Partial<DepartureReport>> =>
-      mode === 'wait' ? departure.request() : beginCommand(layout.root, 'down').then(() => ({})),
-  ),
+  leave: async ({ layout, departure }, mode?: 'wait'): Promise<Partial<DepartureReport>> =>
+    mode === 'wait' ? departure.request() : beginCommand(layout.root, 'down').then(() => ({})),
 
-  serve: verb(({ sessions }, service: string) => sessions.open(service)),
+  serve: ({ sessions }, service: string) => sessions.open(service),
   'serve-build': jsonVerb(({ sessions }, build: ServedBuild) => sessions.run(build)),
-  'serve-end': verb(({ sessions }, service: string) => sessions.end(service)),
+  'serve-end': ({ sessions }, service: string) => sessions.end(service),
 
-  stop: verb(({ launcher }, unit: string) => launcher.unitOrMachine(unit).stop()),
-  start: verb(({ launcher }, unit: string) => launcher.unitOrMachine(unit).start()),
-  kill: verb(({ launcher }, unit: string) => launcher.unitOrMachine(unit).kill()),
-  'step-down': verb(({ launcher }, unit: string) => launcher.order(unit, { $case: 'leaveLeadership', value: {} })),
-  'log-level': verb(({ launcher }, unit: string, level: string) =>
+  stop: ({ launcher }, unit: string) => launcher.unitOrMachine(unit).stop(),
+  start: ({ launcher }, unit: string) => launcher.unitOrMachine(unit).start(),
+  kill: ({ launcher }, unit: string) => launcher.unitOrMachine(unit).kill(),
+  'step-down': ({ launcher }, unit: string) => launcher.order(unit, { $case: 'leaveLeadership', value: {} }),
+  'log-level': ({ launcher }, unit: string, level: string) =>
     launcher.order(unit, { $case: 'setLogLevel', value: { level } }),
-  ),
 
-  chaos: verb(async ({ launcher }, subject: string, base64: string) =>
+  chaos: async ({ launcher }, subject: string, base64: string) =>
     (await import('./relay-chaos.ts')).relay(launcher, subject, base64),
-  ),
-  history: verb(async ({ launcher }, base64: string) =>
-    (await import('./relay-query.ts')).relayQuery(launcher, base64),
-  ),
+  history: async ({ launcher }, base64: string) => (await import('./relay-query.ts')).relayQuery(launcher, base64),
   dashboard: jsonVerb(async ({ launcher, layout }, user?: SignIn) =>
     (await import('./relay-sign-in.driver.ts')).relaySignIn(launcher, layout.kubeconfig, user),
   ),
@@ -87,24 +76,20 @@ export const verbs = {
   streams: jsonVerb(async ({ launcher, host }, query: EventQuery) =>
     (await import('./stream-feed.ts')).streamFeed(launcher, host, query),
   ),
-  'event-survey': verb(({ launcher, host, layout }, detail?: 'identified') =>
+  'event-survey': ({ launcher, host, layout }, detail?: 'identified') =>
     eventSurvey(launcher, host, detail === 'identified', readRecord(layout.root).server?.list.servers),
-  ),
   replay: jsonVerb(({ launcher }, request: ReplayRequest) => replayFeed(launcher, request)),
-  'delete-consumer': verb(({ launcher, host }, service: string, stream: string) =>
+  'delete-consumer': ({ launcher, host }, service: string, stream: string) =>
     deleteConsumer(launcher, host, service, stream),
-  ),
-  'acknowledge-loss': verb(
-    async ({ launcher }, stream: string) => (await launcher.storedEvents?.known.acknowledgeLoss(stream)) ?? [],
-  ),
-  'event-copy': verb(({ launcher }, stream?: string, sequence?: string) => serveCopy(launcher, stream, sequence)),
+  'acknowledge-loss': async ({ launcher }, stream: string) =>
+    (await launcher.storedEvents?.known.acknowledgeLoss(stream)) ?? [],
+  'event-copy': ({ launcher }, stream?: string, sequence?: string) => serveCopy(launcher, stream, sequence),
 
   logs: jsonVerb(async ({ launcher, host, hosts }, search: RelayedSearch) =>
     (await import('./relay-search.ts')).relaySearch(launcher, host, hosts, search),
   ),
-  'log-batches': verb(async ({ launcher }, node: string, base64: string) =>
+  'log-batches': async ({ launcher }, node: string, base64: string) =>
     (await import('./relay-search.ts')).relayBatches(launcher, node, base64),
-  ),
   'service-logs': jsonVerb(async ({ layout }, request: ServiceLogRequest) =>
     (await import('../logs/service-log-feed.ts')).serviceLogFeed(layout.logs, request),
   ),
@@ -113,7 +98,7 @@ export const verbs = {
   images: jsonVerb(async ({ launcher }, request: NodeImageRequest) =>
     (await import('./image-verb.ts')).imageVerb(launcher, request),
   ),
-  'image-changes': verb(async ({ images }) => (await images()).state()),
+  'image-changes': async ({ images }) => (await images()).state(),
   'image-change': jsonVerb(async ({ images, body }, change: ImageChange) => (await images()).receive(change, body)),
   mappings: jsonVerb(({ binaries }, request: MappingRequest) =>
     (binaries ?? fail('a joined node runs no local binaries')).respond(request),
@@ -121,7 +106,7 @@ export const verbs = {
 
   servers: jsonVerb(({ servers }, request: ServerRequest) => (servers ?? fail(noServer)).respond(request)),
   admit: jsonVerb(({ servers }, request: AdmissionRequest) => (servers ?? fail(noServer)).admit(request)),
-};
+} satisfies Record<string, (cluster: Target, ...args: never[]) => unknown>;
 
 /** Throws `UnknownVerbError`, and what the verb throws. */
 export async function respond(cluster: RunningCluster, path: string, body?: Target['body']): Promise<unknown> {

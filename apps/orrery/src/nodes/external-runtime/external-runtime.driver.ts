@@ -5,16 +5,12 @@ import { type Cri, CriError, UnixSocketCriEndpoint } from '@orrery/cri';
 import { podLogFolder } from '@orrery/kubelet';
 import type { PodSandbox } from '@orrery/proto/cri';
 import { forEachBounded } from '@orrery/runtime';
+import { CommandError } from '../../terminal/terminal.ts';
 
 const responseTimeoutMs = 10_000;
 const removalsMax = 8;
 
-/** The runtime of `--container-runtime-endpoint` cannot be used; the message says why. */
-export class ExternalRuntimeError extends Error {
-  override readonly name = 'ExternalRuntimeError';
-}
-
-/** Connects for the time of `work`, which also gets the runtime's name. Throws `ExternalRuntimeError`. */
+/** Connects for the time of `work`, which also gets the runtime's name. Throws `CommandError`. */
 export async function withRuntime<T>(socket: string, work: (cri: Cri, name: string) => Promise<T>): Promise<T> {
   const cri = await new UnixSocketCriEndpoint(socket).connect();
   const timeout = Promise.withResolvers<never>();
@@ -25,27 +21,27 @@ export async function withRuntime<T>(socket: string, work: (cri: Cri, name: stri
       (cause: Error) => {
         const reason = existsSync(socket) ? cause.message : 'there is no such socket';
         const hint = /(^|\/)docker\.sock$/.test(socket) ? "; Docker needs cri-dockerd, and that one's socket" : '';
-        throw new ExternalRuntimeError(`no CRI v1 runtime responds at ${socket}: ${reason}${hint}`, { cause });
+        throw new CommandError(`no CRI v1 runtime responds at ${socket}: ${reason}${hint}`, { cause });
       },
     );
     clearTimeout(timer);
     return await work(cri, runtimeName);
   } catch (cause) {
     if (!(cause instanceof CriError)) throw cause;
-    throw new ExternalRuntimeError(`the runtime at ${socket} failed: ${cause.message}`, { cause });
+    throw new CommandError(`the runtime at ${socket} failed: ${cause.message}`, { cause });
   } finally {
     clearTimeout(timer);
     cri.close();
   }
 }
 
-/** A kubelet deletes every pod that it does not know, so it must not be given another kubelet's runtime. Throws `ExternalRuntimeError`. */
+/** A kubelet deletes every pod that it does not know, so it must not be given another kubelet's runtime. Throws `CommandError`. */
 export function checkExternalRuntime(socket: string, layout: ClusterLayout): Promise<void> {
   return withRuntime(socket, async (cri) => {
     const { items } = await cri.listPodSandbox({ filter: undefined });
     const { namespace, name } = items.find((sandbox) => !isOfCluster(sandbox, layout))?.metadata ?? {};
     if (name === undefined) return;
-    throw new ExternalRuntimeError(
+    throw new CommandError(
       `the runtime at ${socket} has pods of another cluster, such as ${namespace}/${name}, which this one would delete; ` +
         'stop that cluster, and remove its pods with crictl rmp --all --force',
     );
@@ -65,7 +61,7 @@ export async function removeExternalPods(socket: string, layout: ClusterLayout):
     });
     return undefined;
   } catch (error) {
-    if (!(error instanceof ExternalRuntimeError)) throw error;
+    if (!(error instanceof CommandError)) throw error;
     return `containers may be left, because ${error.message}; start the runtime and repeat orrery down`;
   }
 }

@@ -2,8 +2,8 @@ import { type ArchivedImages, archivedImages } from '@orrery/container-runtime';
 import type { Cri } from '@orrery/cri';
 import { ImageSpec } from '@orrery/proto/cri';
 import { CommandNotFoundError, errorMessage, systemProcesses } from '@orrery/runtime';
-import type { Terminal } from '../../terminal/terminal.ts';
-import { ExternalRuntimeError, withRuntime } from './external-runtime.driver.ts';
+import { CommandError, type Terminal } from '../../terminal/terminal.ts';
+import { withRuntime } from './external-runtime.driver.ts';
 
 /** CRI can only pull, so an archive goes through the runtime's own client. By the runtime's name; the archive's path follows. */
 const loaders = new Map<string, (socket: string) => [program: string, ...args: string[]]>([
@@ -13,7 +13,7 @@ const loaders = new Map<string, (socket: string) => [program: string, ...args: s
   ['containerd', (socket) => ['ctr', '--address', socket, '--namespace', 'k8s.io', 'images', 'import']],
 ]);
 
-/** Loads the newest archives of these images into an external runtime. Throws `ExternalRuntimeError`. */
+/** Loads the newest archives of these images into an external runtime. Throws `CommandError`. */
 export function loadImages(socket: string, archivesFolder: string, references: readonly string[]): Promise<void> {
   return withRuntime(socket, async (cri, name) => {
     const all = await archivedImages(archivesFolder);
@@ -32,14 +32,14 @@ export async function loadMissingImages(socket: string, archivesFolder: string, 
       for (const archive of wanted) await load(cri, name, socket, archive);
     });
   } catch (error) {
-    if (!(error instanceof ExternalRuntimeError)) throw error;
+    if (!(error instanceof CommandError)) throw error;
     terminal.warn(error.message);
   }
 }
 
 async function load(cri: Cri, runtimeName: string, socket: string, archive: ArchivedImages): Promise<void> {
   const failure = (reason: string) =>
-    new ExternalRuntimeError(`${archive.references.join(', ')} not loaded into ${runtimeName}: ${reason}`);
+    new CommandError(`${archive.references.join(', ')} not loaded into ${runtimeName}: ${reason}`);
   const [program, ...args] = loaders.get(runtimeName)?.(socket) ?? [];
   if (program === undefined) throw failure("import its archive with the runtime's own client");
   const { exitCode, stderr } = await archive

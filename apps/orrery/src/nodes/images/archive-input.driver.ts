@@ -2,11 +2,7 @@ import { createReadStream, existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import type { ArchiveInput } from '@orrery/container-runtime';
-import type { Terminal } from '../../terminal/terminal.ts';
-
-class MissingArchiveError extends Error {
-  override readonly name = 'MissingArchiveError';
-}
+import { CommandError, type Terminal } from '../../terminal/terminal.ts';
 
 /** Standard input cannot be opened by its path where it is a socket, or another user's pipe. */
 export function isStandardInput(operand: string): boolean {
@@ -18,8 +14,7 @@ export function archiveInput(operand: string, terminal: Terminal): ArchiveInput 
   const isPiped = isStandardInput(operand);
   const name = isPiped ? 'standard input' : resolve(operand);
   if (isPiped && process.stdin.isTTY) throw new UsageError(`${operand} needs an image archive on standard input`);
-  if (!isPiped && !existsSync(name))
-    throw new MissingArchiveError(`${name} is not an image archive: there is no such file`);
+  if (!isPiped && !existsSync(name)) throw new CommandError(`${name} is not an image archive: there is no such file`);
   async function* content(): AsyncGenerator<Uint8Array> {
     let bytes = 0;
     try {

@@ -6,17 +6,13 @@ import { CriError, parseImageReference } from '@orrery/cri';
 import { CommandNotFoundError, systemProcesses } from '@orrery/runtime';
 import { oneOf } from '../../command-line/option-values.ts';
 import { sudoCaller } from '../../host/sudo.driver.ts';
+import { CommandError } from '../../terminal/terminal.ts';
 
 /** In the order in which they are tried. */
 export const engines = ['docker', 'podman'] as const;
 export type Engine = (typeof engines)[number];
 
 const errorLinesMax = 5;
-
-/** No engine gave the image; the message has the reason of each. */
-class ImageNotSavedError extends Error {
-  override readonly name = 'ImageNotSavedError';
-}
 
 /** For `--from`. Throws `UsageError`. */
 export function chosenEngines(from: string | undefined): readonly Engine[] {
@@ -39,7 +35,7 @@ export async function withSavedImage<T>(
       if (reason === undefined) return await work(archive);
       reasons.push(`${engine}: ${reason}`);
     }
-    throw new ImageNotSavedError([`cannot load the image ${tagged}`, ...reasons].join('\n  '));
+    throw new CommandError([`cannot load the image ${tagged}`, ...reasons].join('\n  '));
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -9,7 +9,7 @@ import type { Call } from '../../command-line/command.ts';
 import { runnableChoiceOf } from '../../commands/image/run-choice.driver.ts';
 import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { ownCommand } from '../../host/own-package.ts';
-import { releaseOptions } from '../../options/release-options.ts';
+import { releaseOptions } from '../../options/up-options.ts';
 import { exitAs } from '../../terminal/foreground.driver.ts';
 import { isForeign, writeScripts } from '../wrapper-scripts/script-files.driver.ts';
 import type { envtestCommandFlags } from './envtest-flags.ts';

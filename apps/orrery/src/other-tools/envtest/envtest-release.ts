@@ -1,5 +1,5 @@
 import type { ReleaseChoice } from '@orrery/api/basics';
-import { releaseOptions } from '../../options/release-options.ts';
+import { releaseOptions } from '../../options/up-options.ts';
 import type { Choice } from './presets.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 

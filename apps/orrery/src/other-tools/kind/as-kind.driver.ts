@@ -4,9 +4,8 @@ import type { Call } from '../../command-line/command.ts';
 import { type RunChoice, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { kindHelp, parseKindArguments } from './kind-arguments.ts';
-import type { KindCall } from './kind-call.ts';
+import { type KindCall, KindError } from './kind-call.ts';
 import { getClusters, getNodes } from './kind-clusters.driver.ts';
-import { KindError } from './kind-error.ts';
 import type { scriptFlags } from './kind-flags.ts';
 import { kindVersion, kindVersionLine } from './kind-version.ts';
 

@@ -1,9 +1,8 @@
 import { errorMessage } from '@orrery/runtime';
 import { down } from '../../commands/down/down-command.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import type { KindCall } from './kind-call.ts';
+import { type KindCall, KindError } from './kind-call.ts';
 import { findKindCluster, type KindCluster, kindClusters } from './kind-clusters.driver.ts';
-import { KindError } from './kind-error.ts';
 import { removeKindContext } from './kind-kubeconfig.driver.ts';
 
 /** Succeeds where there is no such cluster. */

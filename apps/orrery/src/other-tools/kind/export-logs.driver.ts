@@ -8,13 +8,12 @@ import { errorMessage, SystemTimers } from '@orrery/runtime';
 import { containerRoot } from '../../channels/container-link/container-layout.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
-import { withClusterLink } from '../../drivers/docker/cluster-link.driver.ts';
+import { withClusterLink } from '../../drivers/docker/docker-cluster.driver.ts';
 import { fetchFiles } from '../../drivers/docker/link-files.driver.ts';
 import { LogFolder } from '../../launcher/logs/log-folder.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import type { KindCall } from './kind-call.ts';
+import { type KindCall, KindError } from './kind-call.ts';
 import { findKindCluster, isClusterRunning } from './kind-clusters.driver.ts';
-import { KindError } from './kind-error.ts';
 import { kindVersionLine } from './kind-version.ts';
 
 interface ContainerLog {

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { parseDuration } from '@orrery/runtime';
-import { KindError } from './kind-error.ts';
+import { KindError } from './kind-call.ts';
 
 const flagTypes = {
   all: { type: 'boolean', short: 'A' },

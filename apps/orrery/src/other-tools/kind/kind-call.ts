@@ -12,3 +12,8 @@ export interface KindCall extends KindArguments {
   /** With kind's streams: only `print` writes to standard output, and the results of Orrery's commands are dropped. */
   readonly terminal: Terminal;
 }
+
+/** Printed after `ERROR: `, with exit code 1. Where kind has the same error, the message is kind's. */
+export class KindError extends Error {
+  override readonly name = 'KindError';
+}

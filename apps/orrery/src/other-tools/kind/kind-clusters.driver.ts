@@ -7,10 +7,9 @@ import { whileLocked } from '../../data-directory/folder-lock.driver.ts';
 import { makeDataFolder } from '../../data-directory/folder-owner.driver.ts';
 import { type Cluster, chosenCluster, namedClusters } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
-import { reviveRelay } from '../../drivers/docker/cluster-link.driver.ts';
+import { reviveRelay } from '../../drivers/docker/docker-cluster.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import type { KindCall } from './kind-call.ts';
-import { KindError } from './kind-error.ts';
+import { type KindCall, KindError } from './kind-call.ts';
 
 /** A named cluster of Orrery that `kind create cluster` has made. */
 export interface KindCluster extends KindNote {

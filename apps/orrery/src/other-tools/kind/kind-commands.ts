@@ -1,5 +1,4 @@
-import type { Command } from '../../command-line/command.ts';
-import { internalCommand, standalone } from '../../command-line/command.ts';
+import { type Command, internalCommand, standalone } from '../../command-line/command.ts';
 import { kindFlags, scriptFlags } from './kind-flags.ts';
 
 export const kindCommands: readonly Command[] = [

@@ -1,7 +1,7 @@
 import { pasteProblem } from '@orrery/api/yaml';
 import { decodeText } from '@orrery/runtime';
 import { parseAllDocuments } from 'yaml';
-import { KindError } from './kind-error.ts';
+import { KindError } from './kind-call.ts';
 
 /** Turns a YAML value, whose scalars are all text, into a field's type. */
 type Decoder<T> = (value: unknown, path: string) => T;

@@ -4,9 +4,8 @@ import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { KubeconfigDocument } from '../../host/kubeconfig/kubeconfig-document.ts';
 import { addContext, unmerge, userKubeconfigFile } from '../../host/kubeconfig/user-kubeconfig.driver.ts';
-import type { KindCall } from './kind-call.ts';
+import { type KindCall, KindError } from './kind-call.ts';
 import { type KindCluster, usableKindCluster } from './kind-clusters.driver.ts';
-import { KindError } from './kind-error.ts';
 
 export async function getKubeconfig(call: KindCall): Promise<void> {
   const { name, layout } = await clusterOf(call);

@@ -1,6 +1,6 @@
 import { dnsSubdomainErrors, labelValueErrors, qualifiedNameErrors } from '@orrery/api/objects';
+import { KindError } from './kind-call.ts';
 import type { KindConfig } from './kind-config.ts';
-import { KindError } from './kind-error.ts';
 import { patchedLabels } from './kubeadm-patches.ts';
 
 export const controlPlaneKey = 'node-role.kubernetes.io/control-plane';

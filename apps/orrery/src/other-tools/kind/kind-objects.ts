@@ -1,7 +1,7 @@
 import { isConflict, Node, StorageClass } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import { driverName, localPathName } from '@orrery/volume-provisioner';
-import { KindError } from './kind-error.ts';
+import { KindError } from './kind-call.ts';
 import { controlPlaneKey, type KindNode } from './kind-nodes.ts';
 
 /** Controllers also change the taints of a new node. */

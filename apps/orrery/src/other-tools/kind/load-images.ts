@@ -15,9 +15,8 @@ import { readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { forwardedResult } from '../../drivers/docker/forward-command.driver.ts';
 import { archiveInput } from '../../nodes/images/archive-input.driver.ts';
 import { quoted } from '../../terminal/quoted.ts';
-import type { KindCall } from './kind-call.ts';
+import { type KindCall, KindError } from './kind-call.ts';
 import { type KindCluster, usableKindCluster } from './kind-clusters.driver.ts';
-import { KindError } from './kind-error.ts';
 
 export async function loadDockerImages(call: KindCall): Promise<void> {
   if (call.operands.length === 0) throw new KindError('a list of image names is required');

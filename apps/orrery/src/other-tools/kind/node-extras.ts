@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { GivenFlags } from '../../options/remembered-flags.ts';
+import { KindError } from './kind-call.ts';
 import { decodeMounts, decodePortMappings } from './kind-config.ts';
-import { KindError } from './kind-error.ts';
 import type { KindNode } from './kind-nodes.ts';
 
 /** The `extraPortMappings` and `extraMounts` of nodes with real containers, as flags of `up`. Throws `KindError`. */

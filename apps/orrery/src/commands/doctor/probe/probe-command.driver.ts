@@ -1,16 +1,21 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { constants } from 'node:os';
-import { errorMessage, plainLines } from '@orrery/runtime';
+import { errorMessage, plainLines, systemProcesses } from '@orrery/runtime';
 import type { Call } from '../../../command-line/command.ts';
 import { chosenCluster } from '../../../data-directory/known-clusters.driver.ts';
 import { type HostCheck, hostChecks, obstaclesTo } from '../../../host/host-checks.ts';
 import { hostFacts } from '../../../host/host-facts.driver.ts';
+import { ownProgram } from '../../../host/own-package.ts';
 import { inPlaceOfRoot, rootlessChecks } from '../../../host/rootless-checks.ts';
+import { loadBridgeFilter } from '../../../launcher/machine-network/machine-network.driver.ts';
 import type { Paint } from '../../../terminal/terminal.ts';
-import { needsOwnNetwork, rerunInOwnNetwork, stopSignals } from './own-network.driver.ts';
 import { ProbeCluster } from './probe-cluster.driver.ts';
 import { containerSteps } from './probe-objects.ts';
 import { fixOf, ProbeError, probeSteps, type StepName, type StepResult } from './probe-steps.ts';
 
+const marker = 'ORRERY_PROBE_HAS_NETWORK';
+const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** Runs a real pod in a temporary cluster, and prints each step. The exit code is 1 if one fails. */
 export async function probe({ values, terminal }: Call): Promise<void> {
   const { root } = chosenCluster(values);
@@ -77,4 +82,23 @@ function line({ name, ok, detail, fix = '' }: StepResult, paint: Paint): string 
   if (ok) return `  ${paint('green', 'ok')}       ${name}: ${detail}`;
   const rest = [...plainLines(detail).split('\n'), ...fix.split('\n').map((command) => `fix: ${command}`)];
   return `  ${paint('red', 'failed')}   ${name}: ${rest.join('\n           ')}`;
+}
+
+/** Root's cluster takes the host's bridge, routes and rules, which a running one may have. A rootless cluster has its own. */
+function needsOwnNetwork(): boolean {
+  return process.getuid?.() === 0 && process.env[marker] === undefined;
+}
+
+/** Runs this process's command line again in a new network namespace. Resolves with its exit code. */
+async function rerunInOwnNetwork(): Promise<number> {
+  // Here, because the module filters the bridges of the host's namespace too, until that is turned off.
+  await loadBridgeFilter(systemProcesses);
+  const command = [process.execPath, ownProgram, ...process.argv.slice(2)];
+  const child = spawn('unshare', ['--net', 'sh', '-ec', 'ip link set lo up; exec "$@"', 'sh', ...command], {
+    env: { ...process.env, [marker]: '1' },
+    stdio: 'inherit',
+  });
+  for (const signal of stopSignals) process.on(signal, () => child.kill(signal));
+  const [exitCode] = await once(child, 'exit');
+  return exitCode ?? 1;
 }

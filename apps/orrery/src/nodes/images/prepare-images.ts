@@ -1,8 +1,10 @@
+import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { ClusterLayout } from '@orrery/cluster/basics';
-import { buildImage, busyboxFiles, storeArchive } from '@orrery/container-runtime';
+import { buildImage, busyboxFiles, readNodeOptions, storeArchive } from '@orrery/container-runtime';
 import { helloImages, machineProgramFiles } from '@orrery/deploy';
 import { FileDisk, findProgram } from '@orrery/runtime';
+import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Beside the archives: what they were built from. */
 const stampFile = 'hello.stamp';
@@ -23,4 +25,10 @@ export async function ensureExampleImages(layout: ClusterLayout): Promise<void> 
     helloImages(programs).map((recipe) => storeArchive(buildImage(recipe), recipe.reference, layout.archives)),
   );
   await folder.writeFile(stampFile, stamp);
+}
+
+/** Prints the wrong values in `container-runtime.json`. The file need not exist, and the nodes report one that they cannot start with. */
+export async function warnOfRuntimeOptions(root: string, terminal: Terminal): Promise<void> {
+  const warn = (problem: string) => terminal.warn(problem);
+  await readNodeOptions(join(root, 'container-runtime.json'), warn).catch(() => undefined);
 }

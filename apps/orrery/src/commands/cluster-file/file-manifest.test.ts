@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { ClusterSpec } from '@orrery/cluster/basics';
-import { fileSpec } from './file-spec.ts';
+import { fileSpec } from './file-manifest.ts';
 
 it.each<[string, ClusterSpec]>([
   ['--service', { userServices: ['/srv/service.js'] }],
