@@ -10,7 +10,7 @@ import {
 import { completionScripts } from './command-line/completion.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
 import { help, overview } from './command-line/help.ts';
-import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
+import { timeoutFlag, timeoutOf } from './command-line/option-values.ts';
 import { checkFlags } from './commands/check/check-flags.ts';
 import { controlCommands } from './commands/control/control-commands.ts';
 import { dashboardCommand } from './commands/dashboard/dashboard-command.ts';
@@ -62,7 +62,7 @@ export const commands: readonly Command[] = [
     flags: upFlags,
     flagGroups: upFlagGroups,
     refuses: 'nothing',
-    run: async (call) => (await import('./commands/up/up-command.driver.ts')).upAsTyped(call),
+    run: async (call) => (await import('./commands/init/project-config.driver.ts')).upAsTyped(call),
   }),
   onStoredCluster({
     name: 'down',

@@ -7,7 +7,7 @@ import { groupedFlags } from './command.ts';
 import { parseCommandLine } from './command-line.ts';
 import { completions } from './completion.ts';
 import { help, overview } from './help.ts';
-import { timeoutOf } from './timeout-flag.ts';
+import { timeoutOf } from './option-values.ts';
 
 /** A command line with its options as the command reads them. */
 function understood(args: readonly string[]) {

@@ -2,7 +2,7 @@ import { AdminTimeoutError, askAdmin } from '../channels/admin/admin-socket.driv
 import { isClockPaused, pausedClockNotice, timedOut } from '../channels/admin/wait-timeout.ts';
 import { findElsewhere } from '../channels/hosts/host-survey.ts';
 import { type Command, onRunningCluster } from '../command-line/command.ts';
-import { timeoutFlag, timeoutOf } from '../command-line/timeout-flag.ts';
+import { timeoutFlag, timeoutOf } from '../command-line/option-values.ts';
 import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
 import { chaosCommands } from './chaos/chaos-commands.ts';
 

@@ -1,5 +1,5 @@
 import { type Command, internalCommand } from '../command-line/command.ts';
-import { timeoutFlag } from '../command-line/timeout-flag.ts';
+import { timeoutFlag } from '../command-line/option-values.ts';
 import { upFlags } from '../options/up-flags.ts';
 
 /** The processes that launchers and the Docker driver start. */

@@ -47,7 +47,7 @@ export function lifetimeWith(root: string, changes: Lifetime): ClusterRecord {
 function load(root: string): { record: ClusterRecord; damaged: string[] } {
   const record: Record<string, unknown> = storedIn(root);
   const damaged: string[] = [];
-  for (const [section, { name, migrate, cure }] of releasedSections) {
+  for (const [section, { name, migrate = (content: object) => content, cure }] of releasedSections) {
     const text = textOf(root, name);
     if (text === releasedText(section, record)) continue;
     try {

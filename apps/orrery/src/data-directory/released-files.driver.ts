@@ -14,29 +14,19 @@ import type { ClusterRecord, DockerNote, StoredOptions } from './cluster-record.
 /** A file in which releases up to 0.4.0 keep a section of the record. It is still written, for their commands. */
 interface ReleasedFile<Section = unknown> {
   readonly name: string;
-  /** From its JSON, as any release has written it. Throws for what none has. */
-  migrate(content: never): Section;
+  /** From its JSON, as any release has written it. Throws for what none has. Default: the JSON is the section. */
+  migrate?(content: never): Section;
   /** For when it is damaged, and the record lacks its section. */
   readonly cure: string;
 }
 
 type Section = Exclude<keyof ClusterRecord, 'next' | 'creation'>;
 
-const same = <T>(content: T): T => content;
-
 /** In the order of writing. `unfilled` is first, so that it covers the others. */
 const releasedFiles: { readonly [Name in Section]: ReleasedFile<ClusterRecord[Name]> } = {
-  unfilled: { name: 'unfinished-import.json', migrate: same, cure: 'write [] into it, and repeat the import' },
-  lifetime: {
-    name: 'orrery-start.json',
-    migrate: same,
-    cure: 'delete it; orrery down then keeps the data and your kubeconfig as they are',
-  },
-  directory: {
-    name: 'orrery.json',
-    migrate: same,
-    cure: 'delete it; the cluster keeps the Kubernetes version of its last start',
-  },
+  unfilled: { name: 'unfinished-import.json', cure: 'write [] into it, and repeat the import' },
+  lifetime: { name: 'orrery-start.json', cure: 'delete it; orrery down then leaves the data and your kubeconfig' },
+  directory: { name: 'orrery.json', cure: 'delete it; the cluster keeps the Kubernetes version of its last start' },
   asked: { name: 'up-flags.json', migrate: flagsIn, cure: 'delete it to use the options of the last start' },
   docker: {
     name: 'docker.json',
@@ -44,8 +34,8 @@ const releasedFiles: { readonly [Name in Section]: ReleasedFile<ClusterRecord[Na
     cure: 'restore it, or find the volume with docker volume ls --filter label=orrery.dev/cluster',
   },
   resolved: { name: 'cluster.json', migrate: migratedOptions, cure: 'delete it; the next start writes it again' },
-  server: { name: 'servers.json', migrate: same, cure: `copy it from another server, and set "number" to this one's` },
-  kind: { name: 'kind.json', migrate: same, cure: 'delete it; kind then no longer lists the cluster' },
+  server: { name: 'servers.json', cure: `copy it from another server, and set "number" to this one's` },
+  kind: { name: 'kind.json', cure: 'delete it; kind then no longer lists the cluster' },
 };
 
 export const releasedSections = Object.entries(releasedFiles) as [Section, ReleasedFile][];

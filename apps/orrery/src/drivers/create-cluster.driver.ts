@@ -53,12 +53,15 @@ export function isRepeat(root: string): boolean {
  * another way has not finished, and `FolderLockedError`.
  */
 export async function vacate(root: string, way: string | undefined, terminal: Terminal): Promise<string[]> {
-  const { creation, unfilled } = readRecord(root);
-  if (unfilled && (way === undefined || way !== (creation?.way ?? way)))
-    throw new UsageError(
-      `the creation of ${root} has not finished; repeat orrery ${creation?.way ?? 'up --from FILE'}`,
-    );
-  if (unfilled) await whileLocked(root, partnersIn(root), () => discard(root, unfilled, terminal));
+  if (readRecord(root).unfilled)
+    await whileLocked(root, partnersIn(root), async () => {
+      // Its command may have finished meanwhile.
+      const { creation, unfilled } = readRecord(root);
+      const repeat = `repeat orrery ${creation?.way ?? 'up --from FILE'}`;
+      if (unfilled && (way === undefined || way !== (creation?.way ?? way)))
+        throw new UsageError(`the creation of ${root} has not finished; ${repeat}`);
+      if (unfilled) await discard(root, unfilled, terminal);
+    });
   return isRepeat(root) ? [] : contentsOf(root);
 }
 
@@ -149,10 +152,8 @@ async function discard(root: string, kept: readonly string[], terminal: Terminal
   const { leftovers } = await stopCluster(root, terminal);
   if (leftovers) throw new UsageError(leftovers);
   // Elsewhere these are the user's, but a restore and a fork write them.
-  await removeEntries(
-    root,
-    ['encryption.yaml', runtimeOptionsFile].filter((name) => !kept.includes(name) && isCopy),
-  );
+  const written = ['encryption.yaml', runtimeOptionsFile].filter((name) => !kept.includes(name));
+  if (isCopy) await removeEntries(root, written);
   await removeCluster(root, terminal, kept);
   if (kept.includes(recordFile)) await updateRecord(root, { creation: undefined });
 }

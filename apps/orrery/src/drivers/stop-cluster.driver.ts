@@ -1,33 +1,27 @@
-import { existsSync, rmdirSync } from 'node:fs';
+import { existsSync, rmdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster/basics';
+import { AdminTimeoutError, askAdmin, NotRunningError } from '../channels/admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../channels/admin/wait-timeout.ts';
 import { clusterMarks, isClusterEntry } from '../data-directory/cluster-entries.ts';
+import { otherLaunchers } from '../data-directory/folder-lock.driver.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
 import { checkUnmounted, removeDataFolder, removeEntries } from '../data-directory/remove-data.driver.ts';
 import { entriesOf } from '../host/entries-of.driver.ts';
+import { removeNodes } from '../launcher/remove-nodes.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { stopNative } from './native/stop-native.driver.ts';
 
 const exitTimeoutMs = 30_000;
 /** What the host has of a cluster in Docker. Other entries may be the user's. */
-const dockerEntries = [
-  'kubeconfig',
-  'logs',
-  'run',
-  'up-flags.json',
-  'orrery-start.json',
-  'cluster.json',
-  'docker.json',
-  'cluster-record.json',
-  'unfinished-import.json',
-];
+const dockerEntries = [...clusterMarks, 'kubeconfig', 'logs', 'run', 'up-flags.json', 'orrery-start.json'];
+
+/** `stopped` is false where no cluster ever ran. */
+type Stop = { readonly stopped: boolean; readonly leftovers?: string };
 
 const onDocker = () => import('./docker/docker-cluster.driver.ts');
 
-/** Stops a cluster of either driver, and keeps its data. `stopped` is false where none ever ran. */
-export async function stopCluster(
-  root: string,
-  terminal: Terminal,
-  timeoutMs = exitTimeoutMs,
-): Promise<{ stopped: boolean; leftovers?: string }> {
+/** Stops a cluster of either driver, and keeps its data. */
+export async function stopCluster(root: string, terminal: Terminal, timeoutMs = exitTimeoutMs): Promise<Stop> {
   const { docker } = readRecord(root);
   if (!docker) return stopNative(root, terminal, timeoutMs);
   await (await onDocker()).stopContainer(root, docker, terminal, timeoutMs);
@@ -50,14 +44,49 @@ export async function removeCluster(root: string, terminal: Terminal, kept?: rea
   const isOwn = (name: string) =>
     (docker ? dockerEntries.includes(name) : isClusterEntry(name)) && !kept?.includes(name);
   // First these, in case `root` is a symbolic link. The marks go last, so that an interrupted removal can be repeated.
-  await removeEntries(
-    root,
-    entriesOf(root).filter((name) => isOwn(name) && !clusterMarks.includes(name)),
-  );
+  const unmarked = entriesOf(root).filter((name) => !clusterMarks.includes(name));
+  await removeEntries(root, unmarked.filter(isOwn));
   await removeEntries(root, clusterMarks.filter(isOwn));
   if (!kept) await removeDataFolder(root);
 }
 
 export function removeIfEmpty(root: string): void {
   if (existsSync(root) && entriesOf(root).length === 0) rmdirSync(root);
+}
+
+/** Takes away everything on the machine but the data folder; also what a killed cluster has left. */
+async function stopNative(root: string, terminal: Terminal, timeoutMs: number): Promise<Stop> {
+  const layout = clusterLayout(root);
+  const options = readRecord(root).resolved;
+  const records = ProcessRecords.of(root);
+  // A joined machine's launcher notes its start only once it has reached the cluster.
+  if (!options && !(await records.earlierUnits()).includes('launcher')) return { stopped: false };
+  await records.checkPermission();
+  const timeout = await stopLauncher(layout, records, timeoutMs);
+  if (timeout !== undefined) {
+    terminal.warn(`${timeout}; killing the cluster's processes`);
+    await records.end('launcher', 'SIGKILL');
+  }
+  // The launcher of an upgrade is recorded only once it has replaced the old one.
+  await records.endLeftovers(otherLaunchers(root));
+  const leftovers = options && (await removeNodes(layout, options));
+  if (!leftovers) rmSync(join(root, 'run'), { recursive: true, force: true });
+  return { stopped: true, leftovers };
+}
+
+/** Where the launcher does not exit in time, the result says what was waited for. */
+async function stopLauncher(
+  layout: ClusterLayout,
+  records: ProcessRecords,
+  timeoutMs: number,
+): Promise<string | undefined> {
+  try {
+    await askAdmin(layout.adminSocket, ['shutdown'], Math.min(responseTimeoutMs, timeoutMs));
+  } catch (error) {
+    if (error instanceof NotRunningError) return undefined;
+    if (error instanceof AdminTimeoutError) return error.message;
+    throw error;
+  }
+  const hasExited = await records.awaitEnd('launcher', timeoutMs);
+  return hasExited ? undefined : `timed out after ${timeoutMs / 1000} s waiting for the services to stop`;
 }

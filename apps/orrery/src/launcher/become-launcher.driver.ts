@@ -17,7 +17,6 @@ import {
   systemHost,
   systemProcesses,
 } from '@orrery/runtime';
-import { onUncaughtError } from '@orrery/service';
 import { FolderLock } from '../data-directory/folder-lock.driver.ts';
 import { keepPrivate } from '../data-directory/folder-owner.driver.ts';
 import { checkFormat } from '../data-directory/stored-spec.driver.ts';
@@ -46,11 +45,7 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
   helper?.reportTo(logger);
   const processes = helper ?? systemProcesses;
   const host = systemHost({ dataFolder: root, logger, processes });
-  onUncaughtError(logger, (error) => {
-    const scope = CrashScope.current;
-    if (scope) scope.crash(error);
-    else logger.error('uncaught error outside of any service', { error });
-  });
+  CrashScope.catchErrors(logger);
   const startedAt = host.clock.now();
   lock?.watch(() => {
     const warning = 'the data directory was moved or deleted, so the cluster stops';

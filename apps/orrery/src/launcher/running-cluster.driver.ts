@@ -1,5 +1,4 @@
-import type { ClusterLauncher, Readiness } from '@orrery/cluster';
-import type { ClusterLayout } from '@orrery/cluster/basics';
+import type { ClusterLauncher, ClusterLayout, Readiness } from '@orrery/cluster';
 import { releaseMemoryWhenIdle } from '@orrery/runtime';
 import { type Part, Startup } from '@orrery/service';
 import { ClusterHosts } from '../channels/hosts/cluster-hosts.driver.ts';

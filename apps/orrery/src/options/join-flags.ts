@@ -1,6 +1,6 @@
 import { type ClusterSpec, type FlagValues, specOfFlags, UsageError } from '@orrery/cluster/basics';
 import type { Flags, Values } from '../command-line/command.ts';
-import { timeoutFlag } from '../command-line/timeout-flag.ts';
+import { timeoutFlag } from '../command-line/option-values.ts';
 import { foregroundFlag, logFlags } from './up-flags.ts';
 
 export const nodeFlags = {

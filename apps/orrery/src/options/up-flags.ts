@@ -1,6 +1,6 @@
 import { type SpecField, type SpecFlag, specFields } from '@orrery/cluster/basics';
 import type { Call, Flag, Flags, Values } from '../command-line/command.ts';
-import { timeoutFlag } from '../command-line/timeout-flag.ts';
+import { timeoutFlag } from '../command-line/option-values.ts';
 import { localBinaryFlags } from './local-binary-flags.ts';
 import { releaseFlags } from './release-flags.ts';
 

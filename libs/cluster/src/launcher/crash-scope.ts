@@ -1,5 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Bus } from '@orrery/bus';
+import type { Logger } from '@orrery/runtime';
+import { onUncaughtError } from '@orrery/service';
 
 const scopes = new AsyncLocalStorage<CrashScope>();
 
@@ -7,9 +9,10 @@ const scopes = new AsyncLocalStorage<CrashScope>();
 export class CrashScope {
   constructor(readonly crash: (error: unknown) => void) {}
 
-  /** That of the code that runs, or that has just thrown. */
-  static get current(): CrashScope | undefined {
-    return scopes.getStore();
+  /** From now on, an uncaught error of this process crashes its scope, or is logged. */
+  static catchErrors(logger: Logger): void {
+    const outside = (error: unknown) => logger.error('uncaught error outside of any service', { error });
+    onUncaughtError(logger, (error) => (scopes.getStore()?.crash ?? outside)(error));
   }
 
   /** `work`, and all timers, promises and sockets that it makes, belong to the scope. */

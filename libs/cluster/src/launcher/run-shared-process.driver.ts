@@ -12,7 +12,7 @@ import {
   Turns,
   useCompilerTiers,
 } from '@orrery/runtime';
-import { onUncaughtError, type ServiceFile } from '@orrery/service';
+import type { ServiceFile } from '@orrery/service';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { CrashScope } from './crash-scope.ts';
 import { HostedInstance, type HostedInstanceParts } from './hosted-instance.ts';
@@ -30,11 +30,7 @@ export function runSharedProcess(layout: ClusterLayout): void {
   const logger = createLogger({ level: 'info' });
   const processes = new Reaper().watching(systemProcesses);
   const own = systemHost({ dataFolder: layout.root, logger, processes });
-  onUncaughtError(logger, (error) => {
-    const scope = CrashScope.current;
-    if (scope) scope.crash(error);
-    else logger.error('uncaught error outside of any service', { error });
-  });
+  CrashScope.catchErrors(logger);
   const instances = new HostedInstances(layout, own);
   process.on('message', (order: InstanceOrder) => instances.carryOut(order));
   for (const signal of ['SIGTERM', 'SIGINT'])

@@ -125,13 +125,8 @@ export async function restore(
     if (config) await writeOwnConfig(root, config);
   };
   await createCluster(cluster, { way: 'restore', fill }, terminal);
-  const start = [
-    'orrery',
-    'up',
-    ...(name === undefined ? ['--data', root] : [name]),
-    ...driver,
-    ...(config ? [] : wordsOf(flags)),
-  ];
+  const place = name === undefined ? ['--data', root] : [name];
+  const start = ['orrery', 'up', ...place, ...driver, ...(config ? [] : wordsOf(flags))];
   for (const warning of warnings) terminal.warn(warning);
   terminal.result(
     { data: root, revision, start },

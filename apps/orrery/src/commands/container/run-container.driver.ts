@@ -4,7 +4,7 @@ import { readyLine } from '../../channels/container-link/container-layout.ts';
 import { LinkServer } from '../../channels/container-link/link-server.driver.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import type { Call } from '../../command-line/command.ts';
-import { type timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
+import { type timeoutFlag, timeoutOf } from '../../command-line/option-values.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { awaitPods } from '../../nodes/volume-data/await-pods.ts';

@@ -4,7 +4,7 @@ import { FileDisk, replaceFile } from '@orrery/runtime';
 import { containerRoot } from '../../channels/container-link/container-layout.ts';
 import type { ListedFile } from '../../channels/container-link/link-requests.ts';
 import type { Call } from '../../command-line/command.ts';
-import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { timeoutOf } from '../../command-line/option-values.ts';
 import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import { runtimeOptionsFile } from '../../data-directory/initial-snapshot.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
@@ -29,7 +29,7 @@ export async function forkOnDocker({ values, given = {}, operands, terminal }: C
   const target = await newNamedCluster(operands[0], 'fork', terminal);
   const { root, name = '' } = target;
   const owner = values['remove-with'] === undefined ? undefined : livingOwner(values['remove-with'], 'remove-with');
-  const ephemeral = owner !== undefined;
+  const [ephemeral, timeoutMs] = [owner !== undefined, timeoutOf(values)];
   const own = Object.fromEntries(Object.entries(given).filter(([flag]) => flag in forkFlags));
   // The container's first process lives as long as the fork.
   const flags: FlagValues = { ...own, 'remove-with': ephemeral ? '1' : undefined };
@@ -67,11 +67,7 @@ export async function forkOnDocker({ values, given = {}, operands, terminal }: C
     if (relay === undefined) await up(upCall({ name, driver: 'docker' }, { ...terminal, result: () => undefined }));
     return relay;
   };
-  const pid = await createCluster(
-    target,
-    { way: 'fork', ephemeral, fill, launch, timeoutMs: timeoutOf(values) },
-    terminal,
-  );
+  const pid = await createCluster(target, { way: 'fork', ephemeral, fill, launch, timeoutMs }, terminal);
   const { value, lines } = copyResult(target, { pid, objects, owner });
   terminal.result({ ...value, container: readRecord(root).docker?.container }, ...lines);
 }

@@ -9,7 +9,7 @@ import { FileDisk, formatTime, keepsEarlier, systemIds } from '@orrery/runtime';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { isInheritedByForks } from '../../command-line/foreign-flags.ts';
-import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { timeoutOf } from '../../command-line/option-values.ts';
 import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import { withNodes } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';

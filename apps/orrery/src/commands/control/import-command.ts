@@ -3,7 +3,7 @@ import { UsageError } from '@orrery/cluster/basics';
 import { planImport } from '@orrery/control/import';
 import { readDumps } from '@orrery/manifests';
 import type { Call } from '../../command-line/command.ts';
-import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { timeoutOf } from '../../command-line/option-values.ts';
 import { releaseOptions } from '../../options/up-options.ts';
 import type { importFlags } from './control-flags.ts';
 import { importReportLines } from './import-report.ts';

@@ -17,8 +17,7 @@ import { withoutServicePods } from '../../launcher/service-pods/service-pod.ts';
 import { specOf, type UpOptions } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { currentMappings } from '../image/mapping-requests.ts';
-import { announceMappings } from '../image/mapping-texts.ts';
+import { announceMappings, currentMappings } from '../image/mapping-client.ts';
 
 interface CopyOptions extends Partial<UpOptions> {
   readonly runChoice?: RunChoice;

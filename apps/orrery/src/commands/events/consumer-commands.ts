@@ -5,8 +5,7 @@ import { AdminError } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { type Command, onRunningCluster } from '../../command-line/command.ts';
-import { wholeNumber } from '../../command-line/option-values.ts';
-import { timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
+import { timeoutFlag, timeoutOf, wholeNumber } from '../../command-line/option-values.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 

@@ -12,7 +12,7 @@ import { ownCommand } from '../../host/own-package.ts';
 import { inPlaceOfRoot, rootlessChecks } from '../../host/rootless-checks.ts';
 import { rootlessFacts } from '../../host/rootless-facts.driver.ts';
 import type { localBinaryFlags } from '../../options/local-binary-flags.ts';
-import { type containerFlags, imageFlagNames } from './container-flags.ts';
+import { type containerFlags, imageFlagNames } from './explore-flags.ts';
 
 /** Root maps its own IDs. */
 const checksOfUsers = ['subordinate-ids', 'newuidmap'];

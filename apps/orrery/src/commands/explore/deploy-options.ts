@@ -4,8 +4,7 @@ import type { DeployOptions } from '@orrery/explore';
 import { keepsEarlier } from '@orrery/runtime';
 import type { Values } from '../../command-line/command.ts';
 import { releaseOptions } from '../../options/up-options.ts';
-import { imageFlagNames } from './container-flags.ts';
-import type { exploreFlags } from './explore-flags.ts';
+import { type exploreFlags, imageFlagNames } from './explore-flags.ts';
 
 /** Each of them asks for the operator's pod. */
 const podFlagNames = ['deploy', 'deployment', 'values', 'set', 'run', 'run-env', 'run-mode'] as const;

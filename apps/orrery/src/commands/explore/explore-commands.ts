@@ -1,7 +1,6 @@
 import { UsageError } from '@orrery/cluster/basics';
 import { type Command, internalCommand, onChosenCluster } from '../../command-line/command.ts';
-import { imageFlags } from './container-flags.ts';
-import { exploreFlagGroups, exploreFlags } from './explore-flags.ts';
+import { exploreFlagGroups, exploreFlags, imageFlags } from './explore-flags.ts';
 
 export const exploreCommands: readonly Command[] = [
   onChosenCluster({

@@ -7,7 +7,7 @@ import type { Values } from '../../command-line/command.ts';
 import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
 import { containerUmask } from '../../launcher/cluster-process.ts';
 import { prepareMachineNetwork } from '../../launcher/machine-network/machine-network.driver.ts';
-import type { imageFlags } from './container-flags.ts';
+import type { imageFlags } from './explore-flags.ts';
 
 /** In a worker's namespaces: prepares the nodes that all its clusters run on, one after the other, and serves trials. */
 export async function serveRealTrials(

@@ -9,7 +9,7 @@ import type { Call } from '../../command-line/command.ts';
 import { CaughtSignals, type Exit, exitAs, runInForeground } from '../../terminal/foreground.driver.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import type { readFlags } from './history-flags.ts';
+import type { readFlags } from './history-commands.ts';
 import { withHistory } from './with-history.ts';
 
 /** A past cluster that is being served. */

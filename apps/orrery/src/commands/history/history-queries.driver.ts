@@ -4,7 +4,7 @@ import { UsageError } from '@orrery/cluster/basics';
 import { diff, diffText, resolveKind, resolveSince, saveRecording } from '@orrery/history';
 import { formatTime, plain } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
-import type { diffFlags, sourceFlags } from './history-flags.ts';
+import type { diffFlags, sourceFlags } from './history-commands.ts';
 import { openHistory } from './open-history.driver.ts';
 import { withHistory } from './with-history.ts';
 

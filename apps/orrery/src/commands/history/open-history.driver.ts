@@ -18,7 +18,7 @@ import { lastOptions, readRecord } from '../../data-directory/record-file.driver
 import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
 import { queryTimeoutMs } from '../../launcher/verbs/relay-query.ts';
 import { quoted } from '../../terminal/quoted.ts';
-import type { sourceFlags } from './history-flags.ts';
+import type { sourceFlags } from './history-commands.ts';
 
 /** A history, and what is known about its cluster. */
 export interface HistorySource {

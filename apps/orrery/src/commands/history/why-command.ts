@@ -20,7 +20,7 @@ import { fullDisks } from '../../launcher/verbs/full-disks.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
 import { clusterStatus, unhealthySentence } from '../status/status-table.ts';
-import type { whyFlags } from './history-flags.ts';
+import type { whyFlags } from './history-commands.ts';
 import { withHistory } from './with-history.ts';
 
 const statusTimeoutMs = 3_000;

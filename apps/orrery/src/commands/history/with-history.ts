@@ -5,7 +5,7 @@ import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { ifUnknown } from '../../channels/admin/verb-requests.ts';
 import type { Call } from '../../command-line/command.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import type { readFlags } from './history-flags.ts';
+import type { readFlags } from './history-commands.ts';
 import { type HistorySource, openHistory } from './open-history.driver.ts';
 
 /** A history as the commands read it. */

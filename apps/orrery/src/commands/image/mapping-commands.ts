@@ -1,8 +1,7 @@
 import { onRunningCluster } from '../../command-line/command.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { localBinaryFlags } from '../../options/local-binary-flags.ts';
-import { requestMappings } from './mapping-requests.ts';
-import { mappingLines, mappingTable, mappingWarnings } from './mapping-texts.ts';
+import { mappingLines, mappingTable, mappingWarnings, requestMappings } from './mapping-client.ts';
 
 const notInContainer = { rejected: "this host's binaries cannot run in the container; use orrery image load" };
 

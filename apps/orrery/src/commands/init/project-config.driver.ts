@@ -7,6 +7,7 @@ import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
 import type { UpCall } from '../../options/up-flags.ts';
 import { directoryOf, isReset } from '../up/up-choices.ts';
+import { up } from '../up/up-command.driver.ts';
 
 export const projectFile = 'orrery.yaml';
 
@@ -15,6 +16,9 @@ export function namesV1(file: string): boolean {
   if (!statSync(file, { throwIfNoEntry: false })?.isFile()) return false;
   return /^[^#\r\n]*(?<![\w.])orrery\.dev\/v1\b/im.test(decodeText(readFileSync(file)));
 }
+
+/** Only the command that a user types reads the file of `orrery init`. */
+export const upAsTyped = (call: UpCall): Promise<void> => up(withProjectConfig(call));
 
 /** An `orrery up` that makes a new cluster gets the current directory's file of `orrery.dev/v1` as its `--config`. */
 export function withProjectConfig(call: UpCall): UpCall {

@@ -5,10 +5,10 @@ import { textOf } from '@orrery/cluster/user-files';
 import { FileDisk, SystemTimers, unlessAborted } from '@orrery/runtime';
 import { within } from '../../channels/admin/wait-timeout.ts';
 import type { Call, Values } from '../../command-line/command.ts';
-import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { timeoutOf } from '../../command-line/option-values.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
-import { type Creation, createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
+import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
 import { launch } from '../../drivers/native/launch.driver.ts';
 import { hostChecks, obstaclesTo, problemAndFix } from '../../host/host-checks.ts';
 import { hostFacts } from '../../host/host-facts.driver.ts';
@@ -33,21 +33,14 @@ export function join(call: Call<typeof joinFlags>): Promise<void> {
   const chosen = file === undefined ? (token ?? (process.env.ORRERY_JOIN_TOKEN || undefined)) : textOf(file).trim();
   // The launcher and its services have no use for it.
   delete process.env.ORRERY_JOIN_TOKEN;
-  return withForeground(
-    { ...call, values: { ...call.values, token: chosen } },
-    chosenCluster(call.values).root,
-    joinHost,
-  );
+  const values = { ...call.values, token: chosen };
+  return withForeground({ ...call, values }, chosenCluster(values).root, joinHost);
 }
 
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
 async function joinHost(call: Call<typeof joinFlags>): Promise<void> {
-  const {
-    values,
-    operands: [address = ''],
-    terminal,
-  } = call;
-  const server = serverUrl(address);
+  const { values, operands, terminal } = call;
+  const server = serverUrl(operands[0] ?? '');
   const timeoutMs = timeoutOf(values);
   const place = chosenCluster(values);
   const { root } = place;
@@ -90,15 +83,8 @@ async function joinHost(call: Call<typeof joinFlags>): Promise<void> {
     const deadline = { timeoutMs, awaited: 'the node to be Ready; its services keep trying until orrery down' };
     return launch(place, { spec, isWorker: true }, deadline, terminal);
   };
-  const creation: Creation = {
-    way: 'join',
-    found,
-    fill: known ? undefined : admit,
-    launch: start,
-    afterFailure: 'keepTrying',
-    timeoutMs,
-  };
-  const pid = await createCluster(place, creation, terminal);
+  const steps = { fill: known ? undefined : admit, launch: start, afterFailure: 'keepTrying' } as const;
+  const pid = await createCluster(place, { way: 'join', found, timeoutMs, ...steps }, terminal);
   terminal.result(
     { node, server, data: root, pid },
     `this host is the node ${node} of ${server}; its data is in ${root}`,

@@ -1,5 +1,5 @@
 import { type Command, onChosenCluster, onRunningCluster } from '../../command-line/command.ts';
-import { timeoutFlag } from '../../command-line/timeout-flag.ts';
+import { timeoutFlag } from '../../command-line/option-values.ts';
 import { joinFlags, tokenFlags } from '../../options/join-flags.ts';
 
 const noOtherHosts = { rejected: 'other hosts cannot reach the container' };

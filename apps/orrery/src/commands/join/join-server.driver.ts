@@ -16,7 +16,7 @@ import { within } from '../../channels/admin/wait-timeout.ts';
 import { hostApiPort } from '../../channels/hosts/host-ports.ts';
 import { remoteLauncher } from '../../channels/hosts/other-host.driver.ts';
 import type { Call } from '../../command-line/command.ts';
-import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { timeoutOf } from '../../command-line/option-values.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { ownServer } from '../../data-directory/server-list.ts';

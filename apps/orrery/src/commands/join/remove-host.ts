@@ -3,7 +3,7 @@ import { followAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { AdminError } from '../../channels/admin/verb-requests.ts';
 import { within } from '../../channels/admin/wait-timeout.ts';
 import type { Call } from '../../command-line/command.ts';
-import { type timeoutFlag, timeoutOf } from '../../command-line/timeout-flag.ts';
+import { type timeoutFlag, timeoutOf } from '../../command-line/option-values.ts';
 import { removalCommand } from '../../data-directory/cluster-entries.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';

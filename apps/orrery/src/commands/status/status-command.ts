@@ -10,8 +10,7 @@ import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { withHostProcessIds } from '../../host/rootless/host-process-ids.driver.ts';
 import { fullDisks } from '../../launcher/verbs/full-disks.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
-import { currentMappings } from '../image/mapping-requests.ts';
-import { mappingTable, mappingWarnings } from '../image/mapping-texts.ts';
+import { currentMappings, mappingTable, mappingWarnings } from '../image/mapping-client.ts';
 import { clusterStatus, hostSection, statusTable } from './status-table.ts';
 
 class UnhealthyError extends Error {

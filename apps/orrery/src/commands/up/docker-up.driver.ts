@@ -74,6 +74,7 @@ export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPl
         await sendEntries(link, cluster, note, moved, terminal);
         reported = await upInContainer(link, note, { given, files }, call);
       });
+      await updateRecord(root, remembering(root, { ...remembered, ...typed }));
     };
     const resume = async (): Promise<number | undefined> => {
       // A cluster that has only lost its relay keeps its pods.
@@ -84,9 +85,8 @@ export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPl
       await removeContainer(container);
       return start().then(() => relay);
     };
-    const pid = await create(former ? { launch: resume } : { found, fill: start, launch: async () => relay });
-    await removeEntries(root, moved);
-    await updateRecord(root, remembering(root, { ...remembered, ...typed }));
+    const finish = () => removeEntries(root, moved).then(() => relay);
+    const pid = await create(former ? { launch: resume } : { found, fill: start, launch: finish });
     return { ...reported, pid, container };
   };
 }

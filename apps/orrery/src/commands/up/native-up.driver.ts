@@ -21,8 +21,7 @@ import { specOf } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { withProgress } from '../../terminal/with-progress.ts';
 import type { ClusterImport } from '../cluster-file/cluster-import.driver.ts';
-import { currentMappings } from '../image/mapping-requests.ts';
-import { announceMappings } from '../image/mapping-texts.ts';
+import { announceMappings, currentMappings } from '../image/mapping-client.ts';
 import { type AskedOptions, askedOptions } from './asked-options.driver.ts';
 import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
@@ -55,7 +54,7 @@ export async function planNative(call: UpCall, chosen?: Cluster): Promise<UpPlan
   if (aliases) throw new StartError(problemAndFix(aliases));
 
   return async (cluster, { owner, timeoutMs, create }) => {
-    const options = withDriverDefaults({ ...(await withPort(asked, cluster)), bus, containers });
+    const options = withDriverDefaults({ ...(await withPort(asked, cluster)), bus, containers }, lastOptions(cluster));
     const flags = { ...asked.flags, ...(file && { config: join(cluster.root, ownConfigFile) }) };
     // The other servers need this one for their quorum.
     const keepsTrying = (readRecord(cluster.root).server?.list.servers.length ?? 1) > 1;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ProcessRecords } from '@orrery/cluster/basics';
 import type { Call } from '../../command-line/command.ts';
-import type { timeoutFlag } from '../../command-line/timeout-flag.ts';
+import type { timeoutFlag } from '../../command-line/option-values.ts';
 import { isLockedByOther } from '../../data-directory/folder-lock.driver.ts';
 import type { foregroundFlag } from '../../options/up-flags.ts';
 import { CaughtSignals } from '../../terminal/foreground.driver.ts';

@@ -65,9 +65,11 @@ export function upCall(given: FlagValues, terminal: Terminal): UpCall {
  * Adds the defaults of `orrery.dev/v1`, once the modes are decided. In the container of `--driver docker`, the API has its usual port, and hostPaths are
  * in the volume: the container's own files do not outlast it. Throws `SpecError` for what a remembered flag or a snapshot file asks for in vain.
  */
-export function withDriverDefaults<T extends AskedOptions>(asked: T): T {
+export function withDriverDefaults<T extends AskedOptions>(asked: T, last?: ClusterSpec): T {
   const modes = isInDriverContainer() ? (['docker'] as const) : [];
-  const options = asked.askedOfV1 ? withV1Defaults(asked, asked.askedOfV1, modes) : asked;
+  // A node keeps the files of its hostPaths when a new mode, as of `--node-ip`, has no such default.
+  const kept = asked.containers === 'runc' && !asked.askedOfV1?.hostPaths && { hostPaths: last?.hostPaths };
+  const options = asked.askedOfV1 ? withV1Defaults({ ...asked, ...kept }, asked.askedOfV1, modes) : asked;
   if (modes.length === 0) return options;
   checkModes(options, modes);
   return { ...options, port: containerApiPort, ...(options.containers === 'runc' && { hostPaths: 'node' }) };

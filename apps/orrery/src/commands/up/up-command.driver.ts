@@ -1,13 +1,11 @@
 import { statSync } from 'node:fs';
 import { UsageError } from '@orrery/cluster/basics';
-import { oneOf } from '../../command-line/option-values.ts';
-import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { oneOf, timeoutOf } from '../../command-line/option-values.ts';
 import { type Cluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { wrongDriver } from '../../data-directory/stored-spec.driver.ts';
 import { type Creation, createCluster } from '../../drivers/create-cluster.driver.ts';
 import type { UpCall } from '../../options/up-flags.ts';
-import { withProjectConfig } from '../init/project-config.driver.ts';
 import { announce, mergeKubeconfig, type Started } from './announce.driver.ts';
 import { withForeground } from './stay-with-cluster.driver.ts';
 import { directoryOf, ownerOf, wayOf } from './up-choices.ts';
@@ -21,9 +19,6 @@ export type UpPlan = (
     create(steps: Omit<Creation, 'way'>): Promise<number | undefined>;
   },
 ) => Promise<Pick<Started, 'pid' | 'dashboard' | 'run' | 'snapshot' | 'container'>>;
-
-/** Only the command that a user types reads the file of `orrery init`. */
-export const upAsTyped = (call: UpCall): Promise<void> => up(withProjectConfig(call));
 
 /** `orrery up` with the driver that the flag, the data directory or else the environment chooses. Throws `UsageError`. */
 export async function up(typed: UpCall): Promise<void> {

@@ -8,8 +8,7 @@ import { runObstacle } from '../../options/pod-api.ts';
 import { flagsToRemember } from '../../options/remembered-flags.ts';
 import type { UpCall, UpValues } from '../../options/up-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
-import { requestMappings } from '../image/mapping-requests.ts';
-import { mappingLines } from '../image/mapping-texts.ts';
+import { mappingLines, requestMappings } from '../image/mapping-client.ts';
 import { isReset } from './up-choices.ts';
 
 /** Throws `UsageError`. */

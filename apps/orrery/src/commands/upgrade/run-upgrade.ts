@@ -4,7 +4,7 @@ import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { findElsewhere } from '../../channels/hosts/host-survey.ts';
 import type { Call } from '../../command-line/command.ts';
-import { timeoutOf } from '../../command-line/timeout-flag.ts';
+import { timeoutOf } from '../../command-line/option-values.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { buildText, ownBuild } from '../../host/own-build.ts';

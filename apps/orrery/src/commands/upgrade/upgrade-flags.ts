@@ -1,5 +1,5 @@
 import type { Flags } from '../../command-line/command.ts';
-import { timeoutFlag } from '../../command-line/timeout-flag.ts';
+import { timeoutFlag } from '../../command-line/option-values.ts';
 
 export const upgradeFlags = {
   'kubernetes-version': {

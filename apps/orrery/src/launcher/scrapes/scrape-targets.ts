@@ -1,5 +1,4 @@
-import type { ClusterLauncher, ServicePlan } from '@orrery/cluster';
-import type { Unit } from '@orrery/cluster/basics';
+import type { ClusterLauncher, ServicePlan, Unit } from '@orrery/cluster';
 import { jobOf, metricsPathsOf, serviceLabel } from '@orrery/monitoring';
 import { statusv1 } from '@orrery/proto';
 import type { Host } from '@orrery/runtime';

@@ -14,10 +14,10 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { type KindCall, KindError } from './kind-call.ts';
 import { reserveKindCluster } from './kind-clusters.driver.ts';
 import { type KindConfig, parseKindConfig } from './kind-config.ts';
+import { usesDocker } from './kind-flags.ts';
 import { addKindContext, kubeconfigToChange } from './kind-kubeconfig.driver.ts';
 import { createStandardClass, markNode } from './kind-objects.ts';
 import { type KindPlan, planKindCluster } from './plan-kind-cluster.ts';
-import { usesDocker } from './script-driver.ts';
 
 /** Returns when all nodes are Ready, with or without `--wait`. */
 export async function createKindCluster(call: KindCall): Promise<void> {

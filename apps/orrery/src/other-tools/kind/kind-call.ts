@@ -1,7 +1,7 @@
 import type { RunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { KindArguments } from './kind-arguments.ts';
-import type { ScriptFlags } from './script-driver.ts';
+import type { ScriptFlags } from './kind-flags.ts';
 
 /** One use of the `kind` executable. */
 export interface KindCall extends KindArguments {

@@ -7,7 +7,7 @@ import { errorMessage } from '@orrery/runtime';
 import type { ImageMapping } from '@orrery/service';
 import { listed } from '../../command-line/option-values.ts';
 import { imageLoad } from '../../commands/image/image-command.driver.ts';
-import { requestMappings } from '../../commands/image/mapping-requests.ts';
+import { requestMappings } from '../../commands/image/mapping-client.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { markImageLoaded } from '../../data-directory/loaded-images.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';

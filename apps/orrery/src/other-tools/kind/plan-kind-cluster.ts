@@ -2,10 +2,10 @@ import { kubernetesVersions } from '@orrery/api/basics';
 import type { GivenFlags } from '../../options/remembered-flags.ts';
 import { KindError } from './kind-call.ts';
 import type { KindConfig } from './kind-config.ts';
+import { type ScriptFlags, usesDocker } from './kind-flags.ts';
 import { type KindNode, kindNodes, kubeadmKind } from './kind-nodes.ts';
 import { labelPatch } from './kubeadm-patches.ts';
 import { isLocalRegistryPatch, planNodeExtras } from './node-extras.ts';
-import { type ScriptFlags, usesDocker } from './script-driver.ts';
 
 export interface KindPlan {
   readonly name: string;

@@ -13,8 +13,7 @@ import { clusterFlags } from '../../options/up-flags.ts';
 import { upOptions } from '../../options/up-options.ts';
 import { writeScripts } from '../wrapper-scripts/script-files.driver.ts';
 import { scriptFormat } from '../wrapper-scripts/script-format.ts';
-import { type kindFlags, scriptFlags } from './kind-flags.ts';
-import { usesDocker } from './script-driver.ts';
+import { type kindFlags, scriptFlags, usesDocker } from './kind-flags.ts';
 
 /** Writes `DIR/kind`. A binary of `--run` need not exist yet: suites build it after they have created the cluster. */
 export async function writeKind({

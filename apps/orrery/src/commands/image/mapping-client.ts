@@ -1,5 +1,8 @@
 import { plain } from '@orrery/runtime';
-import type { MappingReport, ReportedMapping } from '../../launcher/local-binaries.ts';
+import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
+import { ifUnknown } from '../../channels/admin/verb-requests.ts';
+import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
+import type { MappingReport, MappingRequest, ReportedMapping } from '../../launcher/local-binaries.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { table } from '../../terminal/table.ts';
 import type { Paint, Terminal } from '../../terminal/terminal.ts';
@@ -47,4 +50,16 @@ function modeLine({ mode, reason }: MappingReport): string {
 
 function commandText({ command }: ReportedMapping): string {
   return command.map(quoted).join(' ');
+}
+
+/** A change may wait for containers to terminate. */
+const changeTimeoutMs = 120_000;
+
+export function currentMappings(adminSocket: string): Promise<MappingReport> {
+  return askAdmin(adminSocket, ['mappings', {}], responseTimeoutMs).catch(ifUnknown({ mappings: [] }));
+}
+
+/** Throws as `askAdmin` does. */
+export function requestMappings(adminSocket: string, request: MappingRequest): Promise<MappingReport> {
+  return askAdmin(adminSocket, ['mappings', request], changeTimeoutMs);
 }
