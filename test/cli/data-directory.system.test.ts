@@ -77,6 +77,20 @@ describe('one data directory [ordered]', () => {
     await orrery('down --data moved --timeout 1s');
     expect(processFacts(launcher)).toBeUndefined();
   });
+
+  it('files that a power cut has emptied block no command, and a damaged record is named with its cure', async () => {
+    const files = ['orrery-start.json', 'cluster.json', 'orrery.json', 'up-flags.json'];
+    for (const name of files) writeFileSync(inHome(`moved/${name}`), '');
+    await up('--data moved');
+    await orrery('down --data moved');
+    writeFileSync(inHome('moved/cluster-record.json'), '');
+    const stderr = expect.stringMatching(/moved.cluster-record\.json is damaged; delete it/);
+    expect(await attempt('up --data moved')).toMatchObject({ exitCode: 2, stderr });
+    rmSync(inHome('moved/cluster-record.json'));
+    await up('--data moved');
+    expect(await orrery('snapshot list --data moved')).toContain('early');
+    await orrery('down --data moved');
+  });
 });
 
 it('a cluster whose directory is deleted exits, with its broker [needs nats-server]', async () => {

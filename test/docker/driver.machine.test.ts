@@ -2,7 +2,7 @@
  * @needs dockerd, docker, setpriv, socat, tini, curl
  * @ordered
  */
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { writeTar } from '@orrery/runtime/tar';
@@ -91,6 +91,23 @@ it('opens its ports again after its relay was killed', async () => {
   expect(await page(8080)).toBe('saved');
 });
 
+it('is listed as running without its relay, and orrery up keeps its container', async () => {
+  const { processId } = JSON.parse(await type('cat "$clusters/dev/run/processes.json"')).launcher;
+  const startedAt = () => engine.docker('inspect', '--format={{.State.StartedAt}}', started.container);
+  const before = await startedAt();
+  await type(`kill -9 ${processId}; ${retried('! curl -s 127.0.0.1:8080 > /dev/null')}`);
+  expect(JSON.parse(await type('orrery list --json'))).toMatchObject([{ name: 'dev', state: 'running' }]);
+  await type('orrery up dev');
+  expect([await page(8080), await startedAt()]).toEqual(['saved', before]);
+});
+
+it('refuses down on another engine, and keeps the cluster', async () => {
+  const other = `DOCKER_HOST=${await engine.host.startOtherDaemon()}`;
+  for (const flags of ['', '--remove'])
+    expect(await failure(`${other} orrery down dev ${flags}`)).toMatch(/on another Docker engine .*code 1$/s);
+  expect(await page(8080)).toBe('saved');
+});
+
 it('keeps its data through a restart of the container', async () => {
   await type(`on dev exec web -- sh -c 'echo later > /www/note'; docker restart ${started.container}`);
   expect(await page(8080)).toBe('later');
@@ -114,6 +131,31 @@ it("starts an ephemeral cluster from the file, and removes it after its owner's 
   expect(await page(8082)).toBe('saved');
   await type(`kill -9 ${owner}`);
   await eventually('it is removed', async () => !existsSync(join(clusters(), 'brief')));
+});
+
+it('starts a restored backup with the images that were loaded before, by the command that restore prints', async () => {
+  writeFileSync(join(engine.user.folder, 'early.tar'), writeTar(busybox().filter(({ type }) => type === 'file')));
+  const printed = await type(
+    `on dev create configmap kept; orrery backup saved --name dev; docker import early.tar early:1
+    orrery restore saved --name again --driver docker; orrery image load early:1 --name again > /dev/null
+    echo '{"insecureRegistries": ["mirror.invalid"]}' > "$clusters/again/container-runtime.json"`,
+  );
+  const start = /orrery up again --driver docker.*/.exec(printed)?.[0];
+  await type(`${start} --driver-image ${driverImage} --reset publish`.replace(/ --publish \S+/g, ''));
+  expect(await type('on again get configmap kept -o name')).toBe('configmap/kept');
+  expect(await type('orrery image list --name again')).toContain('early:1');
+});
+
+it('forgets a deleted container-runtime.json, and stops when its directory is deleted', async () => {
+  const containerOf = async () => JSON.parse(await type('cat "$clusters/again/docker.json"')).container;
+  const container = await containerOf();
+  const files = () => engine.docker('exec', container, 'ls', 'again');
+  expect(await files()).toContain('container-runtime.json');
+  await type('rm "$clusters/again/container-runtime.json"; orrery down again; orrery up again');
+  expect(await files()).not.toContain('container-runtime.json');
+  await type(
+    `rm -r "$clusters/again"; docker wait ${container}; docker rm ${container}; docker volume rm ${container}`,
+  );
 });
 
 it('leaves no container, volume or directory after down --remove', async () => {

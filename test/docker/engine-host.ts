@@ -27,6 +27,15 @@ export class EngineHost extends TestMachine {
       (${retried('docker version > /dev/null 2>&1')}) || { tail ~/docker.log; exit 1; }`);
   }
 
+  /** A second engine without networks. Resolves with its `DOCKER_HOST`. */
+  async startOtherDaemon(): Promise<string> {
+    const address = `tcp://${engineAddress}:${enginePort + 1}`;
+    await this.shell(`dockerd --config-file ~/daemon.json --data-root ~/other --exec-root /run/other --pidfile ~/other.pid \
+      --bridge none --iptables=false -H ${address} --tls=false >> ~/other.log 2>&1 < /dev/null &
+      (${retried(`docker -H ${address} version > /dev/null 2>&1`)}) || { tail ~/other.log; exit 1; }`);
+    return address;
+  }
+
   /** As `systemctl stop docker`: containers get SIGTERM. */
   async stopDaemon(): Promise<void> {
     await this.shell('pid=$(cat ~/docker.pid); kill $pid; timeout 100 tail --pid=$pid -s 0.1 -f /dev/null');
