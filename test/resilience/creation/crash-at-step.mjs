@@ -1,6 +1,6 @@
 /**
  * For `node --import`: counts the steps of a command, and kills it at step `CRASH_AT`. A step comes before each rename and removal, before and after
- * each start of a process, and before each message of a launcher. With `CRASH_DISK`, that ext4 file system first drops its unsynced writes.
+ * each start of a process, and when a launcher is ready. With `CRASH_DISK`, that ext4 file system first drops its unsynced writes.
  */
 import childProcess from 'node:child_process';
 import { openSync, writeSync } from 'node:fs';
@@ -34,6 +34,6 @@ childProcess.spawn = (program, args, ...rest) => {
   step(`start ${name}`);
   const child = spawn(program, args, ...rest);
   step(`started ${name}`);
-  return child.channel ? child.on('message', (message) => step(`message ${JSON.stringify(message)}`)) : child;
+  return child.channel ? child.on('message', (message) => message === 'ready' && step('ready')) : child;
 };
 syncBuiltinESMExports();

@@ -41,5 +41,7 @@ it('orrery up --driver docker on a restored backup can be repeated after it was 
 
 it('orrery fork in Docker can be repeated after it was killed at any step', async () => {
   const args = ['fork', 'new', '--name', 'old', '--snapshot', 'saved'];
-  expect(await failuresAtSteps({ machine: user, args, check, remove })).toEqual([]);
+  // The first fork also marks its original's volume as shared.
+  const unshare = () => user.shell(`sed -i 's/,"isShared":true//' ~/.local/state/orrery/old/docker.json`);
+  expect(await failuresAtSteps({ machine: user, args, check, remove: () => remove().then(unshare) })).toEqual([]);
 });
