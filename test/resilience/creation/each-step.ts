@@ -42,7 +42,9 @@ export async function failuresAtSteps({ machine, args, check, remove, power }: W
     } catch (error) {
       failures.push(`${step ?? `step ${at}`}: ${(error as Error).message}`);
     }
-    await remove();
+    await remove().catch((cause: unknown) => {
+      throw new Error([...failures, `${step}: the cluster was not removed: ${cause}`].join('\n'));
+    });
   }
   process.stderr.write(`orrery ${args[0]}: ${share(steps, 1, args[0]).length} of ${steps.length} steps\n`);
   return failures;

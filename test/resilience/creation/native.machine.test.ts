@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Host } from '../../hosts/harness/host.ts';
 import { HostNetwork } from '../../hosts/harness/host-network.ts';
+import { retried } from '../../support/test-machine.ts';
 import { failuresAtSteps, type Way } from './each-step.ts';
 
 jest.setTimeout(3_600_000);
@@ -33,7 +34,10 @@ function named(args: string[], check: string): () => Promise<Way> {
 async function joining(...flags: string[]): Promise<Way> {
   await server.shell('[ -e .orrery ] || orrery up --node-ip "$1"', server.address);
   const args = (await server.shell('orrery token create --ttl 2h "$@"', ...flags)).split(' ').slice(1);
-  const check = () => server.kubectl('wait', '--for=condition=Ready', `node/${host.nodeName}`);
+  const check = async () => {
+    await server.kubectl('wait', '--for=condition=Ready', `node/${host.nodeName}`);
+    await server.shell(`(${retried('orrery status --check > /dev/null 2>&1')}) || orrery status --check`);
+  };
   const remove = async () => {
     await server.shell('orrery host remove "$1"', host.nodeName);
     await host.shell('orrery down --remove');
