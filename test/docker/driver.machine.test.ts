@@ -27,7 +27,7 @@ const onEngine = () => type('docker ps --all --quiet; docker volume ls --quiet')
 let started: { container: string; dashboard: string; pid: number };
 
 beforeAll(async () => {
-  await engine.start('curl', 'date', 'sleep');
+  await engine.start('cat', 'curl', 'date', 'rm', 'sleep');
   await Promise.all([engine.loadDriverImage(), registry.start(engine.user.networkNamespace)]);
   registry.addImage('busybox', [writeTar(busybox())]);
 });

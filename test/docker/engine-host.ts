@@ -27,11 +27,12 @@ export class EngineHost extends TestMachine {
       (${retried('docker version > /dev/null 2>&1')}) || { tail ~/docker.log; exit 1; }`);
   }
 
-  /** A second engine without networks. Resolves with its `DOCKER_HOST`. */
+  /** A second engine. Resolves with its `DOCKER_HOST`. */
   async startOtherDaemon(): Promise<string> {
     const address = `tcp://${engineAddress}:${enginePort + 1}`;
-    await this.shell(`dockerd --config-file ~/daemon.json --data-root ~/other --exec-root /run/other --pidfile ~/other.pid \
-      --bridge none --iptables=false -H ${address} --tls=false >> ~/other.log 2>&1 < /dev/null &
+    await this.shell(`ip link add other0 up type bridge; ip address add 198.51.100.1/24 dev other0
+      dockerd --config-file ~/daemon.json --data-root ~/other --exec-root /run/other --pidfile ~/other.pid \
+      --bridge other0 --iptables=false -H ${address} --tls=false >> ~/other.log 2>&1 < /dev/null &
       (${retried(`docker -H ${address} version > /dev/null 2>&1`)}) || { tail ~/other.log; exit 1; }`);
     return address;
   }

@@ -61,6 +61,6 @@ it("a worker's unit has no credential, and starts it from another directory with
   expect(unit).not.toContain(secret);
   const command = JSON.parse(`[${/^ExecStart=(.*)/m.exec(unit)?.[1]?.replaceAll('" "', '", "')}]`);
   await worker.shell(`(cd /; exec "$@") > resumed 2>&1 < /dev/null & ${isReady}`, ...command);
-  const { logConfig, logOtlp } = JSON.parse(await worker.shell('cat .orrery/cluster-record.json')).next.spec;
+  const { logConfig, logOtlp } = JSON.parse(await worker.shell('cat .orrery/cluster-record.json')).resolved;
   expect([logConfig, logOtlp]).toEqual([`${worker.environment.HOME}/logs.yaml`, expect.stringContaining(secret)]);
 });

@@ -90,10 +90,8 @@ it("takes over a running cluster in Docker, and resumes it on today's image", as
   place = engine;
   await engine.start('date', 'sleep');
   await engine.loadDriverImage();
-  const print = `import('./test/docker/driver-image.ts').then(async (image) => console.log(JSON.stringify(await image.importArguments())))`;
-  const image = JSON.parse(
-    succeeded(await run(process.execPath, ['-e', print], { cwd: released, timeoutMs: 600_000 })),
-  );
+  const print = `import('${released}/test/docker/driver-image.ts').then(async (image) => console.log(JSON.stringify(await image.importArguments())))`;
+  const image = JSON.parse(succeeded(await run(process.execPath, ['-e', print], { timeoutMs: 600_000 })));
   await engine.host.shell('docker import "$@" released:1', ...image);
   const type = (script: string) => typed(engine.user, both + script);
   await type(`old up dev --driver docker --driver-image released:1 --control-api on; on dev create configmap kept`);

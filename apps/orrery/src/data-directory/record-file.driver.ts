@@ -53,7 +53,7 @@ function load(root: string): { record: ClusterRecord; damaged: string[] } {
     try {
       record[section] = text === undefined ? undefined : migrate(objectIn(text) as never);
     } catch (cause) {
-      if (!record[section]) throw new UsageError(`${join(root, name)} is damaged; ${cure}`, { cause });
+      if (cure && !record[section]) throw new UsageError(`${join(root, name)} is damaged; ${cure}`, { cause });
       damaged.push(name);
     }
   }

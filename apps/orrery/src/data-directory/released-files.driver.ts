@@ -16,8 +16,8 @@ interface ReleasedFile<Section = unknown> {
   readonly name: string;
   /** From its JSON, as any release has written it. Throws for what none has. Default: the JSON is the section. */
   migrate?(content: never): Section;
-  /** For when it is damaged, and the record lacks its section. */
-  readonly cure: string;
+  /** For when it is damaged, and the record lacks its section. Default: it counts as absent. */
+  readonly cure?: string;
 }
 
 type Section = Exclude<keyof ClusterRecord, 'next' | 'creation'>;
@@ -25,7 +25,8 @@ type Section = Exclude<keyof ClusterRecord, 'next' | 'creation'>;
 /** In the order of writing. `unfilled` is first, so that it covers the others. */
 const releasedFiles: { readonly [Name in Section]: ReleasedFile<ClusterRecord[Name]> } = {
   unfilled: { name: 'unfinished-import.json', cure: 'write [] into it, and repeat the import' },
-  lifetime: { name: 'orrery-start.json', cure: 'delete it; orrery down then leaves the data and your kubeconfig' },
+  // Release 0.4.0 did not sync it. Without it, `down` only keeps the data and the user's kubeconfig as they are.
+  lifetime: { name: 'orrery-start.json' },
   directory: { name: 'orrery.json', cure: 'delete it; the cluster keeps the Kubernetes version of its last start' },
   asked: { name: 'up-flags.json', migrate: flagsIn, cure: 'delete it to use the options of the last start' },
   docker: {
