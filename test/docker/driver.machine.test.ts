@@ -138,7 +138,7 @@ it('starts a restored backup with the images that were loaded before, by the com
   const printed = await type(
     `on dev create configmap kept; orrery backup saved --name dev; docker import early.tar early:1
     orrery restore saved --name again --driver docker; orrery image load early:1 --name again > /dev/null
-    echo '{"insecureRegistries": ["mirror.invalid"]}' > "$clusters/again/container-runtime.json"`,
+    echo '{"cdiFolders": ["/cdi"]}' > "$clusters/again/container-runtime.json"`,
   );
   const start = /orrery up again --driver docker.*/.exec(printed)?.[0];
   await type(`${start} --driver-image ${driverImage} --reset publish`.replace(/ --publish \S+/g, ''));

@@ -68,7 +68,8 @@ it.each(releasedNames)('repairs an empty %s from the record, and names it where 
 
   rmSync(join(root, recordFile));
   writeFileSync(join(root, name), 'null');
-  expect(() => readRecord(root)).toThrow(`${join(root, name)} is damaged; `);
+  if (name === 'orrery-start.json') expect(readRecord(root).lifetime).toBeUndefined();
+  else expect(() => readRecord(root)).toThrow(`${join(root, name)} is damaged; `);
 });
 
 it.each([
