@@ -30,6 +30,27 @@ it('the Service kubernetes lists another API server for as long as its lease las
   expect((await cluster.api.list(Lease, {})).items).toHaveLength(1);
 });
 
+it("lists an API server whose clock differs once it renews its Lease, and never a backup's", async () => {
+  const cluster = await startCluster({
+    services: ['storage', 'apiserver'],
+    settings: { apiserver: { endpointReconciler: 'lease', advertiseAddress: '192.0.2.5' } },
+  });
+  close = () => cluster.close();
+  const keyOf = (address: string) => ({ namespace: 'kube-system', name: `apiserver-endpoint-${address}` });
+  const behind = () => ({ spec: { renewTime: formatMicroTime(cluster.time.now() - 3_600_000) } });
+  const listed: unknown[] = [];
+  for (const address of ['192.0.2.3', '192.0.2.4'])
+    await cluster.api.create(Lease, { metadata: keyOf(address), ...behind() });
+  for (let round = 0; round < 5; round += 1) {
+    await cluster.api.patch(Lease, keyOf('192.0.2.4'), { type: 'merge', body: behind() });
+    await cluster.time.advance('10s');
+    const slice = await cluster.api.get(EndpointSlice, { namespace: 'default', name: 'kubernetes' });
+    listed.push(slice?.endpoints?.flatMap(({ addresses }) => addresses).join());
+  }
+  expect(listed).toEqual(['192.0.2.5', ...Array(4).fill('192.0.2.4,192.0.2.5')]);
+  expect((await cluster.api.list(Lease, { namespace: 'kube-system' })).items).toHaveLength(2);
+});
+
 it.each([
   [true, 'from the pod'],
   [false, 'no route to host'],

@@ -69,6 +69,20 @@ it("a lost server's slices are deleted with its API server's Lease", async () =>
   expect(await sliceNames()).toEqual(ofFirst);
 });
 
+it.each([-36_000, -60, 60])('a server keeps its slices while its clock is off by %i s', async (skew) => {
+  const before = await slices();
+  for (let round = 0; round < 5; round += 1) {
+    const spec = { renewTime: formatMicroTime(cluster.time.now() + skew * 1_000) };
+    await cluster.api.patch(
+      Lease,
+      { namespace, name: 'apiserver-endpoint-192.0.2.2' },
+      { type: 'merge', body: { spec } },
+    );
+    await cluster.time.advance('10s');
+  }
+  expect(await slices()).toEqual(before);
+});
+
 it('new leaders go on giving out addresses', async () => {
   await cluster.waitFor(Ingress, keyFor('shop'), (found) => !!found?.status.loadBalancer?.ingress?.length);
   for (const name of ['orrery-cloud-controller-manager', 'orrery-ingress-controller'])

@@ -75,7 +75,14 @@ export class ClusterBootstrap {
     this.keeping = new WorkLoop(() => this.keep(), pace, host.timers, host.logger);
     if (!options.usesLeases) return;
     const leases = this.resource('coordination.k8s.io', 'v1', 'leases');
-    this.leases = new EndpointLeases(leases, writer, cache, host.clock, options.advertiseAddress);
+    this.leases = new EndpointLeases(
+      leases,
+      writer,
+      cache,
+      host.clock,
+      options.advertiseAddress,
+      options.hasPeerServers,
+    );
   }
 
   /** Resolves when everything is there. From then on it is kept. */
