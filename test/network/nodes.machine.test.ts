@@ -1,4 +1,5 @@
 /** @ordered */
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
@@ -135,6 +136,16 @@ describe('a network policy', () => {
   it('applies to cluster DNS and the ingress controller', async () => {
     await machine.kubectl('create', 'ingress', 'web', '--default-backend=web:80');
     await checkBuiltInPolicies(machine, { namespace: 'default', pod: 'one', ingress: 'web' });
+  });
+});
+
+describe('a firewall reload', () => {
+  it('is followed by the rules of a hostPort, also those that an earlier process of the runtime has mapped', async () => {
+    for (const verb of ['stop', 'start']) succeeded(await machine.orrery(verb, 'container-runtime-node-2'));
+    const flush = 'iptables -t nat -F; iptables -t nat -X';
+    const network = join(machine.data, 'nodes/node-2/net');
+    await machine.shell(`nsenter --net="$1" sh -ec "$2"; ! curl -fs --max-time 1 10.243.0.2:9090`, network, flush);
+    expect(await machine.fetch('http://10.243.0.2:9090/')).toBe('two');
   });
 });
 

@@ -17,6 +17,7 @@ import type { SandboxRecord } from '../cri-service/records.ts';
 import { exists } from '../files/exists.driver.ts';
 import { bandwidthOf } from './bandwidth.ts';
 import { chooseVersion, type VersionChoice } from './choose-version.ts';
+import { HostPortKeeper } from './host-port-keeper.ts';
 
 interface PluginConfig {
   readonly type: string;
@@ -61,16 +62,29 @@ export class Cni {
   private readonly configFolders: readonly string[];
   /** What plugins have reported, by their path. */
   private readonly versions = new Map<string, readonly string[]>();
+  private readonly hostPorts: HostPortKeeper;
 
   constructor(
     private readonly options: CniOptions,
     private readonly processes: Processes,
-    private readonly host: Pick<Host, 'timers' | 'logger'>,
+    private readonly host: Pick<Host, 'timers' | 'real' | 'logger'>,
   ) {
     const { root, binFolders, configFolder } = options;
     this.root = root && new NodeRoot(root);
     this.binFolders = [...(root ? [join(root.folder, 'opt/cni/bin')] : []), ...binFolders];
     this.configFolders = [configFolder, ...(root ? [join(root.folder, 'etc/cni/net.d')] : [])];
+    const listing = ['--wait', '5', '-t', 'nat', '-S', 'CNI-HOSTPORT-DNAT'];
+    this.hostPorts = new HostPortKeeper(async (program) => (await this.onNode([program, ...listing])).stdout, host);
+  }
+
+  /** For a live sandbox that an earlier process has attached. */
+  async resume(sandbox: SandboxRecord, netnsPath: string): Promise<void> {
+    const text = await readFile(this.pathOf(sandbox), 'utf8').catch(() => undefined);
+    if (text !== undefined) this.keepHostPorts(JSON.parse(text) as Attachment, sandbox, netnsPath);
+  }
+
+  stop(): Promise<void> {
+    return this.hostPorts.stop();
   }
 
   async problem(): Promise<string | undefined> {
@@ -93,9 +107,19 @@ export class Cni {
 
   /** The node would send packets to the MAC address of the pod's last sandbox, for up to a minute. */
   private async forgetNeighbours(ips: readonly string[]): Promise<void> {
-    const [program = '', ...args] = [...inNetwork(this.options.nodeNetwork), 'ip', '-batch', '-'];
-    const input = ips.map((ip) => `neighbour flush to ${ip}\n`).join('');
-    await this.processes.run(program, args, { input, env: { PATH: systemPath } });
+    await this.onNode(['ip', '-batch', '-'], ips.map((ip) => `neighbour flush to ${ip}\n`).join(''));
+  }
+
+  private onNode(command: readonly string[], input = '') {
+    const [program = '', ...args] = [...inNetwork(this.options.nodeNetwork), ...command];
+    return this.processes.run(program, args, { input, env: { PATH: systemPath } });
+  }
+
+  private keepHostPorts({ list, result }: Attachment, sandbox: SandboxRecord, netnsPath: string): void {
+    const plugin = list.plugins.find((one) => one.type === 'portmap' && hasWork(one, sandbox));
+    if (!plugin || !result.ips?.length) return;
+    const map = () => this.call('ADD', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result });
+    this.hostPorts.keep(sandbox.id, { ips: result.ips.map(({ address }) => address), map });
   }
 
   private async attachWith(ips: readonly string[], sandbox: SandboxRecord, netnsPath: string): Promise<string[]> {
@@ -113,6 +137,7 @@ export class Cni {
           await this.call('ADD', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result, ips }),
         ) as CniResult;
       await this.remember(sandbox, { list, result });
+      this.keepHostPorts({ list, result }, sandbox, netnsPath);
       return (result.ips ?? [])
         .map(({ address }) => address.replace(/\/\d+$/, ''))
         .sort((a, b) => Number(a.includes(':')) - Number(b.includes(':')));
@@ -125,6 +150,7 @@ export class Cni {
 
   /** Twice is fine. `netnsPath` is empty where the namespace is gone already. */
   async detach(sandbox: SandboxRecord, netnsPath: string): Promise<void> {
+    await this.hostPorts.forget(sandbox.id);
     await rm(`${this.pathOf(sandbox)}.new`, { force: true });
     const text = await readFile(this.pathOf(sandbox), 'utf8').catch(() => undefined);
     if (text === undefined) return;

@@ -126,9 +126,15 @@ class RuncDriver implements RuntimeDriver {
     await this.store.start();
     for (const id of await readdir(this.folderOf('')).catch(() => []))
       if (!containers.has(id) && !sandboxes.has(id)) await this.removeContainer({ id });
+    for (const sandbox of sandboxes.values()) {
+      const { network } = this.namespaces.pathsOf(sandbox);
+      if (network !== undefined && sandbox.config.portMappings.length > 0 && (await this.namespaces.isAlive(sandbox)))
+        await this.cni.resume(sandbox, network);
+    }
   }
 
   async stop(): Promise<void> {
+    await this.cni.stop();
     for (const container of this.running.values()) container.close();
   }
 
