@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { inNetwork, systemProcesses } from '@orrery/runtime';
-import { CONFIG, HOST, Manager, probeTcp, provide, provideManager, type Token, token } from '@orrery/service';
+import { CONFIG, HOST, Manager, probeProcess, provide, provideManager, type Token, token } from '@orrery/service';
 import { Announcer } from './announcements/announcer.ts';
 import { HttpPorts } from './health-checks/http-ports.driver.ts';
 import { ProxyStatus } from './health-checks/proxy-status.ts';
@@ -20,7 +20,7 @@ const ANNOUNCER = token<Announcer | undefined>('ANNOUNCER');
 @Module({
   providers: [
     provideManager(PROXY_CONFIG, ({ kubeconfig }) => ({ user: 'system:kube-proxy', kubeconfig })),
-    provide(ServerEndpoints, [HOST], (host) => new ServerEndpoints(host, probeTcp)),
+    provide(ServerEndpoints, [HOST], (host) => new ServerEndpoints(host, probeProcess)),
     provide(
       ServiceChanges,
       [PROXY_CONFIG, Manager, ServerEndpoints],

@@ -32,6 +32,9 @@ async function inNetwork(states: Record<string, PortState>) {
 it.each<[Record<string, PortState>, string, boolean, string[]]>([
   [{}, 'abc', true, []],
   [{ a: 'unreachable' }, 'bc', true, ['a']],
+  [{ a: 'stalled', b: 'stalled' }, 'c', true, []],
+  [{ a: 'stalled', b: 'stalled', c: 'stalled' }, 'abc', true, []],
+  [{ a: 'stalled', b: 'stalled', c: 'unreachable' }, 'ab', true, ['c']],
   [{ a: 'closed', b: 'closed' }, 'c', true, []],
   [{ a: 'unreachable', b: 'unreachable' }, 'c', false, []],
   [{ a: 'unreachable', b: 'unreachable', c: 'unreachable' }, 'abc', false, []],

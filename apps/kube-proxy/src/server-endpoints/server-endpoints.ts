@@ -41,22 +41,15 @@ export class ServerEndpoints {
   get reachesQuorum(): boolean {
     const { addresses } = this;
     const reached = [...addresses].filter((address) =>
-      this.statesOf(address).some((state) => state === 'open' || state === 'closed'),
+      this.statesOf(address).some((state) => state !== undefined && state !== 'unreachable'),
     );
     return reached.length * 2 >= addresses.size;
   }
 
-  /** One Service's slices without the endpoints that are down. Where all are, the probes may be at fault, and none is left out. */
+  /** One Service's slices without the endpoints that are down or stalled. Where all live ones are stalled, they are overloaded, and stay. Where all are down, the probes may be at fault. */
   withoutDead(slices: readonly EndpointSlice[]): readonly EndpointSlice[] {
     if (!slices.some(isServerSlice)) return slices;
-    const alive = slices.map((slice) => {
-      const states = isServerSlice(slice) ? targetsOf(slice).map((target) => this.prober.stateOf(target)) : [];
-      return {
-        ...slice,
-        endpoints: (slice.endpoints ?? []).filter((_, index) => (states[index] ?? 'open') === 'open'),
-      };
-    });
-    return alive.some(({ endpoints }) => endpoints.length > 0) ? alive : slices;
+    return this.inState(slices, 'open') ?? this.inState(slices, 'stalled') ?? slices;
   }
 
   /** The TCP ports of the servers that have become unreachable since the last call, unless this node is the one that is cut off. */
@@ -78,6 +71,18 @@ export class ServerEndpoints {
 
   stop(): void {
     this.prober.stop();
+  }
+
+  /** `undefined` where no endpoint is. */
+  private inState(slices: readonly EndpointSlice[], wanted: PortState): EndpointSlice[] | undefined {
+    const chosen = slices.map((slice) => {
+      const states = isServerSlice(slice) ? targetsOf(slice).map((target) => this.prober.stateOf(target)) : [];
+      return {
+        ...slice,
+        endpoints: (slice.endpoints ?? []).filter((_, index) => (states[index] ?? 'open') === wanted),
+      };
+    });
+    return chosen.some(({ endpoints }) => endpoints.length > 0) ? chosen : undefined;
   }
 
   private statesOf(address: string): (PortState | undefined)[] {
