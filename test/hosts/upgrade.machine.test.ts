@@ -4,6 +4,7 @@
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { succeeded } from '../support/orrery-command.ts';
+import { retried } from '../support/test-machine.ts';
 import { HostNetwork } from './harness/host-network.ts';
 
 jest.setTimeout(240_000);
@@ -47,6 +48,7 @@ it('returns to the former build where the new one does not start', async () => {
 
   expect(await replace()).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('its former build again') });
   expect(await statusRow()).toMatch(/running(?!.*replaced)/);
+  await server.shell(retried('orrery status --check --all > /dev/null 2>&1'));
 });
 
 it("shows a single server's lost worker, without failing --check or changing the JSON", async () => {
@@ -55,4 +57,10 @@ it("shows a single server's lost worker, without failing --check or changing the
   const [text, json] = await Promise.all([server.shell('orrery status --check'), server.shell('orrery status --json')]);
   expect(text).toContain(`(${worker.address}) is unreachable`);
   expect(json).not.toContain(worker.nodeName);
+});
+
+it('fails --check --all for that worker, and has it in the JSON', async () => {
+  const { exitCode, stdout, stderr } = await server.orrery('status', '--check', '--all', '--json');
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining(`not healthy: ${worker.nodeName}`)]);
+  expect(JSON.parse(stdout)).toContainEqual(expect.objectContaining({ host: worker.nodeName, healthy: false }));
 });

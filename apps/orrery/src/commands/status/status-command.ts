@@ -24,7 +24,10 @@ export const statusCommand = onRunningCluster({
   name: 'status',
   operands: ['[CLUSTER]'],
   summary: "show each service's process, health, version, role and lag, on every host",
-  flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
+  flags: {
+    check: { about: 'exit with 1 unless everything is running and healthy' },
+    all: { about: "--check and --json also cover a single server's workers" },
+  },
   refuses: ['anotherState', 'stricterVerdict'],
   run: async ({ values, operands, terminal }) => {
     const cluster = chosenCluster(values, operands[0]);
@@ -38,11 +41,12 @@ export const statusCommand = onRunningCluster({
     const options = lastOptions(cluster);
     const units = options?.rootless ? await withHostProcessIds(root, reported) : reported;
     units.push(...fullDisks(root));
-    const { all, judged } = clusterStatus(hosts, units, surveyed);
+    const { all, judged: usual } = clusterStatus(hosts, units, surveyed);
+    const judged = values.all ? all : usual;
     const byService = Map.groupBy(consumers, ({ service }) => service);
     const detailed = judged.map((unit) => ({ ...unit, consumers: byService.get(unit.service) }));
     const sections = [
-      hosts.hasGrown ? hostSection(hosts.own(), all, terminal.paint) : statusTable(judged, terminal.paint),
+      hosts.hasGrown ? hostSection(hosts.own(), all, terminal.paint) : statusTable(usual, terminal.paint),
       ...surveyed.map(({ host }) => hostSection(host, all, terminal.paint)),
     ];
     terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : sections.join('\n\n'));
