@@ -4,6 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { processFacts } from '@orrery/cluster/basics';
+import { freeApiPort } from '../../apps/orrery/src/host/api-port.driver.ts';
 import { orreryScript, User } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
 
@@ -16,7 +17,7 @@ const exited = (id: number) => eventually(`process ${id} has exited`, async () =
 let launcher: number;
 
 afterAll(async () => {
-  for (const data of ['first', 'copy', 'moved']) await attempt(`down --data ${data}`);
+  for (const data of ['first', 'copy', 'moved', 'pod']) await attempt(`down --data ${data}`);
   await user.leave();
 });
 
@@ -100,4 +101,15 @@ it('a cluster whose directory is deleted exits, with its broker [needs nats-serv
   await rm(inHome('moved'), { recursive: true, force: true, maxRetries: 5 });
   await exited(records.launcher.processId);
   await exited(records.nats.processId);
+});
+
+it('orrery run with flags, as in the released overlay single, is the launcher of a new directory and of a used one', async () => {
+  const line = `--data=pod run --bus=memory --containers=simulated --port=${await freeApiPort(undefined)} --without=dashboard`;
+  for (const name of ['first', 'second']) {
+    const { ended } = user.start(orreryScript, ...line.split(' '));
+    await eventually('it is healthy', async () => (await attempt('status --check --data pod')).exitCode === 0);
+    await orrery(`snapshot save ${name} --data pod`);
+    await orrery('down --data pod');
+    expect(await ended).toMatchObject({ exitCode: 0 });
+  }
 });

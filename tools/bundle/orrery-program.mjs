@@ -8,7 +8,8 @@ const [command, ...args] = process.argv.slice(2);
 const flags = (args.includes('--') ? args.slice(0, args.indexOf('--')) : args).join(' ');
 // A script has neither the help nor a source map, and a launcher of processes would hold the services' code in vain.
 const profile = command === 'run' ? process.env.ORRERY_LAUNCHER_PROFILE : /(?<=--preset[ =])\w+/.exec(flags)?.[0];
-const needsModules = /(^| )(-h|--help)( |$)/.test(flags) || profile === 'modules' || process.sourceMapsEnabled;
+const needsModules =
+  /(^| )(-h|--help|--processes)( |$)/.test(flags) || profile === 'modules' || process.sourceMapsEnabled;
 const beside = (name) => new URL(`./${name}.js`, import.meta.url);
 
 if (command === 'as-etcd') await (await import(beside('etcd-main').href)).main(args.slice(args.indexOf('--') + 1));

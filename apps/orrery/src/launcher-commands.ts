@@ -1,4 +1,5 @@
 import { type Command, internalCommand } from './command-line/command.ts';
+import { clusterFlags } from './options/up-flags.ts';
 import { asKubeApiServerFlags } from './other-tools/envtest/envtest-flags.ts';
 
 /** The commands that run a cluster in their process. `tools/bundle/orrery-program.mjs` names them too. */
@@ -6,6 +7,7 @@ export const launcherCommands: readonly Command[] = [
   internalCommand({
     name: 'run',
     summary: 'be the launcher of a data directory; orrery up and orrery join start it',
+    flags: clusterFlags,
     run: async (call) => (await import('./launcher/cluster-process.ts')).runLauncher(call),
   }),
   internalCommand({

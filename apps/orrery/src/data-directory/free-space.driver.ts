@@ -1,5 +1,6 @@
 import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { UnitStatus } from '@orrery/cluster/basics';
 import { systemProcesses } from '@orrery/runtime';
 
 /** With less free space a disk counts as full: a failed write may leave a few blocks unused. */
@@ -49,4 +50,17 @@ function ifReadable<T>(read: () => T): T | undefined {
 /** For volumes and images, which are written without a sync of each file. Only Linux has them. */
 export async function syncFileSystem(root: string): Promise<void> {
   if (process.platform === 'linux') await systemProcesses.run('sync', ['-f', root]);
+}
+
+/** An unhealthy row of `orrery status` for each full file system in the data directory, named after its topmost directory. */
+export function fullDisks(root: string): UnitStatus[] {
+  return fullDirectories(root).map((directory) => ({
+    service: 'disk',
+    instance: directory === '.' ? 'data-directory' : directory,
+    state: 'running',
+    processId: 0,
+    healthy: false,
+    message: `the disk is full; free space in ${join(root, directory)}`,
+    version: '',
+  }));
 }

@@ -1,4 +1,5 @@
-import { existsSync, lstatSync, realpathSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readMountTable, removeTreeSync } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';
@@ -19,14 +20,14 @@ export class MountedError extends Error {
 
 /** In the order of the mount table, which is asked because a bind mount may have its directory's device: `rm --one-file-system` goes through those. */
 export async function mountsBelow(folder: string): Promise<string[]> {
-  if (!existsSync(folder)) return [];
-  const prefix = join(realpathSync(folder), '/');
+  const prefix = join(await resolved(folder), '/');
   return (await mountPoints()).filter((point) => point.startsWith(prefix));
 }
 
 /** Of the whole directory, or of some of its entries. Throws `MountedError`. */
 export async function checkUnmounted(folder: string, names?: readonly string[]): Promise<void> {
-  const isInEntry = (point: string, name: string) => `${point}/`.startsWith(join(realpathSync(folder), name, '/'));
+  const top = await resolved(folder);
+  const isInEntry = (point: string, name: string) => `${point}/`.startsWith(join(top, name, '/'));
   const points = (await mountsBelow(folder)).filter((point) => names?.some((name) => isInEntry(point, name)) ?? true);
   if (points.length > 0) throw new MountedError(folder, points);
 }
@@ -34,9 +35,8 @@ export async function checkUnmounted(folder: string, names?: readonly string[]):
 /** Removes a data directory, or empties one that is a mount point. Throws `MountedError`. */
 export async function removeDataFolder(root: string): Promise<void> {
   await checkUnmounted(root);
-  const isMountPoint =
-    existsSync(root) && !lstatSync(root).isSymbolicLink() && (await mountPoints()).includes(realpathSync(root));
-  if (!isMountPoint) return removeOfAnyOwner(root);
+  const isLink = lstatSync(root, { throwIfNoEntry: false })?.isSymbolicLink();
+  if (isLink || !(await mountPoints()).includes(await resolved(root))) return removeOfAnyOwner(root);
   for (const name of entriesOf(root)) if (name !== 'lost+found') await removeOfAnyOwner(join(root, name));
 }
 
@@ -45,6 +45,10 @@ export async function removeEntries(folder: string, names: readonly string[]): P
   await checkUnmounted(folder, names);
   for (const name of names) await removeOfAnyOwner(join(folder, name));
 }
+
+/** The `orrery down` of an owner's death may remove the directory at any moment. */
+const resolved = (path: string): Promise<string> =>
+  realpath(path).catch((error) => (error.code === 'ENOENT' ? path : Promise.reject(error)));
 
 async function mountPoints(): Promise<string[]> {
   return (await readMountTable()).map(({ point }) => point);

@@ -1,6 +1,7 @@
-import { clusterLayout, UsageError } from '@orrery/cluster/basics';
+import { clusterLayout, specOfFlags, UsageError, withAbsolutePaths } from '@orrery/cluster/basics';
 import { HelperProcesses, rootlessHost } from '@orrery/runtime';
 import type { Call } from '../command-line/command.ts';
+import type { NextStart } from '../data-directory/cluster-record.ts';
 import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
 import { endWithOwner } from '../data-directory/owner.driver.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
@@ -9,12 +10,15 @@ import { optionsOfSpec } from '../options/up-options.ts';
 /** The umask reaches containers through their root, /etc/hosts, volumes and `exec`. Private files have modes of their own. */
 export const containerUmask = 0o022;
 
-/** Makes this process the launcher of a data directory, whose record says what it is to run. */
-export async function runLauncher({ values }: Call): Promise<void> {
+/** Makes this process the launcher of a data directory, whose record says what it is to run. Released manifests say that with flags instead. */
+export async function runLauncher({ values, given = {} }: Call): Promise<void> {
   const { root } = chosenCluster(values);
-  const { next } = readRecord(root);
+  const isTyped = Object.keys(specOfFlags(given)).length > 0;
+  const next = isTyped ? { spec: withAbsolutePaths(specOfFlags(values), '.') } : readRecord(root).next;
   if (!next) throw new UsageError(`nothing is to be started in ${root}; orrery up starts a cluster`);
-  const { spec, isWorker, owner, takesOver = false } = next;
+  const { spec, isWorker, owner, takesOver = false }: NextStart = next;
+  if (isTyped && (spec.port === 0 || (spec.containers ?? 'auto') === 'auto'))
+    throw new UsageError('orrery run needs --containers runc or simulated, and a --port other than 0');
   const isReal = isWorker || spec.containers === 'runc';
   const rootless = rootlessHost() !== undefined;
   if (owner !== undefined && !rootless) endWithOwner(owner, root);

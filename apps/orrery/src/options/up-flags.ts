@@ -2,7 +2,14 @@ import { type SpecField, type SpecFlag, specFields } from '@orrery/cluster/basic
 import type { Call, Flag, Flags, Values } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/option-values.ts';
 import { localBinaryFlags } from './local-binary-flags.ts';
-import { releaseFlags } from './release-flags.ts';
+
+export const releaseFlags = {
+  'kubernetes-version': {
+    value: 'VERSION',
+    about: 'such as 1.33 or 1.38 (default for a new cluster: 1.36)',
+  },
+  'feature-gates': { value: 'LIST', multiple: true, about: "upstream's gates for API fields: ImageVolume=true,…" },
+} satisfies Flags;
 
 export const logFlags = {
   'log-elasticsearch': { value: 'URL', about: 'ship logs to Elasticsearch or OpenSearch' },

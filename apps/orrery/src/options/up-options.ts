@@ -11,7 +11,7 @@ import {
   withoutUsual,
 } from '@orrery/cluster/basics';
 import type { Values } from '../command-line/command.ts';
-import type { releaseFlags } from './release-flags.ts';
+import type { releaseFlags } from './up-flags.ts';
 
 /** A specification as a launcher runs it: checked, and with its defaults. */
 export interface UpOptions extends ClusterSpec {

@@ -1,6 +1,5 @@
 import type { Flags } from '../../command-line/command.ts';
-import { releaseFlags } from '../../options/release-flags.ts';
-import { clusterFlags } from '../../options/up-flags.ts';
+import { clusterFlags, releaseFlags } from '../../options/up-flags.ts';
 
 export const checkFlags = {
   ...releaseFlags,

@@ -1,7 +1,6 @@
 import type { Flags } from '../../command-line/command.ts';
 import { timeoutFlag } from '../../command-line/option-values.ts';
-import { releaseFlags } from '../../options/release-flags.ts';
-import { clusterFlags, sameConfigFlag } from '../../options/up-flags.ts';
+import { clusterFlags, releaseFlags, sameConfigFlag } from '../../options/up-flags.ts';
 
 export const settleFlags = {
   'quiet-period': { value: 'DURATION', about: 'for how long no client must have sent a request (default 500ms)' },

@@ -1,4 +1,4 @@
-import { type ReplayRequest, unionOf } from '@orrery/bus';
+import type { ReplayRequest } from '@orrery/bus';
 import { errorMessage, plain } from '@orrery/runtime';
 import { askAdmin, followAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { AdminError } from '../../channels/admin/verb-requests.ts';
@@ -77,7 +77,7 @@ async function acknowledgeLoss({ adminSocket, root }: Cluster, stream: string, t
       return [];
     }),
   );
-  const sequences = unionOf([own, ...(await Promise.all(others))].flat());
+  const sequences = (await import('@orrery/bus')).unionOf([own, ...(await Promise.all(others))].flat());
   if (sequences.length === 0)
     throw new AdminError(`the stream "${stream}" has no unacknowledged loss; orrery status names those that have`);
   const ranges = sequences.map(({ from, to }) => `from #${from} to #${to}`).join(', ');

@@ -5,10 +5,10 @@ import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../chann
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { surveyHosts } from '../../channels/hosts/host-survey.ts';
 import { onRunningCluster } from '../../command-line/command.ts';
+import { fullDisks } from '../../data-directory/free-space.driver.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { withHostProcessIds } from '../../host/rootless/host-process-ids.driver.ts';
-import { fullDisks } from '../../launcher/verbs/full-disks.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
 import { currentMappings, mappingTable, mappingWarnings } from '../image/mapping-client.ts';
 import { clusterStatus, hostSection, statusTable } from './status-table.ts';

@@ -12,7 +12,7 @@ import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { endWithOwner } from '../../data-directory/owner.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { tellParent } from '../../launcher/launcher-messages.ts';
-import { explaining } from '../../launcher/published-ports/port-problem.ts';
+import { explaining } from '../../launcher/published-ports/relays.driver.ts';
 import { containerState } from './cluster-container.driver.ts';
 import { spawnDocker } from './docker-cli.driver.ts';
 import { HostPorts } from './host-ports.driver.ts';

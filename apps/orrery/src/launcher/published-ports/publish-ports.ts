@@ -6,8 +6,7 @@ import type { ClusterNetwork } from '@orrery/service';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
 import type { UpOptions } from '../../options/up-options.ts';
-import { explaining } from './port-problem.ts';
-import { relayTcp, relayUdp } from './relays.driver.ts';
+import { explaining, relayTcp, relayUdp } from './relays.driver.ts';
 
 const loopback = '127.0.0.1';
 const ingressPorts = [80, 443];

@@ -1,6 +1,7 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { createServer, type Socket } from 'node:net';
-import { splice } from '@orrery/runtime';
+import { UsageError } from '@orrery/cluster/basics';
+import { errorMessage, splice } from '@orrery/runtime';
 import { bindOnHost, listenOnHost } from '../../channels/rootless/host-requests.driver.ts';
 
 /** For each port. Further connections are closed, and the datagrams of further clients dropped. */
@@ -41,4 +42,18 @@ export async function relayUdp(
     flows.get(key)?.idle.refresh();
     flows.get(key)?.socket.send(datagram, target.port, target.host);
   });
+}
+
+/** For `catch`: says why a port of the host cannot be opened. */
+export function explaining(address: string, port: number): (cause: { code?: string }) => never {
+  return (cause) => {
+    const reasons: Record<string, string> = {
+      EADDRINUSE: 'another process listens there; stop it, or choose another port',
+      EACCES: `choose a port from 1024, or run sudo sysctl -w net.ipv4.ip_unprivileged_port_start=${port}`,
+    };
+    throw new UsageError(
+      `cannot open port ${port} of ${address}: ${reasons[cause.code ?? ''] ?? errorMessage(cause)}`,
+      { cause },
+    );
+  };
 }

@@ -1,7 +1,6 @@
 import type { Flags } from '../../command-line/command.ts';
 import { localBinaryFlags } from '../../options/local-binary-flags.ts';
-import { releaseFlags } from '../../options/release-flags.ts';
-import { clusterFlags } from '../../options/up-flags.ts';
+import { clusterFlags, releaseFlags } from '../../options/up-flags.ts';
 
 export const envtestFlags = {
   preset: {
