@@ -2,6 +2,7 @@ import { clusterLayout, specOfFlags, UsageError, withAbsolutePaths } from '@orre
 import { HelperProcesses, rootlessHost } from '@orrery/runtime';
 import type { Call } from '../command-line/command.ts';
 import type { NextStart } from '../data-directory/cluster-record.ts';
+import { makeDataFolder } from '../data-directory/folder-owner.driver.ts';
 import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
 import { endWithOwner } from '../data-directory/owner.driver.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
@@ -19,6 +20,8 @@ export async function runLauncher({ values, given = {} }: Call): Promise<void> {
   const { spec, isWorker, owner, takesOver = false }: NextStart = next;
   if (isTyped && (spec.port === 0 || (spec.containers ?? 'auto') === 'auto'))
     throw new UsageError('orrery run needs --containers runc or simulated, and a --port other than 0');
+  // The records of processes name the directory's inode.
+  makeDataFolder(root);
   const isReal = isWorker || spec.containers === 'runc';
   const rootless = rootlessHost() !== undefined;
   if (owner !== undefined && !rootless) endWithOwner(owner, root);
