@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { ORRERY_VERSION } from '@orrery/service';
 import { repository, run, succeeded } from '../support/orrery-command.ts';
@@ -25,6 +25,15 @@ const chosen = new RegExp(process.env.ORRERY_RELEASED_TESTS ?? '');
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-release-')));
 afterAll(() => rmSync(root, { recursive: true }));
 
+/** In the package's name, and in the output of `orrery version`, `status` and `upgrade`. */
+const versions = /(?<=orrery[- ]|healthy +|-1 runs )\d+\.\d+\.\d+/g;
+
+/** Of a source file that a test imports. Those paths are no part of the package. */
+function todaysPath(path: string): string {
+  const moved = globSync(`apps/orrery/src/**/${basename(path)}`, { cwd: repository });
+  return moved.length === 1 ? (moved[0] ?? path) : path;
+}
+
 /** The release's tests, examples and manual, with links to today's product and test runner. */
 async function layOut(): Promise<void> {
   const extract = 'git archive "$0" test tools/manual docs examples README.md | tar -x -C "$1"';
@@ -35,7 +44,9 @@ async function layOut(): Promise<void> {
   ))
     if (!existsSync(join(root, path))) symlinkSync(join(repository, path), join(root, path));
   for (const page of globSync([join(root, 'README.md'), join(root, 'docs/**/*.md')]))
-    writeFileSync(page, readFileSync(page, 'utf8').replace(/(?<=orrery[- ])\d+\.\d+\.\d+/g, ORRERY_VERSION));
+    writeFileSync(page, readFileSync(page, 'utf8').replace(versions, ORRERY_VERSION));
+  for (const file of globSync(join(root, 'test/{cli,sdk,support}/**/*.ts')))
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/apps\/orrery\/src\/[\w/.-]+\.ts/g, todaysPath));
 }
 
 it(
