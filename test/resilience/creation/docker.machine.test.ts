@@ -16,7 +16,7 @@ const onEngine = () => user.shell('docker ps --all --quiet; docker volume ls --q
 let before: string;
 
 beforeAll(async () => {
-  await engine.start('env');
+  await engine.start('env', 'sed');
   await engine.loadDriverImage();
   await user.shell(
     `orrery up old "$@"; kubectl --kubeconfig ~/.local/state/orrery/old/kubeconfig create configmap kept
@@ -42,6 +42,7 @@ it('orrery up --driver docker on a restored backup can be repeated after it was 
 it('orrery fork in Docker can be repeated after it was killed at any step', async () => {
   const args = ['fork', 'new', '--name', 'old', '--snapshot', 'saved'];
   // The first fork also marks its original's volume as shared.
-  const unshare = () => user.shell(`sed -i 's/,"isShared":true//' ~/.local/state/orrery/old/docker.json`);
+  const unshare = () =>
+    user.shell(`sed -i 's/,"isShared":true//' ~/.local/state/orrery/old/{docker,cluster-record}.json`);
   expect(await failuresAtSteps({ machine: user, args, check, remove: () => remove().then(unshare) })).toEqual([]);
 });
