@@ -42,7 +42,8 @@ async function reconcile(path) {
       template: { spec: { containers: [{ name, image: 'app', env }] } },
     }));
   }
-  if (has('one-role'))
+  // Only for a new generation: otherwise two Notes of one name would race for the binding.
+  if (has('one-role') && isNew)
     await keep('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', { name }, () => ({
       roleRef: { kind: 'ClusterRole', name: 'view' },
       subjects: [{ kind: 'ServiceAccount', name, namespace }],
