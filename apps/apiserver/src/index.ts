@@ -1,4 +1,4 @@
-import { endsStreamsOf, repliesTo } from '@orrery/bus';
+import { endsStreamsOf, repliesTo, withMembers } from '@orrery/bus';
 import { type BuiltInService, deployedPorts, serviceModule } from '@orrery/service';
 import type { ApiServerConfig } from './config/api-server-config.ts';
 import { apiServerSettings } from './config/api-server-settings.ts';
@@ -45,7 +45,7 @@ export const apiServerService: BuiltInService<ApiServerConfig> = {
       endsStreamsOf('orrery'),
       repliesTo(),
     ],
-    subscribe: [subjects.apiOfAll(), subjects.snapshot(), `${subjects.cluster}.state.*`],
+    subscribe: [...withMembers(subjects.apiOfAll()), subjects.snapshot(), `${subjects.cluster}.state.*`],
   }),
   settings: apiServerSettings,
   tracing: ({ tracing }) => tracing,

@@ -163,6 +163,11 @@ export interface ServeOptions {
   readonly concurrencyMax?: number;
   /** For `serveMany`: a request without `demandsStream` gets the first chunk, as from `serve`. Default false. */
   readonly streamsOnDemand?: boolean;
+  /**
+   * With `queue`, on NATS: requesters with a `group` choose among the members. This is asked at each of their roll calls; false means that the member
+   * should get requests only if no other is well.
+   */
+  readonly isWell?: (() => boolean | Promise<boolean>) | undefined;
 }
 
 /** Options of `bus.request`. */
@@ -173,6 +178,10 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
   /** One line of ASCII, for a responder with `streamsOnDemand`. */
   readonly metadata?: string | undefined;
+  /** On NATS: the request avoids the members of its queue group that are silent or unwell. All subjects with one `group` have the same members. */
+  readonly group?: string;
+  /** With `group`: throws `RequestTimeoutError` early if the request's member stays silent while others respond. Default false. */
+  readonly givesUp?: boolean;
 }
 
 /** Options of `bus.requestMany`. */

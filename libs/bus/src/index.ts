@@ -5,6 +5,7 @@ export * from './matching/subject-matches.ts';
 export * from './matching/subject-tree.ts';
 export { MemoryBroker, type MemoryBrokerOptions } from './memory/memory-broker.ts';
 export { MemoryBus } from './memory/memory-bus.ts';
+export { groupSubject, memberSubject, withMembers } from './messaging/member-subjects.ts';
 export * from './messaging/record-headers.ts';
 export * from './messaging/wire.ts';
 export { WireBus, type WireBusParts } from './messaging/wire-bus.ts';

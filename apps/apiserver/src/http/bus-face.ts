@@ -26,6 +26,8 @@ export class BusFace {
     private readonly subjects: Subjects,
     private readonly pipeline: Pick<RequestPipeline, 'handle'>,
     private readonly sharesObjects = false,
+    /** While it is false, clients prefer the other API servers. */
+    private readonly isWell = () => true,
   ) {}
 
   async start(): Promise<void> {
@@ -33,7 +35,7 @@ export class BusFace {
     this.subscription = await this.bus.serveMany(
       this.subjects.apiOfAll(),
       (message, signal) => streamOf(this.answer(message, signal)),
-      { queue, concurrencyMax },
+      { queue, concurrencyMax, isWell: this.isWell },
     );
   }
 

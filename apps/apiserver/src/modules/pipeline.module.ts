@@ -128,8 +128,9 @@ const ROUTES = token<RequestRoutes>('ROUTES');
     ),
     provide(
       BusFace,
-      [BUS, SUBJECTS, RequestPipeline, SERVER_CONFIG],
-      (bus, subjects, pipeline, { sharesObjects }) => new BusFace(bus, subjects, pipeline, sharesObjects),
+      [BUS, SUBJECTS, RequestPipeline, SERVER_CONFIG, ObjectCache],
+      (bus, subjects, pipeline, { sharesObjects }, cache) =>
+        new BusFace(bus, subjects, pipeline, sharesObjects, () => cache.problem === undefined),
     ),
   ],
   exports: [AUDIT, FlowController, HTTPS, BusFace],

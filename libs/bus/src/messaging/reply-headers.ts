@@ -3,11 +3,15 @@ export const WHOLE_HEADER = 'Orrery-Whole';
 /** Headers of a request with the options `demandsStream` and `metadata`. Older responders do not know them. */
 export const DEMAND_HEADER = 'Orrery-Stream';
 export const METADATA_HEADER = 'Orrery-Metadata';
+/** Present on a roll call, to which each member of a queue group responds with its ID. */
+export const ROLL_CALL_HEADER = 'Orrery-Roll-Call';
 
 /** Headers of replies. A plain reply has none. */
 
 /** `name` of the error that the handler threw; the message is the data. */
 export const ERROR_HEADER = 'Orrery-Error';
+/** Present on the response to a roll call of a member that cannot work. */
+export const UNWELL_HEADER = 'Orrery-Unwell';
 /** Number of a part in its stream, from 1. 0: no part, but a sign that the responder is at work. */
 export const SEQUENCE_HEADER = 'Orrery-Sequence';
 /** Present on a part whose chunk goes on in the next one. */

@@ -1,4 +1,12 @@
-import { AbortedError, type EagerIterator, type Producer, runTask, streamOf, type Timers } from '@orrery/runtime';
+import {
+  AbortedError,
+  type Clock,
+  type EagerIterator,
+  type Producer,
+  runTask,
+  streamOf,
+  type Timers,
+} from '@orrery/runtime';
 import type { RequestOptions, StreamRequestOptions } from '../bus.ts';
 import {
   BusClosedError,
@@ -8,11 +16,13 @@ import {
   RemoteError,
   RequestTimeoutError,
 } from '../bus-errors.ts';
+import { type GroupCall, GroupRoute } from './group-route.ts';
 import {
   CONTROL_CANCEL,
   DEMAND_HEADER,
   ERROR_HEADER,
   METADATA_HEADER,
+  ROLL_CALL_HEADER,
   SEQUENCE_HEADER,
   WHOLE_HEADER,
 } from './reply-headers.ts';
@@ -24,24 +34,31 @@ export const REQUEST_TIMEOUT_MS = 5_000;
 const NOTHING = new Uint8Array(0);
 const READS_WHOLE: WireHeaders = { [WHOLE_HEADER]: '1' };
 const DEMANDS_STREAM: WireHeaders = { [DEMAND_HEADER]: '1' };
+const CALLS_ROLL: WireHeaders = { [ROLL_CALL_HEADER]: '1' };
 
 /** Whoever waits on an inbox subject. */
 interface Waiter {
   readonly subject: string;
   receive(message: WireMessage): void;
   fail(error: Error): void;
+  /** Of a request with a `group`. */
+  routed?: { readonly route: GroupRoute; readonly call: GroupCall };
 }
 
 /** The asking side of requests: one inbox for all of them, told apart by its last token. */
 export class Requester {
   private readonly waiters = new Map<string, Waiter>();
+  /** By the group's name. */
+  private readonly routes = new Map<string, GroupRoute>();
   private count = 0;
   private isListening = false;
   private isClosed = false;
 
+  /** Without `clock`, the option `group` is ignored. */
   constructor(
     private readonly wire: Wire,
     private readonly timers: Timers,
+    private readonly clock?: Clock,
   ) {
     wire.onRefusal((subject) => this.refuse(subject));
   }
@@ -54,7 +71,7 @@ export class Requester {
       const finish = (): void => {
         timer.cancel();
         options.signal?.removeEventListener('abort', abort);
-        this.waiters.delete(token);
+        this.forget(token);
       };
       const fail = (error: Error): void => {
         finish();
@@ -85,7 +102,7 @@ export class Requester {
       if (this.isClosed) return fail(new BusClosedError());
       if (options.signal?.aborted) return abort();
       options.signal?.addEventListener('abort', abort, { once: true });
-      this.wire.send(subject, data, this.replySubject(token), withMetadata(headers, options));
+      this.send(token, data, withMetadata(headers, options), options);
     });
   }
 
@@ -110,10 +127,10 @@ export class Requester {
     try {
       const whole = options.readsWhole === true ? READS_WHOLE : undefined;
       const headers = withMetadata(options.demandsStream ? DEMANDS_STREAM : whole, options);
-      if (!options.signal?.aborted) this.wire.send(subject, data, this.replySubject(token), headers);
+      if (!options.signal?.aborted) this.send(token, data, headers, options);
       for (let value = yield* stream.next(); value; value = yield* stream.next()) yield { value };
     } finally {
-      this.waiters.delete(token);
+      this.forget(token);
       options.signal?.removeEventListener('abort', abort);
       stream.leave();
     }
@@ -122,6 +139,38 @@ export class Requester {
   close(): void {
     this.isClosed = true;
     for (const waiter of [...this.waiters.values()]) waiter.fail(new BusClosedError());
+  }
+
+  private send(token: string, data: Uint8Array, headers: WireHeaders | undefined, options: RequestOptions): void {
+    const waiter = this.waiters.get(token);
+    if (!waiter) return;
+    const { subject } = waiter;
+    const transmit = (to: string): void => this.wire.send(to, data, this.replySubject(token), headers);
+    const route = this.routeOf(options.group);
+    if (route) {
+      const giveUp = (waitedMs: number): void => waiter.fail(new RequestTimeoutError(subject, waitedMs));
+      waiter.routed = { route, call: { subject, transmit, giveUp: options.givesUp ? giveUp : undefined } };
+      route.send(waiter.routed.call);
+    } else transmit(subject);
+  }
+
+  private routeOf(group: string | undefined): GroupRoute | undefined {
+    const { clock, timers, routes } = this;
+    if (group === undefined || clock === undefined) return undefined;
+    if (!routes.has(group)) routes.set(group, new GroupRoute({ clock, timers, callRoll: this.callRoll.bind(this) }));
+    return routes.get(group);
+  }
+
+  private callRoll(subject: string, receive: (response: WireMessage | undefined) => void): () => void {
+    const token = this.wait({ subject, receive, fail: () => this.isClosed || receive(undefined) });
+    this.wire.send(subject, NOTHING, this.replySubject(token), CALLS_ROLL);
+    return () => this.forget(token);
+  }
+
+  private forget(token: string): void {
+    const routed = this.waiters.get(token)?.routed;
+    routed?.route.end(routed.call);
+    this.waiters.delete(token);
   }
 
   private wait(waiter: Waiter): string {
@@ -141,6 +190,7 @@ export class Requester {
     this.isListening = true;
     this.wire.receive(`${this.wire.inbox}.r.*`, undefined, (message) => {
       const waiter = this.waiters.get(message.subject.slice(message.subject.lastIndexOf('.') + 1));
+      if (waiter?.routed?.route.takes(waiter.routed.call, message)) return;
       if (waiter) waiter.receive(message);
       // A stream that was left before its first chunk came: only now is it known where to say so.
       else if (message.reply !== undefined) this.wire.send(message.reply, Buffer.from(CONTROL_CANCEL));

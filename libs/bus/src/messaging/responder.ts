@@ -1,7 +1,15 @@
 import { awaited, forEachOf, type Logger, type Task, type Timers } from '@orrery/runtime';
 import type { Message, RequestHandler, ServeOptions, StreamHandler, Subscription } from '../bus.ts';
 import { ConcurrencyGate } from './concurrency-gate.ts';
-import { DEMAND_HEADER, ERROR_HEADER, METADATA_HEADER, WHOLE_HEADER } from './reply-headers.ts';
+import { everyMember, groupSubject, memberSubject } from './member-subjects.ts';
+import {
+  DEMAND_HEADER,
+  ERROR_HEADER,
+  METADATA_HEADER,
+  ROLL_CALL_HEADER,
+  UNWELL_HEADER,
+  WHOLE_HEADER,
+} from './reply-headers.ts';
 import { PART_BYTES_MAX } from './reply-parts.ts';
 import { StreamedReply } from './streamed-reply.ts';
 import type { Wire, WireMessage } from './wire.ts';
@@ -20,6 +28,8 @@ export class Responder {
     private readonly wire: Wire,
     private readonly timers: Timers,
     private readonly logger: Logger,
+    /** Otherwise the option `isWell` is ignored. */
+    private readonly takesRollCalls = false,
   ) {}
 
   serve(subject: string, handler: RequestHandler, options: ServeOptions = {}): Subscription {
@@ -47,22 +57,49 @@ export class Responder {
     work: (message: WireMessage, reply: string) => Task<void>,
   ): Subscription {
     const gate = new ConcurrencyGate(options.concurrencyMax ?? CONCURRENCY_MAX, WAITING_MAX);
-    const subscription = this.wire.receive(subject, options.queue, (message) => {
+    const { queue, isWell } = options;
+    const take = (message: WireMessage): void => {
       const { reply } = message;
       // Any other reply subject would let a requester publish with the responder's permissions.
       if (!reply?.startsWith('_INBOX.')) return;
       try {
-        gate.run(() => work(message, reply));
+        if (isWell && message.headers[ROLL_CALL_HEADER] !== undefined) void this.answerRollCall(reply, isWell);
+        else gate.run(() => work(message, reply));
       } catch (error) {
         this.sendError(reply, error);
       }
-    });
+    };
+    const takeAsMember = (message: WireMessage) => take({ ...message, subject: groupSubject(message.subject) });
+    const names = isWell && this.takesRollCalls ? [this.member, everyMember] : [];
+    const subscriptions = [
+      this.wire.receive(subject, queue, take),
+      ...names.map((name) => this.wire.receive(memberSubject(subject, name), undefined, takeAsMember)),
+    ];
     return {
       stop: async () => {
-        subscription.stop();
+        for (const subscription of subscriptions) subscription.stop();
         await gate.drained();
       },
     };
+  }
+
+  /** The ID of this connection. */
+  private get member(): string {
+    return this.wire.inbox.slice(this.wire.inbox.lastIndexOf('.') + 1);
+  }
+
+  /** Past the gate, because a backlog is no sickness. */
+  private async answerRollCall(reply: string, isWell: () => boolean | Promise<boolean>): Promise<void> {
+    try {
+      this.wire.send(
+        reply,
+        Buffer.from(this.member),
+        undefined,
+        (await isWell()) ? undefined : { [UNWELL_HEADER]: '1' },
+      );
+    } catch (error) {
+      this.logger.debug('roll call not answered', { error });
+    }
   }
 
   private *streamOnDemand({ subject, data, headers }: WireMessage, reply: string, handler: StreamHandler): Task<void> {

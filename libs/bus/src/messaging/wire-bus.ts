@@ -1,4 +1,4 @@
-import type { EagerIterator, Logger, Timers } from '@orrery/runtime';
+import type { Clock, EagerIterator, Logger, Timers } from '@orrery/runtime';
 import type {
   Bus,
   Log,
@@ -24,6 +24,8 @@ export interface WireBusParts {
   readonly wire: Wire;
   readonly timers: Timers;
   readonly logger: Logger;
+  /** Given where a member of a queue group can be frozen while others run: requests with a `group` then avoid it. */
+  readonly clock?: Clock;
 }
 
 /** A `Bus` on any `Wire`. What differs between brokers besides the wire is the log, which a subclass adds. */
@@ -37,9 +39,9 @@ export abstract class WireBus implements Bus {
   private closing: Promise<void> | undefined;
 
   protected constructor(protected readonly parts: WireBusParts) {
-    const { wire, timers, logger } = parts;
-    this.requester = new Requester(wire, timers);
-    this.responder = new Responder(wire, timers, logger);
+    const { wire, timers, logger, clock } = parts;
+    this.requester = new Requester(wire, timers, clock);
+    this.responder = new Responder(wire, timers, logger, clock !== undefined);
     wire.onRefusal((subject) => {
       const state = this.unconfirmed.get(subject);
       if (state) state.isRefused = true;

@@ -1,5 +1,6 @@
 import type { BusRights } from '../bus.ts';
 import { catchUpSubject } from '../catch-up/catch-up.ts';
+import { groupSubject, withMembers } from '../messaging/member-subjects.ts';
 import { STREAM_ADVISORY } from '../nats/nats-log-conventions.ts';
 import type { DeclaredStream } from '../streams/declared-stream.ts';
 import { Subjects, subjectToken } from '../subjects.ts';
@@ -61,7 +62,8 @@ export function rightsOf(subjects: Subjects, service: BusService, node?: string)
 
 /** The subjects on which a service does its work, without the cluster's name. */
 export function servedSubjects(service: BusService): string[] {
-  return (service.rights?.(new Subjects('')).subscribe ?? []).flatMap((one) => (one[0] === '.' ? [one.slice(1)] : []));
+  const subscribed = service.rights?.(new Subjects('')).subscribe ?? [];
+  return subscribed.flatMap((one) => (one[0] === '.' && groupSubject(one) === one ? [one.slice(1)] : []));
 }
 
 export function mergedRights(...parts: readonly BusRights[]): BusRights {
@@ -95,7 +97,7 @@ function aboutItself({ cluster }: Subjects, service: string, node?: string): Bus
 
 /** Requests as this user, and telling API servers to stop a streamed reply. */
 function callsApi(subjects: Subjects, user: string): BusRights {
-  return { publish: [subjects.api(user), endsStreamsOf('apiserver')], subscribe: [] };
+  return { publish: [...withMembers(subjects.api(user)), endsStreamsOf('apiserver')], subscribe: [] };
 }
 
 /**

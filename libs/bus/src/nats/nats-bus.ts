@@ -71,7 +71,7 @@ export class NatsBus extends WireBus {
     const inbox = `_INBOX.${subjectToken(user)}.${ids.suffix(12)}`;
     const wire = new NatsWire(connection, inbox, options);
     for (const missing of missingSettings(connection.info)) logger.warn('the NATS server lacks a setting', { missing });
-    return new NatsBus({ wire, timers, logger }, wire, options);
+    return new NatsBus({ wire, timers, logger, clock: options.clock }, wire, options);
   }
 
   /** Makes nothing yet: the first append makes the stream, for which only the log's writer has the permission. */

@@ -150,7 +150,7 @@ export class BusApiTransport implements ApiTransport {
       const data = encodeShared(apiv1.Request, message);
       const signal = limit?.signal ?? options.signal;
       // Also a server that has nothing to tell shows that it lives.
-      const requestOptions = { timeoutMs: this.timeoutMs, signal, readsWhole: !isWatch };
+      const requestOptions = { timeoutMs: this.timeoutMs, signal, readsWhole: !isWatch, group: 'api', givesUp: true };
       yield* forEachOf<Uint8Array, Yielded>(this.bus.requestMany(this.subject, data, requestOptions), take);
     } catch (error) {
       throw problemOf(path, limit?.signal.aborted === true ? limit.signal.reason : error);

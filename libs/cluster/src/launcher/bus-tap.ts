@@ -1,4 +1,4 @@
-import type { Bus, BusService, Message, Subjects } from '@orrery/bus';
+import { type Bus, type BusService, groupSubject, type Message, type Subjects, withMembers } from '@orrery/bus';
 
 /** A message on the bus. A reply has the subject of its request. */
 export interface TappedMessage extends Message {
@@ -9,7 +9,7 @@ export interface TappedMessage extends Message {
 
 /** The subjects on which services in processes of their own write to each other. */
 function betweenServices(subjects: Subjects): string[] {
-  return [subjects.apiOfAll(), subjects.kv(), `${subjects.kv()}.>`, `${subjects.cluster}.raft.>`];
+  return [...withMembers(subjects.apiOfAll()), subjects.kv(), `${subjects.kv()}.>`, `${subjects.cluster}.raft.>`];
 }
 
 /** The broker's user with which the launcher listens to other processes. Its password never leaves the launcher and the broker. */
@@ -31,7 +31,12 @@ export class BusTap {
   /** Calls `listener` with each message until the returned function is called. */
   async listen(listener: (message: TappedMessage) => void): Promise<() => Promise<void>> {
     const observer = await this.connectObserver?.();
-    for (const subject of betweenServices(this.subjects)) await observer?.subscribe(subject, listener);
+    const observe = ({ subject, data }: Message): void => {
+      const shared = groupSubject(subject);
+      // Roll calls are empty.
+      if (shared === subject || data.length > 0) listener({ subject: shared, data });
+    };
+    for (const subject of betweenServices(this.subjects)) await observer?.subscribe(subject, observe);
     this.listeners.add(listener);
     return async () => {
       this.listeners.delete(listener);

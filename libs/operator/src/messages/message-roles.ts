@@ -9,6 +9,7 @@ import {
   repliesTo,
   type StreamHost,
   type Streams,
+  withMembers,
 } from '@orrery/bus';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import { invariant } from '@orrery/runtime';
@@ -74,10 +75,10 @@ export function messageRights(cluster: string, service: string, roles: MessageRo
       ...written.flatMap((name) => producerSubjects({ cluster, name })),
       ...consumes.flatMap(({ name }) => consumerSubjects({ cluster, name, consumer: service })),
       // The parts of a long response are acknowledged.
-      ...calls.flatMap((one) => [requests(one), endsStreamsOf()]),
+      ...calls.flatMap((one) => [...withMembers(requests(one)), endsStreamsOf()]),
       ...answers.map(() => repliesTo()),
     ],
-    subscribe: answers.map(requests),
+    subscribe: answers.map(requests).flatMap(withMembers),
   };
 }
 

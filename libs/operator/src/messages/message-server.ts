@@ -42,7 +42,7 @@ export class MessageServer {
       if (!responder) continue;
       const respond = (message: Message, signal: AbortSignal) =>
         this.respond({ request, response, responder, listeners }, message, signal);
-      const options = { queue: this.service, streamsOnDemand: true };
+      const options = { queue: this.service, streamsOnDemand: true, isWell: () => true };
       served.push(await bus.serveMany(requestSubject(subjects.cluster, pattern), respond, options));
     }
     const calls = [...events].map(([pattern, routes]) => [pattern, this.notify.bind(this, routes)] as const);
