@@ -35,6 +35,7 @@ export { busServices, rightsInMemory } from './launcher/bus-services.ts';
 export type { BusTap, TappedMessage } from './launcher/bus-tap.ts';
 export { ClusterLauncher, type LauncherParts } from './launcher/cluster-launcher.ts';
 export { CrashScope } from './launcher/crash-scope.ts';
+export { type ExaminedUnit, examineUnits } from './launcher/examine-units.ts';
 export { ExternalBroker } from './launcher/external-broker.ts';
 export { heapEnvironment, heapVariables } from './launcher/heap-environment.ts';
 export type { HostPlacement } from './launcher/host-broker/host-placement.ts';

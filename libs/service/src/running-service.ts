@@ -6,6 +6,7 @@ import { AbortedError, holdTime } from '@orrery/runtime';
 import { FaultSeams } from './faults/fault-seams.ts';
 import type { Application, ApplicationParts } from './instance/application.ts';
 import type { ServiceContext, Startable } from './service.ts';
+import { Symptoms } from './symptoms/symptoms.ts';
 
 /** What is the same for all instances in a process. */
 export interface ProcessFacts {
@@ -47,7 +48,7 @@ export async function startService<Config>(
   const ownProcess = facts.ownProcess === true || context.process !== undefined;
   const { inFleet, ...ofProcess } = facts;
   const instanceFacts = { ...ofProcess, service: service.name, instance, startedAtMs, ownProcess };
-  const seams = new FaultSeams(context, config);
+  const seams = new FaultSeams(context, config, facts.ownProcess ? new Symptoms(host.clock) : undefined);
   const tracingConfig = service.tracing?.(config);
   const tracing =
     tracingConfig && (await holdTime(host.timers, startTracing(tracingConfig, service.name, seams.context)));

@@ -1,6 +1,7 @@
 import type { DynamicModule } from '@nestjs/common';
 import type { ModulesContainer, NestFactory } from '@nestjs/core';
 import type { Bus, BusService, Subjects } from '@orrery/bus';
+import type { ApiObserver } from '@orrery/client';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ApiRights, PlannedCluster, PlannedInstance } from './cluster/planned-cluster.ts';
 import type { ActiveFaults } from './faults/active-faults.ts';
@@ -24,6 +25,8 @@ export interface ServiceContext {
   readonly process?: ProcessControl;
   /** The instance's registry, which `startService` creates. It has the metrics of the bus and the process; the service adds its own. */
   readonly metrics?: MetricsRegistry;
+  /** Gets the outcomes of the service's API requests, by which `orrery why` names a sick instance. */
+  readonly apiObserver?: ApiObserver | undefined;
   /** The instance's faults while it has any, for a service that injects some of them itself. `startService` provides it. */
   faults?(): Pick<ActiveFaults, 'strikingClients'> | undefined;
   /** For a container runtime: names what injects the faults of its pods. `startService` provides it. */

@@ -59,6 +59,10 @@ export class BrokerUnit implements Unit {
     this.restarts = new RestartSchedule(parts.host);
   }
 
+  get crashAges(): readonly number[] {
+    return this.restarts.crashAges;
+  }
+
   get httpPort(): number | undefined {
     return this.server.httpPort;
   }

@@ -528,6 +528,7 @@ export class ClusterLauncher {
       instance: plan.unit,
       timers: host.timers,
       random: host.random,
+      clock: host.clock,
       logger: this.logger,
       logFile: layout.logFile(plan.unit),
       spawn: async () => (shared ? shared.spawn(plan) : this.spawnOwnProcess(plan)),

@@ -47,6 +47,10 @@ export class InProcessUnit implements Unit {
     return this.parts.instance;
   }
 
+  get crashAges(): readonly number[] {
+    return this.restarts.crashAges;
+  }
+
   async start(): Promise<void> {
     this.wanted = true;
     if (this.crash) await this.crash.stopped;

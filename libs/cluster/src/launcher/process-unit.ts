@@ -1,5 +1,6 @@
 import {
   type ChildProcess,
+  type Clock,
   exitCodeOf,
   type Logger,
   type Milliseconds,
@@ -29,6 +30,8 @@ export interface ProcessParts {
   readonly instance: string;
   readonly timers: Timers;
   readonly random: Random;
+  /** Without it, crashes are not remembered. */
+  readonly clock?: Clock;
   readonly logger: Logger;
   /** Where the process writes its log lines. */
   readonly logFile: string;
@@ -75,6 +78,10 @@ export class ProcessUnit implements Unit {
 
   get instance(): string {
     return this.parts.instance;
+  }
+
+  get crashAges(): readonly number[] {
+    return this.restarts.crashAges;
   }
 
   async start(): Promise<void> {

@@ -9,8 +9,11 @@ const retryDelay: Milliseconds = 10;
 
 /** What a service says of its health; one that does not answer, or has not started yet, is not healthy. */
 export async function askStatus(bus: Bus, subject: string): Promise<UnitHealth> {
-  const status = await ask(bus, subject);
-  if (!status) return { healthy: false, message: 'does not answer', version: '' };
+  const status = await askOnce(bus, subject);
+  return status ? healthOf(status) : { healthy: false, message: 'does not answer', version: '' };
+}
+
+export function healthOf(status: statusv1.StatusResponse): UnitHealth {
   const problem = status.checks.find((check) => !check.healthy)?.message;
   const message = problem ?? (status.starting ? 'starting' : '');
   const { healthy, version, leader, revision = status.consumedRevision } = status;
@@ -26,16 +29,21 @@ export async function awaitStatus(
   gone: AbortSignal,
 ): Promise<void> {
   for (;;) {
-    const status = await ask(bus, subject);
+    const status = await askOnce(bus, subject);
     if (status?.processId === processId && !status.starting) return;
     if (gone.aborted) throw new AbortedError(`waiting for ${subject}`);
     await timers.sleep(retryDelay, gone);
   }
 }
 
-async function ask(bus: Bus, subject: string): Promise<statusv1.StatusResponse | undefined> {
+/** `undefined` without a response. */
+export async function askOnce(
+  bus: Bus,
+  subject: string,
+  timeoutMs = answerTimeout,
+): Promise<statusv1.StatusResponse | undefined> {
   try {
-    const answer = await bus.request(subject, statusv1.StatusRequest.encode({}).finish(), { timeoutMs: answerTimeout });
+    const answer = await bus.request(subject, statusv1.StatusRequest.encode({}).finish(), { timeoutMs });
     return statusv1.StatusResponse.decode(answer);
   } catch (error) {
     if (error instanceof NoResponderError || error instanceof RequestTimeoutError) return undefined;

@@ -27,6 +27,10 @@ export class SuccessorUnit implements Unit {
     this.instance = parts.unit.instance;
   }
 
+  get crashAges(): readonly number[] {
+    return this.parts.unit.crashAges ?? [];
+  }
+
   async start(): Promise<void> {
     const { unit, predecessor, timers } = this.parts;
     if (this.state !== 'waiting') return unit.start();

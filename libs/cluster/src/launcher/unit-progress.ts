@@ -17,8 +17,10 @@ export function withLag(units: readonly UnitStatus[], revisions: RevisionHistory
   });
 }
 
+type Elected = Pick<UnitStatus, 'service' | 'state' | 'healthy'> & { readonly leader?: boolean | undefined };
+
 /** A service whose instances all stand by does no work. */
-export function withLeaderCheck(units: readonly UnitStatus[]): UnitStatus[] {
+export function withLeaderCheck<Unit extends Elected>(units: readonly Unit[]): Unit[] {
   const standsBy = (service: string): boolean =>
     units.every((unit) => unit.service !== service || unit.state !== 'running' || unit.leader === false);
   return units.map((unit) =>

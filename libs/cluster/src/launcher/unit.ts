@@ -37,6 +37,8 @@ export interface Unit {
   readonly instance: string;
   /** Of a running NATS server: where it serves its monitoring endpoints, on 127.0.0.1. */
   readonly httpPort?: number | undefined;
+  /** Milliseconds since each crash of the last minute, the oldest first. */
+  readonly crashAges?: readonly number[];
   /** Resolves when the unit is ready for work. */
   start(): Promise<void>;
   /** Ends the unit in good order. */

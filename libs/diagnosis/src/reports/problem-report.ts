@@ -21,12 +21,13 @@ export interface ProblemReport {
 const printedMax = 50;
 const waitingMax = 5;
 
-/** Throws `ApiError` for a namespace that does not exist, so that a typo does not pass for good health. `scope` words what was checked, where the caller reports on more. `failing` are sentences on the cluster's own unhealthy services, which only the text has. */
+/** Throws `ApiError` for a namespace that does not exist, so that a typo does not pass for good health. `scope` words what was checked, where the caller reports on more. `failing` are lines on `failingCount` of the cluster's own services, which only the text has. */
 export async function problemReport(
   cluster: DiagnosedCluster,
   namespace = '',
   scope = '',
   failing: readonly string[] = [],
+  failingCount = failing.length,
 ): Promise<ProblemReport> {
   if (namespace && cluster.view.isMissing(objectId(Namespace, '', namespace)))
     throw badRequest(`there is no namespace "${oneLine(namespace)}"`);
@@ -41,7 +42,7 @@ export async function problemReport(
     ...(failing.length > 0 ? [...failing, ''] : []),
     ...problems.slice(0, printedMax).flatMap((problem) => [...problemLines(problem), '']),
     isOnlyServices
-      ? `${counted(failing.length, 'unhealthy service')} found. No Kubernetes object${place} shows a problem.`
+      ? `${counted(failingCount, 'unhealthy service')} found. No Kubernetes object${place} shows a problem.`
       : `${count} found${scope}${place}${rest}.`,
     ...(waiting.length > 0 ? ['Still in progress:', ...waiting.map((sentence) => `  ${sentence}`)] : []),
     ...(unreadable.length > 0 ? [`Could not be read, and so not checked: ${oneLine(unreadable.join(', '))}.`] : []),

@@ -30,7 +30,6 @@ export type ServiceReason =
   | 'RequestsFailing'
   | 'WatchesFailing'
   | 'Unhealthy'
-  | 'StreamUnreadable'
   | 'WebhookBlocksWrites';
 
 export function isNote({ reason }: ServiceProblem): boolean {

@@ -94,6 +94,12 @@ export class BusFaults {
     return reply;
   }
 
+  /** A roll call crosses the same network as a request. */
+  async rollCall(isWell: () => boolean | Promise<boolean>): Promise<boolean> {
+    for (const way of ['inbound', 'outbound'] as const) await this.orSilence(this.cross(way));
+    return isWell();
+  }
+
   async *stream(whole: Message, signal: AbortSignal, handler: StreamHandler): AsyncGenerator<Uint8Array> {
     const message = this.single(whole);
     const copies = await this.orSilence(this.cross('inbound'));

@@ -1,10 +1,11 @@
-import { type Bus, type Log, type LogEntry, streamsThrough } from '@orrery/bus';
+import { type Bus, type Log, type LogEntry, type ServeOptions, type StreamHandler, streamsThrough } from '@orrery/bus';
 import type { ApiTransport } from '@orrery/client';
 import { type Disk, type DiskFile, eagerIterator, holdTime, isPending, pull } from '@orrery/runtime';
 import { BusMetrics } from '../metrics/bus-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { RegistryLogMetrics } from '../metrics/registry-log-metrics.ts';
 import type { ServiceContext } from '../service.ts';
+import type { Symptoms } from '../symptoms/symptoms.ts';
 import { TrafficCounter } from '../traffic/traffic-counter.ts';
 import type { DataCopy } from './disk-corruption.ts';
 import type { Injector } from './fault-effects.ts';
@@ -37,6 +38,7 @@ export class FaultSeams {
   constructor(
     readonly plain: ServiceContext,
     readonly config: unknown,
+    readonly symptoms?: Symptoms,
   ) {
     const { bus, host } = plain;
     const { clock } = host;
@@ -64,6 +66,7 @@ export class FaultSeams {
           ),
       }),
       metrics: this.metrics,
+      apiObserver: symptoms?.observer,
       faults: () => this.hooks?.faults,
       injectsPodFaults: (injector) => {
         this.podInjector = injector;
@@ -120,16 +123,27 @@ export class FaultSeams {
       serve: (subject, handler, options) =>
         bus.serve(subject, (got) => (this.hooks ? this.hooks.bus.answer(got, handler) : handler(got)), options),
       serveMany: (subject, handler, options) =>
-        bus.serveMany(
-          subject,
-          (got, signal) => (this.hooks ? this.hooks.bus.stream(got, signal, handler) : handler(got, signal)),
-          options,
-        ),
+        bus.serveMany(subject, this.streamHandlerOn(subject, handler), this.rollCallsOn(options)),
       log: async (name, options) => this.logOn(await bus.log(name, options), name),
       onReconnect: (listener) => bus.onReconnect(listener),
       flush: () => bus.flush(),
       close: () => bus.close(),
     };
+  }
+
+  private streamHandlerOn(subject: string, handler: StreamHandler): StreamHandler {
+    const { symptoms } = this;
+    const faulty: StreamHandler = (got, signal) =>
+      this.hooks ? this.hooks.bus.stream(got, signal, handler) : handler(got, signal);
+    if (!symptoms || subject !== this.plain.subjects.apiOfAll()) return faulty;
+    return (got, signal) => symptoms.responding(got.data, faulty(got, signal));
+  }
+
+  private rollCallsOn(options: ServeOptions | undefined): ServeOptions | undefined {
+    const own = options?.isWell;
+    if (!own) return options;
+    const isWell = () => !this.symptoms?.respondsBadly && own();
+    return { ...options, isWell: () => (this.hooks ? this.hooks.bus.rollCall(isWell) : isWell()) };
   }
 
   private logOn(log: Log, name: string): Log {
@@ -161,11 +175,13 @@ export class FaultSeams {
     const counted = (result: IteratorResult<LogEntry>) => {
       if (result.done) return result;
       this.traffic.consumed += 1;
-      metrics?.consumed(result.value);
+      const lateBy = metrics?.consumed(result.value);
+      this.symptoms?.consumed(lateBy);
       return result;
     };
     const failed = (error: unknown): never => {
       metrics?.consumerFailed(error);
+      this.symptoms?.consumerFailed(error);
       throw error;
     };
     const arrived = (result: IteratorResult<LogEntry>) => {
@@ -200,7 +216,9 @@ export class FaultSeams {
       },
       append: (data) => this.write('append', path, () => file.append(data)),
       writeDurably: (offset, data) =>
-        this.hooks ? this.hooks.disk.writeDurably(file, path, offset, data) : file.writeDurably(offset, data),
+        this.observed(
+          this.hooks ? this.hooks.disk.writeDurably(file, path, offset, data) : file.writeDurably(offset, data),
+        ),
       overwrite: (offset, data) => file.overwrite?.(offset, data),
       allocate: (size) => this.write('durable', path, () => file.allocate(size)),
       sync: () => this.write('sync', path, () => file.sync()),
@@ -211,6 +229,10 @@ export class FaultSeams {
   }
 
   private write(kind: 'append' | 'sync' | 'durable', path: string, work: () => Promise<void>): Promise<void> {
-    return this.hooks ? this.hooks.disk.write(kind, path, work) : work();
+    return this.observed(this.hooks ? this.hooks.disk.write(kind, path, work) : work());
+  }
+
+  private observed(write: Promise<void>): Promise<void> {
+    return this.symptoms?.writing(write) ?? write;
   }
 }

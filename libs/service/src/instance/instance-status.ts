@@ -20,7 +20,7 @@ export class InstanceStatus {
   constructor(
     private readonly facts: InstanceFacts,
     private readonly providers: () => readonly object[],
-    private readonly seams: Pick<FaultSeams, 'plain' | 'traffic' | 'hooks' | 'metrics'>,
+    private readonly seams: Pick<FaultSeams, 'plain' | 'context' | 'symptoms' | 'traffic' | 'hooks' | 'metrics'>,
   ) {
     seams.metrics.defer(() => {
       registerStatusMetrics(seams.metrics, () => this.read());
@@ -41,6 +41,8 @@ export class InstanceStatus {
       consumedRevision: seams.plain.bus.consumedPosition?.(),
       traffic: seams.traffic.read(),
       faulted: seams.hooks !== undefined,
+      nowMs: Math.max(0, Math.round(seams.context.host.clock.now())),
+      symptoms: seams.symptoms?.read() ?? [],
     };
     const healthy = !starting && checks.every((check) => check.healthy);
     return { ...this.facts, ...progress, starting, healthy, checks };

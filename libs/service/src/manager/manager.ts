@@ -49,7 +49,7 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
   ) {
     const { user, kubeconfig, fieldManager, monitoring, sharesObjects = true } = options;
     this.metrics = context.metrics ?? new MetricsRegistry();
-    this.observer = clientMetrics(this.metrics, context.host.clock);
+    this.observer = clientMetrics(this.metrics, context.host.clock, context.apiObserver);
     const source = clusterSource(
       { ...context, ...(fieldManager && { fieldManager }) },
       user,

@@ -56,12 +56,16 @@ export class RegistryLogMetrics {
     this.appendedRevision = position;
   }
 
-  consumed({ data }: LogEntry): void {
+  /** Returns how late the entry is, if it is sampled. */
+  consumed({ data }: LogEntry): Milliseconds | undefined {
     const now = this.clock.monotonic();
-    if (now < this.nextSampleAt) return;
+    if (now < this.nextSampleAt) return undefined;
     this.nextSampleAt = now + sampleInterval;
     const committedAt = commitTimeOf(data);
-    if (committedAt > 0) this.delivery().observe(Math.max(0, this.clock.now() - committedAt) / 1_000);
+    if (committedAt === 0) return undefined;
+    const lateBy = Math.max(0, this.clock.now() - committedAt);
+    this.delivery().observe(lateBy / 1_000);
+    return lateBy;
   }
 
   consumerFailed(error: unknown): void {

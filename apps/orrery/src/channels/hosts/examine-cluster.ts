@@ -1,25 +1,73 @@
-import type { ClusterLayout } from '@orrery/cluster/basics';
-import type { ServiceProblem } from '@orrery/diagnosis';
-import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { type ClusterLayout, withLeaderCheck } from '@orrery/cluster/basics';
+import { type ExaminedHost, judgeServices, type ServiceProblem } from '@orrery/diagnosis/services';
+import { errorMessage, SystemClock } from '@orrery/runtime';
+import { fullDisks } from '../../data-directory/free-space.driver.ts';
+import { AdminTimeoutError, askAdmin } from '../admin/admin-socket.driver.ts';
+import { ifUnknown } from '../admin/verb-requests.ts';
 import { ClusterHosts } from './cluster-hosts.driver.ts';
-import { surveyHosts, unitsOfHost } from './host-survey.ts';
+import { type HostReport, surveyHost, withLosses } from './host-survey.ts';
+import type { OtherHost } from './other-host.driver.ts';
+
+/** A launcher's probes take up to four seconds. */
+const timeoutMs = 8_000;
+const silenceMinMs = 3_000;
+const clock = new SystemClock();
+
+type Place = Pick<ClusterLayout, 'root' | 'adminSocket'>;
 
 /** What `orrery why` says of the services and hosts, causes first. Takes a few seconds where an instance is silent. Never rejects. */
-export async function examineCluster({
-  root,
-  adminSocket,
-}: Pick<ClusterLayout, 'root' | 'adminSocket'>): Promise<ServiceProblem[]> {
-  const [own, others] = await Promise.all([
-    askAdmin(adminSocket, ['status']).catch(() => []),
-    surveyHosts(new ClusterHosts(root).others()),
-  ]);
-  return [...own, ...others.flatMap(unitsOfHost)]
-    .filter(({ healthy }) => !healthy)
-    .map(({ instance, message }) => ({
-      reason: 'Unhealthy',
-      instances: [instance],
-      isCause: true,
-      ageMs: 0,
-      sentence: `${instance}: ${message}`,
-    }));
+export async function examineCluster(place: Place): Promise<ServiceProblem[]> {
+  return judgeHosts(place, await examineHosts(place));
+}
+
+/** Never rejects. */
+export async function judgeHosts(_place: Place, hosts: readonly ExaminedHost[]): Promise<ServiceProblem[]> {
+  return judgeServices(hosts);
+}
+
+/** This host first. Never rejects. */
+export async function examineHosts(place: Place): Promise<ExaminedHost[]> {
+  const hosts = new ClusterHosts(place.root);
+  const others = hosts.others();
+  const { node, isServer } = hosts.own();
+  const own = examineOwn(place).then((found) => ({ ...found, isServer, node: others.length > 0 ? node : undefined }));
+  const all = await Promise.all([own, ...others.map(examineOther)]);
+  if (!hosts.hasGrown) return all;
+  // A launcher sees only its own instances of an elected service.
+  const ofServers = all.flatMap((host) => (host.isServer ? host.instances : []));
+  const checked = new Map(withLeaderCheck(ofServers).map((one) => [one.instance, one]));
+  return all.map((host) => ({ ...host, instances: host.instances.map((one) => checked.get(one.instance) ?? one) }));
+}
+
+async function examineOwn({ root, adminSocket }: Place) {
+  try {
+    const report = await askAdmin(adminSocket, ['host', 'examined'], timeoutMs).catch(ifUnknown(undefined));
+    const units = report?.units ?? [...(await askAdmin(adminSocket, ['status'], timeoutMs)), ...fullDisks(root)];
+    // A launcher may have been started with another clock than this command.
+    return { instances: units.map(withLosses), clockOffsetMs: report && offsetOf(report) };
+  } catch (error) {
+    return { instances: [], trouble: { message: errorMessage(error), isUp: error instanceof AdminTimeoutError } };
+  }
+}
+
+async function examineOther(host: OtherHost) {
+  const { node, isServer } = host;
+  const askedAt = clock.monotonic();
+  const { report, problem } = await surveyHost(host, { examines: true, timeoutMs });
+  if (!report) {
+    // A quick failure, such as that of a certificate, is no silence.
+    const isUp = clock.monotonic() - askedAt > silenceMinMs && (await host.isUp());
+    return { node, isServer, instances: [], trouble: { message: problem, isUp } };
+  }
+  return {
+    node,
+    isServer,
+    instances: report.units.map((unit) => withLosses({ ...unit, instance: host.nameOf(unit.instance) })),
+    clockOffsetMs: offsetOf(report),
+    trouble: report.isStarted ? undefined : { message: 'starting', isStarting: true },
+  };
+}
+
+function offsetOf({ nowMs }: HostReport): number | undefined {
+  return typeof nowMs === 'number' ? nowMs - clock.now() : undefined;
 }

@@ -1,3 +1,4 @@
+import type { ExaminedUnit } from '@orrery/cluster';
 import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { errorMessage } from '@orrery/runtime';
 import type { Build } from '../../host/own-build.ts';
@@ -6,11 +7,13 @@ import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { ClusterHosts } from './cluster-hosts.driver.ts';
 import type { OtherHost } from './other-host.driver.ts';
 
-const timeoutMs = 5_000;
+const usualTimeoutMs = 5_000;
 
 /** The launcher's verb `host`. */
 export interface HostReport {
-  readonly units: readonly UnitStatus[];
+  readonly units: readonly ExaminedUnit[];
+  /** By the host's clock, at the end. Absent up to 0.4.0. */
+  readonly nowMs?: number;
   readonly build: Build;
   /** Each service is a process of its own. */
   readonly processes: boolean;
@@ -30,12 +33,15 @@ export type HostedUnit = UnitStatus & { readonly host?: string };
 
 /** Never rejects. */
 export function surveyHosts(hosts: readonly OtherHost[]): Promise<SurveyedHost[]> {
-  return Promise.all(hosts.map(surveyHost));
+  return Promise.all(hosts.map((host) => surveyHost(host)));
 }
 
-export async function surveyHost(host: OtherHost): Promise<SurveyedHost> {
+export async function surveyHost(
+  host: OtherHost,
+  { examines = false, timeoutMs = usualTimeoutMs } = {},
+): Promise<SurveyedHost> {
   try {
-    const report = await host.ask(['host'], timeoutMs);
+    const report = await host.ask(examines ? ['host', 'examined'] : ['host'], timeoutMs);
     const texts = report.units.flatMap((unit) => [unit.service, unit.instance, unit.state, unit.message, unit.version]);
     if ([...texts, report.build.version, report.build.commit].every((text) => typeof text === 'string'))
       return { host, report };
@@ -57,6 +63,11 @@ export function unitsOfHost({ host, report, problem = 'starting' }: SurveyedHost
   if (report?.isStarted) return units;
   const row = { service: 'host', instance: host.node, host: host.node, processId: 0, version: '' };
   return [...units, { ...row, state: report ? 'running' : 'stopped', healthy: false, message: problem }];
+}
+
+/** The launcher calls such a server healthy, so that starts, upgrades and joins do not wait for a user. */
+export function withLosses<Unit extends UnitStatus>(unit: Unit): Unit {
+  return unit.hasLostEvents ? { ...unit, healthy: false } : unit;
 }
 
 /** The other host that runs an instance, and its name there. `undefined`: this host does, or none. Throws `NotRunningError` where its host is unreachable. */

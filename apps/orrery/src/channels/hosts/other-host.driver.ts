@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
+import { createConnection } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import type { KeyPair } from '@orrery/certificates';
@@ -17,6 +18,7 @@ import {
 import { hostApiPort } from './host-ports.ts';
 
 const connectTimeoutMs = 4_000;
+const handshakeTimeoutMs = 1_000;
 /** Of a response, or a line of a stream: a worker must not fill a server's memory. */
 const responseBytesMax = 16 * 2 ** 20;
 /** Below the five seconds after which the host closes an idle connection. */
@@ -61,6 +63,19 @@ export class OtherHost implements RemoteHost {
       return JSON.parse(await readBody(await this.send(asked, signal, body), responseBytesMax));
     } catch (error) {
       throw signal?.aborted ? new AdminTimeoutError(timeoutMs ?? 0) : this.explained(error);
+    }
+  }
+
+  /** Whether its kernel accepts connections for the launcher, which it does for a frozen one too. */
+  async isUp(): Promise<boolean> {
+    const socket = createConnection(hostApiPort, this.address);
+    try {
+      await once(socket, 'connect', { signal: AbortSignal.timeout(handshakeTimeoutMs) });
+      return true;
+    } catch {
+      return false;
+    } finally {
+      socket.destroy();
     }
   }
 

@@ -1,32 +1,24 @@
-import { type UnitStatus, UsageError } from '@orrery/cluster/basics';
+import { UsageError } from '@orrery/cluster/basics';
 import {
   diagnoseCluster,
   findSuspects,
   objectReport,
   objectReportText,
   problemReport,
-  stoppedUnits,
   suspectLines,
 } from '@orrery/diagnosis';
 import { HistoryError, UnknownObjectError } from '@orrery/history';
-import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
-import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
-import { surveyHosts } from '../../channels/hosts/host-survey.ts';
 import type { Call } from '../../command-line/command.ts';
 import { listed, oneOf } from '../../command-line/option-values.ts';
-import { fullDisks } from '../../data-directory/free-space.driver.ts';
-import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { logReader } from '../../launcher/live-diagnosis.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
 import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
-import { clusterStatus, unhealthySentence } from '../status/status-table.ts';
 import type { whyFlags } from './history-commands.ts';
+import { serviceHealth, warnWithoutHistory } from './service-health.ts';
 import { withHistory } from './with-history.ts';
 
-const statusTimeoutMs = 3_000;
-
 /** `orrery why`. */
-export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
+export async function printWhy(call: Call<typeof whyFlags>): Promise<void> {
   const { values, operands, terminal } = call;
   const [object, field] = objectAndField(operands);
   const failing = listed(values['fail-on'] ?? '').map((kind) =>
@@ -35,13 +27,20 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
   const listsSuspects = values.suspects || failing.includes('suspects');
   if (object !== undefined && listsSuspects)
     throw new UsageError("suspects are listed for a cluster or a namespace; an object's are among its notes");
-  return withHistory(call, async ({ history, nowMs, revisionOf }) => {
+  const isOfNow = values.file === undefined && values.at === 'now';
+  // What is wrong with the command line or the data directory is for the history to report.
+  const examined = (async () => (isOfNow ? serviceHealth(chosenCluster(values)) : undefined))().catch(() => undefined);
+  const reached = Promise.withResolvers<void>();
+  const printed = withHistory(call, async ({ history, nowMs, revisionOf }) => {
     const isPresent = nowMs !== undefined && values.at === 'now';
-    const units = isPresent ? await unitsOf(chosenCluster(values), terminal) : undefined;
-    const present = isPresent && { nowMs, ...(await liveEvidence(chosenCluster(values), units?.judged)) };
-    const unhealthy = units?.all.filter(({ healthy }) => !healthy);
-    const sentences = unhealthy?.map(unhealthySentence) ?? [];
-    const source = { history, at: await revisionOf(values.at), ...present };
+    const at = await revisionOf(values.at);
+    reached.resolve();
+    const health = await examined;
+    if (isPresent && !health) terminal.warn("the services' health was not checked; try orrery status");
+    const { lines = [], count = 0, notes = [], unhealthy = [], stoppedServices } = health ?? {};
+    const logs = isPresent && logReader(chosenCluster(values).kubeconfig);
+    const present = logs && { nowMs, logs, ...(stoppedServices && { stoppedServices }) };
+    const source = { history, at, ...present };
     if (object === undefined) {
       const { namespace } = values;
       const surveyed = isPresent && !namespace ? consumerStatus(chosenCluster(values).adminSocket) : undefined;
@@ -53,15 +52,18 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
         ...(problems.length > 0 ? [...problems, ''] : []),
       ];
       const scope = eventLines.length > 0 ? ' in Kubernetes objects' : '';
-      const { text, ...report } = await problemReport(cluster, namespace, scope, sentences);
+      const { text, ...report } = await problemReport(cluster, namespace, scope, lines, count);
       const suspects = findSuspects(cluster.view, ({ metadata }) => !namespace || metadata.namespace === namespace);
       const events = consumers.length + problems.length > 0 ? { consumers, problems } : undefined;
-      const unhealthyServices = unhealthy?.length
-        ? unhealthy.map(({ service, instance, state, message }) => ({ service, instance, state, message }))
-        : undefined;
-      const result = { revision: source.at, ...report, suspects, events, unhealthyServices };
+      const unhealthyServices = unhealthy.length > 0 ? unhealthy : undefined;
+      const serviceProblems = health?.problems.length ? health.problems : undefined;
+      const result = { revision: source.at, ...report, suspects, events, unhealthyServices, serviceProblems };
       if (failing.some((kind) => result[kind].length > 0)) process.exitCode = 1;
-      return terminal.result(result, [...eventLines, text].join('\n'), ...suspectLines(suspects, listsSuspects));
+      return terminal.result(
+        result,
+        [...eventLines, text, ...notes].join('\n'),
+        ...suspectLines(suspects, listsSuspects),
+      );
     }
     const report = await objectReport(source, { object, namespace: values.namespace ?? 'default', field }).catch(
       (error: unknown) => {
@@ -70,8 +72,12 @@ export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
     );
     if (failing.length > 0 && report.diagnosis?.health === 'problem') process.exitCode = 1;
     terminal.result(report, objectReportText(report, terminal.paint));
-    for (const sentence of sentences) terminal.warn(sentence);
+    for (const line of lines.filter(Boolean)) terminal.warn(line);
   });
+  // Handled below.
+  printed.catch(() => undefined);
+  await warnWithoutHistory(examined, Promise.race([reached.promise, printed]), terminal);
+  return printed;
 }
 
 /** The user of a running cluster thinks of its objects, and not of its recording. */
@@ -81,27 +87,6 @@ function notFound({ ref: { resource, namespace, name }, suggestion }: UnknownObj
     'not-recorded',
     `${resource} "${name}" not found${namespace && ` in namespace ${namespace}`}${advice}`,
   );
-}
-
-async function unitsOf({ adminSocket, root }: Cluster, terminal: Terminal) {
-  const hosts = new ClusterHosts(root);
-  const surveyed = surveyHosts(hosts.others());
-  const units = await askAdmin(adminSocket, ['status'], statusTimeoutMs).catch(() => undefined);
-  if (!units) terminal.warn("the launcher did not respond, so the services' health was not checked; try orrery status");
-  return units && clusterStatus(hosts, [...units, ...fullDisks(root)], await surveyed);
-}
-
-/** The services' mirror pods lag, and ephemeral clusters have none. They are used if the launcher is slow. */
-async function liveEvidence({ kubeconfig }: Cluster, all: readonly UnitStatus[] | undefined) {
-  const logs = logReader(kubeconfig);
-  if (!all) return { logs };
-  const stopped = new Set(all.filter(({ state }) => state === 'stopped').map(({ instance }) => instance));
-  const units = () =>
-    all.filter(({ service }) => service !== 'host').map(({ instance, service }) => ({ unit: instance, service }));
-  return {
-    logs,
-    stoppedServices: await stoppedUnits({ units, isRunning: (unit) => !stopped.has(unit) }, { isTest: false }),
-  };
 }
 
 /** As for kubectl, `pod web` means `pod/web`. */

@@ -3,6 +3,7 @@ import { type History, resolveMoment } from '@orrery/history';
 import { errorMessage, type Host, MemoryLogger, systemHost } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { ifUnknown } from '../../channels/admin/verb-requests.ts';
+import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import type { Call } from '../../command-line/command.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import type { readFlags } from './history-commands.ts';
@@ -57,5 +58,5 @@ async function decrypt({ values, terminal }: Call<typeof readFlags>, source: His
 /** The time of a running cluster. */
 export function clusterNow({ adminSocket }: Cluster, host: Host): Promise<number> {
   // The cluster of a launcher without the verb has the real time.
-  return askAdmin(adminSocket, ['now']).catch(ifUnknown(host.clock.now()));
+  return askAdmin(adminSocket, ['now'], responseTimeoutMs).catch(ifUnknown(host.clock.now()));
 }

@@ -1,8 +1,9 @@
-import type { UnitStatus } from '@orrery/cluster/basics';
+import { isNote, type ServiceProblem, serviceProblemLines } from '@orrery/diagnosis/services';
 import { keepsEarlier } from '@orrery/runtime';
-import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { AdminTimeoutError, askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { examineCluster } from '../../channels/hosts/examine-cluster.ts';
 import { surveyHosts } from '../../channels/hosts/host-survey.ts';
 import { onRunningCluster } from '../../command-line/command.ts';
 import { fullDisks } from '../../data-directory/free-space.driver.ts';
@@ -15,8 +16,8 @@ import { clusterStatus, hostSection, statusTable } from './status-table.ts';
 
 class UnhealthyError extends Error {
   override readonly name = 'UnhealthyError';
-  constructor(units: readonly Pick<UnitStatus, 'instance'>[]) {
-    super(`not healthy: ${units.map(({ instance }) => instance).join(', ') || 'the cluster is still starting'}`);
+  constructor(names: readonly string[]) {
+    super(`not healthy: ${[...new Set(names)].join(', ') || 'the cluster is still starting'}`);
   }
 }
 
@@ -26,15 +27,25 @@ export const statusCommand = onRunningCluster({
   summary: "show each service's process, health, version, role and lag, on every host",
   flags: {
     check: { about: 'exit with 1 unless everything is running and healthy' },
-    all: { about: "--check and --json also cover a single server's workers" },
+    all: { about: "--check and --json also cover a single server's workers, and --check all that status warns of" },
   },
   refuses: ['anotherState', 'stricterVerdict'],
   run: async ({ values, operands, terminal }) => {
     const cluster = chosenCluster(values, operands[0]);
     const { adminSocket, root } = cluster;
     const hosts = new ClusterHosts(root);
+    const examined = isRunning(adminSocket).then(
+      (runs) => (runs ? examineCluster(cluster) : []),
+      () => [],
+    );
+    const warnOfServices = async () => {
+      for (const line of serviceProblemLines(await examined).filter(Boolean)) terminal.warn(line);
+    };
     const [reported, { consumers, problems, isUnreadable }, surveyed] = await Promise.all([
-      askAdmin(adminSocket, ['status'], responseTimeoutMs),
+      askAdmin(adminSocket, ['status'], responseTimeoutMs).catch(async (error: unknown) => {
+        if (error instanceof AdminTimeoutError) await warnOfServices();
+        throw error;
+      }),
       consumerStatus(adminSocket),
       isRunning(adminSocket).then((runs) => surveyHosts(runs ? hosts.others() : [])),
     ]);
@@ -51,17 +62,25 @@ export const statusCommand = onRunningCluster({
     ];
     terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : sections.join('\n\n'));
     if (consumers.length > 0 && !values.json) terminal.print(`\n${consumerTable(consumers, terminal.paint)}`);
+    await warnOfServices();
     for (const problem of problems) terminal.warn(problem);
     const run = options?.joined ? { mappings: [] } : await currentMappings(adminSocket);
     if (run.mappings.length > 0 && !values.json) terminal.print(`\n${mappingTable(run, terminal.paint)}`);
     for (const warning of mappingWarnings(run)) terminal.warn(warning);
     if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
-    const unhealthy = judged.filter(({ healthy }) => !healthy);
+    const unhealthy = judged.filter(({ healthy }) => !healthy).map(({ instance }) => instance);
+    if (values.all) unhealthy.push(...(await examined).flatMap(namesIn));
     const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
     // Without NATS servers of our own, the account may merely lack a permission.
     const hasOwnNats = units.some(({ service }) => service === 'nats');
-    if (values.check && isUnreadable && hasOwnNats && !keepsEarlier('unreadableStreamsPass'))
-      throw new UnhealthyError([{ instance: 'the event streams' }]);
+    if (values.check && isUnreadable && (values.all || (hasOwnNats && !keepsEarlier('unreadableStreamsPass'))))
+      throw new UnhealthyError(['the event streams']);
   },
 });
+
+function namesIn(problem: ServiceProblem): readonly string[] {
+  if (isNote(problem)) return [];
+  if (problem.reason === 'WebhookBlocksWrites') return ['a webhook'];
+  return problem.instances.length > 0 ? problem.instances : [problem.host ?? 'the cluster'];
+}

@@ -1,7 +1,7 @@
 import { type UnitStatus, withLeaderCheck } from '@orrery/cluster/basics';
 import { plain } from '@orrery/runtime';
 import type { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
-import { type HostedUnit, type SurveyedHost, unitsOfHost } from '../../channels/hosts/host-survey.ts';
+import { type HostedUnit, type SurveyedHost, unitsOfHost, withLosses } from '../../channels/hosts/host-survey.ts';
 import type { RemoteHost } from '../../channels/hosts/other-host.driver.ts';
 import { table } from '../../terminal/table.ts';
 import type { Paint } from '../../terminal/terminal.ts';
@@ -41,16 +41,6 @@ function hostTrouble({ state, message }: UnitStatus): string {
   return state === 'running' ? 'is starting' : `is unreachable: ${message}`;
 }
 
-/** A row that is not healthy, for `orrery why`. */
-export function unhealthySentence(unit: UnitStatus): string {
-  const { service, instance, state, message } = unit;
-  if (service === 'host') return plain(`The host ${instance} ${hostTrouble(unit)}`);
-  const reason = message.replace(/\s+/g, ' ').trim();
-  return plain(
-    `Orrery's ${service} (${instance}) is ${state === 'running' ? 'unhealthy' : state}${reason ? `: ${reason}` : '.'}`,
-  );
-}
-
 function healthText({ state, healthy, message }: UnitStatus): string {
   if (state !== 'running') return message || '-';
   return healthy ? 'healthy' : `unhealthy: ${message}`;
@@ -74,9 +64,4 @@ export function clusterStatus(
   const ofServers = [...own.map((unit) => ({ ...unit, host: node })), ...unitsOf(true)];
   const all = [...withLeaderCheck(ofServers), ...unitsOf(false)];
   return { all, judged: hasGrown ? all : own };
-}
-
-/** The launcher calls such a server healthy, so that starts, upgrades and joins do not wait for a user. */
-function withLosses<Unit extends UnitStatus>(unit: Unit): Unit {
-  return unit.hasLostEvents ? { ...unit, healthy: false } : unit;
 }

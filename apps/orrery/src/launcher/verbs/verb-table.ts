@@ -1,5 +1,6 @@
 import { chosenVersion } from '@orrery/api/basics';
 import { PROTOCOL_VERSION, type ReplayRequest } from '@orrery/bus';
+import { examineUnits } from '@orrery/cluster';
 import { UnknownVerbError, unknownVerbMessage } from '../../channels/admin/verb-requests.ts';
 import type { HostReport } from '../../channels/hosts/host-survey.ts';
 import { writeNewFile } from '../../data-directory/backup-file.driver.ts';
@@ -123,11 +124,17 @@ function fail(message: string): never {
   throw new Error(message);
 }
 
-async function hostReport({ launcher, layout, hosts, started }: RunningCluster): Promise<HostReport> {
+async function hostReport(
+  { launcher, layout, host, hosts, started }: RunningCluster,
+  detail?: 'examined',
+): Promise<HostReport> {
   const options = lastOptions(layout);
+  const isStarted = started.isReached;
+  const units = await (detail === 'examined' ? examineUnits(launcher, host) : launcher.status());
   return {
-    isStarted: started.isReached,
-    units: [...(await launcher.status()).map(withReplacement), ...fullDisks(layout.root)],
+    isStarted,
+    nowMs: host.clock.now(),
+    units: [...units.map(withReplacement), ...fullDisks(layout.root)],
     build: ownBuild,
     processes: options?.processes === true,
     kubernetesVersion: hosts.own().isServer ? chosenVersion(options ?? {}) : undefined,

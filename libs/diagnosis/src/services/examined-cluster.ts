@@ -1,0 +1,36 @@
+/** The launchers' reports, from which problems of services are judged. */
+export interface ExaminedHost {
+  /** Absent in a cluster of one host. */
+  readonly node?: string | undefined;
+  readonly isServer: boolean;
+  /** Under their names in the whole cluster. */
+  readonly instances: readonly ExaminedInstance[];
+  /** How far its clock is ahead of the asking host's. */
+  readonly clockOffsetMs?: number | undefined;
+  /** Why there is no report, or only a part. `isUp`: its kernel accepts connections for the launcher. */
+  readonly trouble?: { readonly message: string; readonly isUp?: boolean; readonly isStarting?: boolean } | undefined;
+}
+
+/** A row of `orrery status`. */
+export interface ExaminedInstance {
+  readonly service: string;
+  readonly instance: string;
+  readonly state: 'running' | 'stopped' | 'restarting';
+  readonly processId: number;
+  readonly healthy: boolean;
+  readonly message: string;
+  readonly lastExitCode?: number | undefined;
+  readonly leader?: boolean | undefined;
+  /** Absent from launchers of earlier releases. */
+  readonly examination?: Examination | undefined;
+}
+
+export interface Examination {
+  /** Milliseconds since each crash of the last minute, the oldest first. */
+  readonly crashAges: readonly number[];
+  /** For each round of probes; `null` for one without a response. Absent for what is not probed on the bus. */
+  readonly responseTimes?: readonly (readonly (number | null)[])[] | undefined;
+  /** How far its clock is ahead of its host's. */
+  readonly clockOffsetMs?: number | undefined;
+  readonly symptoms: readonly { readonly kind: string; readonly detail: string; readonly ageMs: number }[];
+}
