@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Bus, Log, LogEntry } from '../bus.ts';
 import { catchUpSubject, requestCatchUp, serveCatchUp } from '../catch-up/catch-up.ts';
+import { memberSubject } from '../messaging/member-subjects.ts';
 import { Subjects } from '../subjects.ts';
 import { type NatsTestServer, natsTestServer } from '../testing/nats-test-server.ts';
 import { serviceUsers } from './service-users.ts';
@@ -68,6 +69,9 @@ describe('the users of a cluster [needs nats-server]', () => {
     expect(chunkCount).toBe(100);
     const asAdmin = as('kubelet-node-1').requestMany(subjects.api('system:admin'), nothing)[Symbol.asyncIterator]();
     await expect(asAdmin.next()).rejects.toMatchObject({ name: 'NotPermittedError' });
+    const atMember = (user: string) => as('kubelet-node-1').request(memberSubject(subjects.api(user), 'a'), nothing);
+    await expect(atMember('system:node:node-1')).rejects.toMatchObject({ name: 'NoResponderError' });
+    await expect(atMember('system:admin')).rejects.toMatchObject({ name: 'NotPermittedError' });
     await serving.stop();
   });
 
