@@ -75,9 +75,9 @@ export class HostCluster {
       .slice(1);
   }
 
-  async join(host: Host, role: Role): Promise<void> {
+  async join(host: Host, role: Role, ...flags: string[]): Promise<void> {
     const invitation = await this.invitation(role);
-    succeeded(await host.orrery(...invitation, `--node-name=${host.nodeName}`));
+    succeeded(await host.orrery(...invitation, `--node-name=${host.nodeName}`, ...flags));
     this.hosts.set(host, { role, restart: invitation.slice(0, 2) });
   }
 

@@ -51,10 +51,14 @@ export class Load {
     return `--service=${service}`;
   }
 
-  async startWritesAndEvents(): Promise<void> {
-    await this.cluster.client.kubectl('create', 'namespace', namespace);
+  startEvents(): void {
     writeFileSync(join(this.journal, 'start'), '');
     this.kinds.push('events');
+  }
+
+  async startWritesAndEvents(): Promise<void> {
+    await this.cluster.client.kubectl('create', 'namespace', namespace);
+    this.startEvents();
     await this.startOutside('writes', `${this.cluster.proxyUrl}${configMaps}`);
   }
 

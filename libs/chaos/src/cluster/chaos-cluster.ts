@@ -8,7 +8,7 @@ import {
   surveyEvents,
 } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, type DynamicClient } from '@orrery/client';
-import type { ProblemReport } from '@orrery/diagnosis';
+import type { ProblemReport, ServiceProblem } from '@orrery/diagnosis';
 import type { OperationLog } from '@orrery/history';
 import type { Host, Milliseconds } from '@orrery/runtime';
 
@@ -56,6 +56,10 @@ export interface ChaosCluster {
   clusterNow?(): Promise<Milliseconds>;
   /** For the report of an experiment that does not pass. */
   readonly diagnose?: (() => Promise<ProblemReport>) | undefined;
+  /** What `orrery why` says of the services and hosts, by symptoms alone. It asks every instance, and may take seconds. */
+  readonly examine?: (() => Promise<ServiceProblem[]>) | undefined;
+  /** This process reaches real pods through cluster IPs and load balancer addresses. */
+  readonly routesServices?: boolean;
   /** Left out: none of the instances has event streams. */
   readonly events?: (() => Promise<EventSurvey>) | undefined;
   ask(topic: 'chaos' | 'status', instance: ServiceInstance, data: Uint8Array): Promise<Reply>;

@@ -104,3 +104,6 @@ export interface ExperimentResult {
   /** The other entries of the report's timeline. */
   readonly happenings: readonly Happening[];
 }
+
+/** What a report draws over time. */
+export type TimeLine = Pick<ExperimentResult, 'from' | 'to' | 'rounds' | 'probes' | 'happenings'>;

@@ -1,5 +1,5 @@
 import { formatDuration, formatTime, type Milliseconds } from '@orrery/runtime';
-import type { ExperimentResult, FaultRound, Happening, ProbeRecord } from '../description/result.ts';
+import type { ExperimentResult, FaultRound, Happening, ProbeRecord, TimeLine } from '../description/result.ts';
 import { strikesText } from '../description/result.ts';
 import { html, type Markup } from './markup.ts';
 import { reportStyle } from './report-style.ts';
@@ -37,20 +37,28 @@ export function reportBody(result: ExperimentResult): Markup {
 ${(result.warnings ?? []).map((text) => html`<p><strong>Warning:</strong> ${text}</p>`)}
 ${lesson ? html`<p><strong>What it is meant to show.</strong> ${lesson}</p>` : ''}
 ${result.problems ? html`<h2>Problems in the cluster</h2><ul>${result.problems.map((text) => html`<li>${text}`)}</ul>` : ''}
-<h2>Time line</h2>
-${timeLine(result)}
-<p class="legend"><i class="fault"></i>fault<i class="ok"></i>holds<i class="failing"></i>fails<i class="violated"></i>violated<i class="unknown"></i>not known<i class="mark"></i>listed below</p>
+${timeLineFigure(result)}
 <h2>Probes</h2>
 <table><tr><th>claim<th>longest failure<th>tolerated<th>result</tr>
 ${result.probes.map(probeRow)}
 </table>
-<h2>What happened</h2>
+${storyTable(result)}`;
+}
+
+export function timeLineFigure(result: TimeLine): Markup {
+  return html`<h2>Time line</h2>
+${timeLine(result)}
+<p class="legend"><i class="fault"></i>fault<i class="ok"></i>holds<i class="failing"></i>fails<i class="violated"></i>violated<i class="unknown"></i>not known<i class="mark"></i>listed below</p>`;
+}
+
+export function storyTable(result: TimeLine): Markup {
+  return html`<h2>What happened</h2>
 <table class="story"><tr><th>time<th>source<th>what</tr>
 ${story(result)}
 </table>`;
 }
 
-function timeLine({ from, to, rounds, probes, happenings }: ExperimentResult): Markup[] {
+function timeLine({ from, to, rounds, probes, happenings }: TimeLine): Markup[] {
   const span = Math.max(1, to - from);
   const percent = (time: Milliseconds) => Math.min(100, Math.max(0, (time / span) * 100)).toFixed(2);
   const bar = (kind: string, begin: Milliseconds, end: Milliseconds, title: string) =>
@@ -96,7 +104,7 @@ function probeRow({ claim, longestFailure, tolerance, objection, unanswered }: P
   return html`<tr class="${objection ? 'failing' : ''}"><td>${claim}<td>${failure}<td>${tolerated}<td>${result}${unanswered ? `; no answer for ${formatDuration(unanswered)}` : ''}</tr>`;
 }
 
-function story({ from, rounds, probes, happenings }: ExperimentResult): Markup[] {
+function story({ from, rounds, probes, happenings }: TimeLine): Markup[] {
   const lines = [
     ...happenings.map(({ at, source, text }: Happening) => ({ at, kind: source, source, text })),
     ...rounds.map((round) => ({

@@ -21,21 +21,11 @@ export interface SweepOptions {
 }
 
 /** Kills, freezes and partitions one instance of each service on each host in turn, under writes and pod starts. Throws `ChaosError`. */
-export async function* sweep(
-  chaos: Chaos,
-  { services = [], duration, signal, warned }: SweepOptions,
-): AsyncGenerator<SweepRow> {
+export async function* sweep(chaos: Chaos, options: SweepOptions): AsyncGenerator<SweepRow> {
   const { cluster } = chaos;
+  const { duration, signal } = options;
   checkDurations({ duration }, 1_000);
-  const selected =
-    services.length > 0
-      ? [...new Set(services)].flatMap((name) => instancesNamed(cluster, name, 'service'))
-      : cluster.instances;
-  const chosen = selected.filter((one) => !obstacleTo('kill', one));
-  if (chosen.some(({ ownProcess }) => !ownProcess) || (chosen.length === 0 && selected.length > 0))
-    throw new ChaosError('a sweep kills processes: start the cluster with --processes or --topology ha');
-  for (const one of selected)
-    if (!chosen.includes(one)) warned?.(`the sweep leaves out ${one.unit}, which ${obstacleTo('kill', one)}`);
+  const chosen = sweptInstances(cluster, options);
   const clustered = cluster.instances.filter(
     ({ service, host }) => service.name === 'nats' && host?.isServer !== false,
   );
@@ -59,6 +49,20 @@ export async function* sweep(
         throw new ChaosError(`the sweep has ended early, at ${result.name}: ${result.reason}`);
     }
   }
+}
+
+/** The instances of the chosen services that can be killed. Throws `ChaosError`. */
+export function sweptInstances(cluster: ChaosCluster, { services = [], warned }: SweepOptions): ServiceInstance[] {
+  const selected =
+    services.length > 0
+      ? [...new Set(services)].flatMap((name) => instancesNamed(cluster, name, 'service'))
+      : cluster.instances;
+  const chosen = selected.filter((one) => !obstacleTo('kill', one));
+  if (chosen.some(({ ownProcess }) => !ownProcess) || (chosen.length === 0 && selected.length > 0))
+    throw new ChaosError('a sweep kills processes: start the cluster with --processes or --topology ha');
+  for (const one of selected)
+    if (!chosen.includes(one)) warned?.(`the sweep leaves out ${one.unit}, which ${obstacleTo('kill', one)}`);
+  return chosen;
 }
 
 async function leaderOrFirst(cluster: ChaosCluster, instances: readonly ServiceInstance[]): Promise<string> {

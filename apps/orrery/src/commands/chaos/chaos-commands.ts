@@ -51,7 +51,12 @@ export const chaosCommands: readonly Command[] = [
     name: 'chaos sweep',
     operands: ['[SERVICE...]'],
     summary: 'kill, freeze and partition each service in turn, and list what stopped or was lost',
-    examples: ['orrery chaos sweep --report report.html', 'orrery chaos sweep storage scheduler --duration 5s'],
+    examples: [
+      'orrery chaos sweep --report report.html',
+      'orrery chaos sweep storage scheduler --duration 5s',
+      'orrery chaos sweep --all-faults --report matrix.html',
+      'orrery chaos sweep apiserver dns --faults freeze,delay',
+    ],
     flags: sweepFlags,
     inDocker: { outputs: ['report', 'recording'] },
     refuses: ['someObjectsInDefault', 'stricterVerdict', 'outputFile', 'someTrials'],

@@ -18,7 +18,12 @@ export const experimentFlags = {
 
 export const sweepFlags = {
   ...reachFlags,
-  duration: { value: 'DURATION', default: '20s', about: 'how long each freeze and partition lasts' },
+  'all-faults': { about: 'inject every fault that applies to a service, and measure how soon orrery why names it' },
+  faults: { value: 'NAMES', about: 'as --all-faults, with only these faults, separated by commas' },
+  duration: {
+    value: 'DURATION',
+    about: 'how long each freeze and partition lasts (default 20s); with --all-faults, the longest fault (default 30s)',
+  },
   report: experimentFlags.report,
 } satisfies Flags;
 

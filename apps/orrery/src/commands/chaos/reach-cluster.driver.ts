@@ -15,6 +15,7 @@ import {
   serviceNamed,
 } from '../../channels/hosts/chaos-across-hosts.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
+import { examineCluster } from '../../channels/hosts/examine-cluster.ts';
 import type { Call } from '../../command-line/command.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
@@ -70,7 +71,8 @@ export async function withChaos<T>(
 async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
   const { adminSocket, kubeconfig } = place;
   const units = await askAdmin(adminSocket, ['status']);
-  const instances = units.flatMap((unit) => instancesOfUnit(unit, lastOptions(place)?.processes === true));
+  const { processes, containers, rootless } = lastOptions(place) ?? {};
+  const instances = units.flatMap((unit) => instancesOfUnit(unit, processes === true));
   const api = new HttpApiClient(readKubeconfigFile(kubeconfig), host.timers, { attemptsMax: 1 });
   const ask: ChaosCluster['ask'] = async (topic, to, data) =>
     replyOf(await askAdmin(adminSocket, relayRequest(topic, to, data)));
@@ -83,6 +85,9 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
     events: units.some(({ serves }) => serves)
       ? () => askAdmin(adminSocket, ['event-survey', 'identified'])
       : undefined,
+    examine: () => examineCluster(place),
+    // The rules of a rootless cluster are in a network namespace of its own.
+    routesServices: containers === 'runc' && !rootless && units.some(({ service }) => service === 'kube-proxy'),
     operations: operationsThroughLauncher(place, host.logger),
     user: 'kubernetes-admin',
     clusterNow: () => clusterNow(place, host),

@@ -5,16 +5,18 @@ import { plain } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { table } from '../../terminal/table.ts';
 import type { sweepFlags } from './chaos-flags.ts';
+import { matrixCommand } from './matrix-command.driver.ts';
 import { withChaos } from './reach-cluster.driver.ts';
 
 /** `orrery chaos sweep`. */
 export async function sweepCommand(call: Call<typeof sweepFlags>): Promise<void> {
   const {
     operands: services,
-    values: { duration, report },
+    values: { duration = '20s', report, faults, 'all-faults': allFaults },
     terminal,
   } = call;
   if (report !== undefined) accessSync(dirname(report), constants.W_OK);
+  if (allFaults || faults !== undefined) return matrixCommand(call);
   const rows: SweepRow[] = [];
   const hasPassed = (row: SweepRow | undefined) => row?.result.verdict === 'Passed';
   try {

@@ -1,0 +1,86 @@
+import type { Milliseconds } from '@orrery/runtime';
+import type { StrikeCount, TimeLine } from '../../description/result.ts';
+
+export const probeNames = ['writes', 'scheduling', 'dns', 'ingress'] as const;
+export type ProbeName = (typeof probeNames)[number];
+
+export const probeTitles: Readonly<Record<ProbeName, string>> = {
+  writes: 'writes',
+  scheduling: 'scheduling',
+  dns: 'DNS',
+  ingress: 'Ingress',
+};
+
+/** The first that applies to a cell. */
+export type CellOutcome =
+  | 'lost'
+  | 'unrecovered'
+  | 'blames'
+  | 'unnamed'
+  | 'unstruck'
+  | 'missesAim'
+  | 'noticed'
+  | 'unnoticed';
+
+/** What `orrery why` said of the struck instance. `after` counts from the beginning of the fault. */
+export type Naming =
+  | { readonly state: 'named'; readonly after: Milliseconds; readonly sentence: string }
+  | { readonly state: 'unnamed' | 'not measured' };
+
+/** A problem that `orrery why` gave as a cause, and that names only other instances or hosts. */
+export interface Blame {
+  readonly blamed: readonly string[];
+  readonly after: Milliseconds;
+  readonly sentence: string;
+}
+
+/** One fault of one instance. Plain data. */
+export interface MatrixCell extends StrikeCount {
+  readonly service: string;
+  /** Its name in the catalogue. */
+  readonly fault: string;
+  readonly instance: string;
+  readonly outcome: CellOutcome;
+  /** How long the fault lasted. */
+  readonly duration: Milliseconds;
+  /** Why the fault could not be injected. */
+  readonly rejection?: string | undefined;
+  /** The longest stop of each probe: 0 if it never failed and was never late, `null` if it was not measured. */
+  readonly stops: Readonly<Record<ProbeName, Milliseconds | null>>;
+  /** Whether an acknowledged write or a stored event was lost. */
+  readonly lost: 'yes' | 'no' | 'unknown';
+  readonly losses: readonly string[];
+  /** A probe failed or was late. */
+  readonly isNoticed: boolean;
+  readonly naming: Naming;
+  readonly blames: readonly Blame[];
+  /** Empty too where no other instance could take over. */
+  readonly missedAims: readonly {
+    readonly probe: ProbeName;
+    readonly stop: Milliseconds;
+    readonly aim: Milliseconds;
+  }[];
+  /** What did not work again after the fault. */
+  readonly unrecovered?: string | undefined;
+  readonly timeLine: TimeLine;
+}
+
+/** The result of `orrery chaos sweep --all-faults`. Plain data. */
+export interface Matrix {
+  /** The planned cells: each service with the names of its faults. */
+  readonly rows: readonly { readonly service: string; readonly faults: readonly string[] }[];
+  /** The cells that have run, in their order. */
+  readonly cells: readonly MatrixCell[];
+  /** Why the other cells have not run. */
+  readonly endedEarly?: string | undefined;
+}
+
+const failures: readonly CellOutcome[] = ['lost', 'unrecovered', 'blames', 'unnamed'];
+
+export function isFailure({ outcome }: MatrixCell): boolean {
+  return failures.includes(outcome);
+}
+
+export function needsAttention(cell: MatrixCell): boolean {
+  return isFailure(cell) || cell.missedAims.length > 0 || cell.rejection !== undefined;
+}
