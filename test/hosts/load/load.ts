@@ -100,11 +100,16 @@ export class Load {
       const listed = await server.kubectl('get', '--raw', configMaps);
       requireAll(`writes on ${server.name}`, writes, listed.match(/write-\d+/g));
     }
+    await this.verifyHandled(events);
+    return { writes: writes.length, events: events.length };
+  }
+
+  /** Throws unless each of these events gets handled. */
+  async verifyHandled(events = this.acknowledged('events')): Promise<void> {
     await eventually('all events are handled', async () => {
       requireAll('handled events', events, this.acknowledged('handled'));
       return true;
     });
-    return { writes: writes.length, events: events.length };
   }
 
   /** Throws unless the stream still has every acknowledged event, also those that were handled before a fault. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Fault, type SweepRow, sweep, sweepCells, sweepPage } from '@orrery/chaos';
+import { type Fault, type SweepRow, sweep, sweepCells, sweepMatrix, sweepPage } from '@orrery/chaos';
 import { startCluster, type TestClusterOptions } from '@orrery/testing';
 import fc from 'fast-check';
 import { repetitions } from '../../../tools/test/rotation.ts';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
-import { forgetsAfterRestart, sabotaged } from './sabotage.ts';
+import { forgetsAfterRestart, givesUpAfterSilence, replaced, sabotaged } from './sabotage.ts';
 
 const closing = closingAfterEach();
 
@@ -80,5 +80,47 @@ describe('a sweep', () => {
       sweep(await cluster.chaos.connection(), { services: ['apiserver'], duration: '8s' }).next(),
     );
     expect(sweepCells(value).slice(-2)).toEqual(['yes', 'Failed']);
+  });
+});
+
+describe('a sweep with all faults', () => {
+  async function matrixOf(service: string, faults: string[] | undefined, options: TestClusterOptions = {}) {
+    const cluster = await closing(startCluster(options));
+    const chaos = await cluster.chaos.connection();
+    return cluster.settle(sweepMatrix(chaos, { services: [service], faults, duration: '30s' }));
+  }
+
+  it("holds a leader's partition until another takes over, and ends a harmless fault early", async () => {
+    const { cells } = await matrixOf(
+      'scheduler',
+      ['partition', 'repeat'],
+      replaced('scheduler', () => ({ replicas: () => 2 })),
+    );
+    const [partition, repeat] = cells;
+    expect(partition).toMatchObject({ isNoticed: true, stops: { writes: 0 }, naming: { state: 'not measured' } });
+    expect(partition?.duration).toBeGreaterThanOrEqual(partition?.stops.scheduling ?? Number.NaN);
+    expect(repeat?.outcome).toBe('unnoticed');
+    expect(repeat?.instance).not.toBe(partition?.instance);
+    expect(repeat?.duration).toBeLessThan(partition?.duration ?? 0);
+  });
+
+  it('restarts a storage member after disk-no-sync', async () => {
+    const { cells, endedEarly } = await matrixOf('storage', ['disk-no-sync']);
+    expect([endedEarly, cells]).toMatchObject([undefined, [{ outcome: 'noticed', lost: 'no' }]]);
+  });
+
+  it('finds a lost write', async () => {
+    const { cells } = await matrixOf('apiserver', ['kill'], sabotaged('apiserver', forgetsAfterRestart()));
+    expect(cells).toMatchObject([{ outcome: 'lost', lost: 'yes' }]);
+  });
+
+  it('ends at a service that does not recover', async () => {
+    const { cells, endedEarly } = await matrixOf(
+      'scheduler',
+      ['partition', 'delay'],
+      sabotaged('scheduler', givesUpAfterSilence),
+    );
+    expect(cells).toMatchObject([{ outcome: 'unrecovered' }]);
+    expect(endedEarly).toContain('did not recover from partition of scheduler-1');
   });
 });

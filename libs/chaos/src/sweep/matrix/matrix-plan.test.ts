@@ -1,0 +1,33 @@
+import { expect, it } from '@jest/globals';
+import { faultNames } from '../../catalogue/fault-names.ts';
+import { brokerInstance, serviceInstance } from '../../cluster/chaos-cluster.ts';
+import { matrixFaults, matrixFaultsNamed, planMatrix } from './matrix-plan.ts';
+
+it('the matrix has every fault of the catalogue that can target an instance', () => {
+  const forPodsAndClients = ['dns-error', 'evict', 'lost-response', 'stale-list'];
+  expect([...matrixFaults, ...forPodsAndClients].sort()).toEqual(faultNames('chaos').sort());
+});
+
+it('accepts aliases, and lists the choices for another name', () => {
+  expect(matrixFaultsNamed(['pause', 'partition'])).toEqual(['freeze', 'partition']);
+  expect(() => matrixFaultsNamed(['evict'])).toThrow('a sweep has no fault "evict"; there are kill, crash-loop, ');
+});
+
+it('a service gets the faults that apply to it', () => {
+  const storage = [1, 2, 3].map((at) => serviceInstance({ name: 'storage' }, `storage-${at}`, true));
+  const all = [
+    ...storage,
+    brokerInstance('nats-1'),
+    serviceInstance({ name: 'dns', user: 'dns', follows: [] }, 'dns-1', true),
+    serviceInstance({ name: 'dashboard' }, 'dashboard-1', true),
+    serviceInstance({ name: 'mine', streams: [] }, 'mine-1', true),
+  ];
+  expect(planMatrix(all, all, ['partition', 'api-error', 'watch-break', 'disk-full', 'disk-corrupt'])).toEqual([
+    { service: 'storage', faults: ['partition', 'disk-full', 'disk-corrupt'] },
+    { service: 'nats', faults: ['disk-full'] },
+    { service: 'dns', faults: ['partition', 'api-error', 'watch-break'] },
+    { service: 'dashboard', faults: ['partition'] },
+    { service: 'mine', faults: ['partition', 'api-error', 'watch-break', 'disk-full'] },
+  ]);
+  expect(planMatrix(storage, storage.slice(1), ['disk-corrupt'])).toEqual([]);
+});
