@@ -97,7 +97,7 @@ export class CellRun {
     const fault = { kind: name, instance: target.instance } as Fault;
     const isLasting = durationOf(fault) > 0;
     const enough = new AbortController();
-    const injecting = this.inject(isLasting ? { ...fault, duration: `${length}ms` } : fault, enough.signal);
+    const injecting = this.inject(isLasting ? { ...fault, duration: formatDuration(length) } : fault, enough.signal);
     if (!isFreeze) {
       await this.until(this.from + length, () => this.rejection !== undefined || !needsMoreTime(this.view()));
       // The round of `disk-corrupt` lasts until the repair.
@@ -147,7 +147,7 @@ export class CellRun {
 
   private isCauseLingering(ended: Milliseconds): boolean {
     const { problems = [] } = this.examinations.at(-1) ?? {};
-    const isLasting = problems.some((one) => one.isCause && !isNote(one) && one.ageMs === 0);
+    const isLasting = problems.some((one) => one.isCause && !isNote(one) && one.ageMs < settleTime);
     return isLasting && this.chaos.cluster.host.clock.now() - ended < lingeringMax;
   }
 

@@ -20,7 +20,7 @@ export interface ExaminedFault {
 }
 
 /** Instances that respond do so within it; the rest of an examination is the wait for silent ones. */
-const reportTime: Milliseconds = 1_000;
+const reportTime: Milliseconds = 500;
 const restartingFaults = ['kill', 'crash-loop', 'disk-corrupt'];
 
 export function namingOf(examined: ExaminedFault): Naming {

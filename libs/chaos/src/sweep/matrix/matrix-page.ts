@@ -25,10 +25,10 @@ body { max-width: 76rem; margin-top: 1.2rem; }
 .matrix :is(th, td) { padding: 0; border: 0; text-align: center; vertical-align: middle; font-size: inherit; }
 .matrix td { min-width: 42px; height: 29px; border-radius: 3px; }
 .matrix .groups th[colspan] { border-bottom: 2px solid var(--line); font-size: 12px; }
-.matrix .faults th { width: 42px; font-size: 10.5px; font-weight: 500; color: inherit; }
+.matrix .faults th { width: 42px; font-size: 10.5px; letter-spacing: -.03em; font-weight: 500; color: inherit; }
 .matrix th[scope=row] { text-align: right; padding-right: 6px; white-space: nowrap; font-size: 12.5px; font-weight: 500; color: inherit; }
 .matrix a { display: grid; place-content: center; height: 29px; color: inherit; text-decoration: none; white-space: nowrap; }
-.matrix a:is(:hover, :focus) { outline: 2px solid var(--fault); } .matrix b { font-size: 12px; } .matrix small { font-size: 10px; }
+.matrix a:is(:hover, :focus) { outline: 2px solid var(--fault); } .matrix b { font-size: 11.5px; } .matrix small { font-size: 10px; letter-spacing: -.04em; }
 .key { margin: .5rem 0 0; font-size: .85rem; } .key span { display: inline-block; padding: 0 .5em; margin-right: .3em; border-radius: 3px; }
 .unnoticed { background: light-dark(#d9f0e0, #1c3a28); } .noticed { background: #23804a; color: #fff; } .missesAim { background: #f5c242; color: #000; }
 .unstruck { background: #8882; color: var(--dim); } .unnamed { background: #c93a26; color: #fff; } .blames { background: #8040c0; color: #fff; }

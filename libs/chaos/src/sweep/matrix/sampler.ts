@@ -1,4 +1,11 @@
-import { type Milliseconds, sleepOrStop, unlessAborted, withDeadline } from '@orrery/runtime';
+import {
+  DeadlineExceededError,
+  formatDuration,
+  type Milliseconds,
+  sleepOrStop,
+  unlessAborted,
+  withDeadline,
+} from '@orrery/runtime';
 import type { ChaosCluster } from '../../cluster/chaos-cluster.ts';
 import { messageOf } from '../../description/chaos-error.ts';
 import type { ProbeAnswer } from '../../description/result.ts';
@@ -61,13 +68,16 @@ export class Sampler implements ProbeSamples {
   private async attempt(): Promise<void> {
     const { clock, timers } = this.host;
     const { question, stopping } = this;
+    const { timeout = 0 } = question;
     const sample: Sample = { askedAt: clock.now() };
     this.samples.push(sample);
     const ask = (signal: AbortSignal) => unlessAborted(question.ask(signal), signal);
-    const asking = question.timeout
-      ? withDeadline(timers, question.timeout, ask, stopping.signal)
-      : ask(stopping.signal);
-    const { state, message } = await asking.catch((error: unknown) => failing(messageOf(error)));
+    const asking = timeout > 0 ? withDeadline(timers, timeout, ask, stopping.signal) : ask(stopping.signal);
+    const { state, message } = await asking.catch((error: unknown) =>
+      failing(
+        error instanceof DeadlineExceededError ? `no response within ${formatDuration(timeout)}` : messageOf(error),
+      ),
+    );
     sample.answer = { state, message: message.slice(0, messageLengthMax), at: clock.now() };
   }
 }

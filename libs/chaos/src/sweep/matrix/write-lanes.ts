@@ -5,6 +5,8 @@ import { writesQuestion } from '../../probes/writes-question.ts';
 
 /** With so many writes pending, a further attempt fails at once. */
 const lanesMax = 64;
+/** Further losses of one cell are not listed. */
+const lossesMax = 10;
 
 interface Lane {
   question: Question;
@@ -57,7 +59,7 @@ export class WriteLanes {
     try {
       const answer = await lane.question.ask();
       if (answer.state !== 'violated') return answer;
-      this.losses.push(answer.message);
+      if (this.losses.length < lossesMax) this.losses.push(answer.message);
       // It counts on from what is stored, so that the next cell is not charged with this loss.
       lane.question = this.questionOf(this.lanes.indexOf(lane));
       return answer;
