@@ -4,7 +4,7 @@ import { startCluster, type TestClusterOptions } from '@orrery/testing';
 import fc from 'fast-check';
 import { repetitions } from '../../../tools/test/rotation.ts';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
-import { forgetsAfterRestart, givesUpAfterSilence, replaced, sabotaged } from './sabotage.ts';
+import { forgetsAfterRestart, neverRetries, replaced, sabotaged } from './sabotage.ts';
 
 const closing = closingAfterEach();
 
@@ -117,10 +117,10 @@ describe('a sweep with all faults', () => {
   it('ends at a service that does not recover', async () => {
     const { cells, endedEarly } = await matrixOf(
       'scheduler',
-      ['partition', 'delay'],
-      sabotaged('scheduler', givesUpAfterSilence),
+      ['api-error', 'api-late'],
+      sabotaged('scheduler', neverRetries),
     );
     expect(cells).toMatchObject([{ outcome: 'unrecovered' }]);
-    expect(endedEarly).toContain('did not recover from partition of scheduler-1');
+    expect(endedEarly).toContain('did not recover from api-error of scheduler-1');
   });
 });
