@@ -34,7 +34,7 @@ function said(at: number, ...problems: Partial<ServiceProblem>[]) {
 
 function observed(...changes: Partial<CellObservation>[]): CellObservation {
   const round = { fault: 'delay', targets: ['dns-2'], from: 0, to: 4_000, strikes: 3 };
-  const quiet = { target, fault: 'delay', from: 0, examinations: [], losses: [], isLossKnown: true, happenings: [] };
+  const quiet = { target, fault: 'delay', from: 0, ...said(1_700), losses: [], isLossKnown: true, happenings: [] };
   return Object.assign({ ...quiet, round, ...attempts('.........') }, ...changes);
 }
 
@@ -106,6 +106,7 @@ it('a cell says what was not noticed, struck or known', () => {
 it.each<[boolean, string, Partial<CellObservation>[]]>([
   [true, 'in its first four seconds', [attempts('.....')]],
   [false, 'if nothing is failing or pending', []],
+  [true, 'until why has responded once', [{ examinations: [] }]],
   [true, 'while an attempt is pending', [attempts('........?')]],
   [true, 'while it is noticed and unnamed', [noticed]],
   [false, 'once it is named and the probes hold', [noticed, said(2_000, {})]],

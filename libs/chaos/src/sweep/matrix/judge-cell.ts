@@ -46,6 +46,8 @@ export function needsMoreTime(view: CellView): boolean {
   const { target, from, now } = view;
   const probes = [...view.probes.values()];
   if (now - from < faultTimeMin || awaitsNaming(view)) return true;
+  // An examination takes longest where an instance is silent.
+  if (view.examinations?.length === 0) return true;
   if (!isNoticed(view)) return probes.some((probe) => isUndecided(probe, now - attemptAgeMin, now));
   const hasOpenStop = (probe: ProbeSamples) =>
     currentFailure(probe, now) !== undefined || isUndecided(probe, from + faultTimeMin, now);
