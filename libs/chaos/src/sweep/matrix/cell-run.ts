@@ -21,7 +21,7 @@ const examinationPause: Milliseconds = 1_000;
 /** For the effects of a fault's last strikes. */
 const settleTime: Milliseconds = 1_000;
 /** How long a cell waits for `why` to take back a cause, which the next cell would be charged with. */
-const lingeringMax: Milliseconds = 10_000;
+const lingeringMax: Milliseconds = 30_000;
 
 export interface CellPlan {
   readonly struck: ServiceInstance;

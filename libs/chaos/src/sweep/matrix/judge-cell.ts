@@ -101,7 +101,10 @@ function outcomeOf(cell: Omit<MatrixCell, 'outcome'>): CellOutcome {
 
 function timeLineOf(observed: CellObservation): TimeLine {
   const { from, now, round, probes } = observed;
-  const said = Map.groupBy(freshProblems(observed), ({ problem }) => `${problem.reason} ${problem.instances}`);
+  const said = Map.groupBy(
+    freshProblems(observed),
+    ({ problem }) => `${problem.reason} ${problem.instances} ${problem.isCause}`,
+  );
   const sentences = [...said.values()].flatMap((all) =>
     all.slice(0, 1).map(({ problem, after }): Happening => {
       const text = `${problem.isCause ? 'why, as a cause' : 'why'}: ${problem.sentence}`;
