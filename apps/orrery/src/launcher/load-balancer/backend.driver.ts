@@ -5,8 +5,9 @@ import { isHostUp } from './host-probe.driver.ts';
 
 /** Not the global one, which goes through the environment's proxy under `NODE_USE_ENV_PROXY`. */
 const agent = new Agent({ keepAlive: true, timeout: 5_000 });
-/** An API server that is silent for so long is taken for dead. */
-const silenceMax: Milliseconds = 4_000;
+const checkTimeout: Milliseconds = 4_000;
+/** An API server that takes so long to respond to a ping is slow. */
+const slowAfter: Milliseconds = 2_000;
 /** After this silence the host of a remote server is probed. */
 const probeAfter: Milliseconds = 500;
 
@@ -16,7 +17,7 @@ export interface BackendAddress {
 }
 
 export interface BackendOptions {
-  /** The API servers are on other hosts. A silent one is dead if its host is silent too, and otherwise slow. */
+  /** The API servers are on other hosts. A silent one is dead if its host is silent too. */
   readonly isRemote?: boolean;
   /** PEM; signs the API server's certificate. */
   readonly authority: string;
@@ -29,25 +30,38 @@ export class Backend {
   readonly clients = new Set<Socket>();
   isAlive = false;
   isReady = false;
+  /** From a ping that is overdue until one gets its response in time. */
+  isSlow = false;
   /** For how long another server has been ready and preferred to this one. */
   passedOver: Milliseconds = 0;
   /** Paths whose answers are awaited. */
   private readonly asked = new Set<string>();
   private responses = 0;
+  /** Since the oldest ping without a response; `undefined`: there is none. Counted in checks, so that a stall of this process adds little. */
+  private silence: Milliseconds | undefined;
 
   constructor(
     readonly address: BackendAddress,
     private readonly options: BackendOptions,
   ) {}
 
+  /** A ping is overdue now. */
+  get isSilent(): boolean {
+    return (this.silence ?? 0) >= slowAfter;
+  }
+
   /** Separate from readiness, because `/readyz` also hangs where the server lives and storage does not answer. */
-  checkLiveness(): void {
+  checkLiveness(elapsed: Milliseconds): void {
     const { isRemote, timers } = this.options;
+    this.silence = this.silence === undefined ? 0 : this.silence + elapsed;
+    if (this.isSilent) this.setSlow(true);
     const probe = isRemote ? timers.after(probeAfter, () => void this.probeHost()) : undefined;
     this.ask('/livez/ping', (answer) => {
       probe?.cancel();
-      if (answer !== 'timeout') this.setAlive(answer !== 'refused');
-      else if (!isRemote) this.markDead();
+      if (answer === 'timeout') return;
+      this.setAlive(answer !== 'refused');
+      this.setSlow(this.isSilent);
+      this.silence = undefined;
     });
   }
 
@@ -81,6 +95,11 @@ export class Backend {
     this.isAlive = isAlive;
   }
 
+  private setSlow(isSlow: boolean): void {
+    if (isSlow !== this.isSlow) this.options.logger.info('API server changed', { address: this.address.host, isSlow });
+    this.isSlow = isSlow;
+  }
+
   private ask(path: string, onAnswer: (answer: number | 'refused' | 'timeout') => void): void {
     if (this.asked.has(path)) return;
     this.asked.add(path);
@@ -90,7 +109,7 @@ export class Backend {
       this.responses++;
       answer ??= response.resume().statusCode;
     });
-    const timer = timers.after(silenceMax, () => {
+    const timer = timers.after(checkTimeout, () => {
       answer ??= 'timeout';
       request.destroy();
     });

@@ -12,7 +12,7 @@ const checkInterval: Milliseconds = 500;
 const remoteCheckInterval: Milliseconds = 1_000;
 /** Finds a single dead connection, such as one that a NAT has dropped. */
 const keepAliveAfter: Milliseconds = 5_000;
-/** After so long an unready server loses its connections. Not at once: after an election in storage the servers get ready one by one. */
+/** After so long an unready or silent server loses its connections. Not at once: after an election in storage the servers get ready one by one. */
 const passedOverMax: Milliseconds = 2_000;
 /** How long a server may take to begin the TLS handshake while there is another one to try. */
 const handshakeMax: Milliseconds = 2_000;
@@ -110,21 +110,26 @@ export class LoadBalancer implements Unit {
     };
   }
 
-  /** Clients of a server that stays unready reconnect to a ready one: their watches would get no events. */
+  /** Clients of a server that stays unready or silent reconnect to a healthy one: their watches would get no events. Where all are slow, all stay. */
   private check(elapsed: Milliseconds): void {
-    const best = Math.min(...this.backends.filter(({ isReady }) => isReady).map((backend) => this.rank(backend)));
     for (const backend of this.backends) {
-      backend.passedOver = this.rank(backend) > best ? backend.passedOver + elapsed : 0;
-      if (backend.passedOver > passedOverMax) backend.cutOff();
-      backend.checkLiveness();
+      backend.checkLiveness(elapsed);
       if (this.backends.length > 1) backend.checkReadiness();
+    }
+    const healthy = this.backends.filter(({ isReady, isSlow }) => isReady && !isSlow);
+    const best = Math.min(...healthy.map((backend) => this.rank(backend)));
+    for (const backend of this.backends) {
+      const isOnlySlow = backend.isReady && backend.isSlow && !backend.isSilent;
+      backend.passedOver = this.rank(backend) > best && !isOnlySlow ? backend.passedOver + elapsed : 0;
+      if (backend.passedOver > passedOverMax) backend.cutOff();
     }
   }
 
   /** Lowest first. Where none is known to be ready the others are tried: they can tell a client what is wrong. */
   private rank(backend: Backend): number {
-    if (!backend.isAlive) return 3;
-    if (!backend.isReady) return 2;
+    if (!backend.isAlive) return 5;
+    if (!backend.isReady) return backend.isSlow ? 4 : 3;
+    if (backend.isSlow) return 2;
     return backend === this.fallback ? 1 : 0;
   }
 
@@ -165,8 +170,8 @@ export class LoadBalancer implements Unit {
       release();
       this.pass(client, others, hello);
     };
-    // A slow server is better than a dead one.
-    const hasAlternative = () => others.some(({ isAlive }) => isAlive || !backend.isAlive);
+    // A slow server is better than a dead one, and as good as another slow one.
+    const hasAlternative = () => others.some(({ isAlive, isSlow }) => (isAlive && !isSlow) || !backend.isAlive);
     const timer = this.options.timers.after(handshakeMax, () => hasAlternative() && upstream.destroy());
     for (const chunk of hello) upstream.write(chunk);
     backend.clients.add(client.on('data', keep).once('close', release));
