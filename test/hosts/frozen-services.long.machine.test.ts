@@ -2,7 +2,7 @@
  * @needs go, curl, mkfs.ext4, losetup, perl
  * @ordered
  */
-import { afterAll, beforeAll, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { eventually } from '../support/eventually.ts';
 import { retried } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
@@ -59,6 +59,31 @@ it('a frozen DNS server gets no queries', async () => {
 it.each([first, second])('a frozen ingress controller on $name gets no requests', async (host) => {
   const request = `curl -fs --max-time 1 ${ingressIp} > /dev/null`;
   await whileFrozen(host, 'ingress-controller', () => network.client.shell(retried(twentyTimes(request))));
+});
+
+it('the metrics API leaves out the frozen metrics server of its own host', async () => {
+  const request = (timeout: string) =>
+    `kubectl --request-timeout=${timeout} get --raw /apis/metrics.k8s.io/v1beta1/nodes > /dev/null`;
+  await first.shell(retried(request('30s')));
+  // The first request waits for the probe, and does not fail.
+  await whileFrozen(first, 'metrics-server', () => first.shell(`${request('30s')} && ${twentyTimes(request('3s'))}`));
+});
+
+it('the address of a frozen kube-proxy moves to another node, and returns', async () => {
+  const holds = async (host: Host) => (await host.shell('ip -4 -oneline address')).includes(` ${ingressIp}/32 `);
+  const [holder, other] = (await holds(first)) ? [first, second] : [second, first];
+  const isServed = () => network.client.shell(retried(twentyTimes(`curl -fs --max-time 1 ${ingressIp} > /dev/null`)));
+  expect([await holds(holder), await holds(other)]).toEqual([true, false]);
+  const pid = await holder.shell('pgrep -f "programs/[k]ube-proxy.js"');
+  await holder.shell('kill -STOP "$1"', pid);
+  try {
+    await eventually('it has moved', async () => (await holds(other)) && !(await holds(holder)));
+    await isServed();
+  } finally {
+    await holder.shell('kill -CONT "$1"', pid);
+  }
+  await eventually('it has returned', async () => (await holds(holder)) && !(await holds(other)));
+  await isServed();
 });
 
 it('every endpoint responds to the probes in the end, those of the API and the metrics too', async () => {

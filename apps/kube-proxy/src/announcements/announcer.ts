@@ -1,7 +1,7 @@
 import { type EndpointSlice, keyOf, Node, type ObjectKey, Service } from '@orrery/api/objects';
 import { CoalescedSync, type Informer, type Informers } from '@orrery/client';
 import type { Host, Milliseconds } from '@orrery/runtime';
-import { probeTcp, Startup } from '@orrery/service';
+import { probeProcess, Startup } from '@orrery/service';
 import { HttpPorts } from '../health-checks/http-ports.driver.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
 import { PortProber, type Target } from '../server-endpoints/port-prober.ts';
@@ -12,6 +12,8 @@ import { holdAddresses, linkOf, releaseAddresses } from './held-addresses.ts';
 /** Open on a node while it is able to announce addresses. */
 const candidacyPort = 6453;
 const renewInterval: Milliseconds = 3_000;
+/** A renewal that is so late shows that this process has stalled. */
+const latenessMax: Milliseconds = 500;
 /** Gratuitous ARP is repeated until the address has expired on a host whose process was killed. */
 const arpDuration: Milliseconds = 12_000;
 /** And once in this time, since another node may have held the address without this one noticing. */
@@ -25,7 +27,7 @@ interface ProxyView {
 }
 
 /**
- * Holds each load balancer's address for which no candidate before this node is alive. Nodes decide without writing to the API, so two may hold an address
+ * Holds each load balancer's address for which no candidate before this node responds. Nodes decide without writing to the API, so two may hold an address
  * for a moment; both then carry its traffic.
  */
 export class Announcer {
@@ -41,6 +43,8 @@ export class Announcer {
   /** `undefined` until those of an earlier process are released. */
   private held: readonly string[] | undefined;
   private isRenewalDue = false;
+  private renewedAt: Milliseconds = 0;
+  private wasLate = false;
   private changedAt: Milliseconds = 0;
   private arpSentAt: Milliseconds = 0;
 
@@ -55,7 +59,7 @@ export class Announcer {
     this.nodes = informers.for(Node);
     this.time = host.real ?? host;
     this.sync = new CoalescedSync(() => this.apply(), this.time.timers, host.logger);
-    this.prober = new PortProber(host, probeTcp, () => this.sync.request());
+    this.prober = new PortProber(host, probeProcess, () => this.sync.request());
     this.ports = new HttpPorts(undefined, host.logger);
   }
 
@@ -68,13 +72,9 @@ export class Announcer {
     for (const part of [{ stop: () => releaseAddresses(programs) }, this.ports, this.prober, sync])
       await startup.run(part);
     await startup.run(this.nodes.onChange(() => sync.request()));
-    const renew = (): void => {
-      this.isRenewalDue = true;
-      this.ports.doubt();
-      sync.request();
-    };
+    this.renewedAt = this.time.clock.monotonic();
     await startup.open(
-      async () => this.time.timers.every(renewInterval, renew),
+      async () => this.time.timers.every(renewInterval, () => this.renew()),
       (timer) => timer.cancel(),
     );
   }
@@ -89,16 +89,28 @@ export class Announcer {
     this.sync.request();
   }
 
+  private renew(): void {
+    const now = this.time.clock.monotonic();
+    this.wasLate = now - this.renewedAt > renewInterval + latenessMax;
+    this.renewedAt = now;
+    // Another node may have announced the addresses meanwhile.
+    if (this.wasLate) this.changedAt = now;
+    this.isRenewalDue = true;
+    this.ports.doubt();
+    this.sync.request();
+  }
+
   private async apply(): Promise<void> {
     const { link, prober, view } = this;
     if (!link || !this.hasRules) return;
     const own = view.servers.reachesQuorum ? view.nodeIp('IPv4') : undefined;
     const rivals = own ? this.rivalsOf(own) : new Map<string, Target[]>();
     prober.watch([...rivals.values()].flat());
-    // A new rival's first probe changes nothing until it has ended.
+    // A new rival's first probe changes nothing until it has ended. Nor does a stalled rival while this node stalls too: that is overload.
     const isOurs = (ip: string) => (rival: Target) => {
       const state = prober.stateOf(rival);
-      return state ? state !== 'open' : this.held?.includes(ip);
+      const isUnknown = state === undefined || (state === 'stalled' && this.wasLate);
+      return isUnknown ? this.held?.includes(ip) : state !== 'open';
     };
     const wanted = [...rivals].filter(([ip, before]) => before.every(isOurs(ip))).map(([ip]) => ip);
     try {
