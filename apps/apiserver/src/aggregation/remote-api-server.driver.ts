@@ -2,6 +2,7 @@ import type { Agent } from 'node:https';
 import { hostAndPort } from '@orrery/api';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import { HttpConnections, readBody } from '@orrery/runtime/http';
+import { probeProcess } from '@orrery/service';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
@@ -10,6 +11,7 @@ import { openRequest } from '../webhooks/open-request.driver.ts';
 import type { Authority, ServiceResolver } from '../webhooks/service-resolver.ts';
 import { trustedBundle } from '../webhooks/trusted-bundle.ts';
 import type { RemoteApiService } from './api-services.ts';
+import { InstanceFailover, type Send } from './instance-failover.ts';
 import { headersOfUser, remoteUserHeaders } from './remote-user-headers.ts';
 import { serverInstances } from './server-instances.ts';
 
@@ -39,6 +41,7 @@ export class RemoteApiServers {
   private readonly agent = new HttpConnections({ keepAlive: true, maxSockets: socketsPerHostMax, timeout: idleMs })
     .secureAgent;
   private readonly upgradeAgent = new HttpConnections().secureAgent;
+  private readonly failover: InstanceFailover;
 
   constructor(
     private readonly services: Pick<ServiceResolver, 'resolve' | 'service' | 'slices'>,
@@ -46,7 +49,9 @@ export class RemoteApiServers {
     /** `undefined`: extension API servers will take every request for an anonymous one. */
     private client: ProxyClientConfig | undefined,
     private readonly ownAddress: string,
-  ) {}
+  ) {
+    this.failover = new InstanceFailover(timers, probeProcess);
+  }
 
   /** For new connections: those that are kept count as others, because they were made with another certificate. */
   renewCertificates(client: ProxyClientConfig): void {
@@ -63,10 +68,10 @@ export class RemoteApiServers {
     return this.services.resolve(service.namespace, service.name, service.port);
   }
 
-  /** Calls `send` with one endpoint; for a built-in service of several servers, with the next one after a failure. Throws the last failure. */
-  async withEndpoint<T>(service: RemoteApiService, send: (authority: Authority) => Promise<T>): Promise<T> {
-    const [first = this.resolve(service), ...others] = serverInstances(this.services, service, this.ownAddress);
-    return others.reduce((attempt, next) => attempt.catch(() => send(next)), send(first));
+  /** Calls `send` with one endpoint; for a built-in service of several servers, with the next one after a failure or a stall. Throws the last failure. */
+  async withEndpoint<T>(service: RemoteApiService, send: Send<T>): Promise<T> {
+    const instances = serverInstances(this.services, service, this.ownAddress);
+    return instances.length > 0 ? this.failover.send(instances, send) : send(this.resolve(service));
   }
 
   /** Passes a client's request on, upgrades and watches included. Throws what the connection throws. */
@@ -75,8 +80,10 @@ export class RemoteApiServers {
     const path = `${request.path}${query === '' ? '' : `?${query}`}`;
     const agent = request.upgrade === undefined ? this.agent : this.upgradeAgent;
     const foreign = request.rawHeaders && { rawHeaders: withoutRemoteUser(request.rawHeaders) };
-    const send = (authority: Authority) =>
-      tunnel({ ...request, ...foreign }, this.target(service, authority, path, user, { agent }));
+    const send: Send<ApiResponse> = (authority, abandoned) => {
+      const signal = abandoned ? AbortSignal.any([request.signal, abandoned]) : request.signal;
+      return tunnel({ ...request, ...foreign, signal }, this.target(service, authority, path, user, { agent }));
+    };
     return request.method === 'GET' ? this.withEndpoint(service, send) : send(this.resolve(service));
   }
 
