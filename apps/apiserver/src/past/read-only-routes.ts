@@ -1,6 +1,6 @@
 import { forbidden, Lease, methodNotAllowed, ResourceTable, storageKey } from '@orrery/api';
 import type { ObjectRef } from '@orrery/history';
-import type { Clock } from '@orrery/runtime';
+import { type Clock, parseTime } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
@@ -49,7 +49,9 @@ export class ReadOnlyRoutes {
     const represent = () => representationFor(context, clock);
     if (target.subresource === 'scale') return scaleResponse(context, await reader.get(context));
     if (info.group === '' && info.resource === 'componentstatuses') {
-      return new ComponentStatusHandler(cache, (name) => this.leaseNamed(name), clock, represent).handle(context);
+      // Nobody saw the renewals of a past state.
+      const ageOf = ({ spec }: Lease) => clock.now() - (parseTime(spec.renewTime ?? '') ?? 0);
+      return new ComponentStatusHandler(cache, (name) => this.leaseNamed(name), ageOf, represent).handle(context);
     }
     switch (target.verb) {
       case 'get':

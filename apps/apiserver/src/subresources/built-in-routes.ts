@@ -23,8 +23,9 @@ import type { ServiceResolver } from '../webhooks/service-resolver.ts';
 import type { SimulatedAddresses } from '../webhooks/simulated-addresses.ts';
 import { AdmittedCreation } from './admitted-creation.ts';
 import { BindingHandler } from './binding-handler.ts';
-import { ComponentStatusHandler } from './component-status-handler.ts';
+import { ComponentStatusHandler, componentLeases } from './component-status-handler.ts';
 import { EvictionHandler } from './eviction-handler.ts';
+import { LeaseRenewals } from './lease-renewals.ts';
 import { ResourceRoutes, type SpecialHandler } from './resource-routes.ts';
 import { ReviewHandler } from './review-handler.ts';
 import { ScaleHandler } from './scale-handler.ts';
@@ -71,6 +72,7 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
   const token = new TokenRequestHandler(reader, cache, table, decoder, tokens, admission, host);
   const findLease = (name: string) =>
     lookup.cached(table.mustFind(Lease), 'kube-system', name)?.object as Lease | undefined;
+  const renewals = new LeaseRenewals(cache, host.clock, componentLeases).start();
   const settled = new SettledWrites(generic, cache);
   const metrics: SpecialHandler = {
     handle: (context) => (inputs.simulatedMetrics.serves(context) ? inputs.simulatedMetrics : generic).handle(context),
@@ -84,8 +86,11 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
     'admissionregistration.k8s.io/validatingwebhookconfigurations': settled,
     'apiregistration.k8s.io/apiservices': settled,
     scale: new ScaleHandler(reader, updater, decoder, fields),
-    '/componentstatuses': new ComponentStatusHandler(cache, findLease, host.clock, (context) =>
-      generic.represent(context),
+    '/componentstatuses': new ComponentStatusHandler(
+      cache,
+      findLease,
+      (lease) => renewals.ageOf(lease),
+      (context) => generic.represent(context),
     ),
     '/pods/eviction': new EvictionHandler({
       objects,

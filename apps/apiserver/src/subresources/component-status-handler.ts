@@ -1,5 +1,5 @@
 import { type ComponentStatus, encodeObject, type Lease, methodNotAllowed, notFound } from '@orrery/api';
-import { type Clock, parseTime } from '@orrery/runtime';
+import type { Milliseconds } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ApiResponse } from '../http/api-response.ts';
@@ -9,6 +9,11 @@ import type { ResourceContext } from '../registry/resource-context.ts';
 type Health = { readonly status: 'True' | 'False'; readonly message: string };
 
 const healthy: Health = { status: 'True', message: 'ok' };
+const elected = ['scheduler', 'controller-manager'];
+const leaseOf = (component: string): string => `kube-${component}`;
+
+/** The Leases in `kube-system` that show the components' health. */
+export const componentLeases = elected.map(leaseOf);
 
 /** `componentstatuses`, deprecated but still requested: storage, and scheduler and controller manager where they have a leader election Lease. */
 export class ComponentStatusHandler {
@@ -16,7 +21,8 @@ export class ComponentStatusHandler {
     private readonly cache: ObjectCache,
     /** From the cache, so that this responds while storage is down. */
     private readonly findLease: (name: string) => Lease | undefined,
-    private readonly clock: Clock,
+    /** The time since its last renewal. */
+    private readonly ageOf: (lease: Lease) => Milliseconds,
     private readonly represent: (context: ResourceContext) => Representation,
   ) {}
 
@@ -37,9 +43,9 @@ export class ComponentStatusHandler {
 
   private components(): Map<string, CachedObject> {
     const components = new Map<string, CachedObject>();
-    for (const name of ['scheduler', 'controller-manager']) {
-      const lease = this.findLease(`kube-${name}`);
-      if (lease) components.set(name, shown(name, leaderHealth(lease, this.clock.now())));
+    for (const name of elected) {
+      const lease = this.findLease(leaseOf(name));
+      if (lease) components.set(name, shown(name, leaderHealth(lease, this.ageOf(lease))));
     }
     return components.set(
       'etcd-0',
@@ -48,11 +54,11 @@ export class ComponentStatusHandler {
   }
 }
 
-function leaderHealth({ metadata, spec }: Lease, now: number): Health {
+function leaderHealth({ metadata, spec }: Lease, age: Milliseconds): Health {
   const { holderIdentity, renewTime = '', leaseDurationSeconds = 0 } = spec;
   const lease = `the Lease kube-system/${metadata.name}`;
   if (!holderIdentity) return { status: 'False', message: `no instance holds ${lease}` };
-  if (now <= (parseTime(renewTime) ?? 0) + leaseDurationSeconds * 1000) return healthy;
+  if (age <= leaseDurationSeconds * 1000) return healthy;
   return { status: 'False', message: `${holderIdentity} has not renewed ${lease} since ${renewTime}` };
 }
 
