@@ -26,14 +26,16 @@ async function changesOn(host: Host): Promise<[string, string][]> {
   return current.map(({ address, port, state }) => [`${address}:${port}`, state]);
 }
 
-/** Freezes the host's instance until `check` has passed, and waits until the host's own node uses it again. */
-async function whileFrozen(host: Host, service: string, check: () => Promise<unknown>): Promise<void> {
+async function whileStopped(host: Host, service: string, work: () => Promise<unknown>): Promise<void> {
   const pid = await host.shell('pgrep -f "programs/$1.js"', service.replace(/^./, '[$&]'));
   await host.shell('kill -STOP "$1"', pid);
+  await work().finally(() => host.shell('kill -CONT "$1"', pid));
+}
+
+/** Freezes the host's instance until `check` has passed, and waits until the host's own node uses it again. */
+async function whileFrozen(host: Host, service: string, check: () => Promise<unknown>): Promise<void> {
   const isStalled = async () => (await changesOn(host)).at(-1)?.[1] === 'stalled';
-  await eventually('it is left out', isStalled)
-    .then(check)
-    .finally(() => host.shell('kill -CONT "$1"', pid));
+  await whileStopped(host, service, () => eventually('it is left out', isStalled).then(check));
   await eventually('it is used again', async () => (await changesOn(host)).at(-1)?.[1] === 'open');
 }
 
@@ -61,12 +63,14 @@ it.each([first, second])('a frozen ingress controller on $name gets no requests'
   await whileFrozen(host, 'ingress-controller', () => network.client.shell(retried(twentyTimes(request))));
 });
 
-it('the metrics API leaves out the frozen metrics server of its own host', async () => {
+it('the metrics API leaves out a frozen metrics server, and uses it again when the other one freezes', async () => {
   const request = (timeout: string) =>
     `kubectl --request-timeout=${timeout} get --raw /apis/metrics.k8s.io/v1beta1/nodes > /dev/null`;
   await first.shell(retried(request('30s')));
   // The first request waits for the probe, and does not fail.
-  await whileFrozen(first, 'metrics-server', () => first.shell(`${request('30s')} && ${twentyTimes(request('3s'))}`));
+  const isServed = () => first.shell(`${request('30s')} && ${twentyTimes(request('3s'))}`);
+  await whileStopped(first, 'metrics-server', isServed);
+  await whileStopped(second, 'metrics-server', isServed);
 });
 
 it('the address of a frozen kube-proxy moves to another node, and returns', async () => {
@@ -74,14 +78,10 @@ it('the address of a frozen kube-proxy moves to another node, and returns', asyn
   const [holder, other] = (await holds(first)) ? [first, second] : [second, first];
   const isServed = () => network.client.shell(retried(twentyTimes(`curl -fs --max-time 1 ${ingressIp} > /dev/null`)));
   expect([await holds(holder), await holds(other)]).toEqual([true, false]);
-  const pid = await holder.shell('pgrep -f "programs/[k]ube-proxy.js"');
-  await holder.shell('kill -STOP "$1"', pid);
-  try {
+  await whileStopped(holder, 'kube-proxy', async () => {
     await eventually('it has moved', async () => (await holds(other)) && !(await holds(holder)));
     await isServed();
-  } finally {
-    await holder.shell('kill -CONT "$1"', pid);
-  }
+  });
   await eventually('it has returned', async () => (await holds(holder)) && !(await holds(other)));
   await isServed();
 });
