@@ -59,3 +59,4 @@ export {
   specOfFlags,
   withAbsolutePaths,
 } from './spec/spec-flags.ts';
+export { unresponsiveLimit } from './spec/unresponsive-limit.ts';

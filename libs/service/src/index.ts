@@ -16,6 +16,7 @@ export { type ActiveFault, ActiveFaults } from './faults/active-faults.ts';
 export { type DataCopy, DiskCorruption } from './faults/disk-corruption.ts';
 export { FaultEffects, type Injector, type Revert } from './faults/fault-effects.ts';
 export { faultLimits } from './faults/fault-limits.ts';
+export { pauseMark, pauseMarkFile, systemMonotonic } from './faults/pause-mark.driver.ts';
 export { selectsRequest } from './faults/request-filter.ts';
 export * from './health/health-endpoints.ts';
 export { healthMetrics } from './health/health-metrics.ts';

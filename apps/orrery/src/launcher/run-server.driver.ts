@@ -1,5 +1,5 @@
 import { BusApiClient } from '@orrery/client';
-import { ClusterLauncher, completeNodes, Readiness, type ServicePlan } from '@orrery/cluster';
+import { ClusterLauncher, completeNodes, Readiness, type ServicePlan, unresponsiveLimit } from '@orrery/cluster';
 import { type HelperProcesses, unlessAborted } from '@orrery/runtime';
 import type { ClusterCertificates, Part } from '@orrery/service';
 import { isInDriverContainer } from '../channels/container-link/relay-client.driver.ts';
@@ -93,6 +93,7 @@ async function supervisorOf(own: LauncherProcess, server: Server, takesOver = fa
     brokerCertificates: current.keys.broker,
     processes: options.processes,
     nodeProcesses: options.nodeProcesses,
+    unresponsiveMax: unresponsiveLimit(options.restartUnresponsive),
     ha,
     placement: note && placementOf(note, () => current.keys),
     predecessor,

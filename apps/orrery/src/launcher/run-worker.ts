@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { ClusterLauncher, type ClusterSpec, completeNodes, Readiness } from '@orrery/cluster';
+import { ClusterLauncher, type ClusterSpec, completeNodes, Readiness, unresponsiveLimit } from '@orrery/cluster';
 import { type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
 import type { Part } from '@orrery/service';
 import type { StoredOptions } from '../data-directory/cluster-record.ts';
@@ -75,7 +75,8 @@ export async function runWorker(root: string, spec: ClusterSpec, helper: HelperP
 
   const { processes = false } = spec;
   const bus = processes ? 'nats' : 'memory';
-  const launcher = new ClusterLauncher({ ...parts, plans, bus, processes, isWorker: true });
+  const unresponsiveMax = unresponsiveLimit(facts.restartUnresponsive);
+  const launcher = new ClusterLauncher({ ...parts, plans, bus, processes, unresponsiveMax, isWorker: true });
   const follow = async (): Promise<void> => {
     const next = await identify(current.credentials, facts);
     if (isDeepStrictEqual(next, current)) return;

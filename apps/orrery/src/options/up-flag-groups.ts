@@ -29,6 +29,7 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
   Components: [
     'processes',
     'node-processes',
+    'restart-unresponsive',
     'topology',
     'nats-url',
     'without',

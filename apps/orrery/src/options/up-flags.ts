@@ -51,6 +51,10 @@ export const clusterFlags = {
     value: 'separate|shared',
     about: 'shared: with --processes, all simulated nodes run in one further process (default separate)',
   },
+  'restart-unresponsive': {
+    value: 'DURATION|off',
+    about: 'with --processes, restart one that has not responded for so long (default off)',
+  },
   topology: { value: 'single|ha', about: 'ha: a control plane of three machines that tolerates one failure' },
   containers: {
     value: 'auto|runc|simulated',

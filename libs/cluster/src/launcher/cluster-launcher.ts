@@ -24,6 +24,7 @@ import {
   FileDisk,
   type Host,
   type Logger,
+  type Milliseconds,
   type Processes,
   systemHost,
 } from '@orrery/runtime';
@@ -35,6 +36,7 @@ import { machineOf } from '../cluster-plan/ha-placement.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
 import { services } from '../services.ts';
 import type { BrokerFaults } from './broker-faults.ts';
+import { BrokerUnit } from './broker-unit.ts';
 import { busServices, declaredStreams, rightsInMemory } from './bus-services.ts';
 import { BusTap, busObserver } from './bus-tap.ts';
 import { ChildProcesses } from './child-processes.ts';
@@ -59,6 +61,9 @@ import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
 import { RefusedOrderError, StillStartingError, UnknownUnitError } from './unit-errors.ts';
 import { withLag, withLeaderCheck } from './unit-progress.ts';
+import { ProcessHolds } from './watchdog/process-holds.driver.ts';
+import { Watchdog } from './watchdog/watchdog.ts';
+import { watchedService } from './watchdog/watched-service.ts';
 
 /** A member lays the whole file out before it sends the first part. */
 const BACKUP_CHUNK_TIMEOUT_MS = 60_000;
@@ -79,6 +84,8 @@ export interface LauncherParts {
   readonly processes: boolean;
   /** With `processes`: the services of all simulated nodes share one further process. */
   readonly nodeProcesses?: 'shared' | undefined;
+  /** With `processes`: one that is silent for so long is restarted. Left out: none is. */
+  readonly unresponsiveMax?: Milliseconds | undefined;
   readonly host: Host;
   readonly childProcesses: Processes;
   readonly records: ProcessRecords;
@@ -115,6 +122,7 @@ export class ClusterLauncher {
   private readonly children: ChildProcesses;
   private readonly units: Unit[] = [];
   private readonly revisions: RevisionHistory;
+  private readonly watchdog: Watchdog | undefined;
   private isStarted = false;
   private readonly logger: Logger;
   private connect: (role: ServicePlan['role']) => Promise<Bus> = async () => {
@@ -144,6 +152,9 @@ export class ClusterLauncher {
     this.revisions = new RevisionHistory(parts.host.clock);
     this.tap = new BusTap(this.subjects, parts.processes ? () => this.connect(busObserver.name) : undefined);
     this.plans = new Map(parts.plans.map((plan) => [plan.unit, plan]));
+    const { processes, unresponsiveMax: limit, host } = parts;
+    const isBrokerSilent = () => this.isBrokerSilent();
+    this.watchdog = processes && limit ? new Watchdog({ limit, host, isBrokerSilent }) : undefined;
   }
 
   /** Resolves when every service is ready for work. When one fails to start, or `stop` is called before, what has started is stopped and the error thrown. */
@@ -171,6 +182,7 @@ export class ClusterLauncher {
       (bus) => bus.close(),
     );
     await startup.run(this.links.routing);
+    if (this.watchdog) await startup.run(this.watchdog);
     if (this.parts.processes && this.parts.nodeProcesses === 'shared') await this.prepareSharedProcess();
     const services: Unit[] = [];
     for (const plan of this.parts.plans) services.push(await this.unitOf(plan, this.links));
@@ -207,6 +219,7 @@ export class ClusterLauncher {
   /** Stops everything in the reverse order of its start. */
   async stop(): Promise<void> {
     this.stopping.abort();
+    this.watchdog?.stop();
     await this.broker?.endFaults();
     // First, so that local binaries still reach the API while they terminate.
     await this.localPods.stop();
@@ -475,6 +488,13 @@ export class ClusterLauncher {
     return statuses.find(({ leader, healthy }) => leader || (healthy && this.natsPeers))?.revision;
   }
 
+  /** The instances that are connected to such a server cannot respond. */
+  private async isBrokerSilent(): Promise<boolean> {
+    const brokers = this.units.filter((unit) => unit instanceof BrokerUnit);
+    const observations = await Promise.all(brokers.map((broker) => broker.observe()));
+    return observations.some((observed) => observed !== undefined && observed.report === undefined);
+  }
+
   private async unitOf(plan: ServicePlan, links: InProcessLinks): Promise<Unit> {
     const { processes, predecessor, host } = this.parts;
     if (!processes) return this.inProcessUnit(plan, links);
@@ -531,7 +551,7 @@ export class ClusterLauncher {
       clock: host.clock,
       logger: this.logger,
       logFile: layout.logFile(plan.unit),
-      spawn: async () => (shared ? shared.spawn(plan) : this.spawnOwnProcess(plan)),
+      spawn: async () => (shared ? shared.spawn(plan) : this.spawnWatched(plan)),
       lastError: async () => {
         const log = await new FileDisk(layout.logs).readFile(`${plan.unit}.log`);
         return log && lastErrorIn(Buffer.from(log).toString('utf8'));
@@ -539,6 +559,16 @@ export class ClusterLauncher {
       health: () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance)),
       ...(!shared && { onProcess: (processId) => this.children.note(plan.unit, processId) }),
     });
+  }
+
+  private async spawnWatched(plan: ServicePlan): Promise<SpawnedService> {
+    const { watchdog, subjects } = this;
+    if (!watchdog) return this.spawnOwnProcess(plan);
+    const { layout } = this.parts;
+    const holds = new ProcessHolds(layout.logFile(plan.unit), layout.serviceFile(plan.unit));
+    await holds.prepare();
+    const { bus } = this;
+    return watchedService(await this.spawnOwnProcess(plan), { watchdog, plan, holds, bus, subjects });
   }
 
   private async spawnOwnProcess(plan: ServicePlan): Promise<SpawnedService> {
@@ -564,6 +594,7 @@ export class ClusterLauncher {
       command: { ...command, args: [...command.args, layout.root] },
       logFile: layout.logFile(sharedProcessName),
       host,
+      watchdog: this.watchdog,
       onProcess: (processId) => this.children.note(sharedProcessName, processId),
     });
     const file: SharedProcessFile = { units: sharingPlans(plans).map(({ unit }) => unit) };

@@ -17,7 +17,7 @@ import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { CrashScope } from './crash-scope.ts';
 import { HostedInstance, type HostedInstanceParts } from './hosted-instance.ts';
 import { InProcessLinks } from './service-catalog.ts';
-import type { InstanceOrder, InstanceReport } from './shared-process-messages.ts';
+import { type InstanceOrder, type InstanceReport, ping } from './shared-process-messages.ts';
 
 /** Hundreds of TLS handshakes at once would all be late, and NATS drops those that take too long. */
 const concurrentConnectsMax = 8;
@@ -32,7 +32,9 @@ export function runSharedProcess(layout: ClusterLayout): void {
   const own = systemHost({ dataFolder: layout.root, logger, processes });
   CrashScope.catchErrors(logger);
   const instances = new HostedInstances(layout, own);
-  process.on('message', (order: InstanceOrder) => instances.carryOut(order));
+  process.on('message', (order: InstanceOrder | typeof ping) =>
+    order === ping ? process.send?.(ping, () => undefined) : instances.carryOut(order),
+  );
   for (const signal of ['SIGTERM', 'SIGINT'])
     process.once(signal, () => void instances.stop().then(() => process.exit(0)));
   releaseMemoryWhenIdle(own.timers, logger);

@@ -15,6 +15,9 @@ export type InstanceOrder =
   | { readonly kind: 'start'; readonly plan: Pick<ServicePlan, 'service' | 'unit' | 'role'> }
   | { readonly kind: 'stop' | 'kill'; readonly unit: string };
 
+/** Sent in both directions: that process returns it, to show that it runs. */
+export const ping = 'ping';
+
 /** From that process to the launcher. Each start is followed by exactly one `exited`. */
 export type InstanceReport =
   | { readonly kind: 'started'; readonly unit: string }

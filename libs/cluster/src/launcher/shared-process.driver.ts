@@ -4,7 +4,9 @@ import { dirname } from 'node:path';
 import { AbortedError, type Host, type Milliseconds, type ProcessExit } from '@orrery/runtime';
 import type { ServicePlan } from '../cluster-plan/service-plan.ts';
 import type { ServiceCommand, SpawnedService } from './process-unit.ts';
-import type { InstanceOrder, InstanceReport } from './shared-process-messages.ts';
+import { type InstanceOrder, type InstanceReport, ping, sharedProcessName } from './shared-process-messages.ts';
+import { ProcessHolds } from './watchdog/process-holds.driver.ts';
+import type { Watchdog } from './watchdog/watchdog.ts';
 
 /** A process that takes longer to kill an instance, or to exit, hangs. It is killed with all its instances. */
 const responseTimeout: Milliseconds = 10_000;
@@ -14,6 +16,7 @@ export interface SharedProcessParts {
   /** For what belongs to no instance, such as Node's crash report. */
   readonly logFile: string;
   readonly host: Pick<Host, 'timers' | 'logger'>;
+  readonly watchdog?: Watchdog | undefined;
   /** Called with each new process, and with `undefined` when it has exited. */
   onProcess(processId: number | undefined): Promise<void>;
 }
@@ -76,6 +79,7 @@ export class SharedProcess {
   private launch(): Running {
     const { command, logFile, host, onProcess } = this.parts;
     mkdirSync(dirname(logFile), { recursive: true });
+    const holds = new ProcessHolds(logFile);
     const log = openSync(logFile, 'a', 0o600);
     let child: NodeChild;
     try {
@@ -84,7 +88,11 @@ export class SharedProcess {
     } finally {
       closeSync(log);
     }
-    child.on('message', (report: InstanceReport) => this.running?.child === child && this.receive(report));
+    child.on('message', (report: InstanceReport | typeof ping) => {
+      if (report !== ping && this.running?.child === child) this.receive(report);
+    });
+    // Its first report ends its own start.
+    child.once('message', () => this.watch(child, holds));
     child.on('error', (error) => host.logger.error('process of the simulated nodes failed', { error }));
     const closed = new Promise<ProcessExit>((resolve) =>
       child.once('close', (code, signal) =>
@@ -97,6 +105,29 @@ export class SharedProcess {
       return onProcess(undefined);
     });
     return { child, recorded: onProcess(child.pid), exited };
+  }
+
+  /** Over IPC, and not through its instances, each of which a fault can freeze alone. */
+  private watch(child: NodeChild, holds: ProcessHolds): void {
+    const { watchdog } = this.parts;
+    if (!watchdog) return;
+    const processId = child.pid ?? 0;
+    let response = Promise.withResolvers<boolean>();
+    child.on('message', () => {
+      response.resolve(true);
+      response = Promise.withResolvers();
+    });
+    const unwatch = watchdog.watch({
+      name: sharedProcessName,
+      processId,
+      ping: () => {
+        if (child.connected) child.send(ping, () => undefined);
+        return response.promise;
+      },
+      holder: (recently) => holds.holder(processId, recently),
+      kill: () => void child.kill('SIGKILL'),
+    });
+    child.once('close', unwatch);
   }
 
   private receive(report: InstanceReport): void {

@@ -169,6 +169,8 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     memory: needsNats,
     oneProcess: rejected('{flag} needs --processes or --topology ha'),
   },
+  // Kept in one process too: a worker may have separate ones. Deployments have liveness probes.
+  restartUnresponsive: { ...placement, ...inNoFork(own), restore: kept, deployment: own, test: own, join: kept },
   containers: {
     ...configuration,
     ...inFile,

@@ -16,7 +16,7 @@ it.each<[string, ClusterSpec, ClusterSpec]>([
   ['several hosts', { ...real, nodeIps: ['192.0.2.1'] }, {}],
 ])('a cluster with %s gets the defaults that its modes keep', (_, spec, own) => {
   const complete = withV1Defaults(spec, spec);
-  expect(complete).toEqual({ ...spec, ...everywhere, ...own });
+  expect(complete).toEqual({ ...spec, ...everywhere, restartUnresponsive: '30s', ...own });
   expect(() => checkModes(complete)).not.toThrow();
 });
 
@@ -33,6 +33,7 @@ it.each([simulated, real])('a usual value switches its default off, with $contai
     controlApi: false,
     hostPaths: 'host',
     nodeProcesses: 'separate',
+    restartUnresponsive: 'off',
     classlessVolumes: 'preferred',
   };
   const resolved = withoutUsual(asked);

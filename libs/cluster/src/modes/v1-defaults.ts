@@ -7,6 +7,7 @@ import { type Mode, modesOf } from './modes.ts';
 const v1Defaults: ClusterSpec = {
   kubernetesVersion: '1.36',
   nodeProcesses: 'shared',
+  restartUnresponsive: '30s',
   runStrict: true,
   controlApi: true,
   hostPaths: 'node',

@@ -26,6 +26,8 @@ export interface ClusterSpec {
   readonly processes?: boolean;
   /** `shared`: with `processes`, the services of all simulated nodes share one process. */
   readonly nodeProcesses?: 'separate' | 'shared';
+  /** With separate processes, the launcher restarts one that has not responded for so long, such as `30s`. Default: `off`. */
+  readonly restartUnresponsive?: string;
   /** `auto`: real containers where the host allows them, else simulated pods. */
   readonly containers?: 'auto' | 'runc' | 'simulated';
   /** Whether the webhooks and APIServices of simulated pods allow everything, or fail. */

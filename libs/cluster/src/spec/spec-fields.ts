@@ -2,6 +2,7 @@ import type { ClusterSpec, SpecField } from './cluster-spec.ts';
 import * as values from './field-values.ts';
 import { historyAgeMs, historyBytes } from './history-limits.ts';
 import { nodeMount, publishedPort } from './host-mappings.ts';
+import { unresponsiveLimit } from './unresponsive-limit.ts';
 import {
   choice,
   configFile,
@@ -40,6 +41,7 @@ export const specFields = {
   topology: { flag: 'topology', kind: choice('single', 'ha'), usual: 'single' },
   processes: { flag: 'processes', kind: toggle, usual: false },
   nodeProcesses: { flag: 'node-processes', kind: choice('separate', 'shared'), usual: 'separate' },
+  restartUnresponsive: { flag: 'restart-unresponsive', kind: text(parsedBy(unresponsiveLimit)), usual: 'off' },
   containers: { flag: 'containers', kind: choice('auto', 'runc', 'simulated'), usual: 'auto' },
   simulatedBackends: { flag: 'simulated-backends', kind: choice('healthy', 'unreachable') },
   classlessVolumes: { flag: 'classless-volumes', kind: choice('preferred', 'ignored'), usual: 'preferred' },

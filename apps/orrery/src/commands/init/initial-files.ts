@@ -21,6 +21,7 @@ kind: Cluster
 # classlessVolumes: preferred # with simulated pods, a PVC without a class binds to a PV without one
 # hostPaths: host             # real containers' hostPath volumes are this host's files
 # nodeProcesses: separate     # with processes, each simulated node has processes of its own
+# restartUnresponsive: "off"  # with processes, one that hangs is not restarted
 # controlApi: false           # no adjustable clock, and no snapshots
 `;
 

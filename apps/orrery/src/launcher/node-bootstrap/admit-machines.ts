@@ -21,6 +21,7 @@ export function nodeFactsOf(spec: ClusterSpec, network: ClusterNetwork, logger: 
     ...releaseChoiceOf(shape),
     kubeletConfiguration,
     tracing,
+    restartUnresponsive: spec.restartUnresponsive,
     logs: inheritableLogs(spec),
   };
 }

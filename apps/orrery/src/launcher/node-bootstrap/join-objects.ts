@@ -28,6 +28,7 @@ export interface NodeFacts
     'network' | 'proxyMode' | 'kubeletConfiguration' | 'tracing' | 'kubernetesVersion' | 'featureGates'
   > {
   readonly without?: readonly string[];
+  readonly restartUnresponsive?: string | undefined;
   /** For workers without log flags of their own. Published once the cluster has had several servers. */
   readonly logs?: LogUrls | undefined;
   /** Of every server. `joinObjects` adds this field and those below; earlier releases lack them. */
