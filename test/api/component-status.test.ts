@@ -1,12 +1,17 @@
-import { expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Lease } from '@orrery/api';
 import { formatMicroTime } from '@orrery/runtime';
-import { startCluster } from '@orrery/testing';
+import { startCluster, type TestCluster } from '@orrery/testing';
 
 const hour = 3_600_000;
+let cluster: TestCluster;
+
+beforeEach(async () => {
+  cluster = await startCluster({ nodes: 0, services: ['storage', 'apiserver'] });
+});
+afterEach(() => cluster.close());
 
 it.each([-hour, hour])('judges a leader whose clock is off by %d ms by the renewals of its Lease', async (skew) => {
-  await using cluster = await startCluster({ nodes: 0, services: ['storage', 'apiserver'] });
   const metadata = { namespace: 'kube-system', name: 'kube-scheduler' };
   const spec = () => ({
     holderIdentity: 'scheduler-2',

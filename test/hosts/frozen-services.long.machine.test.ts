@@ -11,8 +11,8 @@ import { HostNetwork, loadBalancerCidr } from './harness/host-network.ts';
 
 jest.setTimeout(240_000);
 
-const network = new HostNetwork(2);
-const [first, second] = [network.host(1), network.host(2)];
+const network = new HostNetwork(3);
+const [first, second, worker] = [network.host(1), network.host(2), network.host(3)];
 const twentyTimes = (command: string) => `(for i in $(seq 20); do ${command} || exit 1; done)`;
 let ingressIp: string;
 
@@ -26,8 +26,10 @@ async function changesOn(host: Host): Promise<[string, string][]> {
   return current.map(({ address, port, state }) => [`${address}:${port}`, state]);
 }
 
+const pidOf = (host: Host, service: string) => host.shell('pgrep -f "programs/$1.js"', service.replace(/^./, '[$&]'));
+
 async function whileStopped(host: Host, service: string, work: () => Promise<unknown>): Promise<void> {
-  const pid = await host.shell('pgrep -f "programs/$1.js"', service.replace(/^./, '[$&]'));
+  const pid = await pidOf(host, service);
   await host.shell('kill -STOP "$1"', pid);
   await work().finally(() => host.shell('kill -CONT "$1"', pid));
 }
@@ -41,7 +43,14 @@ async function whileFrozen(host: Host, service: string, check: () => Promise<unk
 
 beforeAll(async () => {
   await network.start();
-  await first.up('--node-ip', first.address, '--processes', '--load-balancer-cidr', loadBalancerCidr);
+  await first.up(
+    '--node-ip',
+    first.address,
+    '--processes',
+    '--restart-unresponsive=45s',
+    '--load-balancer-cidr',
+    loadBalancerCidr,
+  );
   await second.shell(await first.shell('orrery token create --control-plane'));
   await first.apply(webPod('web', first.nodeName), webService('web', 'web', 80));
   await first.kubectl('create', 'ingress', 'web', '--default-backend=web:80');
@@ -88,5 +97,15 @@ it('the address of a frozen kube-proxy moves to another node, and returns', asyn
 
 it('every endpoint responds to the probes in the end, those of the API and the metrics too', async () => {
   const isOpen = async (host: Host) => [...new Map(await changesOn(host)).values()].every((state) => state === 'open');
-  for (const host of network.hosts) await eventually(`${host.name} uses all endpoints`, () => isOpen(host));
+  for (const host of [first, second]) await eventually(`${host.name} uses all endpoints`, () => isOpen(host));
+});
+
+it('a joined server and a worker restart a process that stays frozen', async () => {
+  await worker.shell(`${await first.shell('orrery token create')} --processes`);
+  const isReplaced = async (host: Host, service: string) => {
+    const frozen = await pidOf(host, service);
+    await host.shell('kill -STOP "$1"', frozen);
+    await eventually(`${service} is restarted`, async () => (await pidOf(host, service)) !== frozen);
+  };
+  await Promise.all([isReplaced(second, 'apiserver'), isReplaced(worker, 'kubelet')]);
 });
