@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
+import { doctorCluster, doctorNamespaces, failuresOf } from '../support/doctor-cluster.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
 import { closeInput, retried, TestMachine, unanswered } from '../support/test-machine.ts';
@@ -68,6 +69,22 @@ describe('two nodes with real containers', () => {
     expect(await machine.kubectl('get', '--raw', '/api/v1/nodes/node-1/proxy/pods')).toContain('"name":"one"');
     const forward = `"$1" port-forward host 7000:8080 >&2 & trap "kill $!" EXIT; ${retried('curl -fs 127.0.0.1:7000')}`;
     expect(await machine.shell(forward, kubectlPath())).toBe('node-2');
+  });
+});
+
+describe('orrery doctor --cluster', () => {
+  it('names the one broken path, passes the others, and leaves nothing', async () => {
+    const [node, podCidr] = [join(machine.data, 'nodes/node-2/net'), '{.spec.podCIDR}'];
+    const source = await machine.kubectl('get', 'node', 'node-1', '-o', `jsonpath=${podCidr}`);
+    const rule = `PREROUTING -t mangle -s ${source} -p tcp --dport 8080 -j DROP`;
+    const onNode = (verb: string) => machine.shell(`nsenter --net="$1" iptables -w ${verb} ${rule}`, node);
+    await onNode('-I');
+    const report = await doctorCluster(machine).finally(() => onNode('-D'));
+
+    expect([report.exitCode, failuresOf(report)]).toEqual([1, ['pods node-1>node-2 node-forwarding']]);
+    const passed = report.checks.filter(({ state, from }) => state === 'passed' && from === 'node-2');
+    expect([...new Set(passed.map(({ step }) => step))].join(' ')).toBe('nodes pods packets services dns api ingress');
+    expect(await doctorNamespaces(machine)).toBe('');
   });
 });
 

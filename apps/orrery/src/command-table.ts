@@ -125,11 +125,18 @@ export const commands: readonly Command[] = [
   standalone({
     name: 'doctor',
     summary: 'check what this host can run, and print fixes',
-    flags: { probe: { about: 'run a real pod in a temporary cluster, offline; exit with 1 if a step fails' } },
-    run: async (call) =>
-      call.values.probe
-        ? (await import('./commands/doctor/probe/probe-command.driver.ts')).probe(call)
-        : (await import('./commands/doctor/doctor-command.driver.ts')).doctor(call),
+    flags: {
+      probe: { about: 'run a real pod in a temporary cluster, offline; exit with 1 if a step fails' },
+      cluster: { about: "test the running cluster's network with short-lived pods; exit with 1 if a step fails" },
+    },
+    runningClusterWith: 'cluster',
+    run: async (call) => {
+      const { probe, cluster } = call.values;
+      if (probe && cluster) throw new UsageError('--probe and --cluster exclude each other');
+      if (probe) return (await import('./commands/doctor/probe/probe-command.driver.ts')).probe(call);
+      if (cluster) return (await import('./commands/doctor/cluster/cluster-command.driver.ts')).testCluster(call);
+      return (await import('./commands/doctor/doctor-command.driver.ts')).doctor(call);
+    },
   }),
   onRunningCluster({
     name: 'logs',

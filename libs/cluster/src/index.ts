@@ -16,6 +16,7 @@ export {
   type ApiChoices,
   apiServerNames,
   type ClusterShape,
+  clusterCidr,
   completeNodes,
   etcdServerNames,
   loadBalancerCidr,

@@ -27,6 +27,11 @@ export class HostNetwork {
     this.client = new Host(100, this.site);
   }
 
+  /** Has the bridge `lan`. */
+  get networkSwitch(): TestMachine {
+    return this.site.networkSwitch;
+  }
+
   /** Counts from 1. */
   host(number: number): Host {
     const host = this.hosts[number - 1];

@@ -15,8 +15,10 @@ export interface CommandLine extends Omit<Call, 'terminal'> {
 export function parseCommandLine(args: readonly string[], commands: readonly Command[]): CommandLine {
   const all = flagsOfAll(commands);
   const words = wordsOf(args, all);
-  const command = findCommand(words, commands);
-  if (!command) throw new UsageError(unknownCommand(words, commands));
+  const entry = findCommand(words, commands);
+  if (!entry) throw new UsageError(unknownCommand(words, commands));
+  const isSwitched = entry.runningClusterWith !== undefined && entry.runningClusterWith in skim(args, all).values;
+  const command: Command = isSwitched ? { ...entry, cluster: 'running' } : entry;
   const own = { ...commonFlags, ...command.flags };
   const wrongDash = dashProblem(args, own);
   if (wrongDash && !keepsEarlier('ignoresForeignFlags')) throw new UsageError(wrongDash);

@@ -73,6 +73,8 @@ export interface Command<F extends Flags = Record<never, Flag>> {
   readonly flagGroups?: FlagGroups;
   /** The existing cluster that it acts on: see `standalone` and the following. */
   readonly cluster?: 'none' | 'chosen' | 'stored' | 'running';
+  /** With this switch it acts on a `running` cluster instead. */
+  readonly runningClusterWith?: string;
   /** Default: in the container for a `stored` or `running` cluster, and otherwise on the host. */
   readonly inDocker?: DockerPlace | ((operands: readonly string[]) => DockerPlace);
   /** What flags of other commands may ask for, and it would not do. It only warns of all other such flags. */

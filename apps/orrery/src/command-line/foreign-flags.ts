@@ -85,6 +85,8 @@ export function refuseForeignFlags(line: Line, upFlags: Flags): void {
 }
 
 function selectsAnotherCluster({ command, operands, given }: Line, flag: string): boolean {
+  // A switch of `doctor`, but kubectl's takes a name, which would become an operand here.
+  if (flag === 'cluster') return true;
   if (!['kubeconfig', 'context', 'server', 'bus-file'].includes(flag) || command.cluster === 'none') return false;
   if ('name' in given || 'data' in given || (command.operands?.[0] === '[CLUSTER]' && operands.length > 0))
     return false;

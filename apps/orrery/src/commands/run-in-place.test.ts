@@ -26,6 +26,8 @@ it.each([
   ['why --file run.orrery', 'host'],
   ['chaos list --bus-file bus.json', 'host'],
   ['chaos library', 'host'],
+  ['doctor --probe', 'host'],
+  ['doctor --cluster', {}],
   ['time now --file ignored', {}],
   ['dashboard', 'relay'],
   ['dashboard run.orrery', 'host'],
