@@ -53,7 +53,7 @@ describe('runs', () => {
 
   const signalled = (signal: string) =>
     server.shell(`set -m; orrery doctor --cluster 2>&1 &
-      ${retried('kubectl get pods -A 2>&1 | grep -q server-1')}; kill -${signal} -- -$!; wait $! || echo "exit $?"`);
+      ${retried('kubectl get pods -A -l name=server-1 2>&1 | grep -q Running')}; kill -${signal} -- -$!; wait $! || echo "exit $?"`);
 
   it('remove their objects after Ctrl-C', async () => {
     expect(await signalled('INT')).toMatch(/interrupted; the test objects are gone\nexit 1$/);
@@ -70,11 +70,13 @@ describe('runs', () => {
 });
 
 describe('a firewall', () => {
+  const rejection = 'FORWARD -i eth0 -m conntrack --ctstate NEW -j REJECT --reject-with icmp-admin-prohibited';
   const numberedPorts = 'iptables -A INPUT -p tcp -m multiport --dports 6443,6451:6453,10250 -j ACCEPT';
+  afterAll(() => onBoth(`iptables -P INPUT ACCEPT; iptables -D ${rejection}`));
 
   it('that rejects forwarded traffic and drops INPUT is named, and the printed rules cure it', async () => {
     await onBoth(
-      `${numberedPorts}; ${closeInput}; iptables -I FORWARD -i eth0 -m conntrack --ctstate NEW -j REJECT --reject-with icmp-admin-prohibited`,
+      `${numberedPorts}; ${closeInput}; iptables -I ${rejection}`,
     );
     const report = await doctorCluster(server);
     expect(report.exitCode).toBe(1);

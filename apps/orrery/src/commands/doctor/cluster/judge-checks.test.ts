@@ -65,7 +65,7 @@ it.each<[string, Record<string, string>, string[], boolean?]>([
   ],
   ['an image without curl', { 'api a>': 'connected' }, ['api a> untested']],
   ['a garbled line', { 'pods a>a': 'pass' }, ['pods a>a pod-not-running']],
-])('judges %s', (_, lines, expected, spansHosts) => {
+])('judges %s', (_, lines, ...[expected, spansHosts]) => {
   expect(judged(lines, spansHosts)).toEqual(expected);
 });
 

@@ -24,7 +24,8 @@ wait $!`;
 
 /**
  * Runs the checks of `clientArguments` side by side, and writes a line for each to its termination message. Nothing tells a pod when its node has
- * written a Service's rules, so a check fails only after three attempts and ten seconds.
+ * written a Service's rules, so a check fails only after three attempts and ten seconds. Between pods, an error outweighs a later timeout,
+ * because the kernel limits the rate of a firewall's ICMP errors.
  */
 export const clientScript = String.raw`${preamble}
 account=/var/run/secrets/kubernetes.io/serviceaccount
@@ -50,10 +51,11 @@ check() {
       request > $id.out 2>&1 && grep -qwF $expected $id.out && { echo $id passed; return; }
     fi
     code=$? attempts=$((attempts + 1))
+    if [ $code -le 128 ]; then detail=$(grep . $id.out | tail -n 1 | sed 's/.*: //' | cut -c -50)
+    elif [ $step != pods ] || [ -z "$detail" ]; then detail='timed out'
+    fi
     sleep 0.5
   done
-  detail=$(grep . $id.out | tail -n 1 | sed 's/.*: //' | cut -c -50)
-  [ $code -gt 128 ] && detail='timed out'
   if [ $step = packets ]; then
     passing=0
     for size in ${packetSizes}; do [ $size -lt $mtu ] && fetch $size || break; passing=$size; done
