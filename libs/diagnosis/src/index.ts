@@ -8,6 +8,7 @@ export { type GroupKind, idKey, idOf, idText, type ObjectId, objectId } from './
 export { brokenReferences } from './reports/broken-references.ts';
 export { type ObjectReport, objectReport, objectReportText } from './reports/object-report.ts';
 export { type ProblemReport, problemReport } from './reports/problem-report.ts';
+export { webhookProblems } from './reports/webhook-problems.ts';
 export * from './services/index.ts';
 export { diagnosisLines, problemLines, suspectLines } from './text/report-lines.ts';
 export { statementText, withLogLines } from './text/sentence.ts';

@@ -70,6 +70,24 @@ export interface RequestLog {
   readonly rejections: readonly RejectedRequest[];
   /** Absent where there were too many to keep. */
   readonly watches?: readonly WatchPeriod[] | undefined;
+  /** The newest ones of each webhook, oldest first. Absent in the logs of older releases. */
+  readonly webhookCalls?: readonly WebhookCalls[] | undefined;
+}
+
+/** Consecutive calls of one webhook that all failed, or all got a response. A denial is a response. */
+export interface WebhookCalls {
+  /** The resource of the object that registers the webhook: a webhook configuration, or a CRD. */
+  readonly resource: string;
+  /** That object's name. */
+  readonly name: string;
+  /** Empty for a conversion webhook. */
+  readonly webhook: string;
+  /** Why the last call failed, without what the webhook sent. Absent if the calls got a response. */
+  readonly error?: string | undefined;
+  /** Some of the resources whose requests the failed calls were for: `leases.coordination.k8s.io`. */
+  readonly requested: readonly string[];
+  readonly first: Moment;
+  readonly last: Moment;
 }
 
 /** Equal requests that were rejected for one reason. `name` is empty for a collection, and where the server would have generated it. */
@@ -84,6 +102,8 @@ export interface RejectedRequest extends ObjectRef {
   readonly stage: 'authorization' | 'admission';
   /** Shortened, and without what might quote a Secret. */
   readonly message: string;
+  /** The admission webhook that could not be called, if that is the reason. */
+  readonly failedWebhook?: string | undefined;
   readonly count: number;
   readonly first: Moment;
   readonly last: Moment;

@@ -20,6 +20,7 @@ export { openRecording, saveRecording } from './recording/recording-paths.driver
 export { queriesHistory, RemoteHistory } from './remote/remote-history.ts';
 export { RemoteOperationLog, respondToReport } from './remote/remote-operation-log.ts';
 export { respondToQuery } from './remote/respond-to-query.ts';
+export { respondWithoutRecorder } from './remote/respond-without-recorder.ts';
 export { fetchRequestLogs } from './requests/fetch-request-logs.ts';
 export { diffText } from './text/diff-text.ts';
 export { fieldText, type Paint, unpainted } from './text/field-text.ts';

@@ -8,6 +8,7 @@ import {
   unknownFailure,
 } from '@orrery/api';
 import type { Host, Milliseconds } from '@orrery/runtime';
+import type { WebhookCallLog } from '../request-log/webhook-call-log.ts';
 import { WebhookCallError, type WebhookClient } from '../webhooks/webhook-client.ts';
 import { ConversionFailure, convertedObjects } from './conversion-response.ts';
 
@@ -23,6 +24,7 @@ export class ConversionWebhook {
   constructor(
     private readonly client: WebhookClient,
     private readonly host: Pick<Host, 'ids'>,
+    private readonly calls?: WebhookCallLog,
   ) {}
 
   /** In the order of `objects`, in the version asked for. The objects themselves stay as they are. */
@@ -43,6 +45,7 @@ export class ConversionWebhook {
     desiredAPIVersion: string,
   ): Promise<ApiObject[]> {
     const [first] = objects;
+    const owner = { type: CustomResourceDefinition, name: definition };
     try {
       const version = conversion.conversionReviewVersions.find((name) => name === 'v1' || name === 'v1beta1');
       if (version === undefined) throw new ConversionFailure('no supported conversion review versions');
@@ -54,10 +57,11 @@ export class ConversionWebhook {
         response: { uid: '', convertedObjects: null, result: { metadata: {} } },
       };
       const { clientConfig } = conversion;
-      const owner = { type: CustomResourceDefinition, name: definition };
       const answer = await this.client.call({ owner, clientConfig, review, timeout: callTimeout });
+      this.calls?.responded(owner, '');
       return inRelease(release, () => convertedObjects(answer, { version, uid, desiredAPIVersion, objects }));
     } catch (error) {
+      if (error instanceof WebhookCallError) this.calls?.failed(owner, '', definition, error);
       if (error instanceof ConversionFailure || error instanceof WebhookCallError) {
         throw unknownFailure(`conversion webhook for ${kindText(first ?? {})} ${failureText(error)}`);
       }

@@ -25,6 +25,7 @@ import { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { AdmissionMetrics } from '../metrics/admission-metrics.ts';
 import { ObjectLookup } from '../registry/object-lookup.ts';
 import { ObjectStore } from '../registry/object-store.ts';
+import { RequestLogKeeper } from '../request-log/request-log-keeper.ts';
 import { OperatorAdmission } from '../simulated-pods/operator-admission.ts';
 import { PodRuleAdmission } from '../simulated-pods/pod-rule-admission.ts';
 import { PodRules } from '../simulated-pods/pod-rules.ts';
@@ -71,6 +72,7 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
         authorizer: Authorizer,
         rbac: RbacPolicy,
         client: WEBHOOKS,
+        requestLog: RequestLogKeeper,
         podRules: POD_RULES,
         manifests: STATIC_MANIFESTS,
         registry: MetricsRegistry,
@@ -86,6 +88,7 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
         authorizer,
         rbac,
         client,
+        requestLog: { webhookCalls: calls },
         podRules,
         manifests,
         registry,
@@ -99,7 +102,7 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
           ...builtInPlugins({ reader, objects, authorizer, host }),
           // Each of these plugins runs once for each source, static manifests first.
           ...[...(manifests ? [manifests] : []), storedConfigurations(cache)].flatMap((source) => [
-            ...webhookPlugins({ matcher, authorizer, versions, client, source, metrics, host }),
+            ...webhookPlugins({ matcher, authorizer, versions, client, source, metrics, calls, host }),
             ...policyPlugins({
               table: catalog,
               matcher,

@@ -7,6 +7,7 @@ import { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { NodeConnection } from '../node-proxy/node-connection.driver.ts';
 import { PodRoutes } from '../node-proxy/pod-routes.ts';
 import { SystemWriter } from '../registry/system-writer.ts';
+import { RequestLogKeeper } from '../request-log/request-log-keeper.ts';
 import { BackendWarnings } from '../simulated-backends/backend-warnings.ts';
 import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { withSimulatedWebhooks } from '../simulated-backends/simulated-webhooks.ts';
@@ -55,8 +56,8 @@ export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
     ),
     provide(
       ObjectVersions,
-      [WEBHOOKS, HOST],
-      (webhooks, host) => new ObjectVersions(new ConversionWebhook(webhooks, host)),
+      [WEBHOOKS, HOST, RequestLogKeeper],
+      (webhooks, host, { webhookCalls }) => new ObjectVersions(new ConversionWebhook(webhooks, host, webhookCalls)),
     ),
   ],
   exports: [

@@ -22,7 +22,7 @@ const nameLengthMax = 253;
 const parsedBytesMax = 16 * 1024;
 const rejectingCodes = new Set([400, 403, 422]);
 const writeVerbs = new Set(['create', 'update', 'patch', 'delete']);
-const webhookVerdict = /admission webhook "[^"]+" denied the request|failed calling webhook "[^"]+"/;
+const webhookVerdict = /admission webhook "[^"]+" denied the request|failed calling webhook "([^"]+)"/;
 /** The server's own messages that cannot quote a value. */
 const valueFree =
   /^(secrets "[^"]*" is forbidden: (exceeded quota|unable to create new content).*|namespaces "[^"]*" not found)$/;
@@ -45,6 +45,7 @@ export function rejectionOf(failed: FailedRequest): Rejection | undefined {
     namespace: target.resource === 'namespaces' ? '' : shortened(target.namespace),
     name: shortened(target.name || createdName(failed)),
     stage,
+    failedWebhook: webhookVerdict.exec(shortened(message, messageLengthMax))?.[1],
     message: shortened(mayQuoteSecret ? withoutValues(error) : message, messageLengthMax),
   };
 }

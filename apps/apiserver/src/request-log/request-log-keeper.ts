@@ -9,6 +9,7 @@ import { isInteractive } from '../request-info/interactive-client.ts';
 import type { ResourceRequest } from '../request-info/request-info.ts';
 import { type FailedRequest, rejectionOf } from './rejection.ts';
 import { WatchPeriods } from './watch-periods.ts';
+import { WebhookCallLog } from './webhook-call-log.ts';
 
 /** Beyond it, the one that was repeated longest ago is dropped. */
 const rejectionsMax = 500;
@@ -19,6 +20,7 @@ const genericWatcher =
 
 /** Keeps this server's `RequestLog` in memory. It sends nothing and sets no timer: the recorder and the launcher fetch it. */
 export class RequestLogKeeper implements MetricsPages {
+  readonly webhookCalls = new WebhookCallLog(() => this.now());
   private readonly rejections = new BoundedMap<string, RejectedRequest>(rejectionsMax);
   private readonly watches = new WatchPeriods(() => this.now());
   private first: Moment | undefined;
@@ -68,7 +70,11 @@ export class RequestLogKeeper implements MetricsPages {
   async readMetricsPage(path: string): Promise<string | undefined> {
     const { first, context } = this;
     if (path !== requestLogPage || first === undefined) return undefined;
-    const content = { rejections: [...this.rejections.values()], watches: this.watches.list() };
+    const content = {
+      rejections: [...this.rejections.values()],
+      watches: this.watches.list(),
+      webhookCalls: this.webhookCalls.list(),
+    };
     return JSON.stringify({ instance: context.instance, first, last: this.now(), ...content } satisfies RequestLog);
   }
 

@@ -22,7 +22,7 @@ const turnTaking = new Set(['events', 'leases.coordination.k8s.io']);
 export async function readHistory(moment: RecordedMoment): Promise<Reading> {
   const { history, operations, revision, timeMs, replacedAt } = moment;
   const versions = await history.objectsAt(revision);
-  const { rejections, watches } = requestEvidence((await history.requestLogs?.()) ?? [], moment, replacedAt);
+  const { rejections, ...requests } = requestEvidence((await history.requestLogs?.()) ?? [], moment, replacedAt);
   const parsed = parseObjects(versions);
   return {
     ...parsed,
@@ -30,7 +30,7 @@ export async function readHistory(moment: RecordedMoment): Promise<Reading> {
     observations: {
       ...operationEvidence(operations, moment),
       rejections: rejections && (await withoutSuperseded(rejections, moment)),
-      watches,
+      ...requests,
       deletedJobPods: await deletedJobPods(moment, parsed.objects),
       writePatterns: await writePatternsAt(moment, versions),
     },

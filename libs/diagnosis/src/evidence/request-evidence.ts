@@ -1,4 +1,4 @@
-import type { Moment, RejectedRequest, RequestLog, WatchPeriod } from '@orrery/history';
+import type { Moment, RejectedRequest, RequestLog, WatchPeriod, WebhookCalls } from '@orrery/history';
 import type { Observations } from '../view/observations.ts';
 
 /** As long as an Event is kept. */
@@ -14,7 +14,24 @@ export function requestEvidence(logs: readonly RequestLog[], now: Moment, replac
     .flatMap((log) => log.rejections.flatMap((rejection) => rejectionAt(rejection, now) ?? []))
     .filter(({ last }) => last.revision >= replacedAt && now.timeMs - last.timeMs <= rejectionAgeMaxMs)
     .sort((one, other) => one.last.revision - other.last.revision);
-  return { rejections, watches: watchesAt(begun, now) };
+  return { rejections, watches: watchesAt(begun, now), webhookFailures: webhookFailuresAt(begun, now, replacedAt) };
+}
+
+function webhookFailuresAt(logs: readonly RequestLog[], now: Moment, replacedAt: number): WebhookCalls[] {
+  const periods = logs
+    .flatMap(({ webhookCalls = [] }) => webhookCalls)
+    .filter(({ first, last }) => first.revision <= now.revision && last.revision >= replacedAt)
+    .sort(({ last: one }, { last: other }) => one.revision - other.revision || one.timeMs - other.timeMs)
+    .map((calls) => (calls.last.revision > now.revision ? { ...calls, last: now } : calls));
+  return [...Map.groupBy(periods, ({ resource, name, webhook }) => `${resource}/${name}/${webhook}`).values()].flatMap(
+    (ofWebhook) => {
+      // Each API server has seen only its own share of the requests.
+      const failures = ofWebhook.slice(ofWebhook.findLastIndex(({ error }) => error === undefined) + 1);
+      const [oldest, newest] = [failures[0], failures.at(-1)];
+      const requested = [...new Set(failures.flatMap((calls) => calls.requested))].sort();
+      return oldest && newest ? { ...newest, first: oldest.first, requested } : [];
+    },
+  );
 }
 
 function rejectionAt(rejection: RejectedRequest, { revision }: Moment): RejectedRequest | undefined {

@@ -1,5 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import type { Moment, Operation, RejectedRequest, WatchPeriod } from '@orrery/history';
+import type { Moment, Operation, RejectedRequest, WatchPeriod, WebhookCalls } from '@orrery/history';
 
 /** What is known about a cluster besides its objects. An absent field means unknown, not none. */
 export interface Observations {
@@ -15,6 +15,8 @@ export interface Observations {
   readonly rejections?: readonly RejectedRequest[] | undefined;
   /** Of custom resources, by clients that may be their controllers. */
   readonly watches?: readonly WatchPeriod[] | undefined;
+  /** Of each webhook whose newest call, by any API server, has failed. */
+  readonly webhookFailures?: readonly WebhookCalls[] | undefined;
   /** By the uid of a failed Job: its last pod, before that was deleted. */
   readonly deletedJobPods?: ReadonlyMap<string, Pod> | undefined;
   /** By uid. */

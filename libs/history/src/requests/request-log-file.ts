@@ -43,5 +43,12 @@ function runOf({ instance, first }: RequestLog): string {
 }
 
 function contentOf(logs: readonly RequestLog[]): string {
-  return JSON.stringify(logs.flatMap(({ rejections, watches = [] }) => [...rejections, ...watches]));
+  return JSON.stringify(
+    logs.flatMap(({ rejections, watches = [], webhookCalls = [] }) => [
+      ...rejections,
+      ...watches,
+      // The end of successful calls moves all the time.
+      ...webhookCalls.map((calls) => (calls.error === undefined ? calls.first : calls)),
+    ]),
+  );
 }

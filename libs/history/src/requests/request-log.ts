@@ -8,14 +8,18 @@ export function requestLogsOf(value: unknown): RequestLog[] {
 
 function isRequestLog(value: unknown): value is RequestLog {
   if (!has(value, ['instance'], ['first', 'last'])) return false;
-  const { rejections, watches = [] } = value;
+  const { rejections, watches = [], webhookCalls = [] } = value;
   const place = ['group', 'resource', 'namespace'];
   const texts = [...place, 'name', 'user', 'userAgent', 'verb', 'subresource', 'stage', 'message'];
   return (
     Array.isArray(rejections) &&
     rejections.every((one) => has(one, texts, ['first', 'last']) && Number.isSafeInteger(one.count)) &&
     Array.isArray(watches) &&
-    watches.every((one) => has(one, place, ['first']))
+    watches.every((one) => has(one, place, ['first'])) &&
+    Array.isArray(webhookCalls) &&
+    webhookCalls.every(
+      (one) => has(one, ['resource', 'name', 'webhook'], ['first', 'last']) && Array.isArray(one.requested),
+    )
   );
 }
 

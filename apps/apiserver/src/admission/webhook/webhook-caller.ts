@@ -9,6 +9,7 @@ import {
 import type { Host } from '@orrery/runtime';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionMetrics, WebhookCall } from '../../metrics/admission-metrics.ts';
+import type { WebhookCallLog } from '../../request-log/webhook-call-log.ts';
 import type { WebhookCall as ClientCall, ClientCredentials, WebhookClient } from '../../webhooks/webhook-client.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { MatchCriteria, RequestMatcher } from '../matching/request-matcher.ts';
@@ -41,14 +42,15 @@ export class WebhookCaller {
     private readonly versions: Pick<ObjectVersions, 'convert'>,
     private readonly client: WebhookClient,
     private readonly metrics: AdmissionMetrics,
+    private readonly calls: WebhookCallLog,
     private readonly host: Pick<Host, 'clock' | 'ids'>,
     private readonly kubeconfig: WebhookKubeconfig = { users: {} },
   ) {}
 
   /** The same for webhooks that want to know who asks. */
   withKubeconfig(kubeconfig: WebhookKubeconfig): WebhookCaller {
-    const { matcher, conditions, versions, client, metrics, host } = this;
-    return new WebhookCaller(matcher, conditions, versions, client, metrics, host, kubeconfig);
+    const { matcher, conditions, versions, client, metrics, calls, host } = this;
+    return new WebhookCaller(matcher, conditions, versions, client, metrics, calls, host, kubeconfig);
   }
 
   /** `undefined`: this webhook is not to be asked. Throws an `ApiError` where that cannot be told. */
@@ -111,21 +113,31 @@ export class WebhookCaller {
   ): Promise<AdmissionAnswer> {
     const { name, clientConfig, timeoutSeconds = timeoutSecondsDefault } = webhook;
     const objects = await reviewedObjects(invocation, this.versions);
+    const owner = {
+      type: mutating ? MutatingWebhookConfiguration : ValidatingWebhookConfiguration,
+      name: configuration,
+    };
+    const { requested, signal } = invocation.attributes;
     let answered = false;
     try {
       const call: ClientCall & { readonly credentials?: ClientCredentials } = {
-        owner: { type: mutating ? MutatingWebhookConfiguration : ValidatingWebhookConfiguration, name: configuration },
+        owner,
         clientConfig,
         credentials: credentialsFor(clientConfig, this.kubeconfig),
         review: admissionReview(version, uid, invocation, objects),
         timeout: timeoutSeconds * 1_000,
-        signal: invocation.attributes.signal,
+        signal,
       };
       const review = decodeReview(await this.client.call(call), version);
       answered = true;
-      return readAnswer(review, version, uid, mutating);
+      const answer = readAnswer(review, version, uid, mutating);
+      this.calls.responded(owner, name);
+      return answer;
     } catch (error) {
       if (answered && !(error instanceof InvalidAnswerError)) throw error;
+      // A client that has left says nothing about the webhook.
+      if (!signal?.aborted)
+        this.calls.failed(owner, name, [requested.resource, requested.group].filter(Boolean).join('.'), error);
       // Only after a failure: a simulated webhook needs no CA, and charts leave a placeholder there.
       if (!answered && clientConfig.caBundle && !Buffer.from(clientConfig.caBundle, 'base64').includes('-----BEGIN '))
         throw new CallingWebhookError(name, unreadableBundle, { cause: error });

@@ -3,6 +3,7 @@ import type { Host } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionMetrics } from '../../metrics/admission-metrics.ts';
+import type { WebhookCallLog } from '../../request-log/webhook-call-log.ts';
 import type { WebhookClient } from '../../webhooks/webhook-client.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { ConfigurationSource } from '../matching/configuration-source.ts';
@@ -21,6 +22,7 @@ export interface WebhookDependencies {
   readonly client: WebhookClient;
   readonly source: ConfigurationSource;
   readonly metrics: AdmissionMetrics;
+  readonly calls: WebhookCallLog;
   readonly host: Pick<Host, 'clock' | 'ids' | 'logger'>;
 }
 
@@ -32,10 +34,11 @@ export function webhookPlugins({
   client,
   source,
   metrics,
+  calls,
   host,
 }: WebhookDependencies): AdmissionPlugin[] {
   const conditions = new WebhookConditions({ authorizer, versions });
-  const caller = new WebhookCaller(matcher, conditions, versions, client, metrics, host);
+  const caller = new WebhookCaller(matcher, conditions, versions, client, metrics, calls, host);
   const mutating = new WebhookSource<MutatingWebhookConfiguration>(source, 'mutatingwebhookconfigurations');
   const validating = new WebhookSource<ValidatingWebhookConfiguration>(source, 'validatingwebhookconfigurations');
   return [

@@ -1,5 +1,5 @@
 import { type Bus, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
-import { type OperationJournal, respondToReport } from '@orrery/history';
+import { type OperationJournal, respondToReport, respondWithoutRecorder } from '@orrery/history';
 import { errorMessage, type Milliseconds } from '@orrery/runtime';
 
 /** The recorder's response, or why there is none. */
@@ -22,7 +22,11 @@ export async function relayQuery(
     await operations.flush();
     const data =
       (await respondToReport(query, operations)) ??
-      (await bus.request(subjects.history(), query, { timeoutMs: queryTimeoutMs }));
+      (await bus.request(subjects.history(), query, { timeoutMs: queryTimeoutMs }).catch(async (error: unknown) => {
+        const response = isUnanswered(error) && (await respondWithoutRecorder(query, bus, subjects));
+        if (!response) throw error;
+        return response;
+      }));
     return { base64: Buffer.from(data.buffer, data.byteOffset, data.length).toString('base64url') };
   } catch (error) {
     if (!isUnanswered(error)) throw error;

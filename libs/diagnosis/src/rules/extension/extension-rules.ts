@@ -5,16 +5,18 @@ import {
   MutatingWebhookConfiguration,
   ValidatingWebhookConfiguration,
 } from '@orrery/api/objects';
+import type { WebhookCalls } from '@orrery/history';
 import { type DescribedRule, type Finding, healthy, problem, ruleFor, unknown } from '../../engine/rule.ts';
 import { conditionEvidence, conditionOf } from '../../engine/status.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { type Backend, backendTrouble } from '../network/service-backend.ts';
 import { graceMs, problemAfter } from '../relations/grace-period.ts';
 import { reportedText } from '../relations/reported-text.ts';
+import { blockingFinding, failedCalls } from './failed-calls.ts';
 
 const ofWebhooks = {
-  problems: ['a missing or failing Service'],
-  notes: ['a webhook that `failurePolicy: Ignore` skips'],
+  problems: ['a missing or failing Service', 'a webhook whose last call failed, in the last five minutes'],
+  notes: ['a webhook that `failurePolicy: Ignore` skips', 'an older failure of the last call'],
 };
 
 export const extensionRules: readonly DescribedRule[] = [
@@ -32,6 +34,7 @@ export const extensionRules: readonly DescribedRule[] = [
         'conflicting names',
         'not being established',
         'a missing or failing Service of its conversion webhook',
+        'a conversion webhook whose last call failed, in the last five minutes',
       ],
     },
     checkCrd,
@@ -42,14 +45,32 @@ function checkWebhooks(
   configuration: ValidatingWebhookConfiguration | MutatingWebhookConfiguration,
   view: ClusterView,
 ): Finding[] {
-  return (configuration.webhooks ?? []).flatMap(({ name, clientConfig: { service }, failurePolicy, rules }, index) => {
-    if (!service || !rules?.length) return [];
-    const finding = requiredBackend(view, configuration, service, `cannot call its webhook ${name}`);
-    if (!finding) return [];
-    if (failurePolicy === 'Ignore')
-      return unknown('WebhookSkipped', `skips its webhook ${name}`, { cause: finding.cause });
-    return { ...finding, fields: [`webhooks[${index}].clientConfig`] };
-  });
+  const findings: Finding[] = [];
+  const failures: WebhookCalls[] = [];
+  const fields: string[] = [];
+  for (const [index, { name, clientConfig, failurePolicy, rules }] of (configuration.webhooks ?? []).entries()) {
+    if (!rules?.length) continue;
+    const { service } = clientConfig;
+    const field = `webhooks[${index}].clientConfig`;
+    const trouble = service && requiredBackend(view, configuration, service, `cannot call its webhook ${name}`);
+    const failure = failedCalls(view, configuration, name, service);
+    if (failurePolicy === 'Ignore') {
+      const text = `skips its webhook ${name}${failure && !trouble ? `, whose last call failed (${failure.error})` : ''}`;
+      if (trouble || failure) findings.push(unknown('WebhookSkipped', text, { cause: trouble?.cause }));
+    } else if (failure && !explainsFailure(trouble)) {
+      failures.push(failure);
+      fields.push(field);
+    } else if (trouble) findings.push({ ...trouble, fields: [field] });
+  }
+  const removal = `kubectl delete ${configuration.kind.toLowerCase()} ${configuration.metadata.name}`;
+  const cure = `start or repair the webhook's server, or run "${removal}"`;
+  const blocking = blockingFinding(view, failures, { effect: 'blocks writes of', cure, fields });
+  return blocking ? [...findings, blocking] : findings;
+}
+
+/** A Service that is still starting is no problem yet, although calls fail. */
+function explainsFailure(trouble: Finding | undefined): boolean {
+  return trouble !== undefined && trouble.health !== 'unknown';
 }
 
 function checkApiService(apiService: APIService, view: ClusterView): Finding | undefined {
@@ -80,9 +101,16 @@ function checkCrd(crd: CustomResourceDefinition, view: ClusterView): Finding | u
       graceMs.controller,
     )('NotEstablished', reportedText('is not established', established));
   }
-  const service = crd.spec.versions?.length > 1 ? crd.spec.conversion?.webhook?.clientConfig?.service : undefined;
+  const clientConfig = crd.spec.versions?.length > 1 ? crd.spec.conversion?.webhook?.clientConfig : undefined;
+  const service = clientConfig?.service;
   const trouble = service && requiredBackend(view, crd, service, 'cannot call its conversion webhook');
-  return trouble ?? (established && healthy('Established', 'is established'));
+  const failure = clientConfig && !explainsFailure(trouble) && failedCalls(view, crd, '', service);
+  const blocking = blockingFinding(view, failure ? [failure] : [], {
+    effect: 'blocks reads and writes of',
+    cure: "start or repair the webhook's server, or correct spec.conversion",
+    fields: ['spec.conversion'],
+  });
+  return blocking ?? trouble ?? (established && healthy('Established', 'is established'));
 }
 
 /** API requests fail without this backend, even if it was scaled to zero on purpose. */

@@ -6,13 +6,19 @@ import { conditionEvidence, conditionOf } from '../../engine/status.ts';
 import type { Statement } from '../../model/diagnosis.ts';
 import { objectId } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
+import { heartbeatBlockers } from '../extension/failed-calls.ts';
 import { graceMs } from '../relations/grace-period.ts';
 
 /** The kubelet's and node-problem-detector's. Other conditions may be good when they are true. */
 const badConditions = /(Pressure|Unavailable|Problem|Unhealthy|Deadlock)$|^(Frequent|Corrupt|Read[oO]nly)/;
 
 const finds = {
-  problems: ['not being ready', 'a stopped kubelet', "pressure, and node-problem-detector's conditions"],
+  problems: [
+    'not being ready',
+    'a stopped kubelet',
+    'a webhook that blocks its heartbeats',
+    "pressure, and node-problem-detector's conditions",
+  ],
   notes: ['a cordon'],
 };
 
@@ -60,7 +66,11 @@ function unreadyNode(view: ClusterView, node: Node, isNew: boolean): Finding {
   const details = { cause, evidence: conditionEvidence(ready) };
   if (cause) return problem('NodeNotReady', 'is not ready', details);
   if (ready?.status === 'Unknown' && ready.reason !== 'NodeStatusNeverUpdated') {
-    return problem('NodeNotReady', 'is not ready: its kubelet has stopped reporting', details);
+    return problem('NodeNotReady', 'is not ready: its kubelet has stopped reporting', {
+      ...details,
+      dependsOn: heartbeatBlockers(view, node.metadata.name),
+      symptom: 'is not ready',
+    });
   }
   const why = ready?.status === 'False' ? (ready.message ?? ready.reason) : 'no kubelet has reported for it';
   return (isNew && !view.isImported ? progressing : problem)('NodeNotReady', `is not ready${why ? `: ${why}` : ''}`, {

@@ -110,3 +110,27 @@
     CustomResourceDefinition//boxes.example.org: {spec: {versions: [{}, {}], conversion: {webhook: {clientConfig: *gone}}}}
   problem: {ValidatingWebhookConfiguration//strict: is scaled to zero, CustomResourceDefinition//boxes.example.org: Service shop/gone does not exist}
   unknown: {MutatingWebhookConfiguration//lenient: skips its webhook}
+- title: the last call of a webhook has failed
+  observations:
+    webhookFailures:
+      - {resource: validatingwebhookconfigurations, name: dead, webhook: a.test, error: refused, requested: [leases], last: {revision: 7, timeMs: 1893459590000}}
+      - {resource: validatingwebhookconfigurations, name: changed, webhook: a.test, error: refused, requested: [pods], last: {revision: 7, timeMs: 1893459590000}}
+      - {resource: validatingwebhookconfigurations, name: quiet, webhook: a.test, error: refused, requested: [pods], last: {revision: 7, timeMs: 1893457000000}}
+      - {resource: mutatingwebhookconfigurations, name: lenient, webhook: a.test, error: refused, requested: [pods], last: {revision: 7, timeMs: 1893459590000}}
+      - {resource: customresourcedefinitions, name: boxes.example.org, webhook: '', error: refused, requested: [boxes.example.org], last: {revision: 7, timeMs: 1893459590000}}
+    rejections: [{verb: update, group: coordination.k8s.io, resource: leases, subresource: '', namespace: kube-node-lease, name: two, failedWebhook: a.test, last: {timeMs: 1893459590000}}]
+  objects:
+    ValidatingWebhookConfiguration//dead: &byUrl {webhooks: [{name: a.test, rules: [{}], clientConfig: &url {url: 'https://127.0.0.1:1'}}]}
+    ValidatingWebhookConfiguration//changed: {metadata: {resourceVersion: '8'}, webhooks: [{name: a.test, rules: [{}], clientConfig: *url}]}
+    ValidatingWebhookConfiguration//quiet: *byUrl
+    MutatingWebhookConfiguration//lenient: {webhooks: [{name: a.test, failurePolicy: Ignore, rules: [{}], clientConfig: *url}]}
+    CustomResourceDefinition//boxes.example.org: {spec: {versions: [{}, {}], conversion: {webhook: {clientConfig: *url}}}}
+    Node//two: &silent {spec: {}, status: {conditions: [{type: Ready, status: Unknown}]}}
+    Node//three: *silent
+  problem:
+    ValidatingWebhookConfiguration//dead: 'blocks writes of leases: the last call of its webhook a.test failed 10s ago (refused); start'
+    CustomResourceDefinition//boxes.example.org: the last call of its conversion webhook failed
+    Node//two: is not ready because ValidatingWebhookConfiguration dead blocks writes
+    Node//three: its kubelet has stopped reporting
+  healthy: {ValidatingWebhookConfiguration//quiet: may not work}
+  unknown: {MutatingWebhookConfiguration//lenient: 'skips its webhook a.test, whose last call failed'}
