@@ -7,6 +7,7 @@ import type { Credentials } from './access/sessions.ts';
 import { httpsUserApi } from './access/user-api.ts';
 import type { DashboardConfig } from './dashboard-config.ts';
 import type { DashboardServer } from './dashboard-server.driver.ts';
+import { LauncherHealth } from './hosts/launcher-health.ts';
 import { OtherHosts } from './hosts/other-hosts.ts';
 import type { SiteParts } from './http/dashboard-site.driver.ts';
 
@@ -85,6 +86,7 @@ export function siteOf(config: DashboardConfig, context: ServiceContext): SitePa
       readLog,
       canFork: true,
       otherHosts,
+      launcher: otherHosts && new LauncherHealth(context),
       get units() {
         return otherHosts ? [...(units ?? []), ...otherHosts.units] : units;
       },

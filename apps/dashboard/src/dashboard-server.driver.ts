@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
-import { SystemClock } from '@orrery/runtime';
+import { SystemClock, SystemTimers } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import type { Credentials, Sessions } from './access/sessions.ts';
 import type { Endpoint } from './endpoint/index.ts';
@@ -77,7 +77,9 @@ export class DashboardServer {
   }
 
   private loadSessions(): Promise<Sessions> {
-    this.sessions ??= import('./access/sessions.ts').then(({ Sessions }) => new Sessions(new SystemClock()));
+    this.sessions ??= import('./access/sessions.ts').then(
+      ({ Sessions }) => new Sessions(new SystemClock(), new SystemTimers()),
+    );
     return this.sessions;
   }
 

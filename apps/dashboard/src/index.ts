@@ -6,7 +6,7 @@ import type { DashboardConfig } from './dashboard-config.ts';
 export { busUserApi, httpsUserApi } from './access/user-api.ts';
 export { type DashboardConfig, defaultDashboardPort } from './dashboard-config.ts';
 export { DashboardServer } from './dashboard-server.driver.ts';
-export { hostsSubject } from './hosts/hosts-subject.ts';
+export { healthSubject, hostsSubject } from './hosts/hosts-subject.ts';
 export { serveRecording } from './serve-recording.ts';
 
 /** The web UI. It has no user in the API: each session brings its own credentials. */

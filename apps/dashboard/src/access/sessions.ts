@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { BoundedMap, type Clock, type Milliseconds, systemIds } from '@orrery/runtime';
+import { BoundedMap, type Clock, type Milliseconds, systemIds, type Timers } from '@orrery/runtime';
 import { problemOf, RequestError, type Session, type UserApi } from '../endpoint/index.ts';
 import { type Identity, identify } from './identity.ts';
 
@@ -9,6 +9,8 @@ const tokensMax = 64;
 const tokenLifeMs = 24 * 3600_000;
 const sessionIdleMaxMs = 24 * 3600_000;
 const identityFreshMs = 5000;
+/** A frozen API server must not hold up the pages that name it. */
+const checkWaitMs = 2000;
 const viewer: Identity = { user: 'viewer', isAdmin: true };
 
 /** Opens the API as one user; `undefined` for a recording. */
@@ -30,8 +32,11 @@ export class Sessions {
   >(tokensMax);
   private readonly entries = new Map<string, Entry>();
 
-  /** `clock` is the real one. */
-  constructor(private readonly clock: Clock) {}
+  /** `clock` and `timers` are the real ones. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly timers: Timers,
+  ) {}
 
   issueToken(credentials: Credentials): string {
     const token = this.secret();
@@ -77,11 +82,16 @@ export class Sessions {
     return entry.session;
   }
 
-  /** As `find`, after checking the user's permissions if that is due. A session whose permissions have changed is replaced, which ends its feeds. */
+  /** As `find`, after checking the user's permissions if that is due. A session whose permissions have changed is replaced, which ends its feeds. A slow check goes on after the return. */
   async verified(id: string | undefined): Promise<Session | undefined> {
     const key = digest(id ?? '');
     const entry = this.find(id) && this.entries.get(key);
-    if (entry && this.clock.now() - entry.checkedMs > identityFreshMs) await this.check(key, entry);
+    if (entry && this.clock.now() - entry.checkedMs > identityFreshMs) {
+      const over = Promise.withResolvers<void>();
+      const timer = this.timers.after(checkWaitMs, over.resolve);
+      await Promise.race([this.check(key, entry), over.promise]);
+      timer.cancel();
+    }
     return this.find(id);
   }
 

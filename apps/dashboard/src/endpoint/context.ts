@@ -3,6 +3,7 @@ import type { ApiTransport, ClusterAccess, RestApiClient } from '@orrery/client'
 import type { ClusterSource } from '@orrery/diagnosis';
 import { type History, HistoryError } from '@orrery/history';
 import type { Host } from '@orrery/runtime';
+import type { LauncherHealth } from '../hosts/launcher-health.ts';
 import type { OtherHosts } from '../hosts/other-hosts.ts';
 import { RequestError } from './problem.ts';
 
@@ -36,6 +37,8 @@ export interface ClusterBus {
   readonly units?: readonly PlannedUnit[] | undefined;
   /** With it, `units` change as hosts come and go. */
   readonly otherHosts?: OtherHosts | undefined;
+  /** Left out where no launcher runs the cluster. */
+  readonly launcher?: LauncherHealth | undefined;
   /** A launcher serves forks wherever it serves the control API. A test cluster has none. */
   readonly canFork?: boolean;
   /** What a test cluster adds to a diagnosis: it has no mirror pods, and may not serve logs. */

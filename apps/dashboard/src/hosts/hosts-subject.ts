@@ -4,3 +4,8 @@ import type { Subjects } from '@orrery/bus';
 export function hostsSubject(subjects: Subjects, dashboard: string): string {
   return subjects.chaos('orrery', dashboard);
 }
+
+/** Where it serves `HealthRequest`s. */
+export function healthSubject(subjects: Subjects, dashboard: string): string {
+  return subjects.chaos('orrery', `${dashboard}-health`);
+}

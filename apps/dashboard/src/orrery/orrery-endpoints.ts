@@ -23,15 +23,21 @@ import {
   RequestError,
   text,
 } from '../endpoint/index.ts';
+import { repeat } from '../status/repeat.ts';
 import { FaultDesk } from './fault-desk.ts';
+import { brokersOf, hostViews } from './host-views.ts';
 import { InstanceMonitor } from './instance-monitor.ts';
 import { LivePicture } from './live-picture.ts';
 import { pastPicture } from './past-picture.ts';
-import type { Picture, PictureQuery, ServiceLog, ServiceLogLine, Writers } from './picture.ts';
+import type { HostView, Picture, PictureQuery, ServiceLog, ServiceLogLine, Writers } from './picture.ts';
 import { LiveWriters } from './recent-writes.ts';
+import { type ServiceHealth, serviceHealth } from './service-health.ts';
+import { SharedReading } from './shared-reading.ts';
 
 const pollInterval: Milliseconds = 1_000;
 const writersInterval: Milliseconds = 2_000;
+/** The launcher polls every instance of every host for it. */
+const healthPause: Milliseconds = 3_000;
 const frameInterval: Milliseconds = 250;
 const logLinesMax = 200;
 const logLineLengthMax = 2_000;
@@ -48,6 +54,12 @@ const faultRequest = {
 export const orreryEndpoints = {
   /** The page sends its `PictureQuery` as input, so that choosing a node does not list all pods again. */
   'orrery.live': feed({}, (_, context: FeedContext<Picture>) => sendPictures(context)),
+
+  /** It needs neither an API server nor the recorder. Unchanged results are sent too, so that the page notices a frozen dashboard. */
+  'orrery.health': feed({}, (_, context: FeedContext<ServiceHealth>) => {
+    const { health } = sharedOf(context);
+    return repeat(context, pollInterval, async () => context.send(await health.get()));
+  }),
 
   'orrery.past': call({ ...query, revision: count }, async ({ revision, ...chosen }, context) =>
     pastPicture(historyOf(context), revision, context.cluster?.units ?? [], chosen),
@@ -97,6 +109,8 @@ export const orreryEndpoints = {
 interface Shared {
   readonly monitor: InstanceMonitor;
   readonly faults: FaultDesk;
+  readonly health: SharedReading<ServiceHealth>;
+  readonly hosts: SharedReading<readonly HostView[]>;
 }
 
 const shared = new WeakMap<ClusterBus, Shared>();
@@ -116,7 +130,8 @@ function sharedOf(context: Context): Shared {
           return monitor.viewOf({ unit, service, instance }).status?.ownProcess ?? false;
         },
       }));
-  const monitor = new InstanceMonitor(cluster, new SystemClock(), context.host.timers);
+  const clock = new SystemClock();
+  const monitor = new InstanceMonitor(cluster, clock, context.host.timers);
   const operations = context.history && new RemoteOperationLog(cluster.bus, cluster.subjects, context.host.logger);
   const faults = new FaultDesk({
     ...clusterOnBus(cluster, []),
@@ -127,7 +142,13 @@ function sharedOf(context: Context): Shared {
     ask: (topic, { service, instance }, data) =>
       askOnBus(cluster.otherHosts ?? cluster.bus, cluster.subjects[topic](service.name, instance), data),
   });
-  const created = { monitor, faults };
+  const health = new SharedReading(() => serviceHealth(cluster, monitor), clock, healthPause);
+  let knownHosts: readonly HostView[] = [];
+  const readHosts = async () => {
+    knownHosts = hostViews(await cluster.launcher?.hosts(), knownHosts, cluster.otherHosts?.units ?? []);
+    return knownHosts;
+  };
+  const created = { monitor, faults, health, hosts: new SharedReading(readHosts, clock, healthPause) };
   shared.set(cluster, created);
   return created;
 }
@@ -135,7 +156,7 @@ function sharedOf(context: Context): Shared {
 async function sendPictures(context: FeedContext<Picture>): Promise<void> {
   const { host, signal } = context;
   const cluster = clusterOf(context);
-  const { monitor, faults } = sharedOf(context);
+  const { monitor, faults, hosts: sharedHosts } = sharedOf(context);
   const informers = createInformers({ api: apiOf(context).client, host: { ...cluster.host, timers: host.timers } });
   const pauseOf = (unit: string) => faults.pauseOf(unit);
   const live = new LivePicture({ planned: () => cluster.units ?? [], monitor, informers, pauseOf });
@@ -143,19 +164,15 @@ async function sendPictures(context: FeedContext<Picture>): Promise<void> {
   const counter = context.history && new LiveWriters(context.history, host.clock, new SystemClock());
   let chosen: PictureQuery = {};
   let writers: Writers | undefined;
+  let hosts: readonly HostView[] = [];
   context.onInput(fields(query), (input) => {
     chosen = input;
     frames.changed();
   });
   // A silent instance, a dead API server or a dead recorder must not hold up the rest of the picture.
   const briefly = (work: Promise<unknown>) => Promise.race([work, sleepOrStop(host.timers, frameInterval, signal)]);
-  const repeat = async (interval: Milliseconds, step: () => Promise<unknown>): Promise<void> => {
-    while (!signal.aborted) {
-      await step();
-      frames.changed();
-      await sleepOrStop(host.timers, interval, signal);
-    }
-  };
+  const refresh = (interval: Milliseconds, step: () => Promise<unknown>) =>
+    repeat(context, interval, () => step().then(frames.changed));
   const unlessEnded = (error: unknown): void => {
     if (!signal.aborted) host.logger.warn('the orrery is incomplete', { error });
   };
@@ -164,9 +181,12 @@ async function sendPictures(context: FeedContext<Picture>): Promise<void> {
     await briefly(informers.start().then(frames.changed, unlessEnded));
     await poll();
     await Promise.all([
-      frames.run(() => live.compose(chosen, writers)),
-      repeat(pollInterval, poll),
-      repeat(writersInterval, async () => {
+      frames.run(() => ({ ...live.compose(chosen, writers), hosts, brokers: brokersOf(hosts) })),
+      refresh(pollInterval, poll),
+      refresh(pollInterval, async () => {
+        hosts = await sharedHosts.get();
+      }),
+      refresh(writersInterval, async () => {
         writers = await writersNow(counter);
       }),
     ]);

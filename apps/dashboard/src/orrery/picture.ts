@@ -4,6 +4,9 @@ export interface Picture {
   readonly isLive: boolean;
   /** Of the services that run once or more in the cluster. */
   readonly instances: readonly InstanceView[];
+  /** The NATS servers, as their launchers report them. Left out in the past; empty without a launcher, like `hosts`. */
+  readonly brokers?: readonly HostedInstance[] | undefined;
+  readonly hosts?: readonly HostView[] | undefined;
   /** Those that are drawn one by one. */
   readonly nodes: readonly NodeView[];
   /** All other nodes. */
@@ -18,8 +21,8 @@ export interface Picture {
   readonly problem: string | undefined;
 }
 
-/** `unknown`: in the past, or not polled yet. `silent`: it does not respond. */
-export type Health = 'healthy' | 'starting' | 'unhealthy' | 'silent' | 'unknown';
+/** `unknown`: in the past, or not polled yet. `silent`: it does not respond. Only a launcher knows what is `stopped`. */
+export type Health = 'healthy' | 'starting' | 'unhealthy' | 'silent' | 'stopped' | 'unknown';
 
 export interface InstanceView {
   /** As `orrery status` names it: `kubelet-node-1`. */
@@ -31,6 +34,23 @@ export interface InstanceView {
   readonly faults: readonly FaultView[];
   /** Its last response. */
   readonly status?: StatusView | undefined;
+}
+
+/** A row of `orrery status`. */
+export interface HostedInstance extends InstanceView {
+  /** What is wrong, or empty. */
+  readonly message: string;
+}
+
+export interface HostView {
+  readonly node: string;
+  /** Empty in a cluster that other hosts cannot join. */
+  readonly address: string;
+  readonly isServer: boolean;
+  readonly state: 'reachable' | 'starting' | 'unreachable' | 'unknown';
+  /** Why it is unreachable or unknown. */
+  readonly problem?: string | undefined;
+  readonly instances: readonly HostedInstance[];
 }
 
 export interface StatusView {

@@ -4,50 +4,62 @@ import type { OutputOf, Remote } from '../connection/index.ts';
 import { countText, Loaded } from '../design/index.ts';
 import { useAtMoment } from '../navigation/use-moment.ts';
 import { DiagnosisCard, IdLink } from './diagnosis-card.tsx';
+import { hasProblems, ServiceProblems } from './service-problems.tsx';
+import { useServiceHealth } from './use-service-health.ts';
 
-/** One entry for each root cause. */
+/** The problems of services and hosts, and then one entry for each root cause among the objects. Neither waits for the other. */
 export function ProblemList({ remote }: { readonly remote: Remote<OutputOf<'diagnosis.problems'>> }) {
   const kinds = useAtMoment('objects.kinds', {}).data;
+  const services = useServiceHealth();
+  const isWell = services !== undefined && !hasProblems(services);
   return (
-    <section class="stack" aria-label="Problems">
-      <Loaded remote={remote}>
-        {({ problems, total, waiting, unreadable }) => (
-          <>
-            <h2>{total === 0 ? 'Problems' : countText(total, 'problem')}</h2>
-            {total === 0 ? (
-              <p class={`card diagnosis ${unreadable.length === 0 ? 'healthy' : ''}`}>
-                No problems found{unreadable.length > 0 && ' in what could be read'}.
-              </p>
-            ) : (
-              <ul class="card diagnosis problem diagnosis-list">
-                {problems.map((problem) => (
-                  <Entry key={problem.key} problem={problem} kinds={kinds} />
-                ))}
-              </ul>
-            )}
-            {total > problems.length && (
-              <p class="muted">These are the {problems.length} that affect the most objects.</p>
-            )}
-            {waiting.length > 0 && (
-              <div class="card diagnosis progressing">
-                <h3>Still in progress</h3>
-                {waiting.map((sentence) => (
-                  <p key={sentence}>{sentence}</p>
-                ))}
-              </div>
-            )}
-            {unreadable.length > 0 && (
-              <details class="muted">
-                <summary>
-                  {countText(unreadable.length, 'kind')} could not be read, so problems and causes may be missing.
-                </summary>
-                {unreadable.join(', ')}
-              </details>
-            )}
-          </>
-        )}
-      </Loaded>
-    </section>
+    <>
+      {services && <ServiceProblems health={services} />}
+      <section class="stack" aria-label="Problems">
+        <Loaded remote={remote}>
+          {({ problems, total, waiting, unreadable }) => (
+            <>
+              <h2>
+                {total === 0 ? 'Problems' : countText(total, 'problem')}
+                {services && !isWell && ' in objects'}
+              </h2>
+              {total === 0 ? (
+                <p class={`card diagnosis ${isWell && unreadable.length === 0 ? 'healthy' : ''}`}>
+                  {isWell ? 'No problems found' : 'No Kubernetes object shows a problem'}
+                  {unreadable.length > 0 && ' in what could be read'}.{!services && ' Checking the services…'}
+                </p>
+              ) : (
+                <ul class="card diagnosis problem diagnosis-list">
+                  {problems.map((problem) => (
+                    <Entry key={problem.key} problem={problem} kinds={kinds} />
+                  ))}
+                </ul>
+              )}
+              {total > problems.length && (
+                <p class="muted">These are the {problems.length} that affect the most objects.</p>
+              )}
+              {waiting.length > 0 && (
+                <div class="card diagnosis progressing">
+                  <h3>Still in progress</h3>
+                  {waiting.map((sentence) => (
+                    <p key={sentence}>{sentence}</p>
+                  ))}
+                </div>
+              )}
+              {unreadable.length > 0 && (
+                <details class="muted">
+                  <summary>
+                    {countText(unreadable.length, 'kind')} could not be read, so problems and causes may be missing.
+                  </summary>
+                  {unreadable.join(', ')}
+                </details>
+              )}
+            </>
+          )}
+        </Loaded>
+        {services?.unchecked && <p class="muted">{services.unchecked}</p>}
+      </section>
+    </>
   );
 }
 

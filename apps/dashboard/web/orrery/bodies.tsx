@@ -8,6 +8,8 @@ export interface Choice {
   readonly id: string;
   readonly place: Place;
   readonly isSelected: boolean;
+  /** A host is selected, and it runs on another. */
+  readonly isElsewhere: boolean;
   select(id: string): void;
 }
 
@@ -30,7 +32,7 @@ const moonRings = [
 const asteroidsMax = 400;
 
 function Body({ id, place, isSelected, select, kind, name, condition, detail, children, ...label }: BodyProps) {
-  const { reach = place.radius + 5, isLabelAbove = false } = label;
+  const { reach = place.radius + 5, isLabelAbove = false, isElsewhere } = label;
   const isTroubled = condition.tone === 'bad' || condition.tone === 'warn';
   const second = isTroubled ? condition.text : detail;
   const top = isLabelAbove ? -reach - (second ? 22 : 7) : reach + 15;
@@ -43,7 +45,7 @@ function Body({ id, place, isSelected, select, kind, name, condition, detail, ch
   return (
     // biome-ignore lint/a11y/useSemanticElements: SVG has no button element
     <g
-      class={`orrery-body body-${kind} tone-${condition.tone}`}
+      class={`orrery-body body-${kind} tone-${condition.tone}${isElsewhere ? ' is-elsewhere' : ''}`}
       transform={`translate(${place.x} ${place.y})`}
       role="button"
       tabindex={0}
@@ -69,9 +71,10 @@ function Body({ id, place, isSelected, select, kind, name, condition, detail, ch
 
 export function InstanceBody({ instance, rate, ...choice }: Choice & { instance: InstanceView; rate: string }) {
   const { unit, service, leader } = instance;
-  const kind = service === 'storage' || service === 'apiserver' ? service : 'service';
+  const kind = ['storage', 'apiserver', 'nats'].includes(service) ? service : 'service';
   const { inRow } = choice.place;
-  const role = leader === undefined ? '' : leader ? 'leader' : service === 'storage' ? 'follower' : 'standby';
+  const role =
+    leader === undefined ? '' : leader ? 'leader' : kind === 'storage' || kind === 'nats' ? 'follower' : 'standby';
   return (
     <Body
       {...choice}

@@ -36,6 +36,8 @@ const corners = [
   { x: 385, y: -322 },
   { x: -385, y: 322 },
 ];
+/** NATS carries the traffic of all orbits, so it has the corner that is left. */
+const brokerCorner = { x: 375, y: 316 };
 /** The line of the first client should not seem to come from a service. */
 const clientAngles = corners.slice(0, 1).map(({ x, y }) => Math.atan2(y / tilt, x));
 
@@ -44,7 +46,7 @@ export function onOrbit(orbit: number, angle: number): Point {
 }
 
 /** Where each body is, by the name that flows have for it. The same bodies always get the same places. */
-export function placeBodies({ instances, nodes, belt, clients }: Picture): Map<string, Place> {
+export function placeBodies({ instances, brokers = [], nodes, belt, clients }: Picture): Map<string, Place> {
   const places = new Map<string, Place>();
   const spread = (ids: readonly string[], orbit: number, radius: number, first: number): number[] =>
     ids.map((id, index) => {
@@ -75,7 +77,9 @@ export function placeBodies({ instances, nodes, belt, clients }: Picture): Map<s
     13,
     clearestStart(services.length, [...apiAngles, ...clientAngles], -turn * 0.45),
   );
-  for (const row of rows.filter(({ length }) => length > 1)) {
+  const brokerRow = brokers.map(({ unit }) => `broker/${unit}`).sort(byName);
+  for (const id of brokerRow) places.set(id, { ...brokerCorner, radius: 13 });
+  for (const row of [...rows, brokerRow].filter(({ length }) => length > 1)) {
     const { x = 0, y = 0 } = places.get(row[0] ?? '') ?? {};
     for (const [index, id] of row.entries()) {
       const offset = (index - (row.length - 1) / 2) * rowPitch;

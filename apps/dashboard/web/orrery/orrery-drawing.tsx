@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Picture } from '../../src/orrery/picture.ts';
 import { Asteroids, BeltBody, type Choice, Client, InstanceBody, NodeBody } from './bodies.tsx';
+import { HostStrip } from './hosts.tsx';
 import { armOf, curveOf, drawing, onOrbit, orbits, pathOf, placeBodies, tilt } from './layout.ts';
 import { type Lane, messagesPerSpark, Sparks } from './sparks.ts';
 import { flowNames, rateText, sumOf } from './wording.ts';
@@ -32,13 +33,18 @@ export function OrreryDrawing({ picture, selected, select }: DrawingProps) {
     [picture, places],
   );
   const carried = [...places].flatMap(([id, place]) =>
-    !id.startsWith('client/') && Math.hypot(place.x, place.y / tilt) > orbits.api + 1 ? [place] : [],
+    !/^(client|broker)\//.test(id) && Math.hypot(place.x, place.y / tilt) > orbits.api + 1 ? [place] : [],
   );
   const isMoving = !useReducedMotion() && picture.isLive;
+  const host = picture.hosts?.find(({ node }) => selected === `host/${node}`);
+  const isOnHost = (id: string): boolean =>
+    id === `node/${host?.node}` ||
+    host?.instances.some(({ unit }) => id.endsWith(`/${unit}`) || unit === id.replace('node/', 'kubelet-')) === true;
   const choice = (id: string): Choice => ({
     id,
     place: places.get(id) ?? origin,
     isSelected: id === selected,
+    isElsewhere: host !== undefined && !isOnHost(id),
     select: () => select(id === selected ? undefined : id),
   });
   const rateOf = (id: string): string => {
@@ -77,12 +83,16 @@ export function OrreryDrawing({ picture, selected, select }: DrawingProps) {
               rate={rateOf(`instance/${one.unit}`)}
             />
           ))}
+          {picture.brokers?.map((one) => (
+            <InstanceBody key={one.unit} {...choice(`broker/${one.unit}`)} instance={one} rate="" />
+          ))}
           {picture.nodes.map((node) => (
             <NodeBody key={node.name} {...choice(`node/${node.name}`)} node={node} rate={rateOf(`node/${node.name}`)} />
           ))}
           {picture.belt && <BeltBody {...choice('belt')} belt={picture.belt} />}
         </svg>
       </div>
+      <HostStrip hosts={picture.hosts ?? []} selected={selected} select={select} />
       <Legend lanes={lanes} isMoving={isMoving} />
     </div>
   );

@@ -1,11 +1,20 @@
 import type { ComponentChildren } from 'preact';
-import type { BeltView, InstanceView, NodeView, Picture, PodCounts } from '../../src/orrery/picture.ts';
+import type {
+  BeltView,
+  HostedInstance,
+  HostView,
+  InstanceView,
+  NodeView,
+  Picture,
+  PodCounts,
+} from '../../src/orrery/picture.ts';
 import { Badge, countText, Icon } from '../design/index.ts';
 import { objectHref, param, setParams } from '../navigation/index.ts';
 import { EventConsumers } from './event-consumers.tsx';
 import { ActiveFaults, FaultControls } from './faults.tsx';
+import { HostedInstances, HostLink, hostTitle } from './hosts.tsx';
 import { Facts, InstanceFacts, Section, ServiceLog, Traffic } from './instance-details.tsx';
-import { type Condition, conditionOf, conditionOfNode, podCount, rateText, sumOf } from './wording.ts';
+import { type Condition, conditionOf, conditionOfHost, conditionOfNode, podCount, rateText, sumOf } from './wording.ts';
 
 interface PanelProps {
   readonly picture: Picture;
@@ -17,12 +26,18 @@ interface PanelProps {
 export function Panel({ picture, selected, select }: PanelProps) {
   const instance = picture.instances.find(({ unit }) => selected === `instance/${unit}`);
   const node = picture.nodes.find(({ name }) => selected === `node/${name}`);
+  const broker = picture.brokers?.find(({ unit }) => selected === `broker/${unit}`);
+  const host = picture.hosts?.find((one) => selected === `host/${one.node}`);
   const close = () => select(undefined);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls
     <section class="orrery-panel card" aria-label="Details" tabIndex={0}>
       {instance ? (
-        <InstancePanel key={selected} picture={picture} instance={instance} close={close} />
+        <InstancePanel key={selected} picture={picture} instance={instance} select={select} />
+      ) : broker ? (
+        <BrokerPanel picture={picture} broker={broker} select={select} />
+      ) : host ? (
+        <HostPanel host={host} close={close} />
       ) : node ? (
         <NodePanel key={selected} picture={picture} node={node} close={close} />
       ) : picture.belt && selected === 'belt' ? (
@@ -55,6 +70,10 @@ function Overview({ picture, select }: Omit<PanelProps, 'selected'>) {
   const { totals, writers, flows, isLive } = picture;
   const all = [...picture.instances, ...picture.nodes.flatMap((node) => node.instances)];
   const troubled = [
+    ...(picture.hosts ?? [])
+      .filter(({ state }) => state !== 'reachable')
+      .map((host) => ({ id: `host/${host.node}`, name: hostTitle(host), ...conditionOfHost(host) })),
+    ...(picture.brokers ?? []).map((one) => ({ id: `broker/${one.unit}`, name: one.unit, ...conditionOf(one) })),
     ...picture.instances.map((one) => ({ id: `instance/${one.unit}`, name: one.unit, ...conditionOf(one) })),
     ...picture.nodes.map((node) => ({ id: `node/${node.name}`, name: node.name, ...conditionOfNode(node) })),
   ].filter(({ tone }) => tone === 'bad' || tone === 'warn');
@@ -119,13 +138,14 @@ function Figure({ name, value }: { name: string; value: string }) {
 
 const liveOnly = <p class="muted">Health, lag, logs and faults are live only.</p>;
 
-function InstancePanel({ picture, instance, close }: { picture: Picture; instance: InstanceView; close(): void }) {
+function InstancePanel({ picture, instance, select }: Omit<PanelProps, 'selected'> & { instance: InstanceView }) {
   const { unit, service, leader } = instance;
   const follower = service === 'storage' ? 'follower' : 'standby';
   return (
     <>
-      <Head title={unit} condition={conditionOf(instance)} close={close}>
+      <Head title={unit} condition={conditionOf(instance)} close={() => select(undefined)}>
         {leader !== undefined && <Badge tone={leader ? 'accent' : 'neutral'}>{leader ? 'leader' : follower}</Badge>}
+        <HostLink picture={picture} unit={unit} select={select} />
       </Head>
       <ActiveFaults instances={[instance]} />
       {picture.isLive ? <FaultControls aim={{ instance: unit }} instances={[instance]} /> : liveOnly}
@@ -133,6 +153,31 @@ function InstancePanel({ picture, instance, close }: { picture: Picture; instanc
       <InstanceFacts instance={instance} />
       <Traffic flows={picture.flows} body={`instance/${unit}`} />
       {picture.isLive && <ServiceLog unit={unit} />}
+    </>
+  );
+}
+
+function BrokerPanel({ picture, broker, select }: Omit<PanelProps, 'selected'> & { broker: HostedInstance }) {
+  return (
+    <>
+      <Head title={broker.unit} condition={conditionOf(broker)} close={() => select(undefined)}>
+        {broker.leader && <Badge tone="accent">leader</Badge>}
+        <HostLink picture={picture} unit={broker.unit} select={select} />
+      </Head>
+      {broker.message && <p class="orrery-problem">{broker.message}</p>}
+      <p class="muted">NATS carries the traffic between the services. Its leader is that of the registry log.</p>
+    </>
+  );
+}
+
+function HostPanel({ host, close }: { host: HostView; close(): void }) {
+  return (
+    <>
+      <Head title={hostTitle(host)} condition={conditionOfHost(host)} close={close}>
+        <span class="muted">{host.address}</span>
+      </Head>
+      {host.problem && <p class="orrery-problem">{host.problem}</p>}
+      <HostedInstances host={host} />
     </>
   );
 }

@@ -1,4 +1,4 @@
-import type { Flow, FlowKind, InstanceView, NodeView, PodCounts } from '../../src/orrery/picture.ts';
+import type { Flow, FlowKind, HostView, InstanceView, NodeView, PodCounts } from '../../src/orrery/picture.ts';
 import type { Tone } from '../design/index.ts';
 
 export interface Condition {
@@ -13,6 +13,7 @@ const healthConditions = {
   starting: { tone: 'warn', text: 'starting' },
   unhealthy: { tone: 'bad', text: 'unhealthy' },
   silent: { tone: 'bad', text: 'not responding' },
+  stopped: { tone: 'bad', text: 'not running' },
   unknown: { tone: 'neutral', text: '' },
 } as const;
 
@@ -36,6 +37,12 @@ export function conditionOfNode({ ready, cordoned, instances }: NodeView): Condi
   const troubled = instances.find((one) => conditionOf(one).tone === 'bad');
   if (troubled) return { tone: 'bad', text: `${troubled.service} ${conditionOf(troubled).text}` };
   return cordoned ? { tone: 'warn', text: 'cordoned' } : { tone: 'ok', text: 'Ready' };
+}
+
+export function conditionOfHost({ state, instances }: HostView): Condition {
+  if (state !== 'reachable') return { tone: state === 'unreachable' ? 'bad' : 'warn', text: state };
+  const unhealthy = instances.filter(({ health }) => health !== 'healthy').length;
+  return unhealthy > 0 ? { tone: 'warn', text: `${unhealthy} unhealthy` } : { tone: 'ok', text: 'healthy' };
 }
 
 export function rateText(perSecond: number): string {

@@ -10,6 +10,7 @@ import { remembering } from '../data-directory/stored-spec.driver.ts';
 import { buildText, ownBuild } from '../host/own-build.ts';
 import { becomeLauncher, type LauncherProcess } from './become-launcher.driver.ts';
 import { adminSocket, awaitingReadiness, hostApi, progressReports, supervisedServices } from './common-parts.driver.ts';
+import { dashboardHealth } from './dashboard-health.ts';
 import { tellParent } from './launcher-messages.ts';
 import { LocalBinaries } from './local-binaries.ts';
 import type { RunOptions } from './plan-server.ts';
@@ -66,6 +67,7 @@ export async function runServer(
     servers && { start: () => unlessAborted(servers.launched(), cluster.startup.signal) },
     cluster.started,
     cluster.scrapes,
+    dashboardHealth(cluster),
     mirrorPods(own, cluster, server),
     servers && (await import('./other-hosts/attend-hosts.ts')).attendingHosts(cluster),
     awaitingReadiness(cluster),
