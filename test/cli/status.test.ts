@@ -2,6 +2,10 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { ConfigMap, ValidatingWebhookConfiguration } from '@orrery/api/objects';
+import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
+import { SystemTimers } from '@orrery/runtime';
+import { freePort } from '@orrery/testing';
 import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster, succeeded } from '../support/orrery-command.ts';
 
@@ -61,6 +65,30 @@ it('orrery why lists a service that is not healthy, and its exit code stays', as
   await untilHealthy();
   expect(succeeded(outcome)).toMatch(/^Orrery's scheduler \(scheduler-1\) is stopped.*^1 unhealthy service found/ms);
   expect(outcome.stdout).not.toContain('No problems found');
+});
+
+it('status and why name a dead webhook with a URL, which fails only the check with --all', async () => {
+  const api = new HttpApiClient(readKubeconfigFile(join(cluster.data, 'kubeconfig')), new SystemTimers());
+  const webhook = {
+    name: 'gone.example.org',
+    clientConfig: { url: `https://127.0.0.1:${await freePort()}/` },
+    rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['configmaps'] }],
+    admissionReviewVersions: ['v1'],
+    sideEffects: 'None',
+  };
+  const key = { namespace: '', name: 'gone' };
+  await api.create(ValidatingWebhookConfiguration, { metadata: key, webhooks: [webhook] } as never);
+  try {
+    const write = () => api.create(ConfigMap, { metadata: { namespace: 'default', generateName: 'blocked-' } });
+    await eventually('a write fails', async () => (await write().catch(() => undefined)) === undefined);
+    const named = expect.stringContaining('gone blocks writes of configmaps');
+    expect(await cluster.orrery('status', '--check')).toMatchObject({ exitCode: 0, stderr: named });
+    expect(await cluster.orrery('status', '--check', '--all')).toMatchObject({ exitCode: 1, stderr: named });
+    expect(succeeded(await cluster.orrery('why')).match(/gone blocks writes/g)).toHaveLength(1);
+  } finally {
+    await api.delete(ValidatingWebhookConfiguration, key).finally(() => api.close());
+  }
+  expect(await cluster.orrery('status', '--check', '--all')).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
 describe('a wait that reaches its deadline', () => {

@@ -45,7 +45,11 @@ async function recorded(): Promise<string[]> {
 it('names a webhook with a URL while its calls fail, and not after a response or a change', async () => {
   const { bus, subjects } = await cluster.connect('reader');
   const listed = () =>
-    webhookProblems({ api: cluster.api, nowMs: cluster.time.now(), requestLogs: () => fetchRequestLogs(bus, subjects) });
+    webhookProblems({
+      api: cluster.api,
+      nowMs: cluster.time.now(),
+      requestLogs: () => fetchRequestLogs(bus, subjects),
+    });
   const sentence = expect.stringMatching(
     /guard blocks writes of configmaps: .*maps.example.org failed .*HTTP status 500.*kubectl delete/,
   );

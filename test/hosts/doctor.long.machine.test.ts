@@ -75,9 +75,7 @@ describe('a firewall', () => {
   afterAll(() => onBoth(`iptables -P INPUT ACCEPT; iptables -D ${rejection}`));
 
   it('that rejects forwarded traffic and drops INPUT is named, and the printed rules cure it', async () => {
-    await onBoth(
-      `${numberedPorts}; ${closeInput}; iptables -I ${rejection}`,
-    );
+    await onBoth(`${numberedPorts}; ${closeInput}; iptables -I ${rejection}`);
     const report = await doctorCluster(server);
     expect(report.exitCode).toBe(1);
     expect(failuresOf(report, 'pods')).toEqual(bothWays('pods', 'forwarding-rejected'));

@@ -1,5 +1,6 @@
 import { requestLogPage } from '@orrery/bus';
 import type { Moment, RejectedRequest, RequestLog } from '@orrery/history';
+import type { statusv1 } from '@orrery/proto';
 import { BoundedMap } from '@orrery/runtime';
 import type { MetricsPages, ServiceContext } from '@orrery/service';
 import type { UserInfo } from '../authentication/user-info.ts';
@@ -34,6 +35,11 @@ export class RequestLogKeeper implements MetricsPages {
   /** When the cache is filled. */
   start(): void {
     this.first = this.now();
+  }
+
+  /** For the status, so that `orrery status` checks the webhooks only when there is a reason. */
+  readSymptoms(): statusv1.Symptom[] {
+    return this.webhookCalls.hasFailing ? [{ kind: 'webhook-fails', detail: '', ageMs: 0 }] : [];
   }
 
   failed(failed: FailedRequest): void {

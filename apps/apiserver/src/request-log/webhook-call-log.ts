@@ -8,6 +8,7 @@ const webhooksMax = 200;
 const periodsMax = 8;
 const requestedMax = 8;
 const errorLengthMax = 400;
+const failingMaxMs = 300_000;
 
 /** Since when each webhook's calls have failed or succeeded. */
 export class WebhookCallLog {
@@ -17,6 +18,13 @@ export class WebhookCallLog {
 
   list(): WebhookCalls[] {
     return [...this.periods.values()].flat();
+  }
+
+  /** The last call of some webhook has failed, in the last five minutes. */
+  get hasFailing(): boolean {
+    const isFailing = (calls?: WebhookCalls) =>
+      calls?.error !== undefined && this.now().timeMs - calls.last.timeMs < failingMaxMs;
+    return [...this.periods.values()].some((periods) => isFailing(periods.at(-1)));
   }
 
   responded(owner: WebhookOwner, webhook: string): void {

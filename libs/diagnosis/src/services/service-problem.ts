@@ -30,7 +30,8 @@ export type ServiceReason =
   | 'RequestsFailing'
   | 'WatchesFailing'
   | 'Unhealthy'
-  | 'WebhookBlocksWrites';
+  | 'WebhookBlocksWrites'
+  | 'WebhooksUnchecked';
 
 export function isNote({ reason }: ServiceProblem): boolean {
   return reason === 'Restarted' || reason === 'Overloaded';

@@ -42,7 +42,10 @@ export class InstanceStatus {
       traffic: seams.traffic.read(),
       faulted: seams.hooks !== undefined,
       nowMs: Math.max(0, Math.round(seams.context.host.clock.now())),
-      symptoms: seams.symptoms?.read() ?? [],
+      symptoms: [
+        ...(seams.symptoms?.read() ?? []),
+        ...providers.filter(hasSymptoms).flatMap((one) => one.readSymptoms()),
+      ],
     };
     const healthy = !starting && checks.every((check) => check.healthy);
     return { ...this.facts, ...progress, starting, healthy, checks };
@@ -65,6 +68,10 @@ export class InstanceStatus {
 
 function hasMetricsPages(candidate: object): candidate is MetricsPages {
   return 'readMetricsPage' in candidate;
+}
+
+function hasSymptoms(candidate: object): candidate is { readSymptoms(): statusv1.Symptom[] } {
+  return 'readSymptoms' in candidate;
 }
 
 function isReplica(candidate: object): candidate is Replica {

@@ -1,5 +1,5 @@
 import { type ClusterLayout, withLeaderCheck } from '@orrery/cluster/basics';
-import { type ExaminedHost, judgeServices, type ServiceProblem } from '@orrery/diagnosis/services';
+import { type ExaminedHost, isNote, judgeServices, type ServiceProblem } from '@orrery/diagnosis/services';
 import { errorMessage, SystemClock } from '@orrery/runtime';
 import { fullDisks } from '../../data-directory/free-space.driver.ts';
 import { AdminTimeoutError, askAdmin } from '../admin/admin-socket.driver.ts';
@@ -13,20 +13,42 @@ const timeoutMs = 8_000;
 const silenceMinMs = 3_000;
 const clock = new SystemClock();
 
-type Place = Pick<ClusterLayout, 'root' | 'adminSocket'>;
-
 /** What `orrery why` says of the services and hosts, causes first. Takes a few seconds where an instance is silent. Never rejects. */
-export async function examineCluster(place: Place): Promise<ServiceProblem[]> {
-  return judgeHosts(place, await examineHosts(place));
+export async function examineCluster(cluster: ClusterLayout): Promise<ServiceProblem[]> {
+  return besideObjects(await judgeHosts(cluster, await examineHosts(cluster)));
 }
 
-/** Never rejects. */
-export async function judgeHosts(_place: Place, hosts: readonly ExaminedHost[]): Promise<ServiceProblem[]> {
-  return judgeServices(hosts);
+/** The diagnosis of objects names a webhook too, so it is repeated only as the cause of other problems. */
+export function besideObjects(problems: readonly ServiceProblem[]): ServiceProblem[] {
+  const others = problems.filter(({ reason }) => reason !== 'WebhookBlocksWrites');
+  return others.every(isNote) ? others : [...problems];
+}
+
+/** Webhooks are checked if a call has failed, or with `isThorough`. Never rejects. */
+export async function judgeHosts(
+  cluster: ClusterLayout,
+  hosts: readonly ExaminedHost[],
+  isThorough = false,
+): Promise<ServiceProblem[]> {
+  const instances = hosts.flatMap((host) => host.instances);
+  const hasFailed = instances.some(({ examination }) =>
+    examination?.symptoms.some(({ kind }) => kind === 'webhook-fails'),
+  );
+  const isApiUp = hosts[0]?.instances.some(({ service, healthy }) => service === 'apiserver' && healthy);
+  if (!(hasFailed || isThorough) || !isApiUp) return judgeServices(hosts);
+  try {
+    return judgeServices(hosts, await (await import('./blocking-webhooks.ts')).blockingWebhooks(cluster));
+  } catch (error) {
+    const sentence = errorMessage(error);
+    return [
+      ...judgeServices(hosts),
+      { reason: 'WebhooksUnchecked', instances: [], isCause: false, ageMs: 0, sentence },
+    ];
+  }
 }
 
 /** This host first. Never rejects. */
-export async function examineHosts(place: Place): Promise<ExaminedHost[]> {
+export async function examineHosts(place: ClusterLayout): Promise<ExaminedHost[]> {
   const hosts = new ClusterHosts(place.root);
   const others = hosts.others();
   const { node, isServer } = hosts.own();
@@ -39,7 +61,7 @@ export async function examineHosts(place: Place): Promise<ExaminedHost[]> {
   return all.map((host) => ({ ...host, instances: host.instances.map((one) => checked.get(one.instance) ?? one) }));
 }
 
-async function examineOwn({ root, adminSocket }: Place) {
+async function examineOwn({ root, adminSocket }: ClusterLayout) {
   try {
     const report = await askAdmin(adminSocket, ['host', 'examined'], timeoutMs).catch(ifUnknown(undefined));
     const units = report?.units ?? [...(await askAdmin(adminSocket, ['status'], timeoutMs)), ...fullDisks(root)];

@@ -67,8 +67,8 @@ function ofStopped(cluster: Cluster): Promise<History> {
 }
 
 /** Of a running cluster. */
-export function historyThroughLauncher(cluster: Cluster, timeoutMs?: number): History {
-  return new RemoteHistory(launcherRelay(cluster, timeoutMs), new Subjects(clusterName));
+export function historyThroughLauncher(cluster: Cluster): History {
+  return new RemoteHistory(launcherRelay(cluster), new Subjects(clusterName));
 }
 
 /** The launcher records them itself, so the recorder and NATS may be down. */
@@ -76,10 +76,10 @@ export function operationsThroughLauncher(cluster: Cluster, logger: Logger): Ope
   return new RemoteOperationLog(launcherRelay(cluster), new Subjects(clusterName), logger);
 }
 
-function launcherRelay(cluster: Cluster, timeoutMs = launcherTimeoutMs) {
+function launcherRelay(cluster: Cluster) {
   const request = async (_subject: string, query: Uint8Array): Promise<Uint8Array> => {
     const base64 = Buffer.from(query).toString('base64url');
-    const response = await askAdmin(cluster.adminSocket, ['history', base64], timeoutMs);
+    const response = await askAdmin(cluster.adminSocket, ['history', base64], launcherTimeoutMs);
     if ('base64' in response) return Buffer.from(response.base64, 'base64url');
     throw new HistoryError('unavailable', await explanation(cluster, response.problem));
   };

@@ -3,7 +3,7 @@ import { type ExaminedHost, isNote, type ServiceProblem, serviceProblemLines } f
 import { SystemTimers } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
-import { examineHosts, judgeHosts } from '../../channels/hosts/examine-cluster.ts';
+import { besideObjects, examineHosts, judgeHosts } from '../../channels/hosts/examine-cluster.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
@@ -27,7 +27,7 @@ export interface ServiceHealth {
 export async function serviceHealth(cluster: Cluster): Promise<ServiceHealth | undefined> {
   if (!(await isRunning(cluster.adminSocket))) return undefined;
   const hosts = await examineHosts(cluster);
-  const problems = await judgeHosts(cluster, hosts);
+  const problems = besideObjects(await judgeHosts(cluster, hosts));
   const judged = new ClusterHosts(cluster.root).hasGrown ? hosts : hosts.slice(0, 1);
   return {
     problems,

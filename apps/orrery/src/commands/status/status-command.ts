@@ -1,9 +1,7 @@
-import { isNote, type ServiceProblem, serviceProblemLines } from '@orrery/diagnosis/services';
 import { keepsEarlier } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
-import { examineCluster } from '../../channels/hosts/examine-cluster.ts';
 import { surveyHosts } from '../../channels/hosts/host-survey.ts';
 import { onRunningCluster } from '../../command-line/command.ts';
 import { fullDisks } from '../../data-directory/free-space.driver.ts';
@@ -34,12 +32,11 @@ export const statusCommand = onRunningCluster({
     const cluster = chosenCluster(values, operands[0]);
     const { adminSocket, root } = cluster;
     const hosts = new ClusterHosts(root);
-    const examined = isRunning(adminSocket).then(
-      (runs) => (runs ? examineCluster(cluster) : []),
-      () => [],
+    const checked = import('./service-check.ts').then(({ checkServices }) =>
+      checkServices(cluster, values.all === true),
     );
     const warnOfServices = async () => {
-      for (const line of serviceProblemLines(await examined).filter(Boolean)) terminal.warn(line);
+      for (const line of (await checked).warnings) terminal.warn(line);
     };
     const [reported, { consumers, problems, isUnreadable }, surveyed] = await Promise.all([
       askAdmin(adminSocket, ['status'], responseTimeoutMs).catch(async (error: unknown) => {
@@ -69,7 +66,7 @@ export const statusCommand = onRunningCluster({
     for (const warning of mappingWarnings(run)) terminal.warn(warning);
     if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
     const unhealthy = judged.filter(({ healthy }) => !healthy).map(({ instance }) => instance);
-    if (values.all) unhealthy.push(...(await examined).flatMap(namesIn));
+    if (values.all) unhealthy.push(...(await checked).names);
     const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
     // Without NATS servers of our own, the account may merely lack a permission.
@@ -78,9 +75,3 @@ export const statusCommand = onRunningCluster({
       throw new UnhealthyError(['the event streams']);
   },
 });
-
-function namesIn(problem: ServiceProblem): readonly string[] {
-  if (isNote(problem)) return [];
-  if (problem.reason === 'WebhookBlocksWrites') return ['a webhook'];
-  return problem.instances.length > 0 ? problem.instances : [problem.host ?? 'the cluster'];
-}

@@ -1,0 +1,20 @@
+import { isNote, type ServiceProblem, serviceProblemLines } from '@orrery/diagnosis/services';
+import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { examineHosts, judgeHosts } from '../../channels/hosts/examine-cluster.ts';
+import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+
+/** What `orrery status` warns of, and the names for which `--check --all` fails. `isThorough` checks all webhooks, also if no call has failed. Never rejects. */
+export async function checkServices(
+  cluster: Cluster,
+  isThorough: boolean,
+): Promise<Record<'warnings' | 'names', readonly string[]>> {
+  const runs = await isRunning(cluster.adminSocket).catch(() => false);
+  const problems = runs ? await judgeHosts(cluster, await examineHosts(cluster), isThorough) : [];
+  return { warnings: serviceProblemLines(problems).filter(Boolean), names: problems.flatMap(namesIn) };
+}
+
+function namesIn(problem: ServiceProblem): readonly string[] {
+  if (isNote(problem)) return [];
+  if (problem.reason === 'WebhookBlocksWrites' || problem.reason === 'WebhooksUnchecked') return ['the webhooks'];
+  return problem.instances.length > 0 ? problem.instances : [problem.host ?? 'the cluster'];
+}
