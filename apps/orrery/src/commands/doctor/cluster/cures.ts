@@ -125,7 +125,7 @@ function firewallFixes({ podCidr, nodeIps }: ClusterAddresses): Fix[] {
   const trusted = sources.map((source) => `--add-source=${source}`).join(' ');
   return [
     {
-      text: 'with firewalld, on each host',
+      text: "with firewalld, on each host; Orrery's rules return within 30 seconds of the reload",
       command: `firewall-cmd --permanent --zone=trusted ${trusted} && firewall-cmd --reload`,
     },
     { text: 'with ufw, on each host', command: forEach('ufw allow from $source; ufw route allow from $source') },
