@@ -17,6 +17,7 @@ export type { NatsTls } from './nats/nats-tls.driver.ts';
 export type { AccountOwner } from './nats-account/account-claim.ts';
 export { NatsAccount } from './nats-account/nats-account.ts';
 export type { BrokerCertificates } from './nats-server/broker-certificates.ts';
+export { hasRoutes } from './nats-server/broker-probe.driver.ts';
 export * from './nats-server/bus-service.ts';
 export type { EventReplica, JetStreamReport, StreamReplica } from './nats-server/jet-stream-report.ts';
 export { blocksPath, checkedEventsFile, JetStreamStore } from './nats-server/jet-stream-store.ts';

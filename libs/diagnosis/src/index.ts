@@ -1,3 +1,4 @@
+export * from './basics.ts';
 export { diagnose, findProblems, findSuspects } from './diagnose.ts';
 export type { ClusterSource, LogReader } from './evidence/cluster-source.ts';
 export { type DiagnosedCluster, diagnoseCluster } from './evidence/diagnose-cluster.ts';
@@ -9,7 +10,6 @@ export { brokenReferences } from './reports/broken-references.ts';
 export { type ObjectReport, objectReport, objectReportText } from './reports/object-report.ts';
 export { type ProblemReport, problemReport } from './reports/problem-report.ts';
 export { webhookProblems } from './reports/webhook-problems.ts';
-export * from './services/index.ts';
 export { diagnosisLines, problemLines, suspectLines } from './text/report-lines.ts';
 export { statementText, withLogLines } from './text/sentence.ts';
 export { type ClusterState, ClusterView } from './view/cluster-view.ts';

@@ -65,7 +65,7 @@ it("a frozen replica of a user's service gets no requests, and gets them again a
   const untilOnly = (...ids: unknown[]) =>
     eventually(
       `the last responses come from ${ids}`,
-      () => last().size === ids.length && ids.every((id) => last().has(`${id}`)),
+      async () => last().size === ids.length && ids.every((id) => last().has(`${id}`)),
     );
   try {
     await untilOnly(processIds['teller-1'], second.pid);

@@ -1,4 +1,4 @@
-import { isNote } from '@orrery/diagnosis/services';
+import { isNote } from '@orrery/diagnosis/basics';
 import { dashboardv1, encodeMessage } from '@orrery/proto';
 import { examineCluster } from '../channels/hosts/examine-cluster.ts';
 import { type HostedUnit, surveyHosts, unitsOfHost } from '../channels/hosts/host-survey.ts';

@@ -10,11 +10,21 @@ const agent = new Agent({ keepAlive: true });
 
 /** From a server's monitoring port; `undefined` where it does not respond in time. */
 export function readJsz(port: number, withConsumers: boolean, timeoutMs: Milliseconds): Promise<Jsz | undefined> {
+  return readPage(port, `/jsz?streams=true&consumers=${withConsumers}`, timeoutMs);
+}
+
+/** Whether a server is connected to another; `undefined` where it has no others, or does not respond in time. */
+export async function hasRoutes(port: number, timeoutMs: Milliseconds): Promise<boolean | undefined> {
+  const varz = await readPage<{ routes?: number; cluster?: { name?: string } }>(port, '/varz', timeoutMs);
+  return varz?.cluster?.name ? (varz.routes ?? 0) > 0 : undefined;
+}
+
+function readPage<Page>(port: number, path: string, timeoutMs: Milliseconds): Promise<Page | undefined> {
   return new Promise((resolve) => {
     const fail = (): void => resolve(undefined);
-    const options = { host: '127.0.0.1', port, path: `/jsz?streams=true&consumers=${withConsumers}`, agent };
+    const options = { host: '127.0.0.1', port, path, agent };
     get({ ...options, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
-      json(response).then((jsz) => resolve(jsz as Jsz), fail);
+      json(response).then((page) => resolve(page as Page), fail);
     }).on('error', fail);
   });
 }

@@ -1,10 +1,10 @@
-import { RemoteError } from '@orrery/bus';
-import type { Examination } from '@orrery/diagnosis/services';
+import { hasRoutes, RemoteError } from '@orrery/bus';
+import { type Examination, hasOwnTrouble } from '@orrery/diagnosis/basics';
 import type { statusv1 } from '@orrery/proto';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ClusterLauncher } from './cluster-launcher.ts';
 import { askOnce, healthOf } from './service-status.ts';
-import type { UnitStatus } from './unit.ts';
+import type { Unit, UnitStatus } from './unit.ts';
 
 /** Several, so that lost messages show. */
 const probesPerRound = 4;
@@ -15,6 +15,10 @@ const promptWithin: Milliseconds = 250;
 const probeTimeout: Milliseconds = 1_200;
 /** Of the second round, in which a slow instance is told from a silent one. */
 const patientTimeout: Milliseconds = 2_500;
+const troubleMemory: Milliseconds = 30_000;
+
+/** When an examination last found a unit sick. Others need time to recover from that, and are not to blame meanwhile. */
+const troubledAt = new WeakMap<Unit, Milliseconds>();
 
 type Launcher = Pick<ClusterLauncher, 'status' | 'allUnits' | 'allPlans' | 'bus' | 'subjects'>;
 type Response = Awaited<ReturnType<typeof probe>>;
@@ -35,11 +39,34 @@ export async function examineUnits(launcher: Launcher, host: Pick<Host, 'clock'>
     const isPrompt = first.every((response) => response && response.tookMs <= promptWithin);
     return [unit, isPrompt ? [first] : [first, await round(patientTimeout)]] as const;
   });
+  const routed = launcher.allUnits.map(
+    async ({ instance, httpPort }) =>
+      [instance, httpPort ? await hasRoutes(httpPort, probeTimeout) : undefined] as const,
+  );
   // Before the launcher has a bus, all that there is to say is in its status.
-  const [units, all] = await Promise.all([launcher.status(), Promise.all(probed).catch(() => [])]);
-  const rounds = new Map(all);
-  const crashes = new Map(launcher.allUnits.map((unit) => [unit.instance, unit.crashAges ?? []]));
-  return units.map((unit) => withResponses(unit, rounds.get(unit.instance), crashes.get(unit.instance) ?? []));
+  const [units, all, routes] = await Promise.all([
+    launcher.status(),
+    Promise.all(probed).catch(() => []),
+    Promise.all(routed),
+  ]);
+  const [rounds, routesOf] = [new Map(all), new Map(routes)];
+  const byName = new Map(launcher.allUnits.map((unit) => [unit.instance, unit]));
+  return units.map((status) => {
+    const unit = byName.get(status.instance);
+    const known = { crashAges: unit?.crashAges ?? [], hasRoutes: routesOf.get(status.instance) };
+    const examined = withResponses(status, rounds.get(status.instance), known);
+    return unit ? withPastTrouble(examined, unit, host.clock.monotonic()) : examined;
+  });
+}
+
+function withPastTrouble(
+  examined: UnitStatus & { examination: Examination },
+  unit: Unit,
+  now: Milliseconds,
+): ExaminedUnit {
+  const age = Math.round(now - (troubledAt.get(unit) ?? Number.NEGATIVE_INFINITY));
+  if (hasOwnTrouble(examined)) troubledAt.set(unit, now);
+  return age < troubleMemory ? { ...examined, examination: { ...examined.examination, troubleAgeMs: age } } : examined;
 }
 
 async function probe({ bus }: Launcher, subject: string, timeoutMs: Milliseconds, { clock }: Pick<Host, 'clock'>) {
@@ -55,12 +82,12 @@ async function probe({ bus }: Launcher, subject: string, timeoutMs: Milliseconds
 function withResponses(
   unit: UnitStatus,
   rounds: readonly (readonly Response[])[] | undefined,
-  crashAges: readonly Milliseconds[],
-): ExaminedUnit {
+  known: Pick<Examination, 'crashAges' | 'hasRoutes'>,
+) {
   const last = rounds?.flat().findLast((response) => response !== undefined);
   const { ownProcess, nowMs, symptoms = [] }: Partial<statusv1.StatusResponse> = last?.status ?? {};
   const examination: Examination = {
-    crashAges,
+    ...known,
     symptoms,
     responseTimes: rounds?.map((round) => round.map((response) => response?.tookMs ?? null)),
     // In the launcher's process, services have the cluster's adjustable clock.

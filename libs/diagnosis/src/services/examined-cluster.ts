@@ -30,6 +30,10 @@ export interface Examination {
   readonly crashAges: readonly number[];
   /** For each round of probes; `null` for one without a response. Absent for what is not probed on the bus. */
   readonly responseTimes?: readonly (readonly (number | null)[])[] | undefined;
+  /** Of one of several NATS servers: whether it is connected to another. */
+  readonly hasRoutes?: boolean | undefined;
+  /** Since an earlier examination of the last half minute found `hasOwnTrouble`. */
+  readonly troubleAgeMs?: number | undefined;
   /** How far its clock is ahead of its host's. */
   readonly clockOffsetMs?: number | undefined;
   readonly symptoms: readonly { readonly kind: string; readonly detail: string; readonly ageMs: number }[];

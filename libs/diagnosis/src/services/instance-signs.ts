@@ -3,16 +3,19 @@ import type { ServiceReason } from './service-problem.ts';
 
 /** Something wrong with one instance. */
 export interface Sign {
-  readonly reason: ServiceReason;
+  /** `Recovered` is not shown: it only explains other signs. */
+  readonly reason: ServiceReason | 'Recovered';
   /** Continues "Orrery's scheduler (scheduler-1)". */
   readonly text: string;
-  /** `own`: nothing else brings it about. `reach`: only its NATS server can. `work`: any sick dependency can. `check`: the same, from its health checks. */
-  readonly origin: 'own' | 'reach' | 'work' | 'check';
+  /** `own`: nothing else brings it about. `reach`: only its NATS server can. `work`: any sick dependency can. `check`: the same, from its health checks. `other`: only another instance can. */
+  readonly origin: 'own' | 'reach' | 'work' | 'check' | 'other';
   /** Overload brings it about too. */
   readonly isSlowness?: boolean;
   readonly ageMs?: number;
 }
 
+/** An older symptom explains no other. */
+export const currentMaxMs = 5_000;
 export const clockSkewMinMs = 10_000;
 const crashLoopCount = 3;
 /** A process that has run for so long is out of its crash loop. */
@@ -21,6 +24,7 @@ const slowMinMs = 500;
 
 const symptomSigns: Readonly<Record<string, (detail: string) => Sign>> = {
   'requests-fail': (detail) => failing(`has its API requests fail: ${detail}`),
+  'requests-unanswered': () => ({ ...failing('gets no response to its API requests'), origin: 'other' }),
   'requests-conflict': () => failing('gets 409 Conflict for all its updates'),
   'requests-slow': (detail) => slow(`waits ${detail} for its API requests`),
   'responses-fail': (detail) => failing(`fails requests: ${detail}`),
@@ -34,7 +38,7 @@ const symptomSigns: Readonly<Record<string, (detail: string) => Sign>> = {
 
 /** The most telling first. `trustsLag` is false where hosts' clocks differ, since lag is measured across them. */
 export function signsOf(one: ExaminedInstance, trustsLag: boolean): Sign[] {
-  const { crashAges = [], symptoms = [], clockOffsetMs = 0 } = one.examination ?? {};
+  const { crashAges = [], symptoms = [], clockOffsetMs = 0, hasRoutes, troubleAgeMs } = one.examination ?? {};
   const [lastCrash = Number.POSITIVE_INFINITY] = crashAges.slice(-1);
   const exit = one.lastExitCode ? `, with exit code ${one.lastExitCode}` : '';
   const logs = `orrery logs ${one.instance} shows its log`;
@@ -50,6 +54,7 @@ export function signsOf(one: ExaminedInstance, trustsLag: boolean): Sign[] {
   const reach = reachSign(one);
   const signs: (Sign | false | undefined)[] = [
     reach,
+    hasRoutes === false && { reason: 'Partitioned', origin: 'own', text: 'is connected to no other NATS server' },
     Math.abs(clockOffsetMs) >= clockSkewMinMs && {
       reason: 'ClockSkew',
       origin: 'own',
@@ -60,8 +65,17 @@ export function signsOf(one: ExaminedInstance, trustsLag: boolean): Sign[] {
       .map(({ kind, detail, ageMs }) => ({ ...(symptomSigns[kind]?.(detail) as Sign), ageMs })),
     !one.healthy && reach?.reason !== 'Unresponsive' && checkSign(one),
     crashAges.length > 0 && { reason: 'Restarted', origin: 'own', text: `${crashed}; ${logs}`, ageMs: lastCrash },
+    troubleAgeMs !== undefined && { reason: 'Recovered', origin: 'own', text: '', ageMs: troubleAgeMs },
   ];
   return signs.filter((sign) => sign !== false && sign !== undefined);
+}
+
+/** Whether an instance has a trouble whose end others need time to recover from. */
+export function hasOwnTrouble(one: ExaminedInstance): boolean {
+  return signsOf(one, false).some(({ origin, reason, ageMs = 0 }) => {
+    if (ageMs > currentMaxMs || ['Restarted', 'Recovered', 'ClockSkew'].includes(reason)) return false;
+    return origin === 'own' || origin === 'reach' || (origin === 'work' && one.service === 'storage');
+  });
 }
 
 export function skewText(offsetMs: number): string {
@@ -92,8 +106,10 @@ function reachSign(one: ExaminedInstance): Sign | undefined {
 }
 
 function checkSign(one: ExaminedInstance): Sign {
-  const isDisk = one.service === 'disk';
-  return { reason: isDisk ? 'DiskFailing' : 'Unhealthy', origin: isDisk ? 'own' : 'check', text: stateText(one) };
+  const text = stateText(one);
+  if (one.service === 'disk' || one.message.startsWith('the disk is full'))
+    return { reason: 'DiskFailing', origin: 'own', text };
+  return { reason: 'Unhealthy', origin: one.message === 'no instance leads' ? 'other' : 'check', text };
 }
 
 function stateText({ state, message }: ExaminedInstance): string {

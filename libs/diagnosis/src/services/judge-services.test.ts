@@ -79,6 +79,22 @@ it.each<[string, Record<string, Change>, string[]]>([
     { ...everywhere('scheduler', unhealthy('no instance leads')), 'scheduler-2': { crashAges: [4_000] } },
     ['Restarted scheduler-2'],
   ],
+  [
+    'a partitioned NATS server',
+    {
+      ...everywhere('nats', { ...unhealthy('JetStream has no leader'), hasRoutes: true }),
+      'nats-2': { hasRoutes: false },
+    },
+    ['Partitioned nats-2'],
+  ],
+  [
+    'the catch-up after a trouble',
+    { 'storage-3': { troubleAgeMs: 3_000 }, 'nats-1': unhealthy('behind'), 'dns-2': showing('watches-late') },
+    [],
+  ],
+  ['one failed health check', { 'dns-2': unhealthy('cannot listen') }, ['Unhealthy dns-2']],
+  ['several clients that fail at once', everywhere('dns', showing('requests-fail')), []],
+  ['a client without responses', { 'dns-1': showing('requests-unanswered') }, []],
   ['a crash loop', { 'dns-1': { state: 'restarting', healthy: false, crashAges: [9, 5, 1] } }, ['CrashLoop dns-1']],
   [
     'a slow disk',

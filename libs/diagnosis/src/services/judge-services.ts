@@ -1,17 +1,15 @@
 import { plain } from '@orrery/runtime';
 import type { ExaminedHost, ExaminedInstance } from './examined-cluster.ts';
 import { hostProblems, quorumProblem } from './host-problems.ts';
-import { type Sign, signsOf } from './instance-signs.ts';
-import { isNote, type ServiceProblem } from './service-problem.ts';
+import { currentMaxMs, type Sign, signsOf } from './instance-signs.ts';
+import { isNote, type ServiceProblem, type ServiceReason } from './service-problem.ts';
 
 /** Each depends on those before it, and all other services on all of them. */
 const layers = ['nats', 'external-nats', 'storage', 'apiserver', 'load-balancer', 'container-runtime'];
-/** Longer than a leader election, and than the catch-up after it. */
-const crashAftermathMs = 20_000;
-/** For so long after a crash, requests may fail of it. */
-const crashFailuresMs = 6_000;
-/** An older symptom explains no other. */
-const currentMaxMs = 5_000;
+/** For so long after a trouble, health checks may fail of it: a leader election, and the catch-up after that. */
+const aftermathMs = 25_000;
+/** For so long, requests may fail of it, and its NATS clients may still be reconnecting. */
+const failuresMs = 12_000;
 const lagSkewMaxMs = 400;
 
 interface Seen {
@@ -23,18 +21,22 @@ interface Seen {
 /** Causes first, then what may follow from them, then notes. The first host is the one that asks. `known` are causes that were found otherwise. */
 export function judgeServices(hosts: readonly ExaminedHost[], known: readonly ServiceProblem[] = []): ServiceProblem[] {
   const trustsLag = hosts.every(({ clockOffsetMs = 0 }) => Math.abs(clockOffsetMs) <= lagSkewMaxMs);
-  const all = hosts.flatMap((host) =>
-    host.instances.flatMap((one) => signsOf(one, trustsLag).map((sign) => ({ one, host, sign }))),
-  );
+  // Where no NATS server has a route, the others are down.
+  const hasMesh = hosts.some(({ instances }) => instances.some(({ examination }) => examination?.hasRoutes));
+  const all = hosts
+    .flatMap((host) => host.instances.flatMap((one) => signsOf(one, trustsLag).map((sign) => ({ one, host, sign }))))
+    .filter(({ sign }) => hasMesh || sign.reason !== 'Partitioned');
   const ofHosts = [...hostProblems(hosts), ...known];
   const { causes, overloaded } = causesAmong(all, ofHosts.length > 0);
   const isDown = (instance: string) => causes.some(({ one }) => one.instance === instance && !one.healthy);
   const quorum = quorumProblem(hosts, isDown);
   const shown = [...Map.groupBy(all, ({ one }) => one).values()].flatMap((own) => {
     const cause = own.filter((seen) => causes.includes(seen));
-    const other = own.filter((seen) => !causes.includes(seen) && !overloaded.includes(seen));
+    const other = own.filter(
+      (seen) => !causes.includes(seen) && !overloaded.includes(seen) && seen.sign.reason !== 'Recovered',
+    );
     // An instance that `status` calls unhealthy says so, whatever else it shows.
-    const check = other.find(({ sign }) => sign.origin === 'check');
+    const check = other.find(({ sign }) => sign.reason === 'Unhealthy');
     const restart = other.find(({ sign }) => sign.reason === 'Restarted');
     return [...new Set([cause[0], check ?? (cause[0] ? undefined : other[0]), restart])].filter((seen) => !!seen);
   });
@@ -52,8 +54,8 @@ export function judgeServices(hosts: readonly ExaminedHost[], known: readonly Se
 
 function causesAmong(all: readonly Seen[], hasOtherCause: boolean): Record<'causes' | 'overloaded', Seen[]> {
   const of = (...origins: Sign['origin'][]) => all.filter(({ sign }) => origins.includes(sign.origin));
-  const restarts = all.filter(({ sign }) => sign.reason === 'Restarted' || sign.reason === 'CrashLoop');
-  const own = of('own').filter(({ sign }) => sign.reason !== 'Restarted');
+  const past = all.filter(({ sign }) => ['Restarted', 'Recovered', 'CrashLoop'].includes(sign.reason));
+  const own = of('own').filter(({ sign }) => sign.reason !== 'Restarted' && sign.reason !== 'Recovered');
   const unexplained = of('reach').filter((seen) => !followsFromNats(seen, all));
   const slow = unexplained.filter(({ sign }) => sign.isSlowness);
   const isCrowded = processCount(slow) > 1;
@@ -62,28 +64,30 @@ function causesAmong(all: readonly Seen[], hasOtherCause: boolean): Record<'caus
   const overloaded = isCrowded ? [...slow, ...ofWork.filter(({ sign }) => sign.isSlowness)] : [];
   if (hasOtherCause || isCrowded || causes.some(isCurrent)) return { causes, overloaded };
 
-  const left = ofWork.filter((seen) => !restarts.some((restart) => followsFromCrash(seen, restart)));
+  const left = ofWork.filter((seen) => !past.some((trouble) => followsFromPast(seen, trouble)));
   const candidates = left.some(isCurrent) ? left.filter(isCurrent) : left;
   const lowest = Math.min(...candidates.map(depthOf));
   const deepest = candidates.filter((seen) => depthOf(seen) === lowest);
-  return deepest.every(({ sign }) => sign.isSlowness) && processCount(deepest) > 1
-    ? { causes, overloaded: ofWork.filter(({ sign }) => sign.isSlowness) }
-    : { causes: [...causes, ...deepest], overloaded };
+  if (processCount(deepest) <= 1) return { causes: [...causes, ...deepest], overloaded };
+  // What several show at once has a common cause that is unknown, or is overload.
+  const isOverload = deepest.every(({ sign }) => sign.isSlowness);
+  return { causes, overloaded: ofWork.filter(({ sign }) => isOverload && sign.isSlowness) };
 }
 
 /** A launcher reaches its instances through a NATS server of its own host. */
 function followsFromNats({ host }: Seen, all: readonly Seen[]): boolean {
   const brokers = host.instances.filter(({ service }) => service === 'nats' || service === 'external-nats');
-  const silent = all.filter((seen) => seen.host === host && seen.sign.origin === 'reach');
-  return all.some(({ one, sign }) => {
-    if (!brokers.includes(one)) return false;
-    if (sign.origin === 'check') return processCount(silent) > 1;
-    return (sign.ageMs ?? 0) <= currentMaxMs;
-  });
+  return all.some(
+    ({ one, sign }) => brokers.includes(one) && sign.origin !== 'other' && (sign.ageMs ?? 0) <= failuresMs,
+  );
 }
 
-function followsFromCrash({ sign }: Seen, { sign: { ageMs: crashAge = 0 } }: Seen): boolean {
-  return sign.origin === 'check' ? crashAge < crashAftermathMs : crashAge - (sign.ageMs ?? 0) < crashFailuresMs;
+/** Only what others depend on disturbs their work. Any instance may be behind after its own trouble. */
+function followsFromPast({ one, sign }: Seen, trouble: Seen): boolean {
+  const { ageMs = 0 } = trouble.sign;
+  if (sign.origin === 'check') return ageMs < aftermathMs;
+  const isRelated = trouble.one === one || layers.includes(trouble.one.service);
+  return isRelated && ageMs - (sign.ageMs ?? 0) < failuresMs;
 }
 
 /** Lowest for what the others depend on. What an instance has seen of its own work says more than a health check, such as a standby's. */
@@ -101,7 +105,8 @@ function processCount(all: readonly Seen[]): number {
 }
 
 function problemOf({ one, host, sign }: Seen, isCause: boolean): ServiceProblem {
-  const { reason, ageMs = 0 } = sign;
+  const { ageMs = 0 } = sign;
+  const reason = sign.reason as ServiceReason;
   // Behind a NATS server that is down, the process may be well.
   const text = reason === 'Unresponsive' && !isCause ? 'is unhealthy: does not answer' : sign.text;
   const past = ageMs > currentMaxMs && sign.origin === 'work' ? ` (last seen ${Math.round(ageMs / 1_000)} s ago)` : '';

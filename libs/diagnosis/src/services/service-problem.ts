@@ -21,6 +21,7 @@ export type ServiceReason =
   | 'NotRunning'
   | 'CrashLoop'
   | 'Restarted'
+  | 'Partitioned'
   | 'Unresponsive'
   | 'Slow'
   | 'LosesMessages'

@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 
 it('three failures among the last requests are a symptom, until three succeed in a row', async () => {
-  await requests([500, 200, undefined, 200]);
+  await requests([500, 200, 500, undefined, 200]);
   expect(kinds()).toEqual([]);
   await requests([429, 200, 200]);
   expect(symptoms.read()).toEqual([{ kind: 'requests-fail', detail: '429', ageMs: 0 }]);

@@ -12,6 +12,7 @@ const retriedAfter: Milliseconds = 3_000;
 const often = { badMin: 3 };
 const always = { badMin: 3, unbrokenFor: 2_000 };
 const rules = {
+  'requests-unanswered': often,
   'requests-fail': often,
   'requests-conflict': always,
   'requests-slow': always,
@@ -102,8 +103,11 @@ export class Symptoms {
     startedAt: Milliseconds,
     body?: Uint8Array,
   ): void {
-    // An API server responds with 503 also for an aggregated API that is down.
-    const isFailure = status === undefined || status === 429 || (status >= 500 && !(body && status === 503));
+    // 503 and 504 come from what is behind an API server: storage, or an aggregated API.
+    const isUnanswered = status === undefined || status === 503 || status === 504;
+    if (side === 'requests') this.note('requests-unanswered', isUnanswered ? `${status ?? ''}` : undefined);
+    if (isUnanswered) return;
+    const isFailure = status === 429 || status >= 500;
     this.note(`${side}-fail`, isFailure ? failureText(status, body) : undefined);
     if (isFailure) return;
     if (method === 'PUT' || method === 'PATCH') this.note(`${side}-conflict`, status === 409 ? '409' : undefined);
@@ -120,8 +124,7 @@ export class Symptoms {
   }
 }
 
-function failureText(status: number | undefined, body: Uint8Array | undefined): string {
-  if (status === undefined) return 'no response';
+function failureText(status: number, body: Uint8Array | undefined): string {
   try {
     return `${status}, ${JSON.parse(Buffer.from(body ?? []).toString()).message ?? 'without a message'}`;
   } catch {

@@ -1,5 +1,5 @@
 import { type ClusterLayout, withLeaderCheck } from '@orrery/cluster/basics';
-import { type ExaminedHost, isNote, judgeServices, type ServiceProblem } from '@orrery/diagnosis/services';
+import { type ExaminedHost, isNote, judgeServices, type ServiceProblem } from '@orrery/diagnosis/basics';
 import { errorMessage, SystemClock } from '@orrery/runtime';
 import { fullDisks } from '../../data-directory/free-space.driver.ts';
 import { AdminTimeoutError, askAdmin } from '../admin/admin-socket.driver.ts';

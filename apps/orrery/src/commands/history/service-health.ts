@@ -1,5 +1,5 @@
 import { stoppedUnits } from '@orrery/diagnosis';
-import { type ExaminedHost, isNote, type ServiceProblem, serviceProblemLines } from '@orrery/diagnosis/services';
+import { type ExaminedHost, isNote, type ServiceProblem, serviceProblemLines } from '@orrery/diagnosis/basics';
 import { SystemTimers } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';

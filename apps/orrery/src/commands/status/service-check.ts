@@ -1,4 +1,4 @@
-import { isNote, type ServiceProblem, serviceProblemLines } from '@orrery/diagnosis/services';
+import { isNote, type ServiceProblem, serviceProblemLines } from '@orrery/diagnosis/basics';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { examineHosts, judgeHosts } from '../../channels/hosts/examine-cluster.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
