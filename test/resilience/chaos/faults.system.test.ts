@@ -126,6 +126,25 @@ describe('services under faults', () => {
     expect(await history(3)).toEqual(first);
   });
 
+  it('replace a pod that came and went while the watch of its controller was broken', async () => {
+    cluster = await startCluster();
+    await timeToRun('web');
+    const fault = { kind: 'watch-break', service: 'controller-manager', resource: 'pods', duration: '1m' } as const;
+    const injected = await cluster.chaos.inject(fault);
+    let deletions = 0;
+    for (let step = 0; step < 500; step++) {
+      for (const { metadata } of (await cluster.settle(cluster.api.list(Pod, { namespace: 'default' }))).items) {
+        await cluster.settle(cluster.api.delete(Pod, key(metadata.name), { gracePeriodSeconds: 0 }));
+        deletions++;
+      }
+      await cluster.time.advance('50ms');
+    }
+    await injected.over();
+    await cluster.time.advance('1m');
+    expect(deletions).toBeGreaterThan(2);
+    expect((await cluster.settle(cluster.api.list(Pod, { namespace: 'default' }))).items).toHaveLength(1);
+  });
+
   it('write the time of a clock that is ahead, until the fault ends', async () => {
     cluster = await startCluster();
     const aheadBy = async (): Promise<number> => {

@@ -37,6 +37,7 @@ interface Waiter {
 /** The informer over any change feed. */
 export class FeedInformer<T extends ApiObject> implements Informer<T> {
   readonly lister = new ObjectCache<T>();
+  listedAt = 0;
   private readonly handlers = new Set<ChangeHandler<T>>();
   private readonly waiters = new Set<Waiter>();
   private readonly stopping = new AbortController();
@@ -181,6 +182,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     const revision = Number(list.metadata.resourceVersion);
     // A cluster that was restored from a backup begins again at an earlier one.
     this.revision = Math.min(this.revision, revision);
+    this.listedAt = revision;
     this.advance(revision);
     if (this.failure?.in === 'listing') this.noteSuccess();
     if (this.hasSynced) return;

@@ -30,6 +30,8 @@ export interface Informer<T extends ApiObject> {
   synced(): Promise<void>;
   /** Why the cache is not filled, or does not follow; `undefined` when it does. */
   readonly problem: string | undefined;
+  /** The revision of the last list. Objects that came and went between two lists have caused no change. */
+  readonly listedAt?: number;
   /** Resolves when the cache has seen this resourceVersion: read-your-writes. Rejects with `AbortedError`. */
   caughtUp(resourceVersion: string, signal?: AbortSignal): Promise<void>;
 }

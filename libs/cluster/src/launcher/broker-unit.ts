@@ -21,7 +21,7 @@ export interface StartRequest {
 export interface BrokerUnitParts {
   readonly instance: string;
   readonly server: NatsServer;
-  readonly host: Pick<Host, 'timers' | 'random' | 'logger'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'logger'>;
   health(): Promise<UnitHealth>;
   /** Decides when it starts, and on which data. */
   admit(request: StartRequest): Promise<void>;

@@ -199,7 +199,7 @@ export class NatsBroker {
     const unit: BrokerUnit = new BrokerUnit({
       instance: name,
       server,
-      host: { timers, random: host.random, logger },
+      host: { timers, clock: host.clock, random: host.random, logger },
       health: () => this.care.healthOf(name),
       admit: (request) => this.care.admit(unit, request),
       reservedBytes: () => this.reservedBytes(),

@@ -295,13 +295,20 @@ export class Controller {
 
   private *waitForCaches(api: TrackedApi, key: ObjectKey): Task<void> {
     if (!api.hasWritten) return;
+    const requeueIfUnseen = (): void => {
+      if (api.hasUnseenDeletion && !this.stopping.signal.aborted) this.queue.add(key);
+    };
     const deadline = new AbortController();
     const timer = this.parts.host.timers.after(seenTimeout, () => deadline.abort());
     try {
       yield* awaited(api.seen(AbortSignal.any([deadline.signal, this.stopping.signal])));
+      requeueIfUnseen();
     } catch (error) {
       if (!(error instanceof AbortedError)) throw error;
-      if (!this.stopping.signal.aborted) this.logger.warn('cache lags behind own writes', { key: keyText(key) });
+      if (this.stopping.signal.aborted) return;
+      this.logger.warn('cache lags behind own writes', { key: keyText(key) });
+      // It rejects only at the stop.
+      api.seen(this.stopping.signal).then(requeueIfUnseen, () => undefined);
     } finally {
       timer.cancel();
     }

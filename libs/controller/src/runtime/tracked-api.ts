@@ -1,4 +1,11 @@
-import type { ApiObject, Draft, ObjectKey, ObjectList, ResourceType } from '@orrery/api/objects';
+import {
+  type ApiObject,
+  type Draft,
+  keyOf,
+  type ObjectKey,
+  type ObjectList,
+  type ResourceType,
+} from '@orrery/api/objects';
 import type {
   ApiClient,
   DeleteOptions,
@@ -16,7 +23,11 @@ export type InformerFinder = (type: ResourceType<ApiObject>) => Informer<ApiObje
 
 /** An API client that remembers its writes until the caches have seen them. */
 export class TrackedApi implements ApiClient {
-  private readonly writes: { readonly informer: Informer<ApiObject>; readonly resourceVersion: string }[] = [];
+  private readonly writes: {
+    readonly informer: Informer<ApiObject>;
+    readonly key: ObjectKey;
+    readonly resourceVersion: string;
+  }[] = [];
   private readonly deletions: {
     readonly informer: Informer<ApiObject>;
     readonly key: ObjectKey;
@@ -50,6 +61,14 @@ export class TrackedApi implements ApiClient {
   /** Is there something written that the caches may not hold yet? */
   get hasWritten(): boolean {
     return this.writes.length > 0 || this.deletions.length > 0;
+  }
+
+  /** After `seen`: a cache has listed since a write, and lacks the object. If that was new, its deletion has caused no change. */
+  get hasUnseenDeletion(): boolean {
+    return this.writes.some(({ informer, key, resourceVersion }) => {
+      const revision = Number(resourceVersion);
+      return revision > 0 && revision <= (informer.listedAt ?? 0) && informer.lister.get(key) === undefined;
+    });
   }
 
   /** Resolves when the caches hold everything written so far; rejects with `AbortedError`. */
@@ -123,7 +142,8 @@ export class TrackedApi implements ApiClient {
     this.writeCount += 1;
     const informer = this.informerOf(type);
     const resourceVersion = written.metadata?.resourceVersion;
-    if (informer !== undefined && resourceVersion !== undefined) this.writes.push({ informer, resourceVersion });
+    if (informer !== undefined && resourceVersion !== undefined)
+      this.writes.push({ informer, key: keyOf(written), resourceVersion });
     return written;
   }
 }

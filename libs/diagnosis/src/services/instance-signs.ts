@@ -48,7 +48,7 @@ export function signsOf(one: ExaminedInstance, trustsLag: boolean): Sign[] {
     return [{ reason: 'CrashLoop', origin: 'own', text, ageMs: one.healthy ? lastCrash : 0 }];
   }
   if (one.state === 'restarting') return [{ reason: 'NotRunning', origin: 'own', text: stateText(one) }];
-  const crashed = `crashed ${secondsText(lastCrash)} ago${exit}`;
+  const crashed = `${one.lastExitCode === 0 ? 'exited' : 'crashed'} ${secondsText(lastCrash)} ago${exit}`;
   if (!one.healthy && lastCrash < stableAfterMs)
     return [{ reason: 'NotRunning', origin: 'own', text: `${crashed}, and is starting again; ${logs}` }];
   const reach = reachSign(one);
