@@ -88,7 +88,7 @@ it('a frozen API server is named, and costs no leader its Lease', async () => {
     expect(await orrery('status --check')).toMatchObject({
       exitCode: 1,
       stderr: expect.stringMatching(
-        /apiserver-2\) is unhealthy: does not answer. Its process \d+ runs, so it is frozen/,
+        /apiserver-2\) is unhealthy: does not answer. Its process runs, so it is frozen/,
       ),
     });
     const manifest = join(cluster.data, 'deployment.json');

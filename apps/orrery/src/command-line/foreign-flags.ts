@@ -40,7 +40,7 @@ export type UnmetRequest = keyof typeof requests | 'newCluster' | 'otherThanOrig
 
 /** Flags of `up` that say how to start, reach or observe a cluster, and not what it does. */
 const incidental =
-  /^(timeout|bus|(node-)?processes|(.+-)?port|detach|ephemeral|from|owner|reset|kubeconfig-merge|history-.+|log-.+|otlp-endpoint|tracing-config-file)$/;
+  /^(timeout|bus|(node-)?processes|restart-unresponsive|(.+-)?port|detach|ephemeral|from|owner|reset|kubeconfig-merge|history-.+|log-.+|otlp-endpoint|tracing-config-file)$/;
 
 /** Values of `up`'s flags that ask for what the creating commands do anyway. */
 const usualValues: Readonly<Record<string, RegExp>> = {

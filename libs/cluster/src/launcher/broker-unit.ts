@@ -1,7 +1,7 @@
 import { BrokerStartError, type NatsServer } from '@orrery/bus';
 import { DiskFullError, exitCodeOf, type Host, type Milliseconds, type ProcessExit } from '@orrery/runtime';
 import type { BrokerObservation } from './broker-health/broker-diagnoser.ts';
-import { RestartSchedule } from './restart-schedule.ts';
+import { crashMemory, RestartSchedule } from './restart-schedule.ts';
 import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 
 const probeTimeout: Milliseconds = 1_000;
@@ -52,6 +52,7 @@ export class BrokerUnit implements Unit {
   private failure = '';
   private starts = 0;
   private lastExitCode = 0;
+  private stoppedAt = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly parts: BrokerUnitParts) {
     this.instance = parts.instance;
@@ -59,8 +60,11 @@ export class BrokerUnit implements Unit {
     this.restarts = new RestartSchedule(parts.host);
   }
 
+  /** An orderly stop counts once: its streams need new leaders all the same. */
   get crashAges(): readonly number[] {
-    return this.restarts.crashAges;
+    const { crashAges } = this.restarts;
+    const stopAge = Math.round(this.parts.host.clock.monotonic() - this.stoppedAt);
+    return stopAge < (crashAges.at(-1) ?? crashMemory) ? [stopAge] : crashAges;
   }
 
   get httpPort(): number | undefined {
@@ -92,6 +96,7 @@ export class BrokerUnit implements Unit {
     this.restarts.cancel();
     if (this.server.processId !== undefined) {
       this.lastExitCode = 0;
+      this.stoppedAt = this.parts.host.clock.monotonic();
       await this.parts.onStopping();
     }
     await this.server.stop();

@@ -3,7 +3,7 @@ import { Backoff, type Host, type Milliseconds, type Timer } from '@orrery/runti
 /** A unit that has run this long starts over with the shortest delay. */
 const stableAfter: Milliseconds = 10_000;
 /** For so long a crash is remembered. */
-const crashMemory: Milliseconds = 60_000;
+export const crashMemory: Milliseconds = 60_000;
 
 /** When a unit that has crashed starts again. At most one restart is pending. */
 export class RestartSchedule {

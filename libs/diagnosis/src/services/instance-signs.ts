@@ -88,7 +88,7 @@ function reachSign(one: ExaminedInstance): Sign | undefined {
   const times = rounds?.flat().filter((time) => time !== null) ?? [];
   if (rounds ? times.length === 0 : one.message === 'does not answer') {
     const cause = one.service === 'nats' ? 'frozen' : 'frozen, or cut off from NATS';
-    const text = `is unhealthy: does not answer. Its process ${one.processId} runs, so it is ${cause}`;
+    const text = `is unhealthy: does not answer. Its process runs, so it is ${cause}`;
     return { reason: 'Unresponsive', origin: one.service === 'nats' ? 'own' : 'reach', text };
   }
   if (!rounds || rounds.length < 2) return undefined;

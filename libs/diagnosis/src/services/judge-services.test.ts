@@ -118,7 +118,7 @@ it('names who is missing from a lost quorum, before what follows from it', () =>
   expect(serviceProblemLines(judgeServices(hosts))).toEqual([
     'Storage has lost its quorum, so writes fail: it needs 2 of its 3 members. Missing: storage-2, the member on host-3.',
     'The host host-3 is unreachable: timeout',
-    "Orrery's storage (storage-2) is unhealthy: does not answer. Its process 1 runs, so it is frozen, or cut off from NATS.",
+    "Orrery's storage (storage-2) is unhealthy: does not answer. Its process runs, so it is frozen, or cut off from NATS.",
     '',
     'This may follow from that:',
     "Orrery's storage (storage-1) is unhealthy: no leader.",
