@@ -87,9 +87,7 @@ it('a frozen API server is named, and costs no leader its Lease', async () => {
     await untilNamed('Unresponsive apiserver-2');
     expect(await orrery('status --check')).toMatchObject({
       exitCode: 1,
-      stderr: expect.stringMatching(
-        /apiserver-2\) is unhealthy: does not answer. Its process runs, so it is frozen/,
-      ),
+      stderr: expect.stringMatching(/apiserver-2\) is unhealthy: does not answer. Its process runs, so it is frozen/),
     });
     const manifest = join(cluster.data, 'deployment.json');
     const template = {

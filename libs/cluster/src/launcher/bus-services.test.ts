@@ -22,7 +22,8 @@ describe('the users of the bus', () => {
     for (const [name, { publish, subscribe }] of Object.entries(released)) {
       const published = name === 'pod-network-node-1' ? publish.map(ownName) : publish;
       // For the recorder's first checkpoint, the control API, and the dashboard's forks.
-      const added = { apiserver: ['c.member.*.api.*', 'c.snapshot', 'c.state.*'], orrery: ['c.control-api', 'c.fork'] }[name] ?? [];
+      const added =
+        { apiserver: ['c.member.*.api.*', 'c.snapshot', 'c.state.*'], orrery: ['c.control-api', 'c.fork'] }[name] ?? [];
       const subscribed = [...subscribe, ...added].sort();
       expect([name, described[name]?.subscribe]).toEqual([name, subscribed]);
       expect([name, described[name]?.publish]).toEqual([name, expect.arrayContaining(published)]);
