@@ -18,7 +18,7 @@ describe('the users of the bus', () => {
     const released = byName(serviceUsers(options));
     // It had the rights of its node, and has a name of its own now.
     const ownName = (subject: string): string =>
-      subject.replace('c.api.system:node:node-1', 'c.api.system:pod-network');
+      subject.replace('.api.system:node:node-1', '.api.system:pod-network');
     for (const [name, { publish, subscribe }] of Object.entries(released)) {
       const published = name === 'pod-network-node-1' ? publish.map(ownName) : publish;
       // For the recorder's first checkpoint, the control API, and the dashboard's forks.
