@@ -125,8 +125,13 @@ export class EventBroker {
 
   /** The acknowledged events that the stream's leader does not return. */
   async unreadable(name: string): Promise<string[]> {
-    const events = await this.bus.streams.read(keyOf(name), 0, Number.MAX_SAFE_INTEGER);
-    const readable = new Set(events.map(({ data }) => Buffer.from(data).toString().trim()));
+    let readable = new Set<string>();
+    // A repair may still be restarting the leader.
+    await this.until(`${name} is read`, async () => {
+      const events = await this.bus.streams.read(keyOf(name), 0, Number.MAX_SAFE_INTEGER);
+      readable = new Set(events.map(({ data }) => Buffer.from(data).toString().trim()));
+      return true;
+    });
     return (this.stored.get(name) ?? []).filter((data) => !readable.has(data));
   }
 
