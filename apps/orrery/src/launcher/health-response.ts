@@ -1,17 +1,36 @@
 import { isNote } from '@orrery/diagnosis/basics';
 import { dashboardv1, encodeMessage } from '@orrery/proto';
+import { consumerStatus } from '../channels/admin/consumer-status.ts';
 import { examineCluster } from '../channels/hosts/examine-cluster.ts';
 import { type HostedUnit, surveyHosts, unitsOfHost } from '../channels/hosts/host-survey.ts';
 import type { RunningCluster } from './running-cluster.driver.ts';
 
+/** Two surveys of the event streams fit into the time for which the dashboard waits. */
+const surveyTimeoutMs = 5_000;
+
 /** To the dashboard's `HealthRequest`. Takes a few seconds where an instance or host is silent. */
 export async function healthResponse(cluster: RunningCluster, request: Uint8Array): Promise<Uint8Array> {
   const { topic } = dashboardv1.HealthRequest.decode(request);
-  const problems = topic === dashboardv1.HealthRequest_Topic.TOPIC_PROBLEMS ? await examineCluster(cluster.layout) : [];
   return encodeMessage(dashboardv1.HealthResponse, {
-    problems: problems.map((problem) => ({ ...problem, isNote: isNote(problem) })),
+    problems: topic === dashboardv1.HealthRequest_Topic.TOPIC_PROBLEMS ? await problemsOf(cluster) : [],
     hosts: topic === dashboardv1.HealthRequest_Topic.TOPIC_HOSTS ? await hostsOf(cluster) : [],
   });
+}
+
+async function problemsOf({ layout }: RunningCluster): Promise<dashboardv1.ServiceProblem[]> {
+  const [examined, events] = await Promise.all([
+    examineCluster(layout),
+    consumerStatus(layout.adminSocket, surveyTimeoutMs),
+  ]);
+  const isOnlyProblem = examined.every(isNote);
+  return [
+    ...examined.map((problem) => ({ ...problem, isNote: isNote(problem) })),
+    ...events.problems.map((sentence) =>
+      events.unreadable.includes(sentence)
+        ? { reason: 'StreamUnreadable', sentence, isCause: isOnlyProblem, isNote: false }
+        : { reason: 'Events', sentence, isCause: false, isNote: true },
+    ),
+  ];
 }
 
 async function hostsOf({ launcher, hosts }: RunningCluster): Promise<dashboardv1.HostStatus[]> {

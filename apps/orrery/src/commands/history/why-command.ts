@@ -8,11 +8,12 @@ import {
   suspectLines,
 } from '@orrery/diagnosis';
 import { HistoryError, UnknownObjectError } from '@orrery/history';
+import { consumerStatus } from '../../channels/admin/consumer-status.ts';
 import type { Call } from '../../command-line/command.ts';
 import { listed, oneOf } from '../../command-line/option-values.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { logReader } from '../../launcher/live-diagnosis.ts';
-import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
+import { consumerTable } from '../events/consumer-table.ts';
 import type { whyFlags } from './history-commands.ts';
 import { serviceHealth, warnWithoutHistory } from './service-health.ts';
 import { withHistory } from './with-history.ts';

@@ -1,5 +1,6 @@
 import { keepsEarlier } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { consumerStatus } from '../../channels/admin/consumer-status.ts';
 import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { surveyHosts } from '../../channels/hosts/host-survey.ts';
@@ -8,7 +9,7 @@ import { fullDisks } from '../../data-directory/free-space.driver.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { withHostProcessIds } from '../../host/rootless/host-process-ids.driver.ts';
-import { consumerStatus, consumerTable } from '../events/consumer-status.ts';
+import { consumerTable } from '../events/consumer-table.ts';
 import { currentMappings, mappingTable, mappingWarnings } from '../image/mapping-client.ts';
 import { clusterStatus, hostSection, statusTable } from './status-table.ts';
 
@@ -38,7 +39,7 @@ export const statusCommand = onRunningCluster({
     const warnOfServices = async () => {
       for (const line of (await checked).warnings) terminal.warn(line);
     };
-    const [reported, { consumers, problems, isUnreadable }, surveyed] = await Promise.all([
+    const [reported, { consumers, problems, unreadable }, surveyed] = await Promise.all([
       askAdmin(adminSocket, ['status'], responseTimeoutMs).catch(async (error: unknown) => {
         if (error instanceof AdminTimeoutError) await warnOfServices();
         throw error;
@@ -71,6 +72,7 @@ export const statusCommand = onRunningCluster({
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
     // Without NATS servers of our own, the account may merely lack a permission.
     const hasOwnNats = units.some(({ service }) => service === 'nats');
+    const isUnreadable = unreadable.length > 0;
     if (values.check && isUnreadable && (values.all || (hasOwnNats && !keepsEarlier('unreadableStreamsPass'))))
       throw new UnhealthyError(['the event streams']);
   },
