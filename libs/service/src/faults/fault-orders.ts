@@ -10,6 +10,7 @@ import { FaultHooks } from './fault-hooks.ts';
 import { faultLimits } from './fault-limits.ts';
 import { registerFaultMetrics } from './fault-metrics.ts';
 import type { FaultSeams } from './fault-seams.ts';
+import { occupyMemory } from './occupy-memory.ts';
 import { ownProcess } from './own-process.driver.ts';
 
 /** The processor is taken away for a share of each period, as the kernel does at a container's limit. */
@@ -84,6 +85,7 @@ export class FaultOrders {
     const isNew = !this.faults.has(order.id);
     if (isNew) this.check(order);
     if (order.kind === 'disk-corrupt') await this.diskCorruption().begin(order);
+    else if (order.podUids.length === 0 && order.kind === 'memory' && isNew) await this.occupy(order);
     else if (order.podUids.length === 0) this.beginOwn(order, isNew, control);
     else if (this.seams.podInjector) await this.effects.begin(order, this.seams.podInjector);
     else throw new OrderRefusedError('this service runs no containers');
@@ -101,8 +103,13 @@ export class FaultOrders {
     const fault = this.faults.begin(order);
     if (isNew && fault.kind === 'pause') void this.stall(fault, fault.durationMs, control);
     if (isNew && fault.kind === 'cpu') void this.throttle(fault, control);
-    if (isNew && fault.kind === 'memory') occupyMemory(fault);
     if (isNew && fault.kind === 'clock') fault.strikes += 1;
+  }
+
+  private async occupy(order: Fault): Promise<void> {
+    const fault = this.faults.begin(order);
+    fault.strikes += 1;
+    await occupyMemory(fault.megabytes, this.seams.plain.host.timers, fault.ended.signal);
   }
 
   private check({ kind, megabytes, podUids }: Fault): void {
@@ -132,12 +139,4 @@ export class FaultOrders {
       await sleepOrStop(this.seams.plain.host.timers, (1 - fault.rate) * cpuPeriod, signal);
     }
   }
-}
-
-/** Filled, because the kernel gives no memory for pages that were never written. Detached at the end: the collector might not come for long. */
-function occupyMemory(fault: ActiveFault): void {
-  const ballast = new ArrayBuffer(fault.megabytes * 2 ** 20);
-  new Uint8Array(ballast).fill(1);
-  fault.strikes += 1;
-  fault.ended.signal.addEventListener('abort', () => ballast.transfer?.(0));
 }
