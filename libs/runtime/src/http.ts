@@ -1,4 +1,5 @@
 export * from './http/bounded-request.ts';
+export { ConnectionLimit } from './http/connection-limit.ts';
 export * from './http/header-limits.ts';
 export * from './http/http-connections.ts';
 export * from './http/proxy-rules.ts';

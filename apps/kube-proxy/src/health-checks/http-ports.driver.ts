@@ -1,6 +1,10 @@
 import { createServer, type Server } from 'node:http';
 import { type Logger, listenAt } from '@orrery/runtime';
+import { ConnectionLimit } from '@orrery/runtime/http';
 import type { HttpPort } from './http-port.ts';
+
+/** Of each port. Its clients are anonymous. */
+const connectionsMax = 256;
 
 /** The proxy's HTTP servers in the node's network. */
 export class HttpPorts {
@@ -44,6 +48,7 @@ export class HttpPorts {
       response.writeHead(status, { 'Content-Type': type, 'X-Content-Type-Options': 'nosniff', ...headers });
       response.end(isText ? body : JSON.stringify(body));
     });
+    new ConnectionLimit(server, connectionsMax);
     try {
       await listenAt(server, { bindAddress, port, networkNamespace: this.networkNamespace });
       this.servers.set(port, server);
