@@ -46,7 +46,7 @@ it('has every acknowledged write after a reset of the quorum, and takes new ones
   await cluster.untilHealthy();
 });
 
-it('keeps a lost server from returning with its old data', async () => {
+it('keeps a lost server from returning with its old data, and advises keeping that', async () => {
   await third.boot();
-  expect((await third.orrery('up')).stderr).toContain('was removed');
+  expect((await third.orrery('up')).stderr).toMatch(/was removed by orrery host reset-quorum.* keep it/);
 });

@@ -39,6 +39,17 @@ describe('orrery backup and orrery restore [ordered]', () => {
     expect(await refusal('up', 'first', '--topology=ha', '--bus=memory')).toContain('needs --bus nats');
   }, 30_000);
 
+  it('say when the saved keys do not decrypt the saved objects', async () => {
+    const keys = readFileSync(inHome('keys.json'), 'utf8');
+    writeFileSync(inHome('keys.json'), keys.replace('"one"', '"two"'));
+    const lacking = await refusal('backup', 'lacking', '--name=first');
+    writeFileSync(inHome('keys.json'), keys);
+    expect([lacking, await refusal('backup', 'whole', '--name=first')]).toEqual([
+      expect.stringMatching(/keys do not decrypt \S+\/secrets\/default\/kept\./),
+      '',
+    ]);
+  }, 30_000);
+
   it.each([
     ['certificates.json', '{}', 'certificates.json is not as it was saved'],
     ['backup.json', '{"format":2}', 'has format 2; this version reads format 1'],

@@ -19,7 +19,19 @@ export interface ServerList {
   readonly lastNumber: number;
   /** Chosen anew when a single server gets a second. NATS servers of an earlier time cannot connect to those of this one. */
   readonly routeId?: string;
+  /** See `clusterIdOf`. */
+  readonly clusterId?: string;
+  /** Of the clusters from which resets of the quorum have made this one. */
+  readonly formerIds?: readonly string[];
   readonly servers: readonly Server[];
+}
+
+/**
+ * A cluster gets its ID with its second server, and a new one in a reset of the quorum. A restored cluster has none until it grows. Release 0.4.0 stored no
+ * ID, but all its servers have the same `routeId`.
+ */
+export function clusterIdOf(list: ServerList | undefined): string | undefined {
+  return list?.clusterId ?? list?.routeId;
 }
 
 /** The ConfigMap that has the `ServerList`, as JSON under `servers`. Earlier releases have none. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { ClusterCertificates } from '@orrery/service';
 import { nodesOf } from '../../data-directory/cluster-record.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
-import { ownServer } from '../../data-directory/server-list.ts';
+import { clusterIdOf, ownServer } from '../../data-directory/server-list.ts';
 import { OtherHost, type RemoteHost, remoteLauncher } from './other-host.driver.ts';
 
 /** The addresses of the Nodes with Orrery's kubelet, by name, as a server has last seen them. */
@@ -64,7 +64,8 @@ export class ClusterHosts {
       const { authority, admin }: ClusterCertificates = JSON.parse(
         readFileSync(join(this.root, 'certificates.json'), 'utf8'),
       );
-      return remoteLauncher(host, authority.certificate, admin).connect();
+      const clusterId = clusterIdOf(readRecord(this.root).server?.list);
+      return remoteLauncher({ ...host, clusterId }, authority.certificate, admin).connect();
     };
     return this.known.find(isSame) ?? new OtherHost(host, connect);
   }

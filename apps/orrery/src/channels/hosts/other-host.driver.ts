@@ -15,6 +15,7 @@ import {
   type ResponseTo,
   type VerbRequest,
 } from '../admin/verb-requests.ts';
+import { serverNameOf } from './cluster-server-name.ts';
 import { hostApiPort } from './host-ports.ts';
 
 const connectTimeoutMs = 4_000;
@@ -112,11 +113,13 @@ export interface RemoteHost {
   readonly node: string;
   readonly address: string;
   readonly isServer: boolean;
+  /** A server of another cluster then refuses the requests. Workers belong to no cluster ID. */
+  readonly clusterId?: string | undefined;
 }
 
 /** The launcher of another host, for `askAdmin` and `followAdmin`. `authority` is the cluster's CA. */
 export function remoteLauncher(
-  { node, address, isServer }: RemoteHost,
+  { node, address, isServer, clusterId }: RemoteHost,
   authority: string,
   admin?: KeyPair,
 ): RemoteLauncher {
@@ -127,6 +130,7 @@ export function remoteLauncher(
       const socket = connect({
         host: address,
         port: hostApiPort,
+        servername: isServer ? serverNameOf(clusterId) : undefined,
         ca: authority,
         cert: admin?.certificate,
         key: admin?.key,
@@ -149,6 +153,8 @@ export function remoteLauncher(
 }
 
 /** By name, because a worker may write any address into its Node, also that of another host. */
-function checkWorker(node: string, { subject }: PeerCertificate): Error | undefined {
-  return subject?.CN === `system:node:${node}` ? undefined : new Error('another host has its address');
+function checkWorker(node: string, certificate: PeerCertificate): Error | undefined {
+  if (certificate.subject?.CN === `system:node:${node}`) return undefined;
+  if (checkServerIdentity('kubernetes', certificate)) return new Error('another host has its address');
+  return new Error('it runs a server of another cluster with the same CA, such as the original of a restored one');
 }

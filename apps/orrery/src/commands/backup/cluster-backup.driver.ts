@@ -18,6 +18,7 @@ import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { askedSpec, migratedOptions } from '../../data-directory/released-files.driver.ts';
+import { bumpRevision } from '../../data-directory/revision-bump.ts';
 import {
   lastSpec,
   marking,
@@ -38,8 +39,6 @@ const files = {
   keys: 'certificates.json',
   encryption: 'encryption.yaml',
 };
-/** Clients keep their certificates, and with them come back with resource versions from after the backup. */
-export const bumpRevision = 1_000_000_000;
 
 /** Written last: a folder without it is no backup. */
 interface Manifest {
@@ -78,9 +77,13 @@ export async function backUp(cluster: Cluster, target: string, terminal: Termina
       checksums,
     };
     await writeAll(folder, [...keys, [files.manifest, Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)]]);
+    const { keyProblem } = await import('./key-check.driver.ts');
+    const encryption = keys.has(files.encryption) ? join(folder, files.encryption) : undefined;
+    const problem = await keyProblem(join(folder, files.storage), encryption);
+    if (problem) terminal.warn(problem);
     terminal.result(
-      { folder, revision },
-      `saved revision ${revision} and the cluster's keys in ${target}; keep it secret`,
+      { folder, revision, keyProblem: problem },
+      `saved revision ${revision} and ${problem ? "this server's" : "the cluster's"} keys in ${target}; keep it secret`,
     );
   } catch (error) {
     rmSync(folder, { recursive: true });

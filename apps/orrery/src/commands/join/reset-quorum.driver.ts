@@ -1,19 +1,18 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
-import { FileDisk } from '@orrery/runtime';
+import { FileDisk, systemIds } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { FolderLock } from '../../data-directory/folder-lock.driver.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
+import { bumpRevision } from '../../data-directory/revision-bump.ts';
 import { ownServer } from '../../data-directory/server-list.ts';
+import { afterReset } from '../../launcher/servers/cluster-identity.ts';
 import { askServers } from '../../launcher/servers/server-requests.ts';
-import { bumpRevision } from '../backup/cluster-backup.driver.ts';
 import { restoreMembers, writeOfflineBackup } from '../storage/storage-command.driver.ts';
 
-/** More changes than the lost servers can have made without this one, so that they take the new list for the newer. */
-const generationJump = 1_000;
 const work = 'quorum-reset';
 
 /** Begins storage anew from this server's copy. An interrupted reset can be repeated. */
@@ -27,7 +26,7 @@ export async function resetQuorum({ values, terminal }: Call): Promise<void> {
   const lock = await FolderLock.acquire(root, 'command');
   const certificates = JSON.parse(new TextDecoder().decode(await new FileDisk(root).readFile('certificates.json')));
   const others = note.list.servers.filter((server) => server !== own);
-  const [running] = await askServers(others, certificates);
+  const [running] = await askServers(others, certificates, note.list);
   if (running)
     throw new UsageError(
       `the server ${ownServer(running)?.node} is running, and the cluster would split; stop it with orrery down, or start this one`,
@@ -36,11 +35,7 @@ export async function resetQuorum({ values, terminal }: Call): Promise<void> {
   // Before anything changes: the member's directory may be damaged.
   await prepareStorage(root, member);
   // Before the new storage is in place, so that it never meets the old members.
-  const list = {
-    ...note.list,
-    generation: note.list.generation + generationJump,
-    servers: [{ ...own, state: 'member' as const }],
-  };
+  const list = afterReset(note.list, own.number, systemIds.uuid());
   await updateRecord(root, { server: { ...note, list } });
   await replaceStorage(root, member);
   lock.release();

@@ -19,6 +19,8 @@ export interface BackendAddress {
 export interface BackendOptions {
   /** The API servers are on other hosts. A silent one is dead if its host is silent too. */
   readonly isRemote?: boolean;
+  /** Asks a server for the ID of its cluster. Default: all servers are of one cluster. */
+  clusterIdAt?(address: BackendAddress): Promise<string>;
   /** PEM; signs the API server's certificate. */
   readonly authority: string;
   readonly timers: Timers;
@@ -32,11 +34,14 @@ export class Backend {
   isReady = false;
   /** From a ping that is overdue until one gets its response in time. */
   isSlow = false;
+  /** `undefined` until it has been asked since it came alive. */
+  clusterId: string | undefined;
   /** For how long another server has been ready and preferred to this one. */
   passedOver: Milliseconds = 0;
   /** Paths whose answers are awaited. */
   private readonly asked = new Set<string>();
   private responses = 0;
+  private identification: Promise<void> | undefined;
   /** Since the oldest ping without a response; `undefined`: there is none. Counted in checks, so that a stall of this process adds little. */
   private silence: Milliseconds | undefined;
 
@@ -72,6 +77,28 @@ export class Backend {
     });
   }
 
+  /** Asks for its cluster, unless that is known. Never rejects: a failure is for the next check to repeat. */
+  identify(): Promise<void> | undefined {
+    const { clusterIdAt, logger } = this.options;
+    if (!clusterIdAt || this.identification) return this.identification;
+    const identification = clusterIdAt(this.address).then(
+      (clusterId) => {
+        if (this.identification === identification) this.clusterId = clusterId;
+      },
+      (error: unknown) => {
+        logger.debug('the cluster of an API server is unknown', { address: this.address.host, error });
+        if (this.identification === identification) this.identification = undefined;
+      },
+    );
+    this.identification = identification;
+    return identification;
+  }
+
+  forgetCluster(): void {
+    this.clusterId = undefined;
+    this.identification = undefined;
+  }
+
   cutOff(): void {
     for (const client of this.clients) client.destroy();
   }
@@ -93,6 +120,7 @@ export class Backend {
     if (isAlive !== this.isAlive)
       this.options.logger.info('API server changed', { address: this.address.host, isAlive });
     this.isAlive = isAlive;
+    if (!isAlive) this.forgetCluster();
   }
 
   private setSlow(isSlow: boolean): void {

@@ -6,6 +6,7 @@ import { CannotKillError, type Unit, type UnitStatus } from '@orrery/cluster/bas
 import type { Milliseconds, Timer } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
 import { Backend, type BackendAddress, type BackendOptions } from './backend.driver.ts';
+import { ClusterChoice } from './cluster-choice.ts';
 
 const checkInterval: Milliseconds = 500;
 /** Longer, because every worker checks every server. */
@@ -16,6 +17,10 @@ const keepAliveAfter: Milliseconds = 5_000;
 const passedOverMax: Milliseconds = 2_000;
 /** How long a server may take to begin the TLS handshake while there is another one to try. */
 const handshakeMax: Milliseconds = 2_000;
+/** A dead host never says to which cluster it belongs. */
+const identificationMax: Milliseconds = 1_000;
+/** That of a dead server. */
+const rankMax = 5;
 /** A TLS client says less before it waits for the server. */
 const helloBytesMax = 64 * 1024;
 
@@ -33,6 +38,7 @@ export interface LoadBalancerOptions extends BackendOptions {
 export class LoadBalancer implements Unit {
   readonly service = 'load-balancer';
   readonly instance = 'load-balancer';
+  private readonly choice = new ClusterChoice();
   private backends: readonly Backend[];
   private fallback: Backend | undefined;
   private servers: Server[] = [];
@@ -57,6 +63,20 @@ export class LoadBalancer implements Unit {
     );
     this.fallback = isListed ? undefined : this.backends.at(-1);
     for (const backend of former) if (!this.backends.includes(backend)) backend.cutOff();
+  }
+
+  /** The cluster to which the listed servers belong. Those of another get no clients while it works. */
+  setCluster(clusterId: string | undefined): void {
+    if (clusterId === this.choice.home) return;
+    this.choice.home = clusterId;
+    for (const backend of this.backends) backend.forgetCluster();
+  }
+
+  /** Before the first clients: one that has seen a restored cluster's revisions would wait for them in the original. */
+  async identifyServers(): Promise<void> {
+    if (this.backends.length === 1) return;
+    const identified = Promise.all(this.backends.map((backend) => backend.identify()));
+    await Promise.race([identified, this.options.timers.sleep(identificationMax)]);
   }
 
   /** Throws `PortTakenError`. */
@@ -114,20 +134,27 @@ export class LoadBalancer implements Unit {
   private check(elapsed: Milliseconds): void {
     for (const backend of this.backends) {
       backend.checkLiveness(elapsed);
-      if (this.backends.length > 1) backend.checkReadiness();
+      if (this.backends.length === 1) continue;
+      backend.checkReadiness();
+      if (backend.isAlive) void backend.identify();
     }
-    const healthy = this.backends.filter(({ isReady, isSlow }) => isReady && !isSlow);
+    this.choice.update(this.backends, elapsed);
+    const healthy = this.usable.filter(({ isReady, isSlow }) => isReady && !isSlow);
     const best = Math.min(...healthy.map((backend) => this.rank(backend)));
     for (const backend of this.backends) {
       const isOnlySlow = backend.isReady && backend.isSlow && !backend.isSilent;
       backend.passedOver = this.rank(backend) > best && !isOnlySlow ? backend.passedOver + elapsed : 0;
-      if (backend.passedOver > passedOverMax) backend.cutOff();
+      if (backend.passedOver > passedOverMax || this.choice.excludes(backend)) backend.cutOff();
     }
+  }
+
+  private get usable(): Backend[] {
+    return this.backends.filter((backend) => !this.choice.excludes(backend));
   }
 
   /** Lowest first. Where none is known to be ready the others are tried: they can tell a client what is wrong. */
   private rank(backend: Backend): number {
-    if (!backend.isAlive) return 5;
+    if (!backend.isAlive) return rankMax;
     if (!backend.isReady) return backend.isSlow ? 4 : 3;
     if (backend.isSlow) return 2;
     return backend === this.fallback ? 1 : 0;
@@ -136,7 +163,10 @@ export class LoadBalancer implements Unit {
   private accept(client: Socket): void {
     // An error closes the socket, and `close` ends the other side.
     client.on('error', () => undefined);
-    const candidates = this.backends.toSorted((a, b) => this.rank(a) - this.rank(b) || a.clients.size - b.clients.size);
+    this.choice.update(this.backends, 0);
+    // A server that has just come back may be of another cluster, so it comes after all others that are alive.
+    const rank = (backend: Backend) => this.rank(backend) + (backend.clusterId === undefined ? rankMax : 0);
+    const candidates = this.usable.toSorted((a, b) => rank(a) - rank(b) || a.clients.size - b.clients.size);
     this.pass(client, candidates, []);
   }
 

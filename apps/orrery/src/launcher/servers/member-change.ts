@@ -58,7 +58,7 @@ export class MemberChange {
   private async withQuorum() {
     const { roster } = this;
     const { servers } = roster.note.list;
-    const running = await askServers(servers, roster.parts.certificates());
+    const running = await askServers(servers, roster.parts.certificates(), roster.note.list);
     if (running.length > servers.length / 2) return this.until(() => roster.read());
     return roster.read().catch((cause: unknown) => {
       throw new Error(
@@ -131,7 +131,7 @@ export class MemberChange {
   }
 
   private launcherOf(host: OtherHost): AdminTarget {
-    return launcherOf(host, this.roster.parts.certificates(), 'number' in host);
+    return launcherOf(host, this.roster.parts.certificates(), this.roster.note.list, 'number' in host);
   }
 
   private deleteNode(name: string): Promise<void> {

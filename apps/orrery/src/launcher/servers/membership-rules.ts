@@ -1,6 +1,6 @@
 import { isWithinSkew, PROTOCOL_VERSION } from '@orrery/bus';
 import type { Milliseconds } from '@orrery/runtime';
-import type { Server, ServerList } from '../../data-directory/server-list.ts';
+import { clusterIdOf, type Server, type ServerList } from '../../data-directory/server-list.ts';
 
 /** The most replicas that a JetStream stream can have. */
 const serversMax = 5;
@@ -81,6 +81,7 @@ export function withApplicant(list: ServerList, { node, address, joinId }: Appli
   return {
     ...list,
     lastNumber: number,
+    clusterId: clusterIdOf(list) ?? newRouteId,
     routeId: list.servers.length === 1 ? newRouteId : list.routeId,
     servers: [...list.servers, { number, node, address, joinId, state: 'joining' }],
   };

@@ -26,7 +26,7 @@ export function placementOf(note: ServerNote, certificates: () => ClusterCertifi
     standInPort: natsStandInPort,
     password: servers.length > 1 ? password : undefined,
     peers: others.map(({ number, address }) => ({ name: natsNameOf(number), address })),
-    copies: others.map((server) => remoteCopy(() => launcherOf(server, certificates()))),
+    copies: others.map((server) => remoteCopy(() => launcherOf(server, certificates(), note.list))),
     formerPeers: numbers.filter((one) => !servers.some(({ number }) => number === one)).map(natsNameOf),
     isShrinking: servers.some(({ state }) => state === 'leaving'),
   };

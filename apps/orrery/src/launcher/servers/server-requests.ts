@@ -1,8 +1,9 @@
-import type { ClusterCertificates, ClusterSpec } from '@orrery/cluster';
+import type { ClusterCertificates, ClusterSpec, SpecField } from '@orrery/cluster';
 import type { Milliseconds } from '@orrery/runtime';
 import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { remoteLauncher } from '../../channels/hosts/other-host.driver.ts';
-import type { Server, ServerList, ServerNote } from '../../data-directory/server-list.ts';
+import { clusterIdOf, type Server, type ServerList, type ServerNote } from '../../data-directory/server-list.ts';
+import { isSameCluster } from './cluster-identity.ts';
 import type { Applicant } from './membership-rules.ts';
 
 const peerTimeout: Milliseconds = 10_000;
@@ -34,39 +35,46 @@ export interface AdmissionRequest extends Applicant {
 export interface Admission {
   /** With the contents of its files. */
   readonly spec: ClusterSpec;
+  /** Where the admitting server has the files that it reloads. Absent up to 0.4.0. */
+  readonly paths?: Partial<Record<SpecField, string>> | undefined;
   readonly warnings: readonly string[];
   /** Why the request has to be repeated later. */
   readonly obstacle?: string | undefined;
   readonly grant?: { readonly keys: object; readonly note: ServerNote };
 }
 
+/** With `list`, a server of another cluster refuses the requests. */
 export function launcherOf(
   server: Pick<Server, 'node' | 'address'>,
   { authority, admin }: ClusterCertificates,
+  list: ServerList | undefined,
   isServer = true,
 ): AdminTarget {
-  return remoteLauncher({ ...server, isServer }, authority.certificate, admin);
+  return remoteLauncher({ ...server, isServer, clusterId: clusterIdOf(list) }, authority.certificate, admin);
 }
 
-/** The responses of those that respond. */
+/** The responses of those that respond. With `list`, only of its cluster. */
 export async function askServers(
   servers: readonly Server[],
   certificates: ClusterCertificates,
+  list: ServerList | undefined,
   request: ServerRequest = { kind: 'report' },
 ): Promise<ServerReport[]> {
   const results = await Promise.allSettled(
-    servers.map((server) => askAdmin(launcherOf(server, certificates), ['servers', request], peerTimeout)),
+    servers.map((server) => askAdmin(launcherOf(server, certificates, list), ['servers', request], peerTimeout)),
   );
-  return results.flatMap((result) => (result.status === 'fulfilled' ? (result.value as ServerReport) : []));
+  const reports = results.flatMap((result) => (result.status === 'fulfilled' ? (result.value as ServerReport) : []));
+  // Release 0.4.0 responds to every cluster.
+  return reports.filter((report) => !list || isSameCluster(report.list, list));
 }
 
-/** Needs no quorum, so that a server which has been away finds the others, or learns of its removal. */
-export async function newestList({ number, list }: ServerNote, certificates: ClusterCertificates): Promise<ServerList> {
-  const reports = await askServers(
-    list.servers.filter((server) => server.number !== number),
-    certificates,
-  );
-  return reports.reduce((newest, report) => (report.list.generation > newest.generation ? report.list : newest), list);
+/** Of whatever runs at the other servers' addresses. Needs no quorum, so that a server which has been away finds the others, or learns of its removal. */
+export async function otherLists(
+  { number, list }: ServerNote,
+  certificates: ClusterCertificates,
+): Promise<ServerList[]> {
+  const others = list.servers.filter((server) => server.number !== number);
+  return (await askServers(others, certificates, undefined)).map((report) => report.list);
 }
 
 /** What is known of a removed host's containers and volumes. */

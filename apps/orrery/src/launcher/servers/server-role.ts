@@ -4,7 +4,7 @@ import type { Part } from '@orrery/service';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { AdminStream } from '../../channels/admin/admin-stream.driver.ts';
 import { within } from '../../channels/admin/wait-timeout.ts';
-import { ownServer, type Server, type ServerNote } from '../../data-directory/server-list.ts';
+import { clusterIdOf, ownServer, type Server, type ServerNote } from '../../data-directory/server-list.ts';
 import { tellParent } from '../launcher-messages.ts';
 import { admitMachines, nodeFactsOf } from '../node-bootstrap/admit-machines.ts';
 import { withApi } from '../node-bootstrap/cluster-discovery.ts';
@@ -46,7 +46,7 @@ export class ServerRole implements Part {
   /** For the host API. */
   credentials() {
     const { authority, apiserver } = this.parts.certificates();
-    return { authority: authority.certificate, serving: apiserver };
+    return { authority: authority.certificate, serving: apiserver, clusterId: clusterIdOf(this.roster.note.list) };
   }
 
   admit(request: AdmissionRequest): Promise<Admission> {

@@ -12,8 +12,9 @@ import {
   serverListIn,
   serverListKey,
 } from '../../data-directory/server-list.ts';
+import { isSameCluster, newestOf, reconciled } from './cluster-identity.ts';
 import { placementOf } from './server-placement.ts';
-import { askServers, newestList, type ServerReport } from './server-requests.ts';
+import { askServers, otherLists, type ServerReport } from './server-requests.ts';
 
 /** A change is sent to the others at once. This is for a server that has missed it. */
 const syncInterval: Milliseconds = 3_000;
@@ -81,7 +82,8 @@ export class ServerRoster {
 
   /** The numbers of the servers whose storage member works. */
   async healthy(): Promise<number[]> {
-    const reports = await askServers(this.note.list.servers, this.parts.certificates());
+    const { list } = this.note;
+    const reports = await askServers(list.servers, this.parts.certificates(), list);
     return reports.filter(({ isStorageHealthy }) => isStorageHealthy).map(({ number }) => number);
   }
 
@@ -95,18 +97,18 @@ export class ServerRoster {
     const { number, list: before } = this.note;
     const list = await this.turns.take('', () => this.store(edit));
     const others = before.servers.filter((server) => server.number !== number && server.state !== 'leaving');
-    await askServers(others, this.parts.certificates(), { kind: 'adopt', list });
+    await askServers(others, this.parts.certificates(), list, { kind: 'adopt', list });
     return list;
   }
 
-  /** Ignores a list that is older than the known one. */
+  /** Ignores a list that is older than the known one, or of another cluster. */
   adopt(list: ServerList): Promise<void> {
-    return this.turns.take('', () => this.apply(list));
+    return this.turns.take('', () => this.apply(isSameCluster(list, this.note.list) ? list : this.note.list));
   }
 
   private async sync(): Promise<boolean> {
     const isRead = this.isLaunched && (await this.read().then(Boolean, () => false));
-    if (!isRead) await this.adopt(await newestList(this.note, this.parts.certificates()));
+    if (!isRead) await this.adopt(newestOf(this.note.list, await otherLists(this.note, this.parts.certificates())));
     return true;
   }
 
@@ -145,12 +147,4 @@ export class ServerRoster {
     this.applied = note.list;
     onChange(note);
   }
-}
-
-/** A server that has always been alone is right about that: the stored list is then from a backup, or has its earlier address. */
-function reconciled(own: ServerList, stored: ServerList | undefined): ServerList {
-  if (!stored || stored.generation < own.generation) return own;
-  if (own.lastNumber > 1) return stored.generation > own.generation ? stored : own;
-  const same = { ...own, generation: stored.generation };
-  return isDeepStrictEqual(same, stored) ? stored : { ...own, generation: stored.generation + 1 };
 }

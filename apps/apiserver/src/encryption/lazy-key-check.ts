@@ -1,0 +1,5 @@
+import type * as check from './undecryptable-keys.ts';
+
+/** Its code is loaded with the first call. */
+export const undecryptableKeys: typeof check.undecryptableKeys = async (...parts) =>
+  (await import('./undecryptable-keys.ts')).undecryptableKeys(...parts);
