@@ -24,6 +24,9 @@ const clusterEntries: ReadonlySet<string> = new Set([
   ...['snapshots', 'initial.snapshot', 'restoring.snapshot', 'imported-nodes.txt', 'clock.json', 'upgraded-from'],
 ]);
 
+/** Where the services read a file that the specification contains, relative to the data directory. */
+export const configFileOf = (flag: string): string => `config-files/${flag}`;
+
 /** The user's settings for the cluster, and the directory that a new file system has. */
 const otherEntries: ReadonlySet<string> = new Set(['container-runtime.json', 'encryption.yaml', 'lost+found']);
 

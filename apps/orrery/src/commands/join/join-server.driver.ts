@@ -1,5 +1,4 @@
 import { lookup } from 'node:dns/promises';
-import { existsSync } from 'node:fs';
 import { PROTOCOL_VERSION } from '@orrery/bus';
 import {
   type ClusterSpec,
@@ -32,6 +31,7 @@ import type { joinFlags } from '../../options/join-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { upCall } from '../up/up-choices.ts';
 import { up } from '../up/up-command.driver.ts';
+import { checkCopiedSpec, withReloadedFiles } from './copied-spec.driver.ts';
 
 export const joinIdFile = 'join-id';
 const retryDelayMs = 1_000;
@@ -68,14 +68,15 @@ export async function enrollServer(
   const ask = (isDryRun: boolean) =>
     askAdmin(target, ['admit', { ...applicant, isDryRun, nowMs: Date.now() }]).catch(explainClosedPort);
 
-  const { spec, warnings } = await ask(true);
+  const { spec, paths, warnings } = await ask(true);
   for (const warning of warnings) terminal.warn(warning);
   const { network, nodeIps } = await addressesFor(spec);
   checkNodeAddresses(nodeIps, network);
-  checkModules(spec);
+  checkCopiedSpec(spec);
   const { keys, note } = await withPortsOpen(address, spec.port, () => untilGranted(() => ask(false), terminal));
   await storeSharedKeys(new FileDisk(root), keys);
-  await writeOwnConfig(root, { ...spec, ...withAbsolutePaths(own, '.'), nodeIps, nodeNames: [node] });
+  const copied = await withReloadedFiles(root, { spec, paths }, terminal);
+  await writeOwnConfig(root, { ...copied, ...withAbsolutePaths(own, '.'), nodeIps, nodeNames: [node] });
   await updateRecord(root, { ...marking(spec.kubernetesVersion), server: note });
 }
 
@@ -107,14 +108,6 @@ export async function startServer(
 async function checkNats(): Promise<void> {
   const problem = natsProblem((await systemProcesses.run('nats-server', ['--version'])).stdout, 'this host');
   if (problem) throw new JoinError(problem);
-}
-
-/** Modules have dependencies, so they are not copied. */
-function checkModules({ userServices = [], schedulerPlugins = [] }: ClusterSpec): void {
-  const missing = [...userServices, ...schedulerPlugins.map((plugin) => plugin.replace(/^[^=]*=/, ''))].find(
-    (file) => !existsSync(file),
-  );
-  if (missing) throw new JoinError(`the cluster's servers run ${missing}; install it at that path on this host`);
 }
 
 /** It outlasts a join that fails, which the cluster may have listed. */

@@ -7,6 +7,7 @@ import {
   flagsOfSpec,
   flagWords,
   specOfFlags,
+  UsageError,
   withoutFields,
 } from '@orrery/cluster/basics';
 import { listed } from '../../command-line/option-values.ts';
@@ -25,13 +26,15 @@ export interface AskedOptions extends UpOptions, Pick<NextStart, 'flags'> {
 
 /**
  * The options of a command line, on top of those that the cluster remembers. Flags override the file of `--config`. A file that is given now replaces
- * the remembered flags of its fields. `carried` takes the place of such a file. Throws `UsageError`.
+ * the remembered flags of its fields. `carried` takes the place of such a file. `isServer`: the cluster has other servers.
+ * Throws `UsageError`.
  */
 export async function askedOptions(
   { values, given = {}, terminal }: UpCall,
   remembered: GivenFlags,
   isNamed: boolean,
   carried?: WrittenSpec,
+  isServer = false,
 ): Promise<AskedOptions> {
   const reset = values.reset?.flatMap(listed).filter((flag) => !Object.hasOwn(localBinaryFlags, flag)) ?? [];
   const givenFile = carried ?? (await fileOf(given.config));
@@ -46,7 +49,12 @@ export async function askedOptions(
   // As a flag, so that `--bus memory` does not displace it, now or in a later start.
   const flags = { ...inherited, ...(carried && { containers: carried.spec.containers }), ...given };
   const overrides = specOfFlags(flags);
-  const file = givenFile ?? (await fileOf(inherited.config, '; --reset config starts the cluster without it'));
+  if (isServer && remembered.config && !flags.config)
+    throw new UsageError(
+      `a server of several needs the cluster's specification; edit ${remembered.config}, or give another file with --config`,
+    );
+  const advice = isServer ? '' : '; --reset config starts the cluster without it';
+  const file = givenFile ?? (await fileOf(inherited.config, advice));
   const unused = [...reset.flatMap((flag) => fieldOfFlag(flag) ?? []), ...(givenFile ? [] : oneTimeFields)];
   const written: ClusterSpec = withoutFields(file?.spec ?? {}, unused);
   const spec = { ...specOfFlags(values), ...withoutFields(written, displacedFields(written, overrides)), ...overrides };

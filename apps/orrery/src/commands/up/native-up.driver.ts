@@ -106,7 +106,8 @@ async function fittedTo(cluster: Cluster, call: UpCall, file?: ClusterImport): P
   const { root, name } = cluster;
   const { values, terminal } = call;
   const remembered = keepsEarlier('forgetsFlags') ? {} : rememberedFlags(root);
-  const asked = await askedOptions(call, remembered ?? {}, name !== undefined, file?.spec);
+  const isServer = (readRecord(root).server?.list.servers.length ?? 1) > 1;
+  const asked = await askedOptions(call, remembered ?? {}, name !== undefined, file?.spec, isServer);
   checkFixedOptions(root, asked);
   for (const warning of [nodeCountWarning(root, asked.nodes), brokerChangeWarning(lastOptions(cluster), asked)])
     if (warning) terminal.warn(warning);

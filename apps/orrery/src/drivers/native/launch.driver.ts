@@ -12,6 +12,7 @@ import {
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
+import { configFileOf } from '../../data-directory/cluster-entries.ts';
 import type { NextStart } from '../../data-directory/cluster-record.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { fullDiskIn } from '../../data-directory/free-space.driver.ts';
@@ -20,7 +21,6 @@ import { ownProgram } from '../../host/own-package.ts';
 import type { LauncherMessage } from '../../launcher/launcher-messages.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-const directory = 'config-files';
 const progressIntervalMs = 300;
 
 /** The cluster did not come up; the message says why, as far as its log tells. */
@@ -162,7 +162,7 @@ function exitReason(layout: ClusterLayout, killedBy: string | null): string {
 async function withSecretsStored(root: string, spec: ClusterSpec): Promise<ClusterSpec> {
   const paths: Record<string, string> = {};
   for (const [field, { flag, isSecret, isReloaded }] of fieldEntries) {
-    const name = `${directory}/${flag}`;
+    const name = configFileOf(flag);
     const file = spec[field] as ConfigFile | undefined;
     if (!(isSecret || isReloaded) || file === join(root, name)) continue;
     if (typeof file !== 'object') {

@@ -1,5 +1,6 @@
 import { isConflict, Node, TokenReview } from '@orrery/api/objects';
 import { type ClusterSpec, fitToMode, services, sharedKeysOf } from '@orrery/cluster';
+import { fieldEntries } from '@orrery/cluster/basics';
 import { selfContained } from '@orrery/cluster/user-files';
 import { errorMessage, type Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
@@ -31,7 +32,7 @@ export async function admitServer(
   await checkToken(roster, String(request.token));
   checkNodeName(request.node);
   rejectIf(nodeAddressProblem([request.address], { ...server.network, ipv6: undefined }));
-  const offer = offerOf(selfContained(server.spec, '.'));
+  const offer = { ...offerOf(selfContained(server.spec, '.')), paths: reloadedPathsOf(server.spec) };
   const ownName = ownServer(roster.note)?.node ?? '';
   rejectIf(natsProblem((await server.processes.run('nats-server', ['--version'])).stdout, ownName));
   const checked = await roster.read();
@@ -72,6 +73,11 @@ function offerOf(own: ClusterSpec): Admission {
     ...own,
     without: own.without?.filter((name) => !/-\d+$/.test(name) && !isNodeInstance(name)),
   });
+}
+
+function reloadedPathsOf(spec: ClusterSpec): Admission['paths'] {
+  const paths = fieldEntries.map(([field, { isReloaded }]) => [field, isReloaded && spec[field]] as const);
+  return Object.fromEntries(paths.filter(([, path]) => typeof path === 'string'));
 }
 
 function isNodeInstance(name: string): boolean {
