@@ -36,7 +36,7 @@ export async function checkedNote(
     );
   checkModes(spec, ['server']);
   const [name] = nodeNames(1, spec.nodeNames);
-  if (name !== own.node && note.list.servers.length > 1)
+  if (own.joinId && name !== own.node)
     throw new UsageError(`this server is ${own.node}, and cannot start as ${name}; it needs --node-names ${own.node}`);
   const [address] = spec.nodeIps ?? [];
   const { list } = note;
