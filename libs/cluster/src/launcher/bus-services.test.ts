@@ -17,8 +17,7 @@ describe('the users of the bus', () => {
     const described = byName(serviceUsers({ ...options, services: busServices([]) }));
     const released = byName(serviceUsers(options));
     // It had the rights of its node, and has a name of its own now.
-    const ownName = (subject: string): string =>
-      subject.replace('.api.system:node:node-1', '.api.system:pod-network');
+    const ownName = (subject: string): string => subject.replace('.api.system:node:node-1', '.api.system:pod-network');
     for (const [name, { publish, subscribe }] of Object.entries(released)) {
       const published = name === 'pod-network-node-1' ? publish.map(ownName) : publish;
       // For the recorder's first checkpoint, the control API, and the dashboard's forks.
