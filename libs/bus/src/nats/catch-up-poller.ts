@@ -91,7 +91,7 @@ export class CatchUpPoller {
 
   private pollAfter(delay: Milliseconds): void {
     if (this.state.kind === 'stopped' || this.parts.closed.aborted) return;
-    this.timer = this.parts.timers.after(delay, () => void this.poll().then((next) => this.pollAfter(next)));
+    this.timer = this.parts.pollRounds.within(delay, () => void this.poll().then((next) => this.pollAfter(next)));
   }
 
   /** Resolves to the delay before the next poll. */
@@ -147,7 +147,6 @@ export class CatchUpPoller {
   }
 
   private interval(): Milliseconds {
-    const { wire, random } = this.parts;
-    return INTERVAL_MS[this.breadth] * (wire.isClustered ? 1 : SINGLE_SERVER_FACTOR) * (0.75 + random.next() / 4);
+    return INTERVAL_MS[this.breadth] * (this.parts.wire.isClustered ? 1 : SINGLE_SERVER_FACTOR);
   }
 }

@@ -10,6 +10,7 @@ import { NatsLog } from './nats-log.ts';
 import { NatsStreams } from './nats-streams.ts';
 import type { NatsTls } from './nats-tls.driver.ts';
 import type { NatsWire } from './nats-wire.ts';
+import { PollRounds } from './poll-rounds.ts';
 import { missingSettings } from './server-settings.ts';
 
 /** How to connect to NATS. */
@@ -46,6 +47,7 @@ export class NatsBus extends WireBus {
   readonly streams: Streams;
   private readonly closed = new AbortController();
   private readonly jetStream: JetStreamApi;
+  private readonly pollRounds: PollRounds;
   /** By the name of the log. */
   private readonly sharedFeeds = new Map<string, SharedFeed>();
 
@@ -56,6 +58,7 @@ export class NatsBus extends WireBus {
   ) {
     super(parts);
     this.jetStream = new JetStreamApi(this.requester, parts.timers, options.random, natsWire);
+    this.pollRounds = new PollRounds(options);
     this.streams = new NatsStreams(natsWire, this.jetStream, parts.timers, this.closed.signal);
   }
 
@@ -78,9 +81,19 @@ export class NatsBus extends WireBus {
   async log(name: string, options: LogOptions): Promise<Log> {
     this.mustBeOpen();
     const { timers, clock, random, ids, logger, sharesConsumer } = this.options;
-    const { natsWire: wire, requester, jetStream, logConsumers: consumers } = this;
+    const { natsWire: wire, requester, jetStream, logConsumers: consumers, pollRounds } = this;
     const host = { timers, clock, random, ids, logger };
-    const parts = { ...host, name, options, wire, requester, jetStream, consumers, closed: this.closed.signal };
+    const parts = {
+      ...host,
+      name,
+      options,
+      wire,
+      requester,
+      jetStream,
+      consumers,
+      pollRounds,
+      closed: this.closed.signal,
+    };
     if (sharesConsumer && !this.sharedFeeds.has(name))
       this.sharedFeeds.set(name, new SharedFeed(new NatsLog(parts), timers));
     return new NatsLog(parts, this.sharedFeeds.get(name));

@@ -3,6 +3,7 @@ import type { Bus, LogOptions } from '../bus.ts';
 import type { LogConsumers } from '../messaging/log-consumers.ts';
 import type { JetStreamApi } from './jet-stream-api.ts';
 import type { NatsWire } from './nats-wire.ts';
+import type { PollRounds } from './poll-rounds.ts';
 
 export interface NatsLogParts {
   readonly name: string;
@@ -16,6 +17,7 @@ export interface NatsLogParts {
   readonly logger: Logger;
   readonly ids: Ids;
   readonly consumers: LogConsumers;
+  readonly pollRounds: PollRounds;
   /** Aborts when the bus is closed. */
   readonly closed: AbortSignal;
 }
