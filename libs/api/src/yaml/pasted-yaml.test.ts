@@ -4,6 +4,8 @@ import { checkSpaces, readYaml, readYamlBody, readYamlDocuments } from './read-y
 describe('pasted YAML', () => {
   it.each([
     ['```yaml\na: b\n```\n', 'line 1 is a Markdown code fence'],
+    ['// ours\n{\n"a": "b"\n}\n', 'line 1 has a comment as in JavaScript'],
+    ['{\n  "a": "b" // ours\n}\n', 'line 2 has a comment as in JavaScript'],
     ['a: b\r\n```\r\n', 'line 2 is a Markdown code fence'],
     ['Apply this\n\n~~~\na: b\n~~~\n', 'line 3 is a Markdown code fence'],
     ['a: b\nc:\u00A0d\ne: f\n', 'line 2 has a no-break space (U+00A0)'],

@@ -3,17 +3,20 @@ import { CST, Lexer } from 'yaml';
 
 const noBreakSpace = /[\u00A0\u2007\u202F]/;
 const fence = /^ *(?:```|~~~)/;
+const foreignComment = /^\/[/*](?:\s|$)/;
 /** Matches a no-break space in the indentation, or in place of the space after a line's first dash or key. */
 const misplacedSpace = new RegExp(`^ *(?:-|[\\w./-]+:)?${noBreakSpace.source}`);
 
 /**
- * Names the first Markdown fence or no-break space that is part of the structure of `text`. Quoted strings, block scalars and comments may contain
- * both. If the text `isInvalid` as YAML, so that there is no doubt of a mistake, list items and the continuation lines of values count too.
+ * Names the first Markdown fence, `//` comment or no-break space that is part of the structure of `text`. Quoted strings, block scalars and comments
+ * may contain them. If the text `isInvalid` as YAML, so that there is no doubt of a mistake, list items and the continuation lines of values count too.
  */
 export function pasteProblem(text: string, { isInvalid = false } = {}): string | undefined {
-  if (!noBreakSpace.test(text) && !(isInvalid && /```|~~~/.test(text))) return undefined;
+  if (!noBreakSpace.test(text) && !(isInvalid && /```|~~~|\/[/*]/.test(text))) return undefined;
   if (!isInvalid && keepsEarlier('acceptsNoBreakSpaces')) return undefined;
   for (const { scalar, line, before } of plainScalars(text)) {
+    if (isInvalid && foreignComment.test(scalar))
+      return `line ${line} has a comment as in JavaScript; remove it, or begin it with #`;
     if (!(isInvalid ? /^[ -]*$/ : /^ *$/).test(before)) continue;
     for (const [index, part] of scalar.split('\n', isInvalid ? undefined : 1).entries()) {
       if (isInvalid && fence.test(part))
