@@ -57,6 +57,11 @@ tls {
 `);
   });
 
+  it('writes control characters as bytes', () => {
+    const text = natsServerConfiguration({ port: 0, storeFolder: '/\u0001\b\\u0002\n', users: [] });
+    expect(text).toContain(String.raw`store_dir: "/\x01\x08\\u0002\n"`);
+  });
+
   it('lets the server choose where the port is 0', () => {
     expect(natsServerConfiguration({ port: 0, storeFolder: '/d', users: [] })).toContain('port: -1\n');
   });

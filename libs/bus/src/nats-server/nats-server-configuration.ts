@@ -167,6 +167,9 @@ function list(subjects: readonly string[]): string {
   return `[${subjects.map(quoted).join(', ')}]`;
 }
 
+/** nats-server knows JSON's escapes except `\u`, `\b` and `\f`, and takes those characters as bytes. */
 function quoted(text: string): string {
-  return JSON.stringify(text);
+  return JSON.stringify(text).replace(/\\(?:u00..|.)/g, (sequence) =>
+    /^.[ubf]/.test(sequence) ? `\\x${Buffer.from(JSON.parse(`"${sequence}"`)).toString('hex')}` : sequence,
+  );
 }
