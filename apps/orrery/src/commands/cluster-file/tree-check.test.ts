@@ -144,3 +144,8 @@ it('passes on only what stays inside, whatever the bytes of the extended headers
   expect(await passedOn(entriesOf(tar), anyContent)).toHaveLength(members.length);
   await fc.assert(property, { numRuns: 400 });
 });
+
+it('a path that would be held in memory is rejected if no kernel could create it', async () => {
+  const members = [directory('a'), symlink(`a/${'n'.repeat(5_000)}`)];
+  await expect(passedOn(entriesOf(writeTar(members)), anyContent)).rejects.toThrow('is longer than 4096 bytes');
+});

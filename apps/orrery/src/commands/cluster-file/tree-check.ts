@@ -15,6 +15,9 @@ export interface TreeRules {
 
 /** Their paths are held in memory. */
 const specialFilesMax = 2_000_000;
+const specialPathBytesMax = 256 * 2 ** 20;
+/** Linux's `PATH_MAX`, beyond which nothing can be unpacked. */
+const pathBytesMax = 4_096;
 
 /**
  * Passes on the entries of a tree that stay inside it, and throws `TarFormatError` at the first that might not. They must come depth first and sorted by
@@ -27,6 +30,7 @@ export async function* checkedTree(
 ): AsyncGenerator<TarEntry> {
   const open = new OpenDirectories();
   const special = new Map<string, TarEntry['type']>();
+  let specialPathBytes = 0;
   const missing = new Set(rules.tops);
   for await (const entry of entries) {
     const path = entry.type === 'directory' ? entry.path.replace(/\/$/, '') : entry.path;
@@ -38,8 +42,10 @@ export async function* checkedTree(
     const isWhiteout = entry.type === 'characterDevice' && entry.deviceMajor === 0 && entry.deviceMinor === 0;
     if (type !== 'file' && type !== 'directory' && !(isWhiteout && rules.overlayPrefix)) {
       if (!rules.isContent(path)) throw invalid(path, 'must be a directory or a regular file');
-      if (special.set(path, type).size > specialFilesMax)
-        throw invalid(path, `is beyond the limit of ${specialFilesMax} symbolic links`);
+      if (path.length > pathBytesMax) throw invalid(path, `is longer than ${pathBytesMax} bytes`);
+      specialPathBytes += path.length;
+      if (special.set(path, type).size > specialFilesMax || specialPathBytes > specialPathBytesMax)
+        throw invalid(path, `is beyond the limit of ${specialFilesMax} symbolic links, with 256 MiB of paths`);
       if (type.endsWith('Device')) {
         onDevice(path);
         continue;
