@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { CertificateAuthority, createSigningRequest } from './certificate-authority.driver.ts';
+import { laterCopy } from './certificate-life.ts';
 import { generatePrivateKey, signOrder } from './ordered-certificate.driver.ts';
 import { readSigningRequest } from './signing-request.ts';
 import { x509Library } from './x509-library.ts';
@@ -75,4 +76,17 @@ describe('a certificate of the CA, as OpenSSL reads it', () => {
     expectIssuedBy(ours, ca.certificate);
     expect(extensionsOf(ours)).toEqual(extensionsOf(theirs));
   });
+});
+
+it('only a renewal of a CA counts as its later copy', async () => {
+  const authority = await CertificateAuthority.create('kubernetes', clockAt('2030-01-01T00:00:00Z'));
+  const later = clockAt('2037-01-01T00:00:00Z');
+  const [old, renewed, foreign] = [
+    authority,
+    await CertificateAuthority.load(authority.keyPair, later).renewed(),
+    await CertificateAuthority.create('kubernetes', later),
+  ].map(({ keyPair }) => keyPair.certificate);
+
+  expect([laterCopy(old, renewed), laterCopy(renewed, old)]).toEqual([renewed, renewed]);
+  for (const other of [foreign, renewed + foreign, 'text', undefined]) expect(laterCopy(old, other)).toBe(old);
 });

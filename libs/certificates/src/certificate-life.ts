@@ -21,3 +21,16 @@ export function isAuthorityDue(keyPair: KeyPair, now: Milliseconds): boolean {
 export function timeLeft({ certificate }: KeyPair, now: Milliseconds): Milliseconds {
   return new X509Certificate(certificate).validToDate.getTime() - now;
 }
+
+/** Each server renews the CA on its own, with the same key. Answers `other` if it is only such a copy that expires no sooner, and otherwise `own`. */
+export function laterCopy(own: string, other: string | undefined): string {
+  try {
+    if (other === undefined || other === own) return own;
+    const [known, found] = [new X509Certificate(own), new X509Certificate(other)];
+    const areSingle = known.toString().trim() === own.trim() && found.toString().trim() === other.trim();
+    const isCopy = found.ca && found.subject === known.subject && found.publicKey.equals(known.publicKey);
+    return areSingle && isCopy && found.verify(known.publicKey) && found.validToDate >= known.validToDate ? other : own;
+  } catch {
+    return own;
+  }
+}

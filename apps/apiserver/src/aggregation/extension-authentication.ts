@@ -1,3 +1,4 @@
+import { laterCopy } from '@orrery/certificates';
 import type { ApiServerConfig } from '../config/api-server-config.ts';
 import type { SystemObject } from '../registry/system-writer.ts';
 import { remoteUserHeaders } from './remote-user-headers.ts';
@@ -23,4 +24,15 @@ export function extensionAuthenticationConfig({
       'requestheader-username-headers': JSON.stringify([user]),
     },
   };
+}
+
+type Entries = Readonly<Record<string, string>>;
+
+/** The stored entries with this server's. Another server's renewal of a CA stays, or the two would undo each other's writes. */
+export function withOwnEntries(stored: Entries | undefined, own: Entries): Entries {
+  const merged = Object.entries(own).map(([key, value]) => [
+    key,
+    key.endsWith('ca-file') ? laterCopy(value, stored?.[key]) : value,
+  ]);
+  return { ...stored, ...Object.fromEntries(merged) };
 }

@@ -20,6 +20,7 @@ import {
   withDeadline,
 } from '@orrery/runtime';
 import { serverSliceLabels } from '@orrery/service';
+import { withOwnEntries } from '../aggregation/extension-authentication.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemObject, SystemWriter } from '../registry/system-writer.ts';
 import {
@@ -202,7 +203,7 @@ export class ClusterBootstrap {
     if (await this.writer.ensure(info, wanted)) return;
     const { name, namespace = '' } = wanted.metadata;
     await this.writer.repair(info, namespace, name, '', (current) => {
-      const data = { ...(current as ConfigMap).data, ...(wanted.data as object) };
+      const data = withOwnEntries((current as ConfigMap).data, wanted.data as Record<string, string>);
       return deepEqual(data, (current as ConfigMap).data) ? current : ({ ...current, data } as ApiObject);
     });
   }

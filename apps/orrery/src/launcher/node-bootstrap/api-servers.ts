@@ -14,6 +14,7 @@ import { accessOf, type NodeCredentials } from './node-credentials.ts';
 
 const file = 'api-servers.json';
 const factsTimeout: Milliseconds = 10_000;
+const replacedAdvice = 'if all servers have other addresses by now, run orrery down and orrery join with one of them';
 const serverListSelection = {
   namespace: serverListKey.namespace,
   fieldSelector: `metadata.name=${serverListKey.name}`,
@@ -77,7 +78,8 @@ export class ApiServers {
     );
     const facts = await Promise.any(attempts).catch(({ errors }: AggregateError) => {
       const Failure = errors.some((error) => error instanceof UnavailableError) ? UnavailableError : JoinError;
-      throw new Failure(errors.map(errorMessage).join('\n  '));
+      const advice = this.listed.length > 0 && Failure === UnavailableError ? [replacedAdvice] : [];
+      throw new Failure([...errors.map(errorMessage), ...advice].join('\n  '));
     });
     await this.balancer.identifyServers();
     return facts;

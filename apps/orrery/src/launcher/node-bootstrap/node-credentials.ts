@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { CertificateSigningRequest, keyOf } from '@orrery/api/objects';
-import { createSigningRequest, holdsFor, type KeyPair } from '@orrery/certificates';
+import { createSigningRequest, holdsFor, type KeyPair, laterCopy } from '@orrery/certificates';
 import type { ClusterAccess } from '@orrery/client';
 import { kubeconfig } from '@orrery/cluster';
 import type { Disk, Host, Milliseconds, Timers } from '@orrery/runtime';
-import { withApi } from './cluster-discovery.ts';
+import { authorityHash, discoverAuthority, withApi } from './cluster-discovery.ts';
 import { JoinError } from './join-error.ts';
 import { joinLabel, servingSigner } from './serving-approval.ts';
 
@@ -40,7 +40,7 @@ export function accessOf({ server, authority, client }: NodeCredentials): Cluste
   return { server, certificateAuthority: authority, clientCertificate: client.certificate, clientKey: client.key };
 }
 
-/** The credentials with new certificates, from `server`, for those that are missing, due, or made for other addresses. Throws `JoinError`. */
+/** The credentials with new certificates, from `server`, for those that are missing, due, or made for other addresses. A renewed CA comes with the client's. Throws `JoinError`. */
 export async function renewedCredentials(
   known: NodeCredentials,
   addresses: readonly string[],
@@ -52,7 +52,11 @@ export async function renewedCredentials(
     pair && !isDue(pair, clock.now()) && holdsFor(pair, subjectOf(node, names))
       ? pair
       : requestCertificate(accessOf({ ...known, server }), timers, node, names);
-  return { ...known, serving: await ensure(known.serving, addresses), client: await ensure(known.client) };
+  const [serving, client] = [await ensure(known.serving, addresses), await ensure(known.client)];
+  if (client === known.client) return { ...known, serving, client };
+  // Servers renew the CA years before it expires, so a failure here has several more chances.
+  const published = await discoverAuthority(server, authorityHash(known.authority), timers).catch(() => undefined);
+  return { ...known, serving, client, authority: laterCopy(known.authority, published) };
 }
 
 /** Has the cluster sign a new key: the node's as a client, or with `addresses` its kubelet's as a server. Throws `JoinError`. */
