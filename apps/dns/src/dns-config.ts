@@ -1,3 +1,5 @@
+import type { PortRange } from '@orrery/service';
+
 /** The name server's user in the API. */
 export const dnsUser = 'system:dns';
 
@@ -9,6 +11,8 @@ export interface DnsConfig {
   readonly serviceIp: string;
   /** IPv4 address to listen on. The ports are free ones, which the service's EndpointSlice tells. */
   readonly bindAddress: string;
+  /** Those ports are the first free ones of this range. Default: ephemeral ones. */
+  readonly ports?: PortRange;
   /** The address at which nodes reach those ports. */
   readonly advertiseAddress: string;
   /** Absolute path of the `resolv.conf` whose servers are asked for names outside the cluster. Left out: only those of the ConfigMap `kube-dns`. */

@@ -32,8 +32,8 @@ const DNS_CONFIG: Token<DnsConfig> = CONFIG;
     provide(
       DnsServer,
       [DNS_CONFIG, Responder, HOST, Manager],
-      ({ bindAddress }, responder, host, { metrics }) =>
-        new DnsServer(freePortsAt(bindAddress), responder, host, new QueryMetrics(metrics, host.clock)),
+      ({ bindAddress, ports }, responder, host, { metrics }) =>
+        new DnsServer(freePortsAt(bindAddress, ports), responder, host, new QueryMetrics(metrics, host.clock)),
     ),
     provideClass(ClusterDns, [DNS_CONFIG, Manager, DnsCaches, Forwarder, Responder, DnsServer]),
   ],

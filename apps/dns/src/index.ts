@@ -1,4 +1,4 @@
-import { type BuiltInService, plannedServerNode, resolvableNodes, serviceModule } from '@orrery/service';
+import { type BuiltInService, plannedPorts, plannedServerNode, resolvableNodes, serviceModule } from '@orrery/service';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
 
 export type { DnsConfig } from './dns-config.ts';
@@ -31,6 +31,7 @@ export const dnsService: BuiltInService<DnsConfig> = {
       advertiseAddress: gatewayIp,
       resolvConf: '/etc/resolv.conf',
       ...plannedServerNode(cluster),
+      ...plannedPorts(cluster, 'dns'),
       ...(hosts && { hosts }),
     };
   },
@@ -42,6 +43,7 @@ export const dnsService: BuiltInService<DnsConfig> = {
     clusterDomain: true,
     serviceIp: true,
     bindAddress: true,
+    ports: true,
     advertiseAddress: true,
     resolvConf: true,
     serverNode: true,

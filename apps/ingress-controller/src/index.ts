@@ -1,4 +1,4 @@
-import { type BuiltInService, plannedServerNode, serviceModule } from '@orrery/service';
+import { type BuiltInService, plannedPorts, plannedServerNode, serviceModule } from '@orrery/service';
 import { gatewayGroup, type IngressConfig, ingressUser } from './ingress-config.ts';
 
 export type { IngressConfig } from './ingress-config.ts';
@@ -46,6 +46,7 @@ export const ingressControllerService: BuiltInService<IngressConfig> = {
         bindAddress: gatewayIp,
         advertiseAddress: gatewayIp,
         ...plannedServerNode(cluster),
+        ...plannedPorts(cluster, 'ingress-controller'),
         ...((cluster.serverNumber !== undefined || announcesLoadBalancers) && { ejectsEndpoints: true }),
         ...(cni === 'none' && { ignoresNetworkPolicies: true }),
       };
@@ -58,6 +59,7 @@ export const ingressControllerService: BuiltInService<IngressConfig> = {
   deployment: { onNode: { rights: 'none' }, replicaLimit: { reason: 'it listens on the first node' } },
   settingNames: {
     bindAddress: true,
+    ports: true,
     advertiseAddress: true,
     ignoresNetworkPolicies: true,
     ejectsEndpoints: true,

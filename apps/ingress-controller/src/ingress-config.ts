@@ -1,3 +1,5 @@
+import type { PortRange } from '@orrery/service';
+
 /** The service's user in the API. */
 export const ingressUser = 'system:ingress-controller';
 /** IngressClasses and GatewayClasses with this controller are served. */
@@ -9,6 +11,8 @@ export const gatewayGroup = 'gateway.networking.k8s.io';
 export interface IngressConfig {
   /** IPv4 address to listen on. The ports are free ones, which EndpointSlices tell. Left out: pods are simulated, so no port is opened. */
   readonly bindAddress?: string;
+  /** Those ports are the first free ones of this range, one for each port of the Ingresses and of each Gateway. Default: ephemeral ones. */
+  readonly ports?: PortRange;
   /** The address at which nodes reach those ports. */
   readonly advertiseAddress: string;
   /** For clusters in which NetworkPolicies are another network plugin's work. Default: the controller applies them to its connections to pods. */

@@ -27,6 +27,7 @@ export const kubeProxyService: BuiltInService<KubeProxyConfig> = {
       ...(network.ipv6 && { secondClusterCidr: network.ipv6.clusterCidr }),
       ...statusPorts,
       ...(network.announcesLoadBalancers && { announcedCidr: network.loadBalancerCidr }),
+      ...(network.announcesWithoutQuorum && { announcesWithoutQuorum: true }),
       ...(own && { networkNamespace: own.namespaces.network, tunesConntrack: true }),
     };
   },
@@ -46,5 +47,6 @@ export const kubeProxyService: BuiltInService<KubeProxyConfig> = {
     metricsPort: true,
     tunesConntrack: true,
     announcedCidr: true,
+    announcesWithoutQuorum: true,
   },
 };

@@ -29,6 +29,8 @@ export interface KubeProxyConfig {
   readonly tunesConntrack?: boolean;
   /** IPv4 CIDR in the nodes' subnet. One node responds to ARP requests for each load balancer's address in it. Default: none does. */
   readonly announcedCidr?: string;
+  /** With `announcedCidr`: this node takes part also while it reaches fewer than half of the servers. Default no. */
+  readonly announcesWithoutQuorum?: boolean;
 }
 
 /** Of a proxy that has traffic to carry. */

@@ -45,8 +45,8 @@ const ANNOUNCER = token<Announcer | undefined>('ANNOUNCER');
     provide(
       ANNOUNCER,
       [PROXY_CONFIG, Manager, HOST, ServiceChanges, NodePrograms],
-      ({ announcedCidr }, { informers }, ...parts) =>
-        announcedCidr ? new Announcer(announcedCidr, informers, ...parts) : undefined,
+      ({ announcedCidr: cidr, announcesWithoutQuorum }, { informers }, ...parts) =>
+        cidr ? new Announcer({ cidr, needsQuorum: !announcesWithoutQuorum }, informers, ...parts) : undefined,
     ),
     provide(
       PROXIER,

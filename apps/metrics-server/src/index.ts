@@ -1,5 +1,11 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
-import { type BuiltInService, metricsServerUser, plannedServerNode, serviceModule } from '@orrery/service';
+import {
+  type BuiltInService,
+  metricsServerUser,
+  plannedPorts,
+  plannedServerNode,
+  serviceModule,
+} from '@orrery/service';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
 
 export type { MetricsServerConfig } from './metrics-server-config.ts';
@@ -29,6 +35,7 @@ export const metricsServerService: BuiltInService<MetricsServerConfig> = {
     return {
       ...releaseChoiceOf(cluster),
       ...plannedServerNode(cluster),
+      ...plannedPorts(cluster, 'metrics-server'),
       address: cluster.network.gatewayIp,
       keyPair: metricsServer,
       kubeletAuthority: authority.certificate,
@@ -43,6 +50,7 @@ export const metricsServerService: BuiltInService<MetricsServerConfig> = {
     featureGates: true,
     address: true,
     bindAddress: true,
+    ports: true,
     serverNode: true,
     keyPair: true,
     kubeletAuthority: true,

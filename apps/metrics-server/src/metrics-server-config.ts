@@ -1,5 +1,5 @@
 import type { ReleaseChoice } from '@orrery/api/objects';
-import type { KeyPair } from '@orrery/service';
+import type { KeyPair, PortRange } from '@orrery/service';
 
 /** Certificates and keys are PEM. */
 export interface MetricsServerConfig extends ReleaseChoice {
@@ -7,6 +7,8 @@ export interface MetricsServerConfig extends ReleaseChoice {
   readonly address: string;
   /** IPv4 address to listen on. Default: `address`. */
   readonly bindAddress?: string;
+  /** It listens on the first free port of this range. Default: on an ephemeral one. */
+  readonly ports?: PortRange;
   /** A client's, for kubelets. It serves with it too: the API server does not check that. */
   readonly keyPair: KeyPair;
   readonly kubeletAuthority: string;

@@ -29,6 +29,7 @@ export function podNetworkSettings(
     ...(network.announcesLoadBalancers && proxyMode === 'ipvs' && { strictArp: true }),
     ...(network.ipv6 && { ipv6: network.ipv6 }),
     ...(network.spansMachines && { tunnels: true }),
+    ...(network.alwaysTunnels && { alwaysTunnels: true }),
     ...(own && {
       nodeHost: {
         networkNamespace: own.namespaces.network,

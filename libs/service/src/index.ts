@@ -41,6 +41,7 @@ export { callRoll } from './roll-call.ts';
 export * from './running-service.ts';
 export * from './save-pause.ts';
 export * from './servers/probe-tcp.driver.ts';
+export * from './servers/server-ports.ts';
 export * from './servers/server-slices.ts';
 export * from './service.ts';
 export * from './service-flags.driver.ts';

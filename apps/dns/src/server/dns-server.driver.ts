@@ -2,7 +2,7 @@ import { createSocket, type RemoteInfo, type Socket as UdpSocket } from 'node:dg
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { type Host, listenAt, type Milliseconds } from '@orrery/runtime';
-import { Startup } from '@orrery/service';
+import { onFreePort, type PortRange, Startup } from '@orrery/service';
 import type { Transport } from '../messages/query.ts';
 import { framed, unframed } from '../messages/tcp-frames.ts';
 import type { QueryMetrics } from '../metrics/query-metrics.ts';
@@ -101,29 +101,31 @@ export class DnsServer {
   private readonly lost = (error: unknown): void => this.host.logger.debug('query not answered', { error });
 }
 
-export function freePortsAt(bindAddress: string): DnsSockets {
+export function freePortsAt(bindAddress: string, range?: PortRange): DnsSockets {
   return {
-    async udp() {
-      const socket = createSocket({
-        type: 'udp4',
-        recvBufferSize: receiveBufferBytes,
-        // Clients have addresses, not names: Node's own look-up would check and defer each reply.
-        lookup: (address, _, found) => found(null, address, 4),
-      });
-      try {
-        const listening = once(socket, 'listening');
-        socket.bind(0, bindAddress);
-        await listening;
-      } catch (error) {
-        socket.close();
-        throw error;
-      }
-      return socket;
-    },
+    udp: () => onFreePort(range, (port) => udpSocketAt(bindAddress, port)),
     async tcp() {
       const server = createServer({ noDelay: true, allowHalfOpen: true });
-      await listenAt(server, { bindAddress, port: 0 });
+      await onFreePort(range, (port) => listenAt(server, { bindAddress, port }));
       return server;
     },
   };
+}
+
+async function udpSocketAt(bindAddress: string, port: number): Promise<UdpSocket> {
+  const socket = createSocket({
+    type: 'udp4',
+    recvBufferSize: receiveBufferBytes,
+    // Clients have addresses, not names: Node's own look-up would check and defer each reply.
+    lookup: (address, _, found) => found(null, address, 4),
+  });
+  try {
+    const listening = once(socket, 'listening');
+    socket.bind(port, bindAddress);
+    await listening;
+  } catch (error) {
+    socket.close();
+    throw error;
+  }
+  return socket;
 }

@@ -97,7 +97,7 @@ export class EntranceKeeper {
     if (config.bindAddress !== undefined && !config.ignoresNetworkPolicies)
       this.gate = new PolicyGate(config.advertiseAddress, this.watches, host);
     this.pools = new EndpointPools(services, slices, this.gate);
-    this.ports = new OpenPorts(config.bindAddress, {
+    this.ports = new OpenPorts(config, {
       host,
       pools: this.pools,
       connections: new BackendConnections(host.timers),

@@ -1,4 +1,5 @@
 import { keyText } from '@orrery/api/objects';
+import type { IngressConfig } from '../ingress-config.ts';
 import { type ProxyContext, ProxyPort } from '../proxy/proxy-port.driver.ts';
 import type { Entrance } from './entrance.ts';
 
@@ -7,18 +8,19 @@ export class OpenPorts {
   private readonly ports = new Map<string, ProxyPort>();
 
   constructor(
-    /** `undefined`: nothing listens, and each port stands for itself. */
-    private readonly address: string | undefined,
+    /** Without an address nothing listens, and each port stands for itself. */
+    private readonly place: Pick<IngressConfig, 'bindAddress' | 'ports'>,
     private readonly context: ProxyContext,
   ) {}
 
   /** Answers each entrance's ports on the machine, by its listeners' ports. */
   async keep(entrances: readonly Entrance[]): Promise<Map<Entrance, Map<number, number>>> {
+    const { bindAddress, ports: range } = this.place;
     const unused = new Set(this.ports.keys());
     const bound = new Map(entrances.map((entrance) => [entrance, new Map<number, number>()]));
     for (const [entrance, boundPorts] of bound) {
       for (const [port, listeners] of Map.groupBy(entrance.listeners, (listener) => listener.port)) {
-        if (this.address === undefined) {
+        if (bindAddress === undefined) {
           boundPorts.set(port, port);
           continue;
         }
@@ -26,7 +28,7 @@ export class OpenPorts {
         const id = `${keyText(entrance.key)} ${scheme} ${port}`;
         const proxy = this.ports.get(id) ?? new ProxyPort({ scheme, port }, this.context);
         proxy.route(listeners);
-        if (!unused.delete(id)) await proxy.listen(this.address);
+        if (!unused.delete(id)) await proxy.listen(bindAddress, range);
         this.ports.set(id, proxy);
         boundPorts.set(port, proxy.boundPort);
       }

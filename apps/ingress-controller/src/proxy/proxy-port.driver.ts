@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import { UpgradeAwareMessage } from '@orrery/runtime/http';
-import { modernCiphers } from '@orrery/service';
+import { modernCiphers, onFreePort, type PortRange } from '@orrery/service';
 import { secureContextOf } from '../references/certificates.driver.ts';
 import type { EndpointPools } from '../references/endpoint-pools.ts';
 import { type Arrival, decide } from '../routing/decide.ts';
@@ -65,7 +65,9 @@ export class ProxyPort {
     this.server = place.scheme === 'https' ? this.secureServer(options) : this.plainServer(options);
     this.server.maxConnections = connectionsMax;
     this.server.maxHeadersCount = 0;
-    this.server.on('error', (error) => context.host.logger.warn('a port of the proxy has failed', { error }));
+    this.server.on('error', (error) => {
+      if (this.server.listening) context.host.logger.warn('a port of the proxy has failed', { error });
+    });
     this.server.on('connection', (socket: Socket) => {
       this.sockets.add(socket);
       context.metrics.connections.add();
@@ -87,8 +89,14 @@ export class ProxyPort {
     return (this.server.address() as AddressInfo).port;
   }
 
-  async listen(address: string): Promise<void> {
-    await once(this.server.listen(0, address), 'listening');
+  /** A port outside `range` works wherever no firewall blocks it, while a failure would hold up the routes of all other listeners. */
+  async listen(address: string, range?: PortRange): Promise<void> {
+    const listenOn = (port: number) => once(this.server.listen(port, address), 'listening');
+    await onFreePort(range, listenOn).catch((error: unknown) => {
+      if (!range) throw error;
+      this.context.host.logger.warn('a listener takes an ephemeral port', { error });
+      return listenOn(0);
+    });
   }
 
   route(listeners: readonly Listener[]): void {

@@ -19,6 +19,12 @@ const arpDuration: Milliseconds = 12_000;
 /** And once in this time, since another node may have held the address without this one noticing. */
 const arpInterval: Milliseconds = 60_000;
 
+interface AnnouncerOptions {
+  readonly cidr: string;
+  /** A node that reaches fewer than half of the servers then holds no address: it may be the one that is cut off. */
+  readonly needsQuorum: boolean;
+}
+
 /** What the proxy knows. */
 interface ProxyView {
   readonly servers: ServerEndpoints;
@@ -49,7 +55,7 @@ export class Announcer {
   private arpSentAt: Milliseconds = 0;
 
   constructor(
-    private readonly cidr: string,
+    private readonly options: AnnouncerOptions,
     informers: Informers,
     private readonly host: Host,
     private readonly view: ProxyView,
@@ -64,7 +70,8 @@ export class Announcer {
   }
 
   async start(): Promise<void> {
-    const { startup, sync, programs, cidr, host } = this;
+    const { startup, sync, programs, host } = this;
+    const { cidr } = this.options;
     this.link = await linkOf(programs, cidr);
     if (!this.link)
       return host.logger.warn('this node announces no load balancers: their CIDR is in none of its subnets', { cidr });
@@ -103,7 +110,7 @@ export class Announcer {
   private async apply(): Promise<void> {
     const { link, prober, view } = this;
     if (!link || !this.hasRules) return;
-    const own = view.servers.reachesQuorum ? view.nodeIp('IPv4') : undefined;
+    const own = view.servers.reachesQuorum || !this.options.needsQuorum ? view.nodeIp('IPv4') : undefined;
     const rivals = own ? this.rivalsOf(own) : new Map<string, Target[]>();
     prober.watch([...rivals.values()].flat());
     // A new rival's first probe changes nothing until it has ended. Nor does a stalled rival while this node stalls too: that is overload.
@@ -129,7 +136,7 @@ export class Announcer {
     const [nodes, servers] = [this.nodes.lister.list(), this.view.servers.addresses];
     const rivals = new Map<string, Target[]>();
     for (const service of this.services.lister.byIndex('type', 'LoadBalancer')) {
-      for (const ip of announcedAddresses(service, this.cidr)) {
+      for (const ip of announcedAddresses(service, this.options.cidr)) {
         const order = candidates({ ip, service, slices: this.view.slicesOf(keyOf(service)) }, nodes, servers);
         const before = order.slice(0, order.indexOf(own)).map((address) => ({ address, port: candidacyPort }));
         if (order.includes(own)) rivals.set(ip, before);

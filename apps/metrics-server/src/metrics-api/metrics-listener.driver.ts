@@ -5,7 +5,7 @@ import type { MetricsApi } from '@orrery/api/metrics';
 import { toApiError } from '@orrery/api/objects';
 import { listenAt } from '@orrery/runtime';
 import { proxiedHeaderBytesMax, serverCloser } from '@orrery/runtime/http';
-import { modernCiphers } from '@orrery/service';
+import { modernCiphers, onFreePort } from '@orrery/service';
 import type { MetricsServerConfig } from '../metrics-server-config.ts';
 
 /** HTTPS for the API server alone, which has checked its client's rights. */
@@ -30,7 +30,8 @@ export class MetricsListener {
   }
 
   start(): Promise<void> {
-    return listenAt(this.server, { bindAddress: this.config.bindAddress ?? this.config.address, port: 0 });
+    const { address, bindAddress = address, ports } = this.config;
+    return onFreePort(ports, (port) => listenAt(this.server, { bindAddress, port }));
   }
 
   renewCertificates(config: MetricsServerConfig): void {

@@ -52,7 +52,16 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'proxy-mode',
     'cloud-provider',
   ],
-  'Several hosts': ['node-ip', 'tls-san', 'load-balancer-cidr', 'foreground'],
+  'Several hosts': [
+    'node-ip',
+    'tls-san',
+    'pod-traffic',
+    'server-ports',
+    'load-balancer-cidr',
+    'announce-without-quorum',
+    'foreground',
+    'reattach',
+  ],
   'Storage and history': ['storage-replicas', 'storage', 'etcd-port', 'history-size', 'history-age'],
   'Logs, metrics and traces': [
     'dashboard-port',

@@ -133,6 +133,15 @@ export const clusterFlags = {
     value: 'CIDR',
     about: "with --node-ip: unused addresses of the hosts' network, for load balancers",
   },
+  'announce-without-quorum': { about: 'keep announcing those addresses while most servers are unreachable' },
+  'pod-traffic': {
+    value: 'routed|tunneled',
+    about: 'tunneled: use VXLAN also within a subnet, as most clouds need (default routed)',
+  },
+  'server-ports': {
+    value: 'FIRST-LAST|random',
+    about: "the servers' ports for cluster DNS, the metrics API and Ingress (default random)",
+  },
   cni: { value: 'orrery|none', about: 'none: install your own CNI plugin' },
   'proxy-mode': { value: 'iptables|nftables|ipvs|userspace', about: 'kube-proxy mode (default iptables)' },
   'cloud-provider': {
@@ -174,6 +183,9 @@ export function flagsOfFields(fields: readonly SpecField[]): Flags {
 export const foregroundFlag = {
   foreground: {
     about: 'keep running until SIGTERM or Ctrl-C, then do what orrery down does; the default --timeout is 24h',
+  },
+  reattach: {
+    about: 'with --foreground: SIGUSR2 exits and leaves the cluster running, and a running one is not started again',
   },
 } satisfies Flags;
 

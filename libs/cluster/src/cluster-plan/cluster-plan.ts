@@ -17,6 +17,7 @@ import { layoutIn, withExternalRuntime } from './cluster-layout.ts';
 import { behindLoadBalancer } from './ha-placement.ts';
 import { seenByReplica } from './ha-topology.ts';
 import { machineIp, machineIpv6, nodeHosts } from './node-hosts.ts';
+import { serverPortRange } from './server-port-range.ts';
 import type { AnyService, ServicePlan } from './service-plan.ts';
 import { UsageError } from './usage-error.ts';
 
@@ -70,6 +71,10 @@ export interface ClusterShape
   readonly nodeIps?: readonly string[];
   /** With `nodeIps`: addresses of the hosts' network. */
   readonly loadBalancerCidr?: string;
+  /** With `nodeIps`, as in `ClusterSpec`. */
+  readonly announceWithoutQuorum?: boolean;
+  readonly podTraffic?: 'routed' | 'tunneled';
+  readonly serverPorts?: string;
   readonly cni?: 'none';
   /** In place of the addresses that the other fields imply for one host. */
   readonly network?: ClusterNetwork;
@@ -120,8 +125,8 @@ export function networkOf(
     nodeIps,
     cni,
     addOns,
-    loadBalancerCidr: pool,
-  }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack' | 'nodeIps' | 'cni' | 'addOns' | 'loadBalancerCidr'>,
+    ...choices
+  }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack' | 'nodeIps' | 'cni' | 'addOns'> & HostNetworkChoices,
   layout: ClusterLayout,
 ): ClusterNetwork {
   const network = { ...clusterNetwork, ...(dualStack && { ipv6: ipv6Network }), ...(cni && { cni }) };
@@ -132,8 +137,7 @@ export function networkOf(
       ...(addOns && { loadBalancerCidr }),
     };
   }
-  const announced = pool !== undefined && { loadBalancerCidr: pool, announcesLoadBalancers: true };
-  if (nodeIps) return seenFrom({ ...network, loadBalancerCidr, ...announced, spansMachines: true }, nodeIps);
+  if (nodeIps) return seenFrom({ ...network, loadBalancerCidr, ...betweenHosts(choices) }, nodeIps);
   if (nodes.length < 2) return { ...network, loadBalancerCidr };
   return {
     ...network,
@@ -141,6 +145,23 @@ export function networkOf(
     gatewayIp: machineIp,
     hosts: nodeHosts(nodes, layout, dualStack, cni),
     ...(dualStack && { ipv6: { ...ipv6Network, gatewayIp: machineIpv6 } }),
+  };
+}
+
+type HostNetworkChoices = Pick<
+  ClusterShape,
+  'loadBalancerCidr' | 'announceWithoutQuorum' | 'podTraffic' | 'serverPorts'
+>;
+
+function betweenHosts(choices: HostNetworkChoices): Partial<ClusterNetwork> {
+  const { loadBalancerCidr: pool, announceWithoutQuorum, podTraffic } = choices;
+  const serverPorts = serverPortRange(choices.serverPorts);
+  return {
+    ...(pool !== undefined && { loadBalancerCidr: pool, announcesLoadBalancers: true }),
+    ...(pool !== undefined && announceWithoutQuorum && { announcesWithoutQuorum: true }),
+    spansMachines: true,
+    ...(podTraffic === 'tunneled' && { alwaysTunnels: true }),
+    ...(serverPorts && { serverPorts }),
   };
 }
 

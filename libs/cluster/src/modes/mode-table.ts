@@ -125,6 +125,12 @@ const historyLimit: Row = {
 };
 /** What connects real nodes to this host. */
 const onThisHost: Row = { ...configuration, fork: simulatedFork, deployment: notDeployed, test: notInTests };
+const betweenHosts: Row = {
+  ...onThisHost,
+  ...inNoFork(dropped('a fork has one host')),
+  join: kept,
+  docker: noOtherHosts,
+};
 
 /** What becomes of each field in each mode. */
 export const modeTable: Readonly<Record<SpecField, Row>> = {
@@ -160,6 +166,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   },
   processes: {
     ...placement,
+    join: dropped('a worker takes it only as a flag of orrery join'),
     memory: rejected('--bus memory and {flag} exclude each other: an in-memory bus does not leave its process'),
   },
   nodeProcesses: {
@@ -326,6 +333,9 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     join: kept,
     docker: noOtherHosts,
   },
+  announceWithoutQuorum: betweenHosts,
+  podTraffic: betweenHosts,
+  serverPorts: betweenHosts,
   proxyMode: { ...configuration, ...inFile, realFork: kept, kind: own, join: kept },
   cloudProvider: {
     ...configuration,

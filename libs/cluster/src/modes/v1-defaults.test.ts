@@ -13,7 +13,18 @@ it.each<[string, ClusterSpec, ClusterSpec]>([
   ['separate processes', { ...simulated, processes: true }, { controlApi: true, nodeProcesses: 'shared' }],
   ['high availability', { ...simulated, topology: 'ha' }, { controlApi: true, nodeProcesses: 'shared' }],
   ['real containers', { ...real, processes: true }, { controlApi: true, hostPaths: 'node' }],
-  ['several hosts', { ...real, nodeIps: ['192.0.2.1'] }, {}],
+  ['several hosts', { ...real, nodeIps: ['192.0.2.1'] }, { podTraffic: 'tunneled', serverPorts: '6460-6499' }],
+  [
+    'load balancer addresses',
+    {
+      ...real,
+      nodeIps: ['192.0.2.1'],
+      loadBalancerCidr: '192.0.2.224/28',
+      podTraffic: 'routed',
+      serverPorts: 'random',
+    },
+    { announceWithoutQuorum: true },
+  ],
 ])('a cluster with %s gets the defaults that its modes keep', (_, spec, own) => {
   const complete = withV1Defaults(spec, spec);
   expect(complete).toEqual({ ...spec, ...everywhere, restartUnresponsive: '30s', ...own });

@@ -14,6 +14,9 @@ const v1Defaults: ClusterSpec = {
   classlessVolumes: 'ignored',
 };
 
+/** These work in most networks, also behind a firewall and in clouds. */
+const v1HostDefaults: ClusterSpec = { podTraffic: 'tunneled', serverPorts: '6460-6499' };
+
 /**
  * Adds each default that none of the cluster's modes rejects or drops. `spec` has `bus` and `containers` resolved, and the version that is stored, if any.
  * `asked` has the fields of the file and the flags, with their usual values too: those switch a default off.
@@ -21,10 +24,15 @@ const v1Defaults: ClusterSpec = {
 export function withV1Defaults<T extends ClusterSpec>(spec: T, asked: ClusterSpec, ownModes: readonly Mode[] = []): T {
   // The hosts that join later must behave as the first does.
   const modes: Mode[] = [...ownModes, ...modesOf(spec), ...(spec.nodeIps ? (['server', 'join'] as const) : [])];
+  const defaults: ClusterSpec = {
+    ...v1Defaults,
+    ...(spec.nodeIps && v1HostDefaults),
+    ...(spec.loadBalancerCidr && { announceWithoutQuorum: true }),
+  };
   const unfit = modes
-    .flatMap((mode) => decisionsOf(mode, { ...spec, ...v1Defaults }))
+    .flatMap((mode) => decisionsOf(mode, { ...spec, ...defaults }))
     .filter(({ outcome }) => outcome === 'rejected' || outcome === 'dropped');
-  const added = mapFields(v1Defaults, (value, _, field) =>
+  const added = mapFields(defaults, (value, _, field) =>
     (asked[field] ?? spec[field]) !== undefined || unfit.some((one) => one.field === field) ? undefined : value,
   );
   return { ...spec, ...added };

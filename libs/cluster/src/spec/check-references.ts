@@ -3,6 +3,7 @@ import type { ClusterSpec } from './cluster-spec.ts';
 import { nodeMount, publishedPort } from './host-mappings.ts';
 import { numberOf } from './option-values.ts';
 import { SpecError } from './spec-error.ts';
+import { withoutUsual } from './spec-fields.ts';
 import { flagText } from './spec-flags.ts';
 
 export const logFields = ['logElasticsearch', 'logOtlp', 'logLoki', 'logConfig'] as const;
@@ -23,6 +24,10 @@ export function checkReferences(spec: ClusterSpec): void {
   if (etcdPort !== undefined) numberOf('--etcd-port', String(etcdPort), 1, 65_535 - storageReplicas);
   if (spec.loadBalancerCidr && !spec.nodeIps)
     throw new SpecError('loadBalancerCidr', '--load-balancer-cidr needs --node-ip');
+  const ofHosts = (['podTraffic', 'serverPorts'] as const).find((field) => field in withoutUsual(spec));
+  if (ofHosts && !spec.nodeIps) throw new SpecError(ofHosts, `${flagText(ofHosts, spec)} needs --node-ip`);
+  if (spec.announceWithoutQuorum && !spec.loadBalancerCidr)
+    throw new SpecError('announceWithoutQuorum', '--announce-without-quorum needs --load-balancer-cidr');
   const shipped = logFields.find((field) => spec[field] !== undefined);
   if (shipped && spec.without?.includes('log-collector'))
     throw new SpecError(shipped, `${flagText(shipped, spec)} and --without log-collector exclude each other`);

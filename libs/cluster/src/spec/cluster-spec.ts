@@ -96,6 +96,12 @@ export interface ClusterSpec {
   readonly tlsSans?: readonly string[];
   /** With `nodeIps`: unused addresses of the hosts' network, for Ingresses and LoadBalancer Services. */
   readonly loadBalancerCidr?: string;
+  /** With `loadBalancerCidr`: nodes keep announcing its addresses while they reach fewer than half of the servers. */
+  readonly announceWithoutQuorum?: boolean;
+  /** With `nodeIps`. `tunneled`: pod traffic goes through VXLAN also within a subnet, as most clouds need. */
+  readonly podTraffic?: 'routed' | 'tunneled';
+  /** With `nodeIps`: the ports for cluster DNS, the metrics API and Ingress on each server, such as `6460-6499`. Default: `random`. */
+  readonly serverPorts?: string;
   /** kube-proxy's mode. */
   readonly proxyMode?: 'iptables' | 'nftables' | 'ipvs' | 'userspace';
   /** The URL of an HTTP cloud provider, or `none`. */

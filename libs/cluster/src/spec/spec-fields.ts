@@ -1,3 +1,4 @@
+import { serverPortRange } from '../cluster-plan/server-port-range.ts';
 import type { ClusterSpec, SpecField } from './cluster-spec.ts';
 import * as values from './field-values.ts';
 import { historyAgeMs, historyBytes } from './history-limits.ts';
@@ -76,6 +77,9 @@ export const specFields = {
   nodeIps: { flag: 'node-ip', kind: list(undefined, (addresses) => addresses.split(',')) },
   tlsSans: { flag: 'tls-san', kind: values.serverNames, usual: [] },
   loadBalancerCidr: { flag: 'load-balancer-cidr', kind: values.addressPool },
+  announceWithoutQuorum: { flag: 'announce-without-quorum', kind: toggle, usual: false },
+  podTraffic: { flag: 'pod-traffic', kind: choice('routed', 'tunneled'), usual: 'routed' },
+  serverPorts: { flag: 'server-ports', kind: text(parsedBy(serverPortRange)), usual: 'random' },
   proxyMode: { flag: 'proxy-mode', kind: choice('iptables', 'nftables', 'ipvs', 'userspace') },
   cloudProvider: { flag: 'cloud-provider', kind: values.cloudUrl },
   kubeletConfig: { flag: 'kubelet-config', kind: configFile },

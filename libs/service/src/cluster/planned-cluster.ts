@@ -1,6 +1,7 @@
 import type { ReleaseChoice } from '@orrery/api/objects';
 import type { NodeRootSettings } from '@orrery/runtime';
 import { keepsEarlier } from '@orrery/runtime';
+import type { PortRange } from '../servers/server-ports.ts';
 import type { TracingConfig } from '../tracing/tracing-config.ts';
 import type { ClusterCertificates } from './cluster-certificates.ts';
 import type { ClusterLayout } from './cluster-layout.ts';
@@ -96,12 +97,18 @@ export interface ClusterNetwork {
   readonly loadBalancerCidr?: string;
   /** `loadBalancerCidr` is part of the hosts' network, where its addresses are announced with ARP. */
   readonly announcesLoadBalancers?: boolean;
+  /** Also by nodes that reach fewer than half of the servers. */
+  readonly announcesWithoutQuorum?: boolean;
   /** The nodes that are hosts of their own, by name. Other nodes have the machine's network. */
   readonly hosts?: Readonly<Record<string, NodeHost>>;
   /** The second family of a dual-stack cluster. */
   readonly ipv6?: Pick<ClusterNetwork, 'clusterCidr' | 'serviceCidr' | 'gatewayIp'>;
   /** Nodes may be other machines. `gatewayIp` is then the address at which they reach this one. */
   readonly spansMachines?: boolean;
+  /** Pod traffic between hosts goes through VXLAN also within a subnet. */
+  readonly alwaysTunnels?: boolean;
+  /** Where cluster DNS, the metrics API and Ingress listen on each server. Default: on ephemeral ports. */
+  readonly serverPorts?: PortRange;
   /** `none`: a network plugin from elsewhere connects the pods. */
   readonly cni?: 'none';
 }

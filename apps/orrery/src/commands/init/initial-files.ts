@@ -23,6 +23,9 @@ kind: Cluster
 # nodeProcesses: separate     # with processes, each simulated node has processes of its own
 # restartUnresponsive: "off"  # with processes, one that hangs is not restarted
 # controlApi: false           # no adjustable clock, and no snapshots
+# podTraffic: routed          # with nodeIps, pod traffic within a subnet is not tunneled
+# serverPorts: random         # with nodeIps, cluster DNS and Ingress listen on ephemeral ports
+# announceWithoutQuorum: false # with loadBalancerCidr, its addresses vanish without a quorum
 `;
 
 /** The files of `orrery init`, by name. */
