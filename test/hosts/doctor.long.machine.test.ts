@@ -13,6 +13,7 @@ jest.setTimeout(240_000);
 
 const network = new HostNetwork(2);
 const [server, worker] = [network.host(1), network.host(2)];
+const rejoin = `orrery join ${server.address}:6443`;
 const onBoth = (script: string) => Promise.all([server, worker].map((host) => host.shell(script)));
 const works = { exitCode: 0, ok: true, complete: true };
 const bothWays = (step: string, cause: string) => [`${step} host-2>node-1 ${cause}`, `${step} node-1>host-2 ${cause}`];
@@ -26,10 +27,10 @@ const dropOnSwitch = (match: string) =>
   );
 
 /** `first` runs in each host's shell before its start. */
-async function restart(first: string, flags = ''): Promise<void> {
+async function restart(first: string): Promise<void> {
   await worker.shell('orrery down');
-  await server.shell(`orrery down; ${first}; orrery up ${flags}`);
-  await worker.shell(`${first}; orrery join ${server.address}:6443 ${flags}`);
+  await server.shell(`orrery down; ${first}; orrery up`);
+  await worker.shell(`${first}; ${rejoin}`);
 }
 
 beforeAll(async () => {
@@ -95,7 +96,8 @@ describe('a network', () => {
     expect(failuresOf(report, 'pods')).toEqual(bothWays('pods', 'pod-traffic-dropped'));
     expect(report.cures.map(({ cause }) => cause)).toEqual(['pod-traffic-dropped']);
 
-    await restart(fixOf(report, 'pod-traffic-dropped', 'tunnel'), '--processes');
+    await server.shell(fixOf(report, 'pod-traffic-dropped', 'tunnel'));
+    await worker.shell(`orrery down; ${rejoin}`);
     expect(await doctorCluster(server)).toMatchObject(works);
   });
 
@@ -108,7 +110,7 @@ describe('a network', () => {
     const command = fixOf(report, 'mtu', 'MTU');
     expect(command).toBe('ip link set LINK mtu 1350');
 
-    await restart(`${command.replace('LINK', 'eth0')}; export ORRERY_SET_SETTINGS__ALWAYS_TUNNELS=true`, '--processes');
+    await restart(command.replace('LINK', 'eth0'));
     expect(await doctorCluster(server)).toMatchObject(works);
   });
 });

@@ -5,14 +5,20 @@ import { machineBridge } from './machine-claim.driver.ts';
 /** firewalld rejects in an nftables table of its own, which no iptables rule overrides. */
 export const firewalldFix = `firewall-cmd --permanent --zone=trusted --add-interface=${machineBridge} && firewall-cmd --reload`;
 
-/** Whether firewalld runs and does not trust the cluster's bridge. Users other than root cannot read its zones, and get `true` while it runs. */
-export function firewalldBlocksPods(root = '/'): boolean {
+export function activeFirewall(root = '/'): 'firewalld' | 'ufw' | undefined {
   try {
     // systemd keeps this link, which leads nowhere, while the unit is active.
-    lstatSync(join(root, 'run/systemd/units/invocation:firewalld.service'));
+    if (lstatSync(join(root, 'run/systemd/units/invocation:firewalld.service'), { throwIfNoEntry: false }))
+      return 'firewalld';
+    return /^ENABLED="?yes/m.test(readFileSync(join(root, 'etc/ufw/ufw.conf'), 'utf8')) ? 'ufw' : undefined;
   } catch {
-    return false;
+    return undefined;
   }
+}
+
+/** Whether firewalld runs and does not trust the cluster's bridge. Users other than root cannot read its zones, and get `true` while it runs. */
+export function firewalldBlocksPods(root = '/'): boolean {
+  if (activeFirewall(root) !== 'firewalld') return false;
   const trusted = join(root, 'etc/firewalld/zones/trusted.xml');
   return !(existsSync(trusted) && readFileSync(trusted, 'utf8').includes(`<interface name="${machineBridge}"`));
 }

@@ -84,6 +84,7 @@ function linuxChecks(facts: HostFacts): HostCheck[] {
     ...containerPrograms.map((program) => programCheck(facts, program, 'containers')),
     ...staticBusyboxCheck(facts),
     ...firewallCheck(facts),
+    ...moduleCheck(facts),
     ...extras.map(([program, loss]) => programCheck(facts, program, 'optional', loss)),
     ...usualPrograms.map(([program, loss]) => programCheck(facts, program, 'optional', loss)).filter(({ ok }) => !ok),
   ];
@@ -136,6 +137,18 @@ function staticBusyboxCheck({ programs, isBusyboxDynamic, packageManager, isRoot
   if (!isBusyboxDynamic) return [passed('static-busybox', 'optional', programs.busybox)];
   const problem = `${programs.busybox} is linked dynamically, so shareProcessNamespace and images built from it fail`;
   return [failed('static-busybox', 'optional', problem, howToInstall('busybox', packageManager, isRoot))];
+}
+
+function moduleCheck({ iptablesModules, packageManager, isRoot }: HostFacts): HostCheck[] {
+  if (iptablesModules === undefined) return [];
+  const { release, missing } = iptablesModules;
+  if (missing.length === 0) return [passed('kernel-modules', 'optional', 'those of iptables are installed')];
+  const fix =
+    packageManager === 'dnf'
+      ? `${isRoot ? '' : 'sudo '}dnf install kernel-modules-extra-${release}`
+      : `install the package with the further modules of kernel ${release}, or reboot if the kernel was updated`;
+  const problem = `the kernel lacks the modules ${missing.join(', ')}, so Services and hostPorts may get no iptables rules`;
+  return [failed('kernel-modules', 'optional', problem, fix)];
 }
 
 function firewallCheck({ firewalldFix }: HostFacts): HostCheck[] {

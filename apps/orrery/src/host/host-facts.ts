@@ -1,4 +1,5 @@
 import type { Capability } from '@orrery/runtime';
+import type { KernelModules } from './kernel-modules.driver.ts';
 import type { PackageManager, Program } from './packages.ts';
 import type { IdRange } from './subordinate-ids.ts';
 
@@ -26,6 +27,7 @@ export interface HostFacts {
   readonly hasDocker?: boolean;
   /** Where firewalld runs and does not trust the pods' bridge: the command that changes that. */
   readonly firewalldFix?: string;
+  readonly iptablesModules?: KernelModules | undefined;
   readonly packageManager?: PackageManager;
   /** For other users than root, on Linux. */
   readonly rootless?: RootlessFacts | undefined;

@@ -1,10 +1,14 @@
+import { clusterCidr } from '@orrery/cluster';
 import { namespacesProblem } from '@orrery/container-runtime';
 import { plainLines } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { dockerAdvice } from '../../host/docker-advice.ts';
+import { firewallRules } from '../../host/firewall-rules.ts';
+import { activeFirewall } from '../../host/firewalld.driver.ts';
 import { type HostCheck, hostChecks } from '../../host/host-checks.ts';
 import { hostFacts } from '../../host/host-facts.driver.ts';
+import { iptablesModules } from '../../host/kernel-modules.driver.ts';
 import { missingLoopbackAliases } from '../../host/loopback-aliases.driver.ts';
 import { rootlessChecks } from '../../host/rootless-checks.ts';
 import { chooseMode } from '../../options/mode-choice.ts';
@@ -19,7 +23,8 @@ const headings: Record<HostCheck['neededFor'], string> = {
 
 /** Prints what the host can do, what is missing and how to fix it. Changes nothing, and succeeds: the smallest cluster runs wherever this does. */
 export async function doctor({ values, terminal }: Call): Promise<void> {
-  const facts = hostFacts(chosenCluster(values).root);
+  const facts = { ...hostFacts(chosenCluster(values).root), iptablesModules: iptablesModules() };
+  const firewall = firewallAdvice();
   const [checks, rootless] = [hostChecks(facts), rootlessChecks(facts)];
   const aliases = await missingLoopbackAliases();
   if (aliases) checks.push(aliases);
@@ -29,7 +34,7 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
   const pods = containers === 'runc' ? 'real containers' : 'simulated pods';
   const run = runModeCheck(platform, await namespacesProblem());
   terminal.result(
-    { platform, arch, node, up: { bus, containers }, run, checks, rootless },
+    { platform, arch, node, up: { bus, containers }, run, checks, rootless, firewall },
     `${platform} ${arch}, Node ${node}`,
     ...Object.entries(headings).flatMap(([feature, heading]) => [
       `\n${terminal.paint('bold', heading)}`,
@@ -37,6 +42,13 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
     ]),
     ...(rootless.length > 0 ? [`\n${terminal.paint('bold', 'In place of root, for --containers runc')}`] : []),
     ...rootless.map((check) => line(check, terminal.paint)),
+    ...(firewall
+      ? [
+          `\n${terminal.paint('bold', 'Firewall, for a cluster of several hosts')}`,
+          `  ${firewall.name} is active. Set HOSTS to the addresses of all hosts, and run this as root on each:`,
+          `    ${firewall.command}`,
+        ]
+      : []),
     `\n${terminal.paint('bold', 'Local binaries, for --run')}`,
     line({ ...run, name: 'namespaces', neededFor: 'optional', ok: run.mode === 'namespaces' }, terminal.paint),
     ...run.limits.map((limit) => `  limit    ${limit}`),
@@ -44,6 +56,11 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
     ...[dockerAdvice(facts) ?? []].flat(),
     'startCluster(), orrery envtest and orrery up --bus memory need only Node.',
   );
+}
+
+function firewallAdvice(): { name: string; command: string } | undefined {
+  const name = activeFirewall();
+  return name && { name, command: firewallRules(clusterCidr, ['$HOSTS'])[name] };
 }
 
 function line({ name, ok, detail, fix, neededFor }: HostCheck, paint: Paint): string {

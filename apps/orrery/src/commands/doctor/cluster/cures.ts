@@ -1,3 +1,4 @@
+import { firewallRules } from '../../../host/firewall-rules.ts';
 import { firewalldFix } from '../../../host/firewalld.driver.ts';
 import type { Cause, CheckResult } from './check-result.ts';
 import { testImage } from './test-objects.ts';
@@ -73,8 +74,8 @@ function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit
           text: `let the network carry ${addresses.podCidr}: on AWS, turn off each instance's source/destination check`,
         },
         {
-          text: 'or tunnel pod traffic through UDP 4789: restart each host with --processes, and with this variable at every start',
-          command: 'export ORRERY_SET_SETTINGS__ALWAYS_TUNNELS=true',
+          text: 'or tunnel pod traffic through UDP 4789: run this on each server in turn, and then orrery down and orrery join on each worker',
+          command: 'orrery down && orrery up --pod-traffic tunneled',
         },
         ...firewall,
       ],
@@ -98,7 +99,7 @@ function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit
     },
     'input-blocked': {
       explanation:
-        "A server's firewall, or a security group, blocks the other hosts. Cluster DNS and Ingress listen on random ports, so allow the hosts' addresses.",
+        "A server's firewall, or a security group, blocks the other hosts. Allow the hosts' addresses. A security group can instead open the range of --server-ports, without which cluster DNS and Ingress listen on random ports.",
       fixes: firewall,
     },
     'instance-unresponsive': {
@@ -112,26 +113,11 @@ function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit
   };
 }
 
-/** Hosts masquerade what pods send to other hosts' processes, and tunnels run between the hosts' addresses. */
 function firewallFixes({ podCidr, nodeIps }: ClusterAddresses): Fix[] {
-  const sources = [podCidr, ...nodeIps];
-  const forEach = (command: string) => `for source in ${sources.join(' ')}; do ${command}; done`;
-  // These come before Orrery's rules, so they must not cover loopback addresses or cluster IPs.
-  const rules = [
-    'INPUT -s $source ! -d 127.0.0.0/8',
-    `FORWARD -s $source -d ${podCidr}`,
-    `FORWARD -s ${podCidr} -d $source`,
-  ];
-  const trusted = sources.map((source) => `--add-source=${source}`).join(' ');
+  const { firewalld, ufw, iptables } = firewallRules(podCidr, nodeIps);
   return [
-    {
-      text: "with firewalld, on each host; Orrery's rules return within 30 seconds of the reload",
-      command: `firewall-cmd --permanent --zone=trusted ${trusted} && firewall-cmd --reload`,
-    },
-    { text: 'with ufw, on each host', command: forEach('ufw allow from $source; ufw route allow from $source') },
-    {
-      text: 'with iptables, on each host and at every boot',
-      command: forEach(rules.map((rule) => `iptables -I ${rule} -j ACCEPT`).join('; ')),
-    },
+    { text: "with firewalld, on each host; Orrery's rules return within 30 seconds of the reload", command: firewalld },
+    { text: 'with ufw, on each host', command: ufw },
+    { text: 'with iptables, on each host and at every boot', command: iptables },
   ];
 }
