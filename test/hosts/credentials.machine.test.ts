@@ -16,6 +16,11 @@ const argumentsOn = (host: typeof server) => host.shell('ps -ewwo args');
 let token: string;
 let invitation: string[];
 
+async function unitCommand(): Promise<string[]> {
+  const words = /^ExecStart=(.*)/m.exec(await worker.shell('orrery host unit'))?.[1];
+  return JSON.parse(`[${words?.replaceAll('" "', '", "')}]`);
+}
+
 beforeAll(() => network.start(), 900_000);
 afterAll(() => network.remove());
 
@@ -57,10 +62,31 @@ it('a join in the foreground hides its token and the query of a URL', async () =
 });
 
 it("a worker's unit has no credential, and starts it from another directory with the same options", async () => {
-  const unit = await worker.shell('orrery host unit; orrery down > /dev/null');
-  expect(unit).not.toContain(secret);
-  const command = JSON.parse(`[${/^ExecStart=(.*)/m.exec(unit)?.[1]?.replaceAll('" "', '", "')}]`);
+  expect(await worker.shell('orrery host unit; orrery down > /dev/null')).not.toContain(secret);
+  const command = await unitCommand();
   await worker.shell(`(cd /; exec "$@") > resumed 2>&1 < /dev/null & ${isReady}`, ...command);
   const { logConfig, logOtlp } = JSON.parse(await worker.shell('cat .orrery/cluster-record.json')).resolved;
   expect([logConfig, logOtlp]).toEqual([`${worker.environment.HOME}/logs.yaml`, expect.stringContaining(secret)]);
+});
+
+it("the signal of a unit's restart leaves the cluster running, and the next command stays with it until SIGTERM", async () => {
+  const launcher = () => worker.shell('pgrep -f "[o]rrery.*run --data" || true');
+  const signal = (name: string) =>
+    worker.shell(`pkill -${name} -f "[j]oin .*--reattach"; ${retried('! pgrep -f "[j]oin .*--reattach" > /dev/null')}`);
+  const before = await launcher();
+  await signal('USR2');
+  await worker.shell(
+    `(cd /; exec "$@") > again 2>&1 < /dev/null & ${retried('grep -q "staying with" again')}`,
+    ...(await unitCommand()),
+  );
+  expect([before, await launcher()]).toEqual([expect.stringMatching(/^\d+$/), before]);
+  await signal('TERM');
+  expect(await launcher()).toBe('');
+});
+
+it("a unit reads a proxy's password from a file that only root reads", async () => {
+  const unit = await worker.shell(`HTTPS_PROXY=http://u:${secret}@127.0.0.1:9 orrery host unit`);
+  const file = /^EnvironmentFile=-(.*)/m.exec(unit)?.[1] ?? '';
+  expect(unit).not.toContain(secret);
+  expect(await worker.shell('stat -c %a "$1"; cat "$1"', file)).toMatch(new RegExp(`^600\\n.*${secret}`, 's'));
 });

@@ -20,7 +20,7 @@ const clusterEntries: ReadonlySet<string> = new Set([
   ...['images', 'image-changes', 'loaded-images'],
   ...['kubeconfig', 'certificates.json', 'etcd', 'monitoring.json'],
   ...['cluster.yaml', 'config-files', 'up-flags.json', 'orrery-start.json', 'kind.json', 'local-binaries.json'],
-  ...['servers.json', 'api-servers.json', 'node-addresses.json', 'quorum-reset', 'quorum-reset.db'],
+  ...['servers.json', 'api-servers.json', 'node-addresses.json', 'quorum-reset', 'quorum-reset.db', 'unit.env'],
   ...['snapshots', 'initial.snapshot', 'restoring.snapshot', 'imported-nodes.txt', 'clock.json', 'upgraded-from'],
 ]);
 

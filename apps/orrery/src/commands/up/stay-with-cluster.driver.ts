@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ProcessRecords } from '@orrery/cluster/basics';
+import { ProcessRecords, UsageError } from '@orrery/cluster/basics';
 import type { Call } from '../../command-line/command.ts';
 import type { timeoutFlag } from '../../command-line/option-values.ts';
 import { isLockedByOther } from '../../data-directory/folder-lock.driver.ts';
@@ -38,7 +38,14 @@ export async function withForeground<C extends Call<typeof foregroundFlag & Retu
   root: string,
   start: (call: C) => Promise<void>,
 ): Promise<void> {
-  if (!call.values.foreground) return start(call);
+  const { foreground, reattach } = call.values;
+  if (reattach && !foreground) throw new UsageError('--reattach needs --foreground');
+  if (!foreground) return start(call);
+  if (reattach) process.once('SIGUSR2', () => process.exit(0));
   const patient = { ...call, values: { ...call.values, timeout: call.given?.timeout ?? longestTimeout } };
-  await stayWithCluster(root, () => start(patient), call.terminal);
+  const startOrAttach = async () =>
+    reattach && isLockedByOther(root)
+      ? call.terminal.note(`staying with the cluster that runs from ${root}`)
+      : start(patient);
+  await stayWithCluster(root, startOrAttach, call.terminal);
 }

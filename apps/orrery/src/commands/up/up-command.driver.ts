@@ -25,12 +25,14 @@ export async function up(typed: UpCall): Promise<void> {
   const call = withoutImageSource(typed);
   const { values } = call;
   if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
+  if (values.reattach && values.ephemeral) throw new UsageError('--reattach and --ephemeral exclude each other');
   const chosen = directoryOf(call);
   const { docker, resolved, unfilled } = chosen ? readRecord(chosen.root) : {};
   const { ORRERY_DRIVER: preferred, ORRERY_DRIVER_IMAGE: preferredImage } =
     !(docker || resolved) || unfilled ? process.env : {};
   const driver = values.driver ?? (preferred || (docker ? 'docker' : 'native'));
   if (oneOf('driver', driver, ['native', 'docker']) === 'docker') {
+    if (values.reattach) throw new UsageError('--driver docker cannot have --reattach');
     const image = values['driver-image'] ?? (preferredImage || undefined);
     const { planOnDocker } = await import('./docker-up.driver.ts');
     return bringUp({ ...call, values: { ...values, 'driver-image': image } }, planOnDocker, values.foreground);
