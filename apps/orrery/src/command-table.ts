@@ -91,6 +91,7 @@ export const commands: readonly Command[] = [
     examples: [
       'orrery upgrade dev --kubernetes-version 1.37',
       'orrery upgrade --all-hosts',
+      'orrery upgrade --all-hosts --config orrery.yaml',
       'orrery upgrade --instance scheduler-1',
     ],
     flags: upgradeFlags,

@@ -48,7 +48,9 @@ export async function judgeHosts(
 }
 
 /** This host first. Never rejects. */
-export async function examineHosts(place: ClusterLayout): Promise<ExaminedHost[]> {
+export async function examineHosts(
+  place: ClusterLayout,
+): Promise<(ExaminedHost & { report?: HostReport | undefined })[]> {
   const hosts = new ClusterHosts(place.root);
   const others = hosts.others();
   const { node, isServer } = hosts.own();
@@ -66,7 +68,7 @@ async function examineOwn({ root, adminSocket }: ClusterLayout) {
     const report = await askAdmin(adminSocket, ['host', 'examined'], timeoutMs).catch(ifUnknown(undefined));
     const units = report?.units ?? [...(await askAdmin(adminSocket, ['status'], timeoutMs)), ...fullDisks(root)];
     // A launcher may have been started with another clock than this command.
-    return { instances: units.map(withLosses), clockOffsetMs: report && offsetOf(report) };
+    return { report, instances: units.map(withLosses), clockOffsetMs: report && offsetOf(report) };
   } catch (error) {
     return { instances: [], trouble: { message: errorMessage(error), isUp: error instanceof AdminTimeoutError } };
   }
@@ -84,6 +86,7 @@ async function examineOther(host: OtherHost) {
   return {
     node,
     isServer,
+    report,
     instances: report.units.map((unit) => withLosses({ ...unit, instance: host.nameOf(unit.instance) })),
     clockOffsetMs: offsetOf(report),
     trouble: report.isStarted ? undefined : { message: 'starting', isStarting: true },

@@ -21,6 +21,8 @@ export interface HostReport {
   readonly isStarted: boolean;
   /** Of a server. */
   readonly kubernetesVersion?: string | undefined;
+  /** Of a server's specification, by field, where it was examined. Absent up to 0.4.0. */
+  readonly fieldDigests?: Readonly<Record<string, string>> | undefined;
 }
 
 export type SurveyedHost = { readonly host: OtherHost } & (

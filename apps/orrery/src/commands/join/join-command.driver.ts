@@ -12,7 +12,7 @@ import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
 import { launch } from '../../drivers/native/launch.driver.ts';
 import { hostChecks, obstaclesTo, problemAndFix } from '../../host/host-checks.ts';
 import { hostFacts } from '../../host/host-facts.driver.ts';
-import { discoverAuthority, withApi } from '../../launcher/node-bootstrap/cluster-discovery.ts';
+import { authorityHash, discoverAuthority, withApi } from '../../launcher/node-bootstrap/cluster-discovery.ts';
 import { JoinError } from '../../launcher/node-bootstrap/join-error.ts';
 import {
   accessOf,
@@ -99,7 +99,8 @@ async function credentialsFor(
 ): Promise<NodeCredentials> {
   const credentials =
     known && values.token === undefined ? { ...known, server } : await bootstrap(server, node, values);
-  if (known?.authority !== credentials.authority) await checkNameIsFree(credentials);
+  if (!known || authorityHash(known.authority) !== authorityHash(credentials.authority))
+    await checkNameIsFree(credentials);
   return credentials;
 }
 

@@ -24,6 +24,7 @@ import { isRepeat } from '../../drivers/create-cluster.driver.ts';
 import { discoverAuthority } from '../../launcher/node-bootstrap/cluster-discovery.ts';
 import { JoinError } from '../../launcher/node-bootstrap/join-error.ts';
 import { addressesTowards, checkNodeAddresses } from '../../launcher/node-bootstrap/node-addresses.driver.ts';
+import { checkCopiedSpec, withReloadedFiles } from '../../launcher/servers/copied-spec.driver.ts';
 import { withPortsOpen } from '../../launcher/servers/join-ports.driver.ts';
 import { natsProblem } from '../../launcher/servers/membership-rules.ts';
 import type { Admission } from '../../launcher/servers/server-requests.ts';
@@ -31,7 +32,6 @@ import type { joinFlags } from '../../options/join-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { upCall } from '../up/up-choices.ts';
 import { up } from '../up/up-command.driver.ts';
-import { checkCopiedSpec, withReloadedFiles } from './copied-spec.driver.ts';
 
 export const joinIdFile = 'join-id';
 const retryDelayMs = 1_000;

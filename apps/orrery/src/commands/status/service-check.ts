@@ -1,7 +1,9 @@
 import { isNote, type ServiceProblem, serviceProblemLines } from '@orrery/diagnosis/basics';
+import { plain } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { examineHosts, judgeHosts } from '../../channels/hosts/examine-cluster.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
+import { serverDifferences } from './server-differences.ts';
 
 /** What `orrery status` warns of, and the names for which `--check --all` fails. `isThorough` checks all webhooks, also if no call has failed. Never rejects. */
 export async function checkServices(
@@ -9,8 +11,14 @@ export async function checkServices(
   isThorough: boolean,
 ): Promise<Record<'warnings' | 'names', readonly string[]>> {
   const runs = await isRunning(cluster.adminSocket).catch(() => false);
-  const problems = runs ? await judgeHosts(cluster, await examineHosts(cluster), isThorough) : [];
-  return { warnings: serviceProblemLines(problems).filter(Boolean), names: problems.flatMap(namesIn) };
+  const hosts = runs ? await examineHosts(cluster) : [];
+  const problems = runs ? await judgeHosts(cluster, hosts, isThorough) : [];
+  const servers = hosts.flatMap(({ node, isServer, report }) => (node && isServer && report ? { node, report } : []));
+  const differences = serverDifferences(servers);
+  return {
+    warnings: [...serviceProblemLines(problems).filter(Boolean), ...differences.map(({ sentence }) => plain(sentence))],
+    names: [...problems.flatMap(namesIn), ...differences.map(({ node }) => node)],
+  };
 }
 
 function namesIn(problem: ServiceProblem): readonly string[] {

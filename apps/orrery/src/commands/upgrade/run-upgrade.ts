@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { isWithinSkew, VersionSkewError } from '@orrery/bus';
 import { UsageError } from '@orrery/cluster/basics';
 import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
@@ -9,11 +10,12 @@ import { type Cluster, chosenCluster } from '../../data-directory/known-clusters
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { buildText, ownBuild } from '../../host/own-build.ts';
 import { ownInstallation, type Replacement } from '../../launcher/instance-builds.ts';
+import type { SharedSpec } from '../../launcher/servers/shared-spec.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { upgrade } from './upgrade-command.driver.ts';
 import type { upgradeFlags } from './upgrade-flags.ts';
-import { guardQuorum, reportOtherBuilds, upgradeOtherHosts } from './upgrade-hosts.ts';
+import { guardQuorum, reportOtherBuilds, requireEqualServers, upgradeOtherHosts } from './upgrade-hosts.ts';
 import { upgradeKubernetes } from './upgrade-kubernetes.driver.ts';
 
 /** The instance is down meanwhile, so it does not get the whole of an upgrade's time. */
@@ -21,17 +23,27 @@ const startTimeoutMaxMs = 120_000;
 /** `orrery upgrade`. */
 export async function runUpgrade({ values, operands, terminal }: Call<typeof upgradeFlags>): Promise<void> {
   const [cluster, timeoutMs] = [chosenCluster(values, operands[0]), timeoutOf(values)];
-  const { instance, 'kubernetes-version': version, 'all-hosts': isForAll } = values;
+  const { instance, 'kubernetes-version': version, 'all-hosts': isForAll, config } = values;
+  if (config !== undefined && (instance ?? version) !== undefined)
+    throw new UsageError('--config excludes --instance and --kubernetes-version');
   if (instance !== undefined) {
     if (isForAll || version !== undefined)
       throw new UsageError('--instance excludes --all-hosts and --kubernetes-version');
     return upgradeInstance(cluster, instance, timeoutMs, terminal);
   }
-  if (isForAll && (!(await isRunning(cluster.adminSocket)) || readRecord(cluster.root).resolved?.joined))
+  if (
+    isForAll &&
+    config === undefined &&
+    (!(await isRunning(cluster.adminSocket)) || readRecord(cluster.root).resolved?.joined)
+  )
     throw new UsageError('run orrery upgrade --all-hosts on a running server');
-  if (version === undefined) await upgrade(cluster, timeoutMs, terminal);
+  let shared: SharedSpec | undefined;
+  if (config !== undefined) {
+    if (isForAll) await requireEqualServers(cluster);
+    shared = await (await import('./change-spec.driver.ts')).changeSpec(cluster, resolve(config), timeoutMs, terminal);
+  } else if (version === undefined) await upgrade(cluster, timeoutMs, terminal);
   else await upgradeKubernetes(cluster, version, timeoutMs, terminal);
-  if (isForAll) await upgradeOtherHosts(cluster, version, timeoutMs, terminal);
+  if (isForAll) await upgradeOtherHosts(cluster, { version, shared }, timeoutMs, terminal);
   if (await isRunning(cluster.adminSocket)) await reportOtherBuilds(cluster, terminal);
 }
 

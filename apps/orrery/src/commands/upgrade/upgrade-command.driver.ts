@@ -16,10 +16,9 @@ import { checkFormat, storedRelease } from '../../data-directory/stored-spec.dri
 import { launch, StartError } from '../../drivers/native/launch.driver.ts';
 import { withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { buildText, ownBuild } from '../../host/own-build.ts';
-import type { RunOptions } from '../../launcher/plan-server.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { nodeSpecOf } from '../../options/join-flags.ts';
-import { specOf } from '../../options/up-options.ts';
+import { specOf, type UpOptions } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { guardQuorum } from './upgrade-hosts.ts';
 
@@ -34,7 +33,7 @@ export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Ter
 }
 
 /** Replaces the launcher of a running cluster, and then its services. */
-export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, timeoutMs: number, terminal: Terminal) {
+export async function relaunch(cluster: Cluster, changes: Partial<UpOptions>, timeoutMs: number, terminal: Terminal) {
   const { root, adminSocket } = cluster;
   const { resolved: options, lifetime } = readRecord(root);
   if (options === undefined || !(await isRunning(adminSocket))) {

@@ -11,18 +11,20 @@ import {
 } from '../../channels/hosts/host-survey.ts';
 import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { buildText } from '../../host/own-build.ts';
+import { buildText, ownBuild } from '../../host/own-build.ts';
+import type { SharedSpec } from '../../launcher/servers/shared-spec.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import type { CommandOutcome } from '../../launcher/verbs/own-commands.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 const quorumServices = ['host', 'disk', 'nats', 'storage', 'apiserver'];
 const lookIntervalMs = 500;
+export const stoppedServer = 'this server is stopped; start it with orrery up, and repeat the command';
 
 /** After this host: has each other one run `orrery upgrade` in turn, servers first. Stops at the first that fails; an unreachable one fails the command at its end. */
 export async function upgradeOtherHosts(
   cluster: Cluster,
-  version: string | undefined,
+  { version, shared }: { readonly version?: string | undefined; readonly shared?: SharedSpec | undefined },
   timeoutMs: number,
   terminal: Terminal,
 ): Promise<void> {
@@ -37,20 +39,45 @@ export async function upgradeOtherHosts(
     terminal.note(`upgrading ${host.node}`);
     await waitFor(`the servers to be healthy before ${host.node} is upgraded`, timeoutMs, obstacles);
     // A worker takes the version from the cluster.
-    await upgradeHost(host, host.isServer && version ? [`--kubernetes-version=${version}`] : [], timeoutMs);
+    const flags = host.isServer && version ? [`--kubernetes-version=${version}`] : [];
+    const output = await upgradeHost(host, flags, host.isServer ? shared : undefined, timeoutMs);
+    const messages = shared ? output.flatMap((line) => /^orrery: (.*)/.exec(line)?.[1] ?? []) : [];
+    for (const message of messages) terminal.warn(`${host.node}: ${message}`);
     const { report, problem } = await surveyHost(host);
     if (!report) throw new UpgradeError(`${host.node} failed after its upgrade: ${problem}`);
-    terminal.result({ host: host.node, build: report.build }, plain(`${host.node} runs ${buildText(report.build)}`));
+    terminal.result(
+      { host: host.node, build: report.build },
+      plain(`${host.node} runs ${shared ? 'the new specification' : buildText(report.build)}`),
+    );
   }
   const missed = surveyed.flatMap(({ host, problem }) => (problem ? `${host.node}: ${problem}` : []));
   if (missed.length > 0)
     throw new UpgradeError(['these hosts were not upgraded; run orrery upgrade on each', ...missed].join('\n  '));
 }
 
-/** Its command ends when the host is healthy. */
-async function upgradeHost(host: OtherHost, flags: readonly string[], timeoutMs: number): Promise<void> {
+/** Before a change of the specification, which a missed server would keep. Throws `UpgradeError`. */
+export async function requireEqualServers({ root }: Cluster): Promise<void> {
+  const servers = await surveyHosts(new ClusterHosts(root).others().filter(({ isServer }) => isServer));
+  const problems = servers.flatMap(({ host, report, problem }) => {
+    if (!report) return `${host.node}: ${problem}; start it, or run orrery host remove ${host.node}`;
+    const isEqual = report.build.version === ownBuild.version;
+    return isEqual
+      ? []
+      : plain(`${host.node} runs ${report.build.version}; first run orrery upgrade --all-hosts alone`);
+  });
+  if (problems.length > 0) throw new UpgradeError(['nothing was changed', ...problems].join('\n  '));
+}
+
+/** Its command ends when the host is healthy. Resolves with the end of its output. */
+async function upgradeHost(
+  host: OtherHost,
+  flags: readonly string[],
+  shared: SharedSpec | undefined,
+  timeoutMs: number,
+): Promise<string[]> {
   const all = [...flags, `--timeout=${Math.ceil(timeoutMs / 1_000)}s`];
-  await host.ask(['upgrade', all], responseTimeoutMs);
+  await host.ask(shared ? ['change-spec', { shared, flags: all }] : ['upgrade', all], responseTimeoutMs);
+  let lines: string[] = [];
   await waitFor(
     `the upgrade of ${host.node}, whose output is in run/upgrade.out of its data directory`,
     timeoutMs,
@@ -58,7 +85,7 @@ async function upgradeHost(host: OtherHost, flags: readonly string[], timeoutMs:
       const { exitCode, output = 'it goes on' } = await host
         .ask(['upgrade-outcome'], responseTimeoutMs)
         .catch((error: unknown): CommandOutcome => ({ output: errorMessage(error) }));
-      const lines = output.split('\n').map((line) => plain(line));
+      lines = output.split('\n').map((line) => plain(line));
       if (exitCode)
         throw new UpgradeError(
           [`the upgrade of ${host.node} failed, so no further host was upgraded`, ...lines].join('\n  '),
@@ -66,6 +93,7 @@ async function upgradeHost(host: OtherHost, flags: readonly string[], timeoutMs:
       return exitCode === 0 ? [] : lines;
     },
   );
+  return lines;
 }
 
 async function waitFor(awaited: string, timeoutMs: number, look: () => Promise<string[]>): Promise<void> {

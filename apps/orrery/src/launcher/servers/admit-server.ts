@@ -1,7 +1,5 @@
 import { isConflict, Node, TokenReview } from '@orrery/api/objects';
-import { type ClusterSpec, fitToMode, services, sharedKeysOf } from '@orrery/cluster';
-import { fieldEntries } from '@orrery/cluster/basics';
-import { selfContained } from '@orrery/cluster/user-files';
+import { type ClusterSpec, sharedKeysOf } from '@orrery/cluster';
 import { errorMessage, type Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
 import { ownServer, type ServerList } from '../../data-directory/server-list.ts';
@@ -14,6 +12,7 @@ import { admissionProblem, changeUnderWay, natsProblem, withApplicant } from './
 import { natsNameOf } from './server-placement.ts';
 import type { Admission, AdmissionRequest } from './server-requests.ts';
 import type { ServerRoster } from './server-roster.ts';
+import { sharedSpecOf } from './shared-spec.ts';
 
 export interface AdmittingServer {
   readonly network: ClusterNetwork;
@@ -32,7 +31,7 @@ export async function admitServer(
   await checkToken(roster, String(request.token));
   checkNodeName(request.node);
   rejectIf(nodeAddressProblem([request.address], { ...server.network, ipv6: undefined }));
-  const offer = { ...offerOf(selfContained(server.spec, '.')), paths: reloadedPathsOf(server.spec) };
+  const offer = sharedSpecOf(server.spec);
   const ownName = ownServer(roster.note)?.node ?? '';
   rejectIf(natsProblem((await server.processes.run('nats-server', ['--version'])).stdout, ownName));
   const checked = await roster.read();
@@ -65,23 +64,6 @@ async function checkToken({ api }: ServerRoster, token: string): Promise<void> {
   if (username !== `system:bootstrap:${token.slice(0, 6)}`)
     throw new JoinError(`the token is unknown or has expired; ${cure}`);
   if (!groups.includes(serverGroup)) throw new JoinError(`the token admits only workers; ${cure}`);
-}
-
-/** Instances that are left out are this server's. */
-function offerOf(own: ClusterSpec): Admission {
-  return fitToMode('server', {
-    ...own,
-    without: own.without?.filter((name) => !/-\d+$/.test(name) && !isNodeInstance(name)),
-  });
-}
-
-function reloadedPathsOf(spec: ClusterSpec): Admission['paths'] {
-  const paths = fieldEntries.map(([field, { isReloaded }]) => [field, isReloaded && spec[field]] as const);
-  return Object.fromEntries(paths.filter(([, path]) => typeof path === 'string'));
-}
-
-function isNodeInstance(name: string): boolean {
-  return Object.values(services).some((service) => service.perNode && name.startsWith(`${service.name}-`));
 }
 
 /** Each server gets a replica of every stream, and JetStream places none while a server is down. */

@@ -13,6 +13,7 @@ import { type AdmittingServer, admitServer } from './admit-server.ts';
 import { MemberChange } from './member-change.ts';
 import type { Admission, AdmissionRequest, RemovalLine, ServerReport, ServerRequest } from './server-requests.ts';
 import { type RosterParts, ServerRoster } from './server-roster.ts';
+import { fieldDigests } from './shared-spec.ts';
 
 const cleanUpTimeoutMs = 30_000;
 /** In a larger pool, each Raft entry and cached object would keep alive the messages to other hosts that were encoded beside it. */
@@ -27,12 +28,14 @@ interface ServerParts extends Omit<RosterParts, 'onChange'>, AdmittingServer {
 
 /** What the launcher of a cluster with `--node-ip` does as one of its servers. See docs/adr/0100. */
 export class ServerRole implements Part {
+  readonly fieldDigests: () => Record<string, string>;
   private readonly roster: ServerRoster;
   private readonly stopping = new AbortController();
   private hasStarted = false;
   private republish: (() => void) | undefined;
 
   constructor(private readonly parts: ServerParts) {
+    this.fieldDigests = fieldDigests(parts.spec);
     const [node = ''] = nodeNames(1, parts.spec.nodeNames);
     const first = { number: 1, node, address: parts.network.gatewayIp, state: 'member' } as const;
     const { note = { number: 1, list: { generation: 1, lastNumber: 1, servers: [first] } } } = parts;

@@ -27,6 +27,11 @@ export async function beginCommand(root: string, name: Name, flags: readonly str
   await once(child, 'spawn');
 }
 
+/** Where `orrery upgrade --config` finds the `SharedSpec` of another server. */
+export function offeredSpecFile(root: string): string {
+  return join(root, 'run', 'offered-specification.json');
+}
+
 export function outcomeOf(root: string, name: Name): CommandOutcome {
   const stem = join(root, 'run', name);
   const exit = existsSync(`${stem}.exit`) && readFileSync(`${stem}.exit`, 'utf8');

@@ -1,6 +1,7 @@
 import { chosenVersion } from '@orrery/api/basics';
 import { PROTOCOL_VERSION, type ReplayRequest } from '@orrery/bus';
 import { examineUnits } from '@orrery/cluster';
+import { replaceFile } from '@orrery/runtime';
 import { UnknownVerbError, unknownVerbMessage } from '../../channels/admin/verb-requests.ts';
 import type { HostReport } from '../../channels/hosts/host-survey.ts';
 import { writeNewFile } from '../../data-directory/backup-file.driver.ts';
@@ -18,9 +19,10 @@ import type { ScrapeChoices } from '../scrapes/scrape-endpoint.driver.ts';
 import type { ServedBuild } from '../serve-sessions.ts';
 import { serveCopy } from '../servers/server-placement.ts';
 import type { AdmissionRequest, ServerRequest } from '../servers/server-requests.ts';
+import type { SharedSpec } from '../servers/shared-spec.ts';
 import { type EventQuery, eventFeed } from './event-feed.ts';
 import { deleteConsumer, eventSurvey, replayFeed } from './event-verbs.ts';
-import { beginCommand, outcomeOf } from './own-commands.driver.ts';
+import { beginCommand, offeredSpecFile, outcomeOf } from './own-commands.driver.ts';
 import type { RelayedSearch } from './relay-search.ts';
 import type { SignIn } from './relay-sign-in.driver.ts';
 
@@ -50,6 +52,10 @@ export const verbs = {
   // These import nothing on demand: the package may have been replaced on disk.
   host: hostReport,
   upgrade: jsonVerb(({ layout }, flags: readonly string[]) => beginCommand(layout.root, 'upgrade', flags)),
+  'change-spec': jsonVerb(async ({ layout: { root } }, { shared, flags }: { shared: SharedSpec; flags: string[] }) => {
+    await replaceFile(offeredSpecFile(root), JSON.stringify(shared));
+    await beginCommand(root, 'upgrade', [...flags, `--config=${offeredSpecFile(root)}`]);
+  }),
   'upgrade-outcome': ({ layout }) => outcomeOf(layout.root, 'upgrade'),
   replace: jsonVerb(({ launcher, host }, wanted: Replacement) => replaceInstance(launcher, host.timers, wanted)),
   leave: async ({ layout, departure }, mode?: 'wait'): Promise<Partial<DepartureReport>> =>
@@ -125,7 +131,7 @@ function fail(message: string): never {
 }
 
 async function hostReport(
-  { launcher, layout, host, hosts, started }: RunningCluster,
+  { launcher, layout, host, hosts, started, servers }: RunningCluster,
   detail?: 'examined',
 ): Promise<HostReport> {
   const options = lastOptions(layout);
@@ -138,5 +144,6 @@ async function hostReport(
     build: ownBuild,
     processes: options?.processes === true,
     kubernetesVersion: hosts.own().isServer ? chosenVersion(options ?? {}) : undefined,
+    fieldDigests: detail && servers?.fieldDigests(),
   };
 }

@@ -6,9 +6,9 @@ import { type ConfigFile, fieldEntries, mapFields } from '@orrery/cluster/basics
 import { contentOf, withContents } from '@orrery/cluster/user-files';
 import { errorMessage, FileDisk } from '@orrery/runtime';
 import { configFileOf } from '../../data-directory/cluster-entries.ts';
-import { JoinError } from '../../launcher/node-bootstrap/join-error.ts';
-import type { Admission } from '../../launcher/servers/server-requests.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { JoinError } from '../node-bootstrap/join-error.ts';
+import type { Admission } from './server-requests.ts';
 
 /** Throws `JoinError` where this host lacks a file that the cluster's specification needs, and does not contain. */
 export function checkCopiedSpec(spec: ClusterSpec): void {
