@@ -15,6 +15,10 @@ describe('the stored form of an object', () => {
     expect(text(stored)).toBe('{"kind":"Pod","apiVersion":"v1","metadata":{"name":"a"},"spec":{}}');
   });
 
+  it('names the missing configuration if it is encrypted', () => {
+    expect(() => decodeStored(Buffer.from('k8s:enc:aescbc:v1:one:…'), 7)).toThrow('--encryption-provider-config');
+  });
+
   it('is served with its revision', () => {
     const stored = encodeObject(objectOf({ name: 'ä' }));
     expect(text(spliceResourceVersion(stored, 12n))).toBe(

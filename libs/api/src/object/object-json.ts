@@ -28,6 +28,8 @@ export function isEncrypted(stored: Uint8Array): boolean {
 
 /** Parses bytes that `encodeObject` or a client made. Throws `SyntaxError` for what is not JSON. */
 export function decodeObject<T extends ApiObject = ApiObject>(bytes: Uint8Array): T {
+  if (isEncrypted(bytes))
+    throw new SyntaxError('the object is stored encrypted, but --encryption-provider-config has no rule for it here');
   return parseExactJson(textOf(bytes)) as T;
 }
 

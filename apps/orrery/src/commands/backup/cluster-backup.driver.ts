@@ -58,7 +58,12 @@ export async function backUp(cluster: Cluster, target: string, terminal: Termina
   if (!options?.storageReplicas || rejectionsOf('restore', options).length > 0)
     throw new CommandError('no storage service runs here; back up where the objects are kept');
   const folder = resolve(target);
-  if (existsSync(folder)) throw new CommandError(`${folder} exists already; a backup never replaces anything`);
+  if (existsSync(folder)) {
+    const state = existsSync(join(folder, files.manifest)) ? '' : ', and is not a complete backup';
+    throw new CommandError(
+      `${folder} exists already${state}; a backup never replaces anything, so choose another name`,
+    );
+  }
   mkdirSync(dirname(folder), { recursive: true });
   mkdirSync(folder, { mode: 0o700 });
   try {
