@@ -7,6 +7,7 @@ import { addressOf, type Host } from './host.ts';
 import { type HostNetwork, loadBalancerCidr } from './host-network.ts';
 
 export type Role = 'server' | 'worker';
+type Membership = { readonly role: Role; readonly restart: string[] };
 
 /** What an operator types to build and change a cluster on a network's hosts. */
 export class HostCluster {
@@ -16,8 +17,7 @@ export class HostCluster {
   readonly proxyUrl: string;
   /** A directory that all hosts see. */
   readonly project: string;
-  /** With the arguments that start each one again. */
-  private readonly hosts = new Map<Host, { role: Role; restart: string[] }>();
+  private readonly hosts = new Map<Host, Membership>();
 
   constructor(network: HostNetwork) {
     this.network = network;
@@ -81,9 +81,20 @@ export class HostCluster {
     this.hosts.set(host, { role, restart: invitation.slice(0, 2) });
   }
 
+  /** For a host that has joined or left by other means. */
+  record(host: Host, entry: Membership | undefined): void {
+    if (entry) this.hosts.set(host, entry);
+    else this.hosts.delete(host);
+  }
+
+  /** The arguments that start a host again. */
+  startOf(host: Host): string[] {
+    return this.entryOf(host).restart;
+  }
+
   /** After a boot. */
   async restart(host: Host): Promise<void> {
-    succeeded(await host.orrery(...this.entryOf(host).restart));
+    succeeded(await host.orrery(...this.startOf(host)));
   }
 
   /** The command fails for a host that `hasLeftovers`, but removes it all the same. */
