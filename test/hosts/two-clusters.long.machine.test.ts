@@ -79,6 +79,14 @@ it('joined servers reload a new key, keep it through a restart, and their backup
   await cluster.untilHealthy();
 });
 
+it('a server that has started a new cluster in an empty directory is named', async () => {
+  await third.shell(`orrery down; orrery up --data=empty --node-ip=${third.address}`);
+  expect((await first.orrery('status')).stderr).toMatch(/host-3.*it runs a cluster with another CA/);
+  await third.shell('orrery down --remove --data=empty');
+  await cluster.restart(third);
+  await cluster.untilHealthy();
+});
+
 it('a backup that is restored on one server is reported, and takes neither the other servers nor the worker', async () => {
   await first.shell('orrery backup saved; orrery down');
   await second.apply(webPod('later', worker.nodeName));

@@ -144,12 +144,18 @@ export function remoteLauncher(
         return socket;
       } catch (cause) {
         socket.destroy();
-        throw new NotRunningError(`cannot reach ${name}: ${signal.aborted ? 'timeout' : errorMessage(cause)}`, {
-          cause,
-        });
+        const reason = signal.aborted ? 'timeout' : reasonOf(cause);
+        throw new NotRunningError(`cannot reach ${name}: ${reason}`, { cause });
       }
     },
   };
+}
+
+function reasonOf(error: unknown): string {
+  const { code = '' } = error as NodeJS.ErrnoException;
+  return ['SELF_SIGNED_CERT_IN_CHAIN', 'UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'CERT_SIGNATURE_FAILURE'].includes(code)
+    ? `it runs a cluster with another CA, as after orrery up in a new data directory (${errorMessage(error)})`
+    : errorMessage(error);
 }
 
 /** By name, because a worker may write any address into its Node, also that of another host. */
