@@ -4,6 +4,8 @@ import { dirname, join } from 'node:path';
 import { onPath } from './on-path.mjs';
 import { run, say } from './run.mjs';
 
+const textOutput = { encoding: 'utf8', env: { ...process.env, LC_ALL: 'C' }, stdio: 'pipe' };
+
 /** Debian's kubectl (1.20), beside whatever newer one is installed: the tests use both. */
 export function unpackOldKubectl(root) {
   return unpack(root, 'kubernetes-client', () => ['kubernetes-client']);
@@ -14,12 +16,20 @@ export async function unpackKernel(root, distribution) {
   if (process.arch === 'x64') await unpack(root, 'linux-image', () => kernelPackages(distribution));
 }
 
+/** firewalld and ufw, with what they need and this machine lacks. Installed, they would filter this machine's traffic. */
+export function unpackFirewalls(root) {
+  const names = ['firewalld', 'ufw'];
+  return unpack(root, 'firewalls', () => {
+    const plan = execFileSync('apt-get', ['install', '--simulate', '--no-install-recommends', ...names], textOutput);
+    return [...new Set([...names, ...(plan.match(/(?<=^Inst )\S+/gm) ?? [])])];
+  });
+}
+
 /** Ubuntu has the modules in packages of their own. */
 function kernelPackages(distribution) {
   const meta = distribution === 'ubuntu' ? 'linux-image-generic' : 'linux-image-amd64';
-  const options = { encoding: 'utf8', env: { ...process.env, LC_ALL: 'C' }, stdio: 'pipe' };
   const partsOf = (name) =>
-    execFileSync('apt-cache', ['depends', name], options).match(/(?<=Depends: )linux-(image|modules)-\S+/g) ?? [];
+    execFileSync('apt-cache', ['depends', name], textOutput).match(/(?<=Depends: )linux-(image|modules)-\S+/g) ?? [];
   const parts = partsOf(meta);
   const image = parts.find((name) => name.startsWith('linux-image-'));
   if (image === undefined) throw new Error(`apt does not know ${meta}`);

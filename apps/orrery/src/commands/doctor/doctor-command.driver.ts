@@ -45,7 +45,7 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
     ...(firewall
       ? [
           `\n${terminal.paint('bold', 'Firewall, for a cluster of several hosts')}`,
-          `  ${firewall.name} is active. Set HOSTS to the addresses of all hosts, and run this as root on each:`,
+          `  ${firewall.name} filters this host's traffic. Set HOSTS to the addresses of all hosts, and run this as root on each:`,
           `    ${firewall.command}`,
         ]
       : []),
