@@ -5,6 +5,7 @@
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { eventually } from '../support/eventually.ts';
+import { webPod } from '../support/web.fixture.ts';
 import { HostCluster } from './harness/host-cluster.ts';
 import { HostNetwork } from './harness/host-network.ts';
 
@@ -17,11 +18,30 @@ const [first, survivor, third] = [network.host(1), network.host(2), network.host
 const cluster = new HostCluster(network);
 
 const write = (name: string) => ['create', 'configmap', name, '--request-timeout=5s'];
+let addresses: string[] = [];
+
+/** For a client without ARP entries. */
+async function areServed(): Promise<boolean> {
+  await network.client.shell(
+    'ip neighbour flush all; for ip; do curl -fsS --max-time 2 http://$ip/; done',
+    ...addresses,
+  );
+  return true;
+}
 
 beforeAll(async () => {
   await network.start();
-  await cluster.up('--without=dashboard,recorder,log-collector,metrics-server');
+  await cluster.up('--without=dashboard,recorder,log-collector,metrics-server', '--announce-without-quorum');
   for (const host of [survivor, third]) await cluster.join(host, 'server');
+  await survivor.apply(webPod('web', survivor.nodeName));
+  await survivor.shell(`kubectl expose pod web --type=LoadBalancer --port=80 --target-port=8080
+    kubectl create ingress web --default-backend=web:80; kubectl wait --for=condition=Ready --timeout=90s pod/web`);
+  await eventually('the addresses are served', async () => {
+    addresses = (await survivor.kubectl('get', 'service/web', 'ingress/web', '-o=jsonpath={..ingress[0].ip}')).split(
+      ' ',
+    );
+    return addresses.length === 2 && (await areServed());
+  });
 }, startTimeoutMs);
 afterAll(() => cluster.remove());
 
@@ -36,6 +56,11 @@ it('acknowledges no write after two of three servers have lost power, and names 
 
   expect((await survivor.run(['kubectl', ...write('with-one')])).exitCode).toBe(1);
   expect((await survivor.orrery('host', 'remove', first.nodeName)).stderr).toContain('reset-quorum');
+});
+
+it('keeps serving the load balancer and Ingress addresses without a quorum', async () => {
+  await eventually('the survivor has noticed', async () => (await survivor.orrery('status')).stderr.includes('quorum'));
+  await eventually('the addresses are served', areServed);
 });
 
 it('has every acknowledged write after a reset of the quorum, and takes new ones', async () => {

@@ -53,3 +53,15 @@ it.each([
     'NRestarts=0\nActiveState=active\n',
   );
 });
+
+it('a restart of the unit keeps the pod, and a stop ends it', async () => {
+  const servers = () => guest.run('pgrep -f "[h]ttpd" || true');
+  const before = await servers();
+
+  await guest.run(`systemctl restart orrery; turn=0; until journalctl -bu orrery | grep -q 'staying with'; do
+    [ $((turn += 1)) -lt 90 ] || { journalctl -n 60; exit 1; }; sleep 2; done`);
+
+  expect([before, await servers()]).toEqual([expect.stringMatching(/^\d+/), before]);
+  await guest.run('systemctl stop orrery');
+  expect(await servers()).toBe('');
+});

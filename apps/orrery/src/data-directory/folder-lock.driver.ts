@@ -26,7 +26,9 @@ const unverifiedAgeMaxMs = 60_000;
 export class FolderLockedError extends Error {
   override readonly name = 'FolderLockedError';
   constructor(root: string, { processId }: Holder) {
-    super(`a cluster is already running, starting or being upgraded in ${root}: process ${processId} has locked it`);
+    super(
+      `a cluster is already running, starting or being upgraded in ${root}: process ${processId} has locked it; wait until orrery status shows the cluster, or that process has ended`,
+    );
   }
 }
 
