@@ -51,14 +51,15 @@ export class Load {
     return `--service=${service}`;
   }
 
-  startEvents(): void {
-    writeFileSync(join(this.journal, 'start'), '');
+  /** `intervalMs` slows down these, and the clients outside the cluster. */
+  startEvents(intervalMs = 0): void {
+    writeFileSync(join(this.journal, 'start'), `${intervalMs}`);
     this.kinds.push('events');
   }
 
-  async startWritesAndEvents(): Promise<void> {
+  async startWritesAndEvents(intervalMs = 0): Promise<void> {
     await this.cluster.client.kubectl('create', 'namespace', namespace);
-    this.startEvents();
+    this.startEvents(intervalMs);
     await this.startOutside('writes', `${this.cluster.proxyUrl}${configMaps}`);
   }
 

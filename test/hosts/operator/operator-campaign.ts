@@ -23,6 +23,9 @@ const usualMs: Record<StepName, number> = {
   change: 8_000,
 };
 
+/** Five hosts that keep restarting need most of two cores. */
+const loadIntervalMs = 600;
+
 /** Seeded steps of an operator on five hosts, of which three begin as servers and the fourth stays a worker. See the README of the tests on hosts. */
 export class OperatorCampaign {
   private readonly cluster = new HostCluster(new HostNetwork(5));
@@ -78,7 +81,7 @@ export class OperatorCampaign {
     const shared = { tlsSans: [cluster.client.address], loadBalancerCidr };
     const spec = new Specification(load.prepare().replace('--service=', ''), shared);
     await cluster.up(`--config=${await spec.writeTo(cluster.network.host(1))}`);
-    await load.startWritesAndEvents();
+    await load.startWritesAndEvents(loadIntervalMs);
     for (const number of [2, 3]) await cluster.join(cluster.network.host(number), 'server');
     await cluster.join(this.worker, 'worker');
     await this.data.create(this.worker);
