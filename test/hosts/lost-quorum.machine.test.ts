@@ -1,6 +1,6 @@
 /**
  * @needs go, haproxy, curl, mkfs.ext4, losetup, perl
- * @rotates cluster campaigns, 60 CPU-seconds
+ * @rotates cluster campaigns, 70 CPU-seconds
  * @ordered
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
@@ -13,8 +13,8 @@ jest.setTimeout(400_000);
 /** With empty caches, Go first compiles nats-server. */
 const startTimeoutMs = 900_000;
 
-const network = new HostNetwork(3);
-const [first, survivor, third] = [network.host(1), network.host(2), network.host(3)];
+const network = new HostNetwork(4);
+const [first, survivor, third, worker] = [network.host(1), network.host(2), network.host(3), network.host(4)];
 const cluster = new HostCluster(network);
 
 const write = (name: string) => ['create', 'configmap', name, '--request-timeout=5s'];
@@ -33,7 +33,8 @@ beforeAll(async () => {
   await network.start();
   await cluster.up('--without=dashboard,recorder,log-collector,metrics-server', '--announce-without-quorum');
   for (const host of [survivor, third]) await cluster.join(host, 'server');
-  await survivor.apply(webPod('web', survivor.nodeName));
+  await cluster.join(worker, 'worker');
+  await survivor.apply(webPod('web', worker.nodeName));
   await survivor.shell(`kubectl expose pod web --type=LoadBalancer --port=80 --target-port=8080
     kubectl create ingress web --default-backend=web:80; kubectl wait --for=condition=Ready --timeout=90s pod/web`);
   await eventually('the addresses are served', async () => {
@@ -58,9 +59,11 @@ it('acknowledges no write after two of three servers have lost power, and names 
   expect((await survivor.orrery('host', 'remove', first.nodeName)).stderr).toContain('reset-quorum');
 });
 
-it('keeps serving the load balancer and Ingress addresses without a quorum', async () => {
+it('keeps serving the load balancer and Ingress addresses without a quorum, each from one node', async () => {
   await eventually('the survivor has noticed', async () => (await survivor.orrery('status')).stderr.includes('quorum'));
   await eventually('the addresses are served', areServed);
+  const links = await Promise.all([survivor, worker].map((host) => host.shell('ip -o address')));
+  expect(addresses.map((address) => links.filter((text) => text.includes(` ${address}/`)).length)).toEqual([1, 1]);
 });
 
 it('has every acknowledged write after a reset of the quorum, and takes new ones', async () => {

@@ -89,7 +89,7 @@ export class Operator {
       [/^ {2}(\S+): .*; start it, or run/m, (_, node) => this.start(named(node))],
       [/so choose another name/, async (_, __, args) => args.splice(1, 1, `${args[1]}-again`)],
       [/(\S+) is not empty: stop the cluster and move it away/, (host, path) => host.shell('mv "$1" "$1.away"', path)],
-      [/orrery status shows (it|the cluster)/, (host) => eventually('it is healthy', () => isHealthy(host))],
+      [/status shows (it|the cluster)/, (host) => eventually('it is healthy', () => isHealthy(host))],
       [/start it with orrery up/, (host) => this.start(host)],
       [/has no host \S+; orrery status lists the hosts/, async () => undefined],
     ];
@@ -98,7 +98,7 @@ export class Operator {
 
 /** An interrupted command may have done its work. */
 function isDone([verb]: readonly string[], { stderr }: Outcome): boolean {
-  if (verb === 'up' || verb === 'join') return stderr.includes('orrery status shows');
+  if (verb === 'up' || verb === 'join') return stderr.includes('status shows');
   return verb === 'host' && stderr.includes('has no host');
 }
 
