@@ -3,6 +3,7 @@
  * @ordered
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { eventually } from '../support/eventually.ts';
 import { succeeded } from '../support/orrery-command.ts';
 import { retried } from '../support/test-machine.ts';
 import { HostNetwork } from './harness/host-network.ts';
@@ -41,6 +42,16 @@ it('upgrades all hosts in turn, which undoes the replacement and keeps --process
   expect(await statusRow()).not.toContain('replaced');
   expect(await worker.shell('ps -eo args')).toMatch(/(?<!build)\/dist\/programs\/kube-proxy\.js/);
   expect((await server.kubectl('get', 'nodes')).match(/v1\.37/g)).toHaveLength(2);
+});
+
+it('rolls a changed specification over the server and the worker', async () => {
+  const routed = () => worker.shell('ip route show via "$1" dev eth0', server.address);
+  expect(await routed()).not.toBe('');
+  const spec = { apiVersion: 'orrery.dev/v1alpha1', kind: 'Cluster', podTraffic: 'tunneled' };
+  await server.shell('echo "$1" > next.json; orrery upgrade --all-hosts --config next.json', JSON.stringify(spec));
+
+  await eventually('the worker uses the tunnel', async () => (await routed()) === '');
+  expect(await worker.shell('ip link show type vxlan')).not.toBe('');
 });
 
 it('returns to the former build where the new one does not start', async () => {
