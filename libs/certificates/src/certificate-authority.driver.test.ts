@@ -81,7 +81,7 @@ describe('a certificate of the CA, as OpenSSL reads it', () => {
 it('only a renewal of a CA counts as its later copy', async () => {
   const authority = await CertificateAuthority.create('kubernetes', clockAt('2030-01-01T00:00:00Z'));
   const later = clockAt('2037-01-01T00:00:00Z');
-  const [old, renewed, foreign] = [
+  const [old = '', renewed = '', foreign = ''] = [
     authority,
     await CertificateAuthority.load(authority.keyPair, later).renewed(),
     await CertificateAuthority.create('kubernetes', later),

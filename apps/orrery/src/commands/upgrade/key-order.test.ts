@@ -11,7 +11,10 @@ const rules = (words: string | undefined, resource = 'secrets') =>
             resources: [resource],
             providers: words
               .split(' ')
-              .map((name) => (name === 'plain' ? { identity: {} } : { aescbc: { keys: [{ name, secret: name }] } })),
+              .map(
+                (name): Record<string, object> =>
+                  name === 'plain' ? { identity: {} } : { aescbc: { keys: [{ name, secret: name }] } },
+              ),
           },
         ],
       };
