@@ -1,6 +1,6 @@
 /**
  * @needs go, haproxy, curl, mkfs.ext4, losetup, perl
- * @rotates cluster campaigns, 110 CPU-seconds
+ * @rotates cluster campaigns, 100 CPU-seconds
  */
 import { expect, it } from '@jest/globals';
 import { OperatorCampaign } from './operator/operator-campaign.ts';
