@@ -17,6 +17,16 @@ const [server, worker] = [network.host(1), network.host(2)];
 const instance = `kube-proxy-${worker.nodeName}`;
 const replace = () => worker.run(['node', 'build/dist/programs/orrery.js', 'upgrade', '--instance', instance]);
 const statusRow = () => server.shell('orrery status | grep "$1"', instance);
+const encryption = {
+  apiVersion: 'apiserver.config.k8s.io/v1',
+  kind: 'EncryptionConfiguration',
+  resources: [{ resources: ['secrets'], providers: [{ identity: {} }] }],
+};
+
+function changeSpec(fields: object, flag = ''): Promise<string> {
+  const spec = { apiVersion: 'orrery.dev/v1alpha1', kind: 'Cluster', podTraffic: 'tunneled', ...fields };
+  return server.shell(`echo "$1" > next.json; orrery upgrade ${flag} --config next.json`, JSON.stringify(spec));
+}
 
 beforeAll(async () => {
   await network.start();
@@ -47,11 +57,16 @@ it('upgrades all hosts in turn, which undoes the replacement and keeps --process
 it('rolls a changed specification over the server and the worker', async () => {
   const routed = () => worker.shell('ip route show via "$1" dev eth0', server.address);
   expect(await routed()).not.toBe('');
-  const spec = { apiVersion: 'orrery.dev/v1alpha1', kind: 'Cluster', podTraffic: 'tunneled' };
-  await server.shell('echo "$1" > next.json; orrery upgrade --all-hosts --config next.json', JSON.stringify(spec));
+  await changeSpec({ encryptionProviderConfig: encryption }, '--all-hosts');
 
   await eventually('the worker uses the tunnel', async () => (await routed()) === '');
   expect(await worker.shell('ip link show type vxlan')).not.toBe('');
+});
+
+it("keeps the running launcher's copy of the keys when the next specification names another file", async () => {
+  await server.shell('echo "$1" > keys.json', JSON.stringify(encryption));
+  await changeSpec({ encryptionProviderConfig: `${server.environment.HOME}/keys.json` });
+  expect(await server.shell('cat .orrery/config-files/encryption-provider-config')).toContain('identity');
 });
 
 it('returns to the former build where the new one does not start', async () => {

@@ -43,7 +43,7 @@ export async function launch(
   deadline: Deadline,
   terminal: Terminal,
 ): Promise<number | undefined> {
-  const spec = await withSecretsStored(layout.root, withAbsolutePaths(next.spec, '.'));
+  const spec = await withSecretsStored(layout.root, withAbsolutePaths(next.spec, '.'), next.takesOver);
   await updateRecord(layout.root, { next: { ...next, spec } });
   return launchCommand(layout, 'run', deadline, terminal, environmentOf(next));
 }
@@ -159,14 +159,15 @@ function exitReason(layout: ClusterLayout, killedBy: string | null): string {
 }
 
 /** Secret and reloaded documents become files of the data directory: `config view` and backups know them only by their paths. */
-async function withSecretsStored(root: string, spec: ClusterSpec): Promise<ClusterSpec> {
+async function withSecretsStored(root: string, spec: ClusterSpec, takesOver = false): Promise<ClusterSpec> {
   const paths: Record<string, string> = {};
   for (const [field, { flag, isSecret, isReloaded }] of fieldEntries) {
     const name = configFileOf(flag);
     const file = spec[field] as ConfigFile | undefined;
     if (!(isSecret || isReloaded) || file === join(root, name)) continue;
     if (typeof file !== 'object') {
-      rmSync(join(root, name), { force: true });
+      // The running launcher still needs the file, and stays if this command is killed.
+      if (!takesOver) rmSync(join(root, name), { force: true });
       continue;
     }
     const { contentOf } = await import('@orrery/cluster/user-files');
