@@ -8,7 +8,10 @@ export function exitWith(error: unknown): void {
     process.stderr.write(`${messageLine(plainLines(explain(error)), 'error')}\n`);
   } finally {
     // A launcher's standard error is a file, and its disk may be full.
-    process.exit(error instanceof UsageError ? 2 : 1);
+    const exit = () => process.exit(error instanceof UsageError ? 2 : 1);
+    // A pipe takes a long result in parts, and an exit would cut it off.
+    if (process.stdout.writableLength > 0) process.stdout.write('', exit);
+    else exit();
   }
 }
 
