@@ -13,6 +13,9 @@ import type { FaultSeams } from './fault-seams.ts';
 import { occupyMemory } from './occupy-memory.ts';
 import { ownProcess } from './own-process.driver.ts';
 
+/** On a busy host the memory is still being filled then. A later response would make the caller report a fault that runs as rejected. */
+const occupyWaitMax: Milliseconds = 1_000;
+
 /** The processor is taken away for a share of each period, as the kernel does at a container's limit. */
 const cpuPeriod: Milliseconds = 100;
 
@@ -109,7 +112,12 @@ export class FaultOrders {
   private async occupy(order: Fault): Promise<void> {
     const fault = this.faults.begin(order);
     fault.strikes += 1;
-    await occupyMemory(fault.megabytes, this.seams.plain.host.timers, fault.ended.signal);
+    const { timers } = this.seams.plain.host;
+    const late = Promise.withResolvers<void>();
+    const timer = timers.after(occupyWaitMax, late.resolve);
+    await Promise.race([occupyMemory(fault.megabytes, timers, fault.ended.signal), late.promise]).finally(() =>
+      timer.cancel(),
+    );
   }
 
   private check({ kind, megabytes, podUids }: Fault): void {
