@@ -4,8 +4,9 @@ import type { CellTarget } from './cell-target.ts';
 import { type CellObservation, judgeCell, needsMoreTime } from './judge-cell.ts';
 import { matrixPage } from './matrix-page.ts';
 import { isFailure, type ProbeName } from './matrix-result.ts';
-import { cellLine, matrixLines } from './matrix-text.ts';
+import { cellFindings, cellLine, matrixLines } from './matrix-text.ts';
 import type { Sample } from './probe-samples.ts';
+import { confirmedCell } from './sweep-matrix.ts';
 
 const target: CellTarget = { service: 'dns', instance: 'dns-2', hosts: ['host-2'], hasPeers: true, isElected: false };
 
@@ -118,6 +119,24 @@ it.each<[boolean, string, Partial<CellObservation>[]]>([
   ],
 ])('a fault goes on (%s) %s', (goesOn, _, changes) => {
   expect(needsMoreTime(observed(...changes))).toBe(goesOn);
+});
+
+describe('a cell that an overloaded host could explain', () => {
+  const late = judged(attempts('.2.......'));
+  const blaming = (reason: 'Slow' | 'Unresponsive') => judged(said(2_000, { reason, instances: ['dns-1'] }));
+
+  it.each([
+    ['late probes once', [late, judged()], 'unnoticed', 1],
+    ['a slow bystander once', [blaming('Slow'), judged()], 'unnoticed', 1],
+    ['late probes each time', [late, late, late, judged()], 'unnamed', 2],
+    ['a failed probe', [judged(noticed), judged()], 'unnamed', 0],
+    ['a bystander that is called frozen', [blaming('Unresponsive'), judged()], 'blames', 0],
+    ['a loss beside late probes', [judged(attempts('.2.......'), { losses: ['a write'] }), judged()], 'lost', 0],
+  ])('is repeated, and says so: %s', async (_, cells, outcome, repetitions) => {
+    const cell = await confirmedCell(async () => cells.shift() ?? late);
+    const notes = cellFindings(cell).filter((text) => text.startsWith('Repeated'));
+    expect([cell.outcome, notes.length]).toEqual([outcome, repetitions]);
+  });
 });
 
 it('the reports show the cells that did not run, and keep what a cluster says as text', () => {

@@ -3,7 +3,14 @@ import type { FaultRound, Happening, TimeLine } from '../../description/result.t
 import type { CellTarget } from './cell-target.ts';
 import { blamesOf, type ExaminedFault, freshProblems, namingOf } from './judge-naming.ts';
 import { type CellOutcome, type MatrixCell, type ProbeName, probeNames } from './matrix-result.ts';
-import { currentFailure, isUndecided, longestStop, type ProbeSamples, probeRecord } from './probe-samples.ts';
+import {
+  currentFailure,
+  hasFailed,
+  isUndecided,
+  longestStop,
+  type ProbeSamples,
+  probeRecord,
+} from './probe-samples.ts';
 
 /** A noticed fault has to be named within it. */
 export const namingTime: Milliseconds = 30_000;
@@ -75,6 +82,7 @@ export function judgeCell(observed: CellObservation): MatrixCell {
     ...{ strikes, ...(isLowerBound && { isLowerBound }), ...(damage && { damage }), stops, losses },
     lost: losses.length > 0 ? 'yes' : observed.isLossKnown ? 'no' : 'unknown',
     isNoticed: isNoticed(observed),
+    hasFailedProbe: [...probes.values()].some(({ samples }) => samples.some(hasFailed)),
     naming: namingOf(observed),
     blames: blamesOf(observed),
     ...{ missedAims, unrecovered, timeLine: timeLineOf(observed) },

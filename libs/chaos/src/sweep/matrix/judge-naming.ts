@@ -40,7 +40,7 @@ export function blamesOf(examined: ExaminedFault): Blame[] {
     const blamed = instances.length === 0 && host !== undefined ? [host] : instances;
     const key = `${reason} ${blamed}`;
     if (!isCause || isNote(problem) || blamed.length === 0 || names(problem, examined.target)) continue;
-    if (!blames.has(key)) blames.set(key, { blamed, after, sentence });
+    if (!blames.has(key)) blames.set(key, { blamed, after, sentence, ...(reason === 'Slow' && { isSlowness: true }) });
   }
   return [...blames.values()];
 }

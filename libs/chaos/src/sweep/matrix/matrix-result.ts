@@ -32,6 +32,8 @@ export interface Blame {
   readonly blamed: readonly string[];
   readonly after: Milliseconds;
   readonly sentence: string;
+  /** It was blamed for being slow. */
+  readonly isSlowness?: true;
 }
 
 /** One fault of one instance. Plain data. */
@@ -52,6 +54,8 @@ export interface MatrixCell extends StrikeCount {
   readonly losses: readonly string[];
   /** A probe failed or was late. */
   readonly isNoticed: boolean;
+  /** A probe failed, and was not only late. */
+  readonly hasFailedProbe: boolean;
   readonly naming: Naming;
   readonly blames: readonly Blame[];
   /** Empty too where no other instance could take over. */
@@ -62,6 +66,8 @@ export interface MatrixCell extends StrikeCount {
   }[];
   /** What did not work again after the fault. */
   readonly unrecovered?: string | undefined;
+  /** The lines of earlier attempts at this cell, which an overloaded host may have spoilt. */
+  readonly earlierAttempts?: readonly string[];
   readonly timeLine: TimeLine;
 }
 
@@ -81,6 +87,13 @@ export function isFailure({ outcome }: MatrixCell): boolean {
   return failures.includes(outcome);
 }
 
+/** A late probe, or an instance that is slow, need not come from the fault: an overloaded host brings both about. Only a repetition tells. */
+export function mayBeOverload({ outcome, blames, hasFailedProbe }: MatrixCell): boolean {
+  return outcome === 'blames' ? blames.every(({ isSlowness }) => isSlowness) : outcome === 'unnamed' && !hasFailedProbe;
+}
+
 export function needsAttention(cell: MatrixCell): boolean {
-  return isFailure(cell) || cell.missedAims.length > 0 || cell.rejection !== undefined;
+  return (
+    isFailure(cell) || cell.missedAims.length > 0 || cell.rejection !== undefined || cell.earlierAttempts !== undefined
+  );
 }

@@ -59,12 +59,20 @@ export function cellLine(cell: MatrixCell): string {
     blames.length > 0 && `blames ${[...new Set(blames.flatMap(({ blamed }) => blamed))].join(', ')}`,
     lost !== 'no' && `lost: ${lost}`,
     unrecovered !== undefined && 'not recovered',
+    cell.earlierAttempts && `attempt ${cell.earlierAttempts.length + 1}`,
   ];
   return `${fault} ${instance}: ${parts.filter(Boolean).join('; ')}`;
 }
 
 /** A sentence for each thing that is wrong with a cell. */
-export function cellFindings({ losses, unrecovered, rejection, blames, missedAims }: MatrixCell): string[] {
+export function cellFindings({
+  losses,
+  unrecovered,
+  rejection,
+  blames,
+  missedAims,
+  earlierAttempts = [],
+}: MatrixCell): string[] {
   return [
     ...losses.map((text) => `Lost: ${text}`),
     ...(unrecovered === undefined ? [] : [`Not recovered: ${unrecovered}`]),
@@ -74,6 +82,7 @@ export function cellFindings({ losses, unrecovered, rejection, blames, missedAim
       ({ probe, stop, aim }) =>
         `Over the aim of ${aim / 1_000}s: ${probeTitles[probe]} stopped for ${seconds(stop)}, although another instance exists`,
     ),
+    ...earlierAttempts.map((line) => `Repeated, because an overloaded host could explain this attempt: ${line}`),
   ];
 }
 
@@ -86,6 +95,7 @@ export function matrixSummary(matrix: Matrix): string {
   const slowest = namings.length > 0 ? `, the slowest after ${seconds(Math.max(...namings))}` : '';
   const isExamined = cells.some(({ naming }) => naming.state !== 'not measured');
   const unknown = count(({ lost }) => lost === 'unknown');
+  const repeated = count(({ earlierAttempts }) => earlierAttempts !== undefined);
   const unmeasured = [
     ...probeNames.filter((name) => cells.every(({ stops }) => stops[name] === null)).map((name) => probeTitles[name]),
     ...(isExamined ? [] : ['naming']),
@@ -96,6 +106,7 @@ export function matrixSummary(matrix: Matrix): string {
     `Users would notice ${noticed.length}${isExamined ? `, of which orrery why named ${namings.length}${slowest}` : ''}.`,
     isExamined && `It blamed a healthy instance in ${count(({ blames }) => blames.length > 0)}.`,
     `The aim for the longest stop was missed in ${count(({ missedAims }) => missedAims.length > 0)}.`,
+    repeated > 0 && `It repeated ${repeated} in which probes were only late, or an instance only slow.`,
     cells.length > 0 && unmeasured.length > 0 && `Not measured: ${unmeasured.join(', ')}.`,
   ]
     .filter(Boolean)

@@ -77,7 +77,7 @@ function isBad({ latencyMax }: ProbeSamples, sample: Sample, now: Milliseconds):
   return hasFailed(sample) || waitOf(sample, now) > latencyMax;
 }
 
-function hasFailed({ answer }: Sample): boolean {
+export function hasFailed({ answer }: Sample): boolean {
   return answer !== undefined && answer.state !== 'ok';
 }
 

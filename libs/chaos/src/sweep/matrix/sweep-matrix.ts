@@ -6,7 +6,10 @@ import { CellRun } from './cell-run.ts';
 import { byPreference, chooseTarget } from './cell-target.ts';
 import { matrixFaultsNamed, planMatrix } from './matrix-plan.ts';
 import { MatrixProbes } from './matrix-probes.ts';
-import type { Matrix, MatrixCell } from './matrix-result.ts';
+import { type Matrix, type MatrixCell, mayBeOverload } from './matrix-result.ts';
+import { cellLine } from './matrix-text.ts';
+
+const attemptsMax = 3;
 
 export interface MatrixOptions extends SweepOptions {
   /** Names or aliases of the catalogue. Default: all. */
@@ -32,11 +35,13 @@ export async function sweepMatrix(chaos: Chaos, options: MatrixOptions): Promise
     const [kubelet] = byPreference(cluster.instances.filter((one) => one.service.name === 'kubelet' && !one.isExcused));
     await probes.start(kubelet?.instance, warned);
     for (const { service, fault } of rows.flatMap((row) => row.faults.map((fault) => ({ ...row, fault })))) {
-      signal.throwIfAborted();
-      const { struck, target } = await chooseTarget(cluster, service, candidates);
-      if (struck.service.perNode) await probes.moveTo(struck.instance);
-      const plan = { struck, target, fault, durationMax: millisecondsOf(duration) };
-      const cell = await new CellRun(chaos, probes, plan, signal).run();
+      const cell = await confirmedCell(async () => {
+        signal.throwIfAborted();
+        const { struck, target } = await chooseTarget(cluster, service, candidates);
+        if (struck.service.perNode) await probes.moveTo(struck.instance);
+        const plan = { struck, target, fault, durationMax: millisecondsOf(duration) };
+        return new CellRun(chaos, probes, plan, signal).run();
+      });
       cells.push(cell);
       progressed?.(cell, { rows, cells });
       // The next cell would be charged with it.
@@ -48,5 +53,16 @@ export async function sweepMatrix(chaos: Chaos, options: MatrixOptions): Promise
     return { rows, cells, endedEarly: signal.aborted ? 'it was interrupted' : messageOf(error) };
   } finally {
     await probes.close().catch((error: unknown) => warned(`the sweep's namespace is left: ${messageOf(error)}`));
+  }
+}
+
+/** Repeats a cell whose failure overload may explain. The last attempt counts, and names the others. */
+export async function confirmedCell(attempt: () => Promise<MatrixCell>): Promise<MatrixCell> {
+  const earlierAttempts: string[] = [];
+  for (;;) {
+    const cell = await attempt();
+    if (!mayBeOverload(cell) || earlierAttempts.length + 1 === attemptsMax)
+      return earlierAttempts.length === 0 ? cell : { ...cell, earlierAttempts };
+    earlierAttempts.push(cellLine(cell));
   }
 }
