@@ -17,6 +17,7 @@ export {
   type UserAccess,
 } from './api/cluster-access.ts';
 export { type ClusterSource, clusterSource } from './api/cluster-source.ts';
+export { createByApply } from './api/create-by-apply.ts';
 export type { Discovery, ServedResource } from './api/discovery.ts';
 export * from './api/http-api-client.ts';
 export { HttpsTransport } from './api/https-transport.driver.ts';
@@ -39,6 +40,7 @@ export * from './change-feed/registry-feed.ts';
 export * from './change-feed/watch-feed.ts';
 export * from './coalesced-sync/coalesced-sync.ts';
 export * from './election/leader-election.ts';
+export type { LeaseGuard } from './election/lease-guard.ts';
 export * from './events/api-event-recorder.ts';
 export * from './events/event-recorder.ts';
 export * from './informer/feed-informer.ts';
@@ -46,6 +48,14 @@ export * from './informer/informer.ts';
 export * from './informer/object-cache.ts';
 export * from './informer/registry-informer.ts';
 export * from './informer/registry-informers.ts';
+export {
+  hasSelector,
+  type Selection,
+  selectionMatcher,
+  selectionOf,
+  wholeTypeOf,
+  withSelection,
+} from './informer/selected-type.ts';
 export * from './owner/owner-reference.ts';
 export * from './work-queue/work-queue.ts';
 export type { WorkQueueObserver } from './work-queue/work-queue-observer.ts';

@@ -19,6 +19,8 @@ export interface WatchOptions {
   readonly labelSelector?: string;
   /** As for kubectl: `spec.nodeName=node-1`. */
   readonly fieldSelector?: string;
+  /** Only `metadata` of each object. */
+  readonly metadataOnly?: boolean;
   /** What happened behind it is told. */
   readonly resourceVersion: string;
   /** After so long the server ends the watch. Default: when the server likes. */
@@ -29,6 +31,8 @@ export interface WatchOptions {
 
 /** An API client that can watch. Over the bus everybody follows the registry log, and watches only what the log does not tell in plain text. */
 export interface ApiWatcher extends ApiClient {
+  /** The range of `timeoutSeconds` that informers ask for. Default: five to ten minutes. */
+  readonly watchSeconds?: { readonly min: number; readonly max: number } | undefined;
   /**
    * Resolves when the server watches; the events come until it ends that. Rejects with `ApiError`; both throw `ApiUnreachableError` where the connection
    * breaks.

@@ -18,6 +18,8 @@ import { type ClusterAccess, hasCredentials, KubeconfigError, serverUrl } from '
 
 const socketsMax = 16;
 const timeoutMs = 30_000;
+/** A NAT or a proxy can drop an unused connection silently, and each of those would cost a request its whole timeout. */
+const idleTimeoutMs = 25_000;
 
 /** Requests over kept-alive HTTPS connections, at most 16 at once; more wait. Answers that last, and leases, have connections of their own. */
 export class HttpsTransport implements ApiTransport {
@@ -32,8 +34,8 @@ export class HttpsTransport implements ApiTransport {
     this.server = serverUrl(access);
     this.host = this.server.host;
     this.access = this.server.protocol === 'http:' ? withoutCredentials(access) : withRunnablePlugin(access);
-    this.shared = new HttpConnections({ environment, keepAlive: true, maxSockets: socketsMax });
-    this.own = new HttpConnections({ environment, keepAlive: true });
+    this.shared = new HttpConnections({ environment, keepAlive: true, timeout: idleTimeoutMs, maxSockets: socketsMax });
+    this.own = new HttpConnections({ environment, keepAlive: true, timeout: idleTimeoutMs });
   }
 
   async send(request: ApiTransportRequest): Promise<ApiTransportResponse> {

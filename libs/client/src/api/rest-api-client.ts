@@ -23,6 +23,7 @@ import {
   type Work,
 } from '@orrery/runtime';
 import { causeText, type WriteCause } from '../cause/write-cause.ts';
+import type { LeaseGuard } from '../election/lease-guard.ts';
 import { failureOf, isSuccess, readAnswer } from './api-answer.ts';
 import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, WriteOptions } from './api-client.ts';
 import {
@@ -59,6 +60,7 @@ export interface RestApiClientOptions {
 
 /** Names, paths, bodies and errors of the REST API, over any transport. */
 export class RestApiClient implements DynamicClient, ApiWatcher {
+  readonly watchSeconds: ApiWatcher['watchSeconds'];
   private readonly attemptsMax: number | undefined;
   private readonly fieldManager: string | undefined;
   private readonly resources: ResourceTable;
@@ -67,6 +69,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   private readonly discoveredKinds = new Map<string, string>();
   private readonly portableTransports = new Map<GroupVersionResource, ApiTransport>();
   private cause: WriteCause | undefined;
+  private lease: LeaseGuard | undefined;
   private sharesResults = false;
 
   constructor(
@@ -75,6 +78,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     options: RestApiClientOptions = {},
   ) {
     this.transport = options.observer ? observedTransport(transport, options.observer) : transport;
+    this.watchSeconds = transport.host === undefined ? undefined : httpsWatchSeconds;
     this.attemptsMax = options.attemptsMax;
     this.fieldManager = options.fieldManager;
     this.resources = options.resources ?? ResourceTable.ofAnyVersion();
@@ -84,6 +88,13 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   withCause(cause: WriteCause): this {
     const client = this.copy();
     client.cause = cause;
+    return client;
+  }
+
+  /** The same client, which sends no write, and repeats none, while `lease` is in doubt. */
+  guardedBy(lease: LeaseGuard): this {
+    const client = this.copy();
+    client.lease = lease;
     return client;
   }
 
@@ -127,10 +138,13 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   ): Promise<AsyncIterable<WatchEvent<T>>> {
     const transport = this.transportFor(type);
     invariant(transport.open !== undefined, 'a transport that only gives whole answers cannot watch');
-    const { namespace = '', signal, ...parameters } = options;
+    const { namespace = '', signal, metadataOnly, ...parameters } = options;
     const query = queryText({ watch: 'true', allowWatchBookmarks: 'true', ...parameters });
-    const request = getRequest(collectionPath(type, namespace) + query);
-    const limits = { signal, silenceMaxMs: watchSilenceMaxMs, attemptsMax: this.attemptsMax };
+    const request = {
+      ...getRequest(collectionPath(type, namespace) + query),
+      ...(metadataOnly && { accept: metadataWatchAccept }),
+    };
+    const limits = { signal, silenceMaxMs: watchSilenceMax(options), attemptsMax: this.attemptsMax };
     const answer = await openResponse({ open: transport.open.bind(transport) }, request, this.timers, limits);
     return isPortable(type) ? eventsInVersionOf(type, eventsOf(answer.body)) : eventsOf(answer.body);
   }
@@ -308,6 +322,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   private *repeated<R>(method: string, attemptOnce: () => Work<R>): Task<R> {
     for (let attempt = 1; ; attempt++) {
+      if (method !== 'GET' && this.lease?.isOutlived) yield* awaited(this.lease.confirmed());
       try {
         return yield* awaited(attemptOnce());
       } catch (error) {
@@ -349,6 +364,11 @@ export function withCause<Api extends object>(api: Api, cause: WriteCause | unde
   return cause !== undefined && api instanceof RestApiClient ? api.withCause(cause) : api;
 }
 
+/** `RestApiClient.guardedBy` for any client. */
+export function guardedBy<Api extends object>(api: Api, lease: LeaseGuard | undefined): Api {
+  return lease !== undefined && api instanceof RestApiClient ? api.guardedBy(lease) : api;
+}
+
 /** `RestApiClient.withSharedResults` for any client. */
 export function withSharedResults<Api extends object>(api: Api): Api {
   return api instanceof RestApiClient ? api.withSharedResults() : api;
@@ -363,8 +383,9 @@ interface CallOptions {
 }
 
 const metadataAccept = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
-/** Servers send a bookmark each minute. A watch that is silent for longer is taken for broken and begun anew, which costs little. */
-const watchSilenceMaxMs: Milliseconds = 150_000;
+const metadataWatchAccept = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json';
+/** HTTP/1.1 has no pings, so the end of a short watch is what shows that the connection works. */
+const httpsWatchSeconds = { min: 26, max: 32 };
 const empty = new Uint8Array();
 
 const patchContentTypes = {
@@ -373,6 +394,11 @@ const patchContentTypes = {
   strategic: 'application/strategic-merge-patch+json',
   apply: 'application/apply-patch+yaml',
 } as const;
+
+/** Servers send a bookmark each minute, and end a watch at its timeout. One that is silent for longer is taken for broken. */
+function watchSilenceMax({ timeoutSeconds }: WatchOptions): Milliseconds {
+  return timeoutSeconds && timeoutSeconds <= httpsWatchSeconds.max ? 40_000 : 150_000;
+}
 
 /** Plain JavaScript may pass the object alone, as other clients take it. */
 function checkCreation(type: unknown, draft: unknown): void {

@@ -12,6 +12,10 @@ export type ObjectChange<T extends ApiObject> =
 export interface ChangeSelection {
   /** As for kubectl: `spec.nodeName=node-1`. */
   readonly fieldSelector?: string;
+  /** As for kubectl: `app=web,tier!=db`. The API server applies it, so on the bus it needs the permission to watch. */
+  readonly labelSelector?: string;
+  /** Only `metadata` of each object. On the bus it also needs the permission to watch. */
+  readonly metadataOnly?: boolean;
   /** Only objects in this namespace. Default: all. */
   readonly namespace?: string;
   /** Events outside `namespace` are not even sent, so `caughtUp` can wait only for writes within it. Default false. */

@@ -45,6 +45,8 @@ export interface RegistryFeedContext {
 export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
   private readonly selects: (object: T) => boolean;
   private readonly watch: ChangeFeed<T>;
+  /** Only an API server makes this selection. */
+  private readonly onlyWatches: boolean;
 
   constructor(
     private readonly type: ResourceType<T>,
@@ -52,16 +54,19 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
     private readonly context: RegistryFeedContext,
   ) {
     this.selects = selectorOf(type, selection);
+    this.onlyWatches = Boolean(selection.labelSelector || selection.metadataOnly);
     this.watch = new WatchFeed(type, selection, context.api, context.host.random);
   }
 
-  list(): Promise<ObjectList<T>> {
+  list(signal: AbortSignal = new AbortController().signal): Promise<ObjectList<T>> {
+    if (this.onlyWatches) return this.watch.list(signal);
     const { namespace, fieldSelector } = this.selection;
     const { api, sharesObjects } = this.context;
     return (sharesObjects ? withSharedResults(api) : api).list(this.type, { namespace, fieldSelector });
   }
 
   follow(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
+    if (this.onlyWatches) return this.watch.follow(resourceVersion, signal);
     return streamOf(this.changes(resourceVersion, signal));
   }
 

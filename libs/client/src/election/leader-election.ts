@@ -3,6 +3,7 @@ import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
 import {
   AbortedError,
   backoffDelay,
+  errorMessage,
   formatMicroTime,
   type Host,
   type Logger,
@@ -10,6 +11,7 @@ import {
   recoveryTimers,
 } from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
+import type { LeaseGuard } from './lease-guard.ts';
 
 /** On the Leases of the control plane, those in `kube-system`: the protocol version of the last holder. */
 const versionAnnotation = 'orrery.dev/protocol-version';
@@ -38,7 +40,7 @@ export interface LeaderElectionOptions {
 }
 
 /** One leader among several instances, by a coordination.k8s.io Lease. Holders' clocks are never compared with ours. */
-export class LeaderElection {
+export class LeaderElection implements LeaseGuard {
   private readonly leaseDuration: Milliseconds;
   private readonly renewDeadline: Milliseconds;
   private readonly retryPeriod: Milliseconds;
@@ -51,6 +53,9 @@ export class LeaderElection {
   private running: Promise<void> | undefined;
   private isLeading = false;
   private term: { readonly lost: AbortController; readonly over: Promise<void> } | undefined;
+  /** Set while somebody waits for the next renewal or the end of the term. */
+  private verdict: PromiseWithResolvers<void> | undefined;
+  private failure: string | undefined;
   private hasResigned = false;
   private hasToldSkew = false;
 
@@ -68,6 +73,23 @@ export class LeaderElection {
   /** Whether this candidate holds the Lease. */
   get leading(): boolean {
     return this.isLeading;
+  }
+
+  get isOutlived(): boolean {
+    return this.renewalTime.clock.monotonic() - this.writtenAt >= this.renewDeadline;
+  }
+
+  get problem(): string | undefined {
+    return this.failure;
+  }
+
+  async confirmed(): Promise<void> {
+    const { term } = this;
+    while (this.isOutlived) {
+      if (term === undefined || term.lost.signal.aborted) throw new AbortedError('the term as leader');
+      this.verdict ??= Promise.withResolvers();
+      await this.verdict.promise;
+    }
   }
 
   /**
@@ -116,6 +138,7 @@ export class LeaderElection {
     const lost = new AbortController();
     const over = Promise.withResolvers<void>();
     this.term = { lost, over: over.promise };
+    lost.signal.addEventListener('abort', () => this.announceVerdict());
     await this.holdWhile(lead, lost).finally(over.resolve);
     this.term = undefined;
     // Every other candidate has tried by then.
@@ -145,7 +168,10 @@ export class LeaderElection {
     const { clock, timers } = this.renewalTime;
     let renewedAt = clock.monotonic();
     // In virtual time. Another candidate's attempts are no routine, so an advance skips renewals only while there is none.
-    const routine = this.host.real ? undefined : { period: this.retryPeriod };
+    const onSkipped = (runs: number): void => {
+      this.writtenAt += runs * this.retryPeriod;
+    };
+    const routine = this.host.real ? undefined : { period: this.retryPeriod, onSkipped };
     while (!signal.aborted) {
       await timers.sleep(this.retryPeriod, signal, this.held ? routine : undefined).catch(ignoreAbort);
       if (signal.aborted) return;
@@ -171,7 +197,13 @@ export class LeaderElection {
   private giveUp(lost: AbortController, outcome: string): void {
     if (!lost.signal.aborted) this.logger.warn('lost the lease', { outcome });
     this.held = undefined;
+    this.writtenAt = Number.NEGATIVE_INFINITY;
     lost.abort();
+  }
+
+  private announceVerdict(): void {
+    this.verdict?.resolve();
+    this.verdict = undefined;
   }
 
   private async tryAcquire(): Promise<'held' | 'taken' | 'failed'> {
@@ -179,12 +211,14 @@ export class LeaderElection {
       const lease = this.held ?? (await this.api.get(Lease, this.options.lease));
       if (lease === undefined) return await this.keep(this.api.create(Lease, this.firstLease()));
       this.mustNotBeAhead(lease);
-      if (!this.mayTake(lease)) return 'taken';
-      return await this.keep(this.api.update(Lease, this.renewed(lease)));
+      if (this.mayTake(lease)) return await this.keep(this.api.update(Lease, this.renewed(lease)));
+      this.failure = undefined;
+      return 'taken';
     } catch (error) {
       this.held = undefined;
       if (isConflict(error) || isAlreadyExists(error)) return 'failed';
       this.logger.debug('lease is out of reach', { error });
+      this.failure = `the Lease is out of reach: ${errorMessage(error)}`;
       this.options.onFailure?.(error);
       return 'failed';
     }
@@ -194,6 +228,8 @@ export class LeaderElection {
     const sentAt = this.renewalTime.clock.monotonic();
     this.held = await write;
     this.writtenAt = sentAt;
+    this.failure = undefined;
+    this.announceVerdict();
     return 'held';
   }
 
@@ -259,6 +295,7 @@ export class LeaderElection {
   private async release(): Promise<void> {
     const lease = this.held;
     this.held = undefined;
+    this.writtenAt = Number.NEGATIVE_INFINITY;
     if (lease === undefined) return;
     const spec = { ...lease.spec, holderIdentity: '', leaseDurationSeconds: 1 };
     try {

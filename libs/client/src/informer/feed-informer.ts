@@ -17,12 +17,15 @@ import { revisionOf } from '../cause/write-cause.ts';
 import { type ChangeFeed, FeedExpiredError } from '../change-feed/change-feed.ts';
 import type { ChangeHandler, FailureExplainer, Informer, InformerOptions } from './informer.ts';
 import { ObjectCache } from './object-cache.ts';
+import { selectionMatcher } from './selected-type.ts';
 
 const retryBackoff = { initialMs: 20, maxMs: 2000 };
 /** Where each attempt lists everything, because only following fails; as upstream's reflector. */
 const relistBackoff = { initialMs: 20, maxMs: 30_000 };
 /** Following works when it lasts this long: a feed may have nothing to tell. */
 const quietTime: Milliseconds = 5_000;
+/** One watch may end at once because its server stops. */
+const emptyEndsMax = 5;
 
 interface Failure {
   readonly in: 'listing' | 'following';
@@ -45,6 +48,9 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   private readonly firstSync = withResolvers();
   private hasSynced = false;
   private failure: Failure | undefined;
+  /** How often in a row the feed has ended before it was seen to work. */
+  private emptyEnds = 0;
+  private selects: ((object: T) => boolean) | undefined;
   /** The cache holds every change up to this revision. */
   private revision = 0;
   private running: Promise<void> | undefined;
@@ -53,7 +59,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
 
   constructor(
     readonly type: ResourceType<T>,
-    options: InformerOptions<T>,
+    private readonly options: InformerOptions<T>,
     private readonly feed: ChangeFeed<T>,
     private readonly host: Host,
     private readonly explain?: FailureExplainer,
@@ -116,6 +122,12 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     });
   }
 
+  receiverOf(written: T): Informer<T> | undefined {
+    if (this.lister.get(keyOf(written)) !== undefined) return this;
+    this.selects ??= selectionMatcher(this.type, this.options);
+    return this.selects(written) ? this : undefined;
+  }
+
   start(): Promise<void> {
     this.running ??= this.run();
     return this.synced();
@@ -136,11 +148,16 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
       try {
         if (!isListed) await this.relist();
         isListed = true;
+        let hasWorked = false;
         await this.follow(signal, () => {
+          hasWorked = true;
+          this.emptyEnds = 0;
           this.noteSuccess();
           retries.reset();
           relists.reset();
         });
+        if (!hasWorked && !signal.aborted && ++this.emptyEnds >= emptyEndsMax)
+          this.noteFailure('following', new Error('each watch ends at once, without an event'));
       } catch (error) {
         if (signal.aborted) return;
         const failedIn = isListed ? 'following' : 'listing';
@@ -149,9 +166,9 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
         if (error instanceof FeedExpiredError) this.logger.warn('changes have expired, listing again', { error });
         else this.noteFailure(failedIn, error);
       }
-      const listsInVain = !isListed && this.failure?.in === 'following';
+      const isInVain = this.failure?.in === 'following' && (!isListed || this.emptyEnds >= emptyEndsMax);
       await recoveryTimers(this.host)
-        .sleep((listsInVain ? relists : retries).next(), signal)
+        .sleep((isInVain ? relists : retries).next(), signal)
         .catch(ignoreAbort);
     }
   }
@@ -193,10 +210,14 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   /** Until the feed ends; `onWork` is called when it works. */
   private async follow(signal: AbortSignal, onWork: () => void): Promise<void> {
     const quiet = (this.failure ? recoveryTimers(this.host) : this.host.timers).after(quietTime, onWork);
+    let changeCount = 0;
     try {
       await runTask(
         forEachOf(this.feed.follow(String(this.revision), signal), (change) => {
           if (signal.aborted) return 'stop';
+          // The server has accepted the watch, which may still end at once.
+          if (changeCount++ === 0 && change.kind === 'bookmark' && Number(change.resourceVersion) === this.revision)
+            return this.emptyEnds < emptyEndsMax ? this.noteSuccess() : undefined;
           if (change.kind === 'present') this.store(change.object);
           else if (change.kind === 'gone') this.forget(change.key, Number(change.resourceVersion));
           this.advance(Number(change.resourceVersion));

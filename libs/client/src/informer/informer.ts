@@ -34,6 +34,8 @@ export interface Informer<T extends ApiObject> {
   readonly listedAt?: number;
   /** Resolves when the cache has seen this resourceVersion: read-your-writes. Rejects with `AbortedError`. */
   caughtUp(resourceVersion: string, signal?: AbortSignal): Promise<void>;
+  /** The informer to which a write of this object is reported: this one, a part of it, or none if the object is outside its selection. */
+  receiverOf?(written: T): Informer<T> | undefined;
 }
 
 /** Which objects an informer caches. */

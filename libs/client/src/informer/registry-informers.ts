@@ -9,7 +9,9 @@ import { RegistryFeed } from '../change-feed/registry-feed.ts';
 import { WatchFeed } from '../change-feed/watch-feed.ts';
 import { FeedInformer } from './feed-informer.ts';
 import type { FailureExplainer, Informer, InformerOptions, Informers } from './informer.ts';
+import { NamespacesInformer } from './namespaces-informer.ts';
 import type { InformerContext } from './registry-informer.ts';
+import { selectionOf, wholeTypeOf } from './selected-type.ts';
 
 /** What informers need from outside that watch an API server over HTTPS, of any Kubernetes: `api` is an `HttpApiClient`. */
 export interface WatchInformerContext {
@@ -21,18 +23,28 @@ export interface WatchInformerContext {
   readonly skipsUnserved?: boolean | undefined;
 }
 
-/** Informers for one process. Nothing runs before `start`; informers that are asked for later run after the next `start`. */
+/**
+ * Informers for one process. Nothing runs before `start`; informers that are asked for later run after the next `start`. With `namespaces`, those of
+ * namespaced kinds cache no others.
+ */
 export function createInformers(
   context: InformerContext | WatchInformerContext,
   explain?: FailureExplainer,
+  namespaces?: readonly string[],
 ): Informers {
-  return new FeedInformers(context, explain);
+  return new FeedInformers(context, explain, namespaces);
+}
+
+/** Whether a cache needs an API server's watch: the registry log has all objects of a resource, whole. */
+export function isFiltered(type: ResourceType<ApiObject>, namespaces: readonly string[] | undefined): boolean {
+  return selectionOf(type) !== undefined || (namespaces !== undefined && kindFactsOf(type)?.namespaced !== false);
 }
 
 class FeedInformers implements Informers {
   private readonly informers = new Map<string, Pick<FeedInformer<ApiObject>, 'start' | 'stop' | 'problem'>>();
   /** Those without a selection: key functions ask for them with every change. */
   private readonly ofWholeType = new WeakMap<object, unknown>();
+  private readonly ofNamespaces = new Map<string, unknown>();
   private stopped = false;
   /** Set while a user's code watches the nodes' heartbeats: it gets each of them. */
   private unskipped: Timer | undefined;
@@ -40,9 +52,12 @@ class FeedInformers implements Informers {
   constructor(
     private readonly context: InformerContext | WatchInformerContext,
     private readonly explain?: FailureExplainer,
+    private readonly namespaces?: readonly string[],
   ) {}
 
   for<T extends ApiObject>(type: ResourceType<T>, options: InformerOptions<T> = {}): Informer<T> {
+    if (isFiltered(type, this.namespaces) || options.labelSelector || options.metadataOnly)
+      return this.filtered(wholeTypeOf(type), { ...selectionOf(type), ...options });
     const { fieldSelector = '', namespace = '', route = '*', objectName = '*' } = options;
     const isWhole = fieldSelector === '' && namespace === '' && route === '*' && objectName === '*';
     const whole = isWhole ? (this.ofWholeType.get(type) as FeedInformer<T> | undefined) : undefined;
@@ -56,12 +71,7 @@ class FeedInformers implements Informers {
       existing.addIndexes(options);
       return existing;
     }
-    const informer = new FeedInformer(type, options, this.feedOf(type, options), this.context.host, this.explain);
-    this.informers.set(id, informer);
-    const isOfService = 'sharesObjects' in this.context && this.context.sharesObjects;
-    if (!isOfService && includesNodeLeases(type, namespace))
-      this.unskipped ??= this.context.host.timers.preventSkips?.();
-    return informer;
+    return this.create(id, type, options, kindFactsOf(type)?.converted !== true);
   }
 
   get problem(): string | undefined {
@@ -80,10 +90,51 @@ class FeedInformers implements Informers {
     await Promise.all([...this.informers.values()].map((informer) => informer.stop()));
   }
 
-  private feedOf<T extends ApiObject>(type: ResourceType<T>, selection: ChangeSelection): ChangeFeed<T> {
+  private filtered<T extends ApiObject>(type: ResourceType<T>, options: InformerOptions<T>): Informer<T> {
+    const { labelSelector = '', fieldSelector = '', metadataOnly = false, namespace = '' } = options;
+    const id = JSON.stringify([type.group, type.version, type.resource, labelSelector, fieldSelector, metadataOnly]);
+    const inNamespace = (name: string): Informer<T> => {
+      const existing = this.informers.get(id + name) as FeedInformer<T> | undefined;
+      existing?.addIndexes(options);
+      return existing ?? this.create(id + name, type, { ...options, namespace: name }, false);
+    };
+    if (namespace !== '' || !this.namespaces || !isFiltered(type, this.namespaces)) return inNamespace(namespace);
+    const existing = this.ofNamespaces.get(id) as Informer<T> | undefined;
+    if (existing !== undefined && options.indexes === undefined) return existing;
+    const parts = new Map(this.namespaces.map((name) => [name, inNamespace(name)]));
+    const informer = existing ?? new NamespacesInformer(type, parts);
+    this.ofNamespaces.set(id, informer);
+    return informer;
+  }
+
+  private create<T extends ApiObject>(
+    id: string,
+    type: ResourceType<T>,
+    options: InformerOptions<T>,
+    readsLog: boolean,
+  ): Informer<T> {
+    const informer = new FeedInformer(
+      type,
+      options,
+      this.feedOf(type, options, readsLog),
+      this.context.host,
+      this.explain,
+    );
+    this.informers.set(id, informer);
+    const isOfService = 'sharesObjects' in this.context && this.context.sharesObjects;
+    if (!isOfService && includesNodeLeases(type, options.namespace ?? ''))
+      this.unskipped ??= this.context.host.timers.preventSkips?.();
+    return informer;
+  }
+
+  private feedOf<T extends ApiObject>(
+    type: ResourceType<T>,
+    selection: ChangeSelection,
+    readsLog: boolean,
+  ): ChangeFeed<T> {
     const { context } = this;
     const feed =
-      'bus' in context && kindFactsOf(type)?.converted !== true
+      readsLog && 'bus' in context
         ? new RegistryFeed(type, selection, context)
         : new WatchFeed(type, selection, context.api, context.host.random);
     const isOptional = 'skipsUnserved' in context && context.skipsUnserved && isPortable(type);

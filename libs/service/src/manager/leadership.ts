@@ -1,4 +1,4 @@
-import { type ApiClient, LeaderElection, type LeaderElectionOptions } from '@orrery/client';
+import { type ApiClient, LeaderElection, type LeaderElectionOptions, type LeaseGuard } from '@orrery/client';
 import type { Host } from '@orrery/runtime';
 import type { Leader } from '../service.ts';
 
@@ -20,6 +20,11 @@ export class Leadership implements Leader {
 
   get isLeader(): boolean {
     return this.election?.leading ?? true;
+  }
+
+  /** `undefined` where there is no election. */
+  get lease(): LeaseGuard | undefined {
+    return this.election;
   }
 
   async leaveLeadership(): Promise<void> {
