@@ -52,7 +52,7 @@ export class CloudControllers {
 
   private createRuntime(signal: AbortSignal): ControllerRuntime {
     const { cluster } = this.manager;
-    const runtime = new ControllerRuntime(cluster, { metrics: this.metrics });
+    const runtime = new ControllerRuntime(cluster, { metrics: this.metrics, lease: this.leadership?.lease });
     const { informers } = runtime;
     const cloud = measuredCloud(this.createCloud(informers, signal), this.durations);
     const events = (component: string) => new ApiEventRecorder(cluster.api, cluster.host, { component });

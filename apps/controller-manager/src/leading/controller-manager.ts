@@ -51,7 +51,8 @@ export class ControllerManager implements HealthCheck {
 
   private async lead(signal: AbortSignal): Promise<void> {
     const { cluster } = this.manager;
-    const runtime = new ControllerRuntime({ ...cluster, skipsUnserved: true }, { metrics: this.controllerMetrics });
+    const options = { metrics: this.controllerMetrics, lease: this.leadership.lease };
+    const runtime = new ControllerRuntime({ ...cluster, skipsUnserved: true }, options);
     const graph = new ObjectGraph(cluster, KubernetesRelease.of(this.config));
     const register = (): void => {
       this.register(runtime, graph);

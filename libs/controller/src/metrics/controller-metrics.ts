@@ -21,6 +21,7 @@ export class ControllerMetrics {
   private readonly panics: Series<Value>;
   private readonly durations: Series<Histogram>;
   private readonly queues = new Map<string, () => number>();
+  private readonly problems = new Map<string, () => string | undefined>();
   private readonly queueMetrics: QueueMetrics;
 
   /** `queueNames`: what the queues of controllers are called, where that is not the controller's name. */
@@ -60,6 +61,15 @@ export class ControllerMetrics {
       { name: 'workqueue_depth', help: 'Current depth of workqueue by workqueue', labels: ['name', 'controller'] },
       () => [...this.queues].map(([controller, depth]) => [[this.queueName(controller), controller], depth()] as const),
     );
+    registry.computed(
+      'gauge',
+      {
+        name: 'orrery_controller_blocked',
+        help: '1 if the controller cannot work: its start, a cache or the Lease fails, or all its workers hang',
+        labels,
+      },
+      () => [...this.problems].map(([controller, problem]) => [[controller], problem() === undefined ? 0 : 1] as const),
+    );
     this.queueMetrics = new QueueMetrics(registry);
   }
 
@@ -80,6 +90,11 @@ export class ControllerMetrics {
   /** Shows the depth of a controller's queue; a later one of that name takes its place. */
   watchQueue(controller: string, depth: () => number): void {
     this.queues.set(controller, depth);
+  }
+
+  /** Shows whether something keeps a controller from its work; a later one of that name takes its place. */
+  watchProblem(controller: string, problem: () => string | undefined): void {
+    this.problems.set(controller, problem);
   }
 
   /** Counts and times what goes through a controller's queue. */

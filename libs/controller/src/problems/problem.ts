@@ -54,8 +54,14 @@ const mistakes = [TypeError, ReferenceError, RangeError, InvariantError, Declara
 /** Quota and admission answer Forbidden too; only its wording tells a refusal of authorization from them. */
 const notAuthorized = /User ".*" cannot \w+ /;
 
+/** `fetch` reports a network error as a `TypeError`: before the response, and within its body. */
+function isFailedFetch(error: unknown): boolean {
+  return error instanceof TypeError && (error.message === 'fetch failed' || error.message === 'terminated');
+}
+
 function kindOf(error: unknown): ControllerProblem['kind'] {
   if (error instanceof TerminalError) return 'terminal';
+  if (isFailedFetch(error)) return 'error';
   if (mistakes.some((mistake) => error instanceof mistake)) return 'mistake';
   if (isForbidden(error) && notAuthorized.test((error as ApiError).message)) return 'no-rights';
   return isUnknownResource(error) ? 'unknown-kind' : 'error';

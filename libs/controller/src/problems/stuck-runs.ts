@@ -14,6 +14,8 @@ interface Watched {
 
 /** Notices runs that never return. One timer serves all runs of a controller, and none is set while it rests. */
 export class StuckRuns {
+  /** The keys whose runs have been reported and have not ended. */
+  readonly keys = new Set<string>();
   private readonly runs = new Map<string, Watched>();
   private timer: Timer | undefined;
 
@@ -29,6 +31,7 @@ export class StuckRuns {
 
   end(key: string): void {
     this.runs.delete(key);
+    this.keys.delete(key);
   }
 
   stop(): void {
@@ -41,6 +44,7 @@ export class StuckRuns {
       run.writeCount = run.progress.writeCount;
       if (run.silentFor < stuckAfter) continue;
       this.runs.delete(key);
+      this.keys.add(key);
       this.report(key);
     }
     const isFlowing = [...this.runs.values()].every(({ silentFor }) => silentFor === 0);

@@ -1,7 +1,7 @@
 import type { ApiObject, ObjectKey, ResourceType } from '@orrery/api/objects';
-import type { ApiClient, Informers, WriteCause } from '@orrery/client';
+import { type ApiClient, type Informers, selectionOf, type WriteCause } from '@orrery/client';
 import type { Logger, Milliseconds } from '@orrery/runtime';
-import { checkOptionNames, checkResourceType } from './declaration-error.ts';
+import { checkOptionNames, checkResourceType, DeclarationError } from './declaration-error.ts';
 import type { Outcome } from './outcome.ts';
 import type { Right } from './right.ts';
 import type { SyncingReconciler } from './sync-context.ts';
@@ -12,7 +12,7 @@ export interface ReconcileContext {
   readonly signal: AbortSignal;
   /**
    * The API, remembering what is written through it: the same key is not reconciled again before the caches of the types that the reconciler
-   * declares (`for`, `owns`, `watches`) have seen those writes. Write through this one.
+   * declares (`for`, `owns`, `watches`) have seen those writes, or its `cacheTimeout` has passed. Write through this one.
    */
   readonly api: ApiClient;
   /** Adds the `reconcileID` to each line. */
@@ -32,8 +32,8 @@ export interface ReconcilerInstance {
    */
   reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome>;
   /**
-   * Called once, after the caches are filled and before the first run: for sources of work that are no informer. Ends all it started when
-   * `signal` aborts.
+   * Called after the caches are filled and before the first run: for sources of work that are no informer. Ends all it started when
+   * `signal` aborts. If it throws in an operator that has started before, its signal aborts and it is called again, with backoff.
    */
   start?(enqueue: (key: ObjectKey) => void, signal: AbortSignal): void | Promise<void>;
 }
@@ -56,8 +56,10 @@ export interface ReconcilerOptions<T extends ApiObject> {
   readonly owns?: readonly ResourceType<ApiObject>[];
   /** Other objects whose changes start a reconcile, made with `watch`. */
   readonly watches?: readonly Watch[];
-  /** For logs and `--controllers`. Default: the class name in kebab case without `Reconciler`. */
+  /** For logs, `--controllers`, the field manager and the finalizer. Default: the class name in kebab case without `Reconciler`. */
   readonly name?: string;
+  /** Earlier values of `name` or `finalizer`. `sync` takes over their finalizers, fields and children; without `finalize`, the finalizers are removed. */
+  readonly formerNames?: readonly string[];
   /** Keys worked on at once. Default 16. */
   readonly concurrency?: number;
   /** Longest pause between attempts at a key that fails. Default 1,000,000. */
@@ -66,8 +68,12 @@ export interface ReconcilerOptions<T extends ApiObject> {
   readonly timeout?: Milliseconds;
   /** What it asks of the API beyond what `for`, `owns` and `watches` imply; for the operator's manifests. */
   readonly rights?: readonly Right[];
-  /** After a `sync` that returns, deletes the objects that earlier runs have applied and this one has not. Default false. */
-  readonly prune?: boolean;
+  /** After a `sync` that returns, deletes the objects that earlier runs have applied and this one has not. `when-done` spares them if it returns `requeueAfter`. Default false. */
+  readonly prune?: boolean | 'when-done';
+  /** Lets `apply` take an existing object that has no controller: `orphans` if this reconciler has applied it before, or `any`. Default: none. */
+  readonly adopt?: 'orphans' | 'any';
+  /** How long the next run of a key waits for the caches to show this run's writes; may be `Infinity`. Default 5,000. */
+  readonly cacheTimeout?: Milliseconds;
   /** Holds objects until `finalize` is done. Default `<group>/<name>`. */
   readonly finalizer?: string;
 }
@@ -78,11 +84,14 @@ const optionNames = [
   'owns',
   'watches',
   'name',
+  'formerNames',
   'concurrency',
   'retryDelayMax',
   'timeout',
   'rights',
   'prune',
+  'adopt',
+  'cacheTimeout',
   'finalizer',
 ] satisfies (keyof ReconcilerOptions<ApiObject>)[];
 
@@ -108,6 +117,7 @@ export function Reconciler<T extends ApiObject>(options: ReconcilerOptions<T>): 
     const subject = `@Reconciler of ${target.name}`;
     checkOptionNames(subject, options, optionNames);
     for (const type of followedTypes(options)) checkResourceType(subject, type);
+    checkValues(subject, options);
     settingsByClass.set(target, {
       ...options,
       for: options.for as ResourceType<ApiObject>,
@@ -118,6 +128,17 @@ export function Reconciler<T extends ApiObject>(options: ReconcilerOptions<T>): 
       retryDelayMax: options.retryDelayMax ?? 1_000_000,
     });
   };
+}
+
+function checkValues(subject: string, options: ReconcilerOptions<ApiObject>): void {
+  const { for: own, formerNames = [], adopt = 'orphans', cacheTimeout = 0 } = options;
+  const problem =
+    (own && selectionOf(own)?.metadataOnly && 'needs the whole objects of "for", without metadataOnly') ||
+    (!(Array.isArray(formerNames) && formerNames.every((name) => name && typeof name === 'string')) &&
+      'takes a list of names as "formerNames"') ||
+    (!['orphans', 'any'].includes(adopt) && `takes 'orphans' or 'any' as "adopt"`) ||
+    (!(typeof cacheTimeout === 'number' && cacheTimeout >= 0) && 'takes milliseconds as "cacheTimeout"');
+  if (problem) throw new DeclarationError(`${subject} ${problem}`);
 }
 
 /** A class without `@Reconciler` was registered. */

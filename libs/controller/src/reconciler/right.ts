@@ -11,10 +11,13 @@ export interface Right {
   readonly resource: string;
   /** What it allows. */
   readonly verbs: readonly Verb[];
+  /** Set for a cluster-scoped custom resource, which no Role can grant. */
+  readonly isClusterScoped?: true;
 }
 
 /** An entry of `rights`: `may('get', Secret)`, `may('create', Pod, 'eviction')`. */
 export function may(verbs: Verb | readonly Verb[], type: GroupVersionResource, subresource?: string): Right {
   const resource = subresource === undefined ? type.resource : `${type.resource}/${subresource}`;
-  return { group: type.group, resource, verbs: [verbs].flat() };
+  const isClusterScoped = 'namespaced' in type && type.namespaced === false;
+  return { group: type.group, resource, verbs: [verbs].flat(), ...(isClusterScoped && { isClusterScoped }) };
 }

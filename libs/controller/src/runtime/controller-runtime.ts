@@ -2,8 +2,10 @@ import type { ApiObject, ResourceType } from '@orrery/api/objects';
 import {
   type ApiClient,
   createInformers,
+  guardedBy,
   type InformerContext,
   type Informers,
+  type LeaseGuard,
   resourceName,
   type WatchInformerContext,
 } from '@orrery/client';
@@ -13,6 +15,7 @@ import { advice, type ControllerProblem, problemOf } from '../problems/problem.t
 import type { AnyReconciler } from '../reconciler/reconciler.ts';
 import type { Tracer } from '../tracing/tracer.ts';
 import { Controller } from './controller.ts';
+import { TimeSlices } from './time-slices.ts';
 import { UsedInformers } from './used-informers.ts';
 
 /** Options of a `ControllerRuntime`. */
@@ -23,6 +26,10 @@ export interface ControllerRuntimeOptions {
   readonly tracer?: Tracer;
   /** Told of each problem that is logged. */
   readonly onProblem?: (problem: ControllerProblem) => void;
+  /** The only namespaces whose objects are cached. Default: all. */
+  readonly namespaces?: readonly string[] | undefined;
+  /** The `LeaderElection` under which it runs. Runs write nothing while its Lease is in doubt. */
+  readonly lease?: LeaseGuard | undefined;
 }
 
 /**
@@ -33,13 +40,15 @@ export class ControllerRuntime {
   /** Shared by all reconcilers; ask it for listers before `start`. */
   readonly informers: Informers;
   private readonly controllers: Controller[] = [];
+  private readonly slices: TimeSlices;
   private state: 'new' | 'started' | 'stopped' = 'new';
 
   constructor(
     private readonly context: InformerContext | WatchInformerContext,
     private readonly options: ControllerRuntimeOptions = {},
   ) {
-    this.informers = createInformers(context, (type, error) => this.explain(type, error));
+    this.informers = createInformers(context, (type, error) => this.explain(type, error), options.namespaces);
+    this.slices = new TimeSlices(context.host);
   }
 
   /**
@@ -58,7 +67,9 @@ export class ControllerRuntime {
       new Controller({
         ...this.options,
         host: this.context.host,
-        api,
+        api: guardedBy(api, this.options.lease),
+        slices: this.slices,
+        isHandled: (type, finalizer) => this.controllers.some((one) => one.handles(type, finalizer)),
         reconciler: isFactory ? reconciler(used) : reconciler,
         informers: used,
         cachesFilled: () => (isFactory ? used.synced() : this.informers.start()),
@@ -75,6 +86,26 @@ export class ControllerRuntime {
     this.state = 'started';
     const filled = this.informers.start();
     await Promise.all([filled, ...this.controllers.map((controller) => controller.start())]);
+  }
+
+  /** After `start` has rejected: starts the controllers that failed again, with backoff. Resolves when all work, or after `stop`. */
+  async retryStart(): Promise<void> {
+    await Promise.all(this.controllers.map((controller) => controller.retryStart()));
+  }
+
+  /** The keys whose last run has failed, and that wait for a retry. */
+  failures(): ControllerProblem[] {
+    return this.controllers.flatMap((controller) => controller.failures());
+  }
+
+  /** Retries those keys now, without their backoff. */
+  retryFailures(): void {
+    for (const controller of this.controllers) controller.retryFailures();
+  }
+
+  /** Names a run that has neither returned nor written for two minutes; `undefined` if there is none. */
+  get stuckRun(): string | undefined {
+    return this.controllers.find(({ stuckRun }) => stuckRun !== undefined)?.stuckRun;
   }
 
   /** Resolves when nothing of it runs any more. May be called at any time and twice. */

@@ -12,10 +12,10 @@ import {
   type ApiClient,
   controllerOf,
   type Informer,
+  type Informers,
   kindFactsOf,
   revisionOf,
   WorkQueue,
-  type WriteCause,
   withCause,
 } from '@orrery/client';
 import {
@@ -24,16 +24,18 @@ import {
   errorTypeOf,
   type Host,
   type Logger,
+  recoveryTimers,
   type Task,
   type Timer,
   taskPromise,
 } from '@orrery/runtime';
 import type { ReconcileResult } from '../metrics/controller-metrics.ts';
-import { RunTimeoutError } from '../problems/problem.ts';
+import { type ControllerProblem, RunTimeoutError } from '../problems/problem.ts';
 import { ProblemLog } from '../problems/problem-log.ts';
 import { StuckRuns } from '../problems/stuck-runs.ts';
 import { WriteCircles } from '../problems/write-circles.ts';
 import { DeclarationError } from '../reconciler/declaration-error.ts';
+import { declaredInformers } from '../reconciler/declared-informers.ts';
 import type { Outcome } from '../reconciler/outcome.ts';
 import {
   type AnyReconciler,
@@ -43,12 +45,15 @@ import {
   settingsOf,
 } from '../reconciler/reconciler.ts';
 import type { SyncingReconciler } from '../reconciler/sync-context.ts';
-import { ObjectSync } from '../sync/object-sync.ts';
+import { ObjectSync, type SyncParts } from '../sync/object-sync.ts';
 import { startRunSpan } from '../tracing/run-span.ts';
 import { inSpan, tracedApi } from '../tracing/tracer.ts';
 import type { ControllerRuntimeOptions } from './controller-runtime.ts';
+import { ReconcilerStart } from './reconciler-start.ts';
+import { type Run, runContext } from './run.ts';
 import { RunCauses } from './run-causes.ts';
 import { withTimeout } from './run-timeout.ts';
+import type { TimeSlices } from './time-slices.ts';
 import { TrackedApi } from './tracked-api.ts';
 import type { UsedInformers } from './used-informers.ts';
 
@@ -59,14 +64,7 @@ const circlePause = 5000;
 /** A stop waits so long for runs; less than another leader waits after this one has lost its lease. */
 const stopTimeout = 3000;
 const noKeys: readonly ObjectKey[] = [];
-
-interface Run {
-  readonly key: ObjectKey;
-  /** The key as text. */
-  readonly id: string;
-  readonly api: TrackedApi;
-  readonly cause: WriteCause & { readonly reconcileId: string };
-}
+const noInformers: readonly Informer<ApiObject>[] = [];
 
 export interface ControllerParts extends ControllerRuntimeOptions {
   readonly reconciler: AnyReconciler;
@@ -75,13 +73,17 @@ export interface ControllerParts extends ControllerRuntimeOptions {
   readonly cachesFilled: () => Promise<void>;
   readonly api: ApiClient;
   readonly host: Host;
+  readonly slices: TimeSlices;
+  readonly isHandled: SyncParts['isHandled'];
 }
 
 /** One reconciler with its queue and workers. */
 export class Controller {
   readonly settings: ReconcilerSettings;
   private readonly queue: WorkQueue<ObjectKey>;
-  private readonly informersByType = new Map<string, Informer<ApiObject>>();
+  private readonly informers: Informers;
+  /** That of `for` comes first. */
+  private readonly informersByType = new Map<string, Informer<ApiObject>[]>();
   private readonly subscriptions: Subscription[] = [];
   private readonly stopping = new AbortController();
   private readonly logger: Logger;
@@ -92,14 +94,25 @@ export class Controller {
   private readonly runs = new Set<Run>();
   private readonly circles: WriteCircles;
   private readonly pauses = new Set<Timer>();
+  private readonly failing = new Map<string, { readonly key: ObjectKey; readonly problem: ControllerProblem }>();
+  private readonly reconcilerStart: ReconcilerStart;
+  private starting: Promise<void> | undefined;
   private workers: Promise<void>[] = [];
 
   constructor(private readonly parts: ControllerParts) {
-    const { reconciler, informers, host, metrics } = parts;
+    const { reconciler, host, metrics } = parts;
     this.settings = settingsOf(reconciler);
+    const informers = declaredInformers(parts.informers, this.settings);
+    this.informers = informers;
     const { name, retryDelayMax } = this.settings;
     this.logger = host.logger.child({ controller: name });
-    this.reconciler = byKey(parts, this.settings);
+    this.reconciler = byKey(reconciler, this.settings, { ...parts, informers, logger: this.logger });
+    this.reconcilerStart = new ReconcilerStart(
+      this.reconciler,
+      (key) => this.enqueue(key),
+      this.stopping.signal,
+      this.logger,
+    );
     this.causes = new RunCauses(host.clock);
     this.problems = new ProblemLog(name, this.logger, parts.onProblem);
     this.stuckRuns = new StuckRuns(host.timers, (key) => this.problems.stuck(key));
@@ -114,24 +127,42 @@ export class Controller {
       observer: metrics?.followQueue(name, host.clock),
     });
     metrics?.watchQueue(name, () => this.queue.length);
+    metrics?.watchProblem(name, () => this.problem);
     for (const type of followedTypes(this.settings)) {
-      this.informersByType.set(typeId(type), informers.for(type));
+      const known = this.informersByType.get(typeId(type)) ?? [];
+      this.informersByType.set(typeId(type), [...new Set([...known, informers.for(type)])]);
     }
   }
 
   /** Resolves when the workers run. */
-  async start(): Promise<void> {
-    const { signal } = this.stopping;
+  start(): Promise<void> {
+    this.starting = this.startOnce();
+    return this.starting;
+  }
+
+  /** Resolves when the workers run, or the controller has stopped. */
+  async retryStart(): Promise<void> {
+    await this.starting?.catch(async () => {
+      await this.reconcilerStart.repeat(recoveryTimers(this.parts.host));
+      this.startWorkers();
+    });
+  }
+
+  private async startOnce(): Promise<void> {
     await this.parts.cachesFilled();
-    if (signal.aborted) return;
-    await this.startReconciler(signal);
-    if (signal.aborted) return;
+    if (this.stopping.signal.aborted) return;
+    await this.reconcilerStart.attempt();
+    this.startWorkers();
+  }
+
+  private startWorkers(): void {
+    if (this.stopping.signal.aborted) return;
     const { for: resource, predicate = () => true } = this.settings;
     if (resource !== undefined)
-      this.subscribe(resource, (object) => (predicate(object, this.parts.informers) ? [keyOf(object)] : []));
+      this.subscribe(resource, (object) => (predicate(object, this.informers) ? [keyOf(object)] : []));
     for (const type of this.settings.owns) this.subscribe(type, (object) => ownerKeys(object, resource));
     for (const { type, keys } of this.settings.watches) {
-      this.subscribe(type, (object) => keys(object, this.parts.informers));
+      this.subscribe(type, (object) => keys(object, this.informers));
     }
     this.workers = [taskPromise(this.work())];
   }
@@ -160,21 +191,43 @@ export class Controller {
     return this.queue.idle();
   }
 
-  private async startReconciler(signal: AbortSignal): Promise<void> {
-    try {
-      await this.reconciler.start?.((key) => {
-        this.circles.excuse(keyText(key));
-        this.causes.note(keyText(key));
-        this.queue.add(key);
-      }, signal);
-    } catch (error) {
-      if (!signal.aborted) this.logger.error('controller did not start', { error });
-      throw error;
-    }
+  /** A reconciler that takes keys may remove any finalizer of its kind. */
+  handles(type: ResourceType<ApiObject>, finalizer: string): boolean {
+    const { for: own } = this.settings;
+    if (own?.group !== type.group || own.resource !== type.resource) return false;
+    return !(this.reconciler instanceof ObjectSync) || this.reconciler.finalizers.handled.includes(finalizer);
+  }
+
+  failures(): ControllerProblem[] {
+    return [...this.failing.values()].map(({ problem }) => problem);
+  }
+
+  retryFailures(): void {
+    for (const { key } of this.failing.values()) this.enqueue(key);
+  }
+
+  get stuckRun(): string | undefined {
+    const [key] = this.stuckRuns.keys;
+    return key === undefined ? undefined : `the reconcile of ${key} by ${this.settings.name} does not return`;
+  }
+
+  private get problem(): string | undefined {
+    const { lease, informers } = this.parts;
+    if (this.stopping.signal.aborted) return lease?.problem;
+    const hangs = this.stuckRuns.keys.size >= this.settings.concurrency;
+    return (
+      lease?.problem ?? this.reconcilerStart.problem ?? informers.usedProblem ?? (hangs ? this.stuckRun : undefined)
+    );
+  }
+
+  private enqueue(key: ObjectKey): void {
+    this.circles.excuse(keyText(key));
+    this.causes.note(keyText(key));
+    this.queue.add(key);
   }
 
   private subscribe(type: ResourceType<ApiObject>, keys: (object: ApiObject) => readonly ObjectKey[]): void {
-    const subscription = this.parts.informers.for(type).onChange((change) => {
+    const subscription = this.informers.for(type).onChange((change) => {
       const { previous, current } = change;
       // Each key once: a worker that waits takes the first at once, and would look at the second after it for nothing.
       const before = previous === undefined ? noKeys : keys(previous);
@@ -204,6 +257,15 @@ export class Controller {
       yield* this.reconcileOnce(run);
       this.runs.delete(run);
       this.release(run);
+      yield* this.awaitSlice();
+    }
+  }
+
+  private *awaitSlice(): Task<void> {
+    while (this.queue.length > 0) {
+      const pause = this.parts.slices.pause();
+      if (pause === undefined) return;
+      yield* awaited(pause);
     }
   }
 
@@ -211,14 +273,15 @@ export class Controller {
     const { host, tracer } = this.parts;
     const { name: controller, for: resource } = this.settings;
     const id = keyText(key);
-    const informerOf = (type: ResourceType<ApiObject>) => this.informersByType.get(typeId(type));
-    const subject = revisionOf(resource && informerOf(resource)?.lister.get(key));
+    const informersOf = (type: ResourceType<ApiObject>) => this.informersByType.get(typeId(type)) ?? noInformers;
+    const subject = revisionOf(resource && informersOf(resource)[0]?.lister.get(key));
     const reconcileId = host.ids.uuid();
     const reason = this.causes.take(id);
     const span = host.spans && startRunSpan(host.spans, key, { controller, reconcileId, ...reason });
     const cause = { controller, reconcileId, subject, ...reason, ...(span && { span }) };
     const api = withCause(this.parts.api, cause);
-    return { key, id, cause, api: new TrackedApi(tracer === undefined ? api : tracedApi(api, tracer), informerOf) };
+    const tracked = new TrackedApi(tracer === undefined ? api : tracedApi(api, tracer), informersOf);
+    return { key, id, cause, api: tracked, isInterrupted: false };
   }
 
   private *reconcileOnce(run: Run): Task<void> {
@@ -236,7 +299,9 @@ export class Controller {
     try {
       const outcome = yield* awaited(this.call(run));
       run.cause.span?.end();
+      if (run.isInterrupted) return this.retry(run);
       this.queue.forget(run.key);
+      this.failing.delete(run.id);
       this.problems.succeeded(run.id);
       if (outcome?.kind !== 'requeue-after') return 'success';
       this.causes.passOn(run.id, run.cause, 'timer', outcome.delay);
@@ -244,18 +309,21 @@ export class Controller {
       return 'requeue_after';
     } catch (error) {
       run.cause.span?.end(error instanceof ApiError ? error.status.reason : errorTypeOf(error));
-      return this.stopping.signal.aborted ? 'error' : this.failed(run, error);
+      if (this.stopping.signal.aborted) return 'error';
+      return run.isInterrupted ? this.retry(run) : this.failed(run, error);
     }
   }
 
   /** Plain JavaScript may return nothing. */
-  private call({ key, id, api, cause }: Run): Promise<Outcome | undefined> {
+  private call(run: Run): Promise<Outcome | undefined> {
+    const { key, id, cause } = run;
     const reconcileID = cause.reconcileId;
     const { tracer, host } = this.parts;
     const { name, timeout } = this.settings;
     const { signal: stopping } = this.stopping;
     const logger = this.logger.child({ reconcileID });
-    const plain = (signal = stopping) => this.reconciler.reconcile(key, { signal, api, logger, cause });
+    const plain = (signal = stopping) =>
+      this.reconciler.reconcile(key, runContext(run, signal, logger, this.parts.lease));
     const limited = timeout === undefined ? plain : () => withTimeout(host.timers, timeout, stopping, plain);
     if (tracer === undefined) return limited();
     return inSpan(
@@ -266,18 +334,25 @@ export class Controller {
     );
   }
 
-  private failed({ key, id, api, cause }: Run, error: unknown): ReconcileResult {
-    const reconcileID = cause.reconcileId;
-    if (error instanceof RunTimeoutError) api.revoke();
-    const { kind } = this.problems.failed(id, error, { reconcileID, failures: this.queue.failures(key) });
-    if (kind === 'terminal') {
-      this.queue.forget(key);
-      return 'terminal';
-    }
-    if (kind === 'mistake') this.parts.metrics?.panicked(this.settings.name);
+  private retry({ key, id, cause }: Run): ReconcileResult {
     this.causes.passOn(id, cause, 'retry');
     this.queue.addRateLimited(key);
     return 'error';
+  }
+
+  private failed(run: Run, error: unknown): ReconcileResult {
+    const { key, id, api, cause } = run;
+    const reconcileID = cause.reconcileId;
+    if (error instanceof RunTimeoutError) api.revoke();
+    const problem = this.problems.failed(id, error, { reconcileID, failures: this.queue.failures(key) });
+    if (problem.kind === 'terminal') {
+      this.queue.forget(key);
+      this.failing.delete(id);
+      return 'terminal';
+    }
+    if (problem.kind === 'mistake') this.parts.metrics?.panicked(this.settings.name);
+    this.failing.set(id, { key, problem });
+    return this.retry(run);
   }
 
   /** Frees the key for its next run: at once, or after a pause where it runs in a circle. */
@@ -299,7 +374,10 @@ export class Controller {
       if (api.hasUnseenDeletion && !this.stopping.signal.aborted) this.queue.add(key);
     };
     const deadline = new AbortController();
-    const timer = this.parts.host.timers.after(seenTimeout, () => deadline.abort());
+    const { cacheTimeout = seenTimeout } = this.settings;
+    const timer = Number.isFinite(cacheTimeout)
+      ? this.parts.host.timers.after(cacheTimeout, () => deadline.abort())
+      : undefined;
     try {
       yield* awaited(api.seen(AbortSignal.any([deadline.signal, this.stopping.signal])));
       requeueIfUnseen();
@@ -310,14 +388,13 @@ export class Controller {
       // It rejects only at the stop.
       api.seen(this.stopping.signal).then(requeueIfUnseen, () => undefined);
     } finally {
-      timer.cancel();
+      timer?.cancel();
     }
   }
 }
 
 /** The reconciler in the style that takes keys. */
-function byKey(parts: ControllerParts, settings: ReconcilerSettings): ReconcilerInstance {
-  const { reconciler } = parts;
+function byKey(reconciler: AnyReconciler, settings: ReconcilerSettings, parts: SyncParts): ReconcilerInstance {
   if ('reconcile' in reconciler) return reconciler;
   if ('sync' in reconciler) return new ObjectSync(reconciler as SyncingReconciler, settings, parts);
   throw new DeclarationError(`${settings.name} needs a method sync(object, context) or reconcile(key, context)`);

@@ -8,7 +8,7 @@ export interface Term {
   register(): void;
   /** All caches are synced and all workers run. */
   started(): void;
-  /** Not called for a start that the end of the term interrupted. */
+  /** Not called for a start that the end of the term interrupted. The controllers that failed are started again, and `started` may still follow. */
   failed?(error: unknown): void;
   /** Stops what runs beside the runtime. */
   stop?(): Promise<void>;
@@ -18,6 +18,8 @@ export interface Term {
 export class LeaderTerms {
   private runtime: ControllerRuntime | undefined;
   private failure: string | undefined;
+  /** Why the reconcilers of the last term could not be made. No retry within the process is likely to help. */
+  fatalProblem: string | undefined;
 
   get isRunning(): boolean {
     return this.runtime !== undefined;
@@ -25,31 +27,43 @@ export class LeaderTerms {
 
   /** Why the controllers do not work; `undefined` when they do. */
   get problem(): string | undefined {
-    return this.failure ?? this.runtime?.informers.problem;
+    return this.fatalProblem ?? this.failure ?? this.runtime?.informers.problem;
+  }
+
+  get stuckRun(): string | undefined {
+    return this.runtime?.stuckRun;
   }
 
   /** Resolves when `signal` has aborted and the controllers have stopped. */
   async run(term: Term, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     this.runtime = term.runtime;
-    this.failure = undefined;
+    this.fatalProblem = undefined;
     const over = new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
     const starting = this.start(term, signal);
     await over;
     this.runtime = undefined;
     await Promise.all([term.runtime.stop(), term.stop?.()]);
     await starting;
+    this.failure = undefined;
   }
 
   private async start(term: Term, signal: AbortSignal): Promise<void> {
     try {
       term.register();
+    } catch (error) {
+      this.fatalProblem = errorMessage(error);
+      return term.failed?.(error);
+    }
+    try {
       await term.runtime.start();
-      if (!signal.aborted) term.started();
     } catch (error) {
       if (signal.aborted) return;
       this.failure = errorMessage(error);
       term.failed?.(error);
+      await term.runtime.retryStart();
+      this.failure = undefined;
     }
+    if (!signal.aborted) term.started();
   }
 }

@@ -4,6 +4,7 @@ import {
   keyOf,
   type ObjectKey,
   type ObjectList,
+  type Pod,
   type ResourceType,
 } from '@orrery/api/objects';
 import type {
@@ -18,8 +19,16 @@ import type {
 import { AbortedError, eventLoop } from '@orrery/runtime';
 import type { Change } from '../problems/write-circles.ts';
 
-/** Finds the informer that caches a resource, if one does. */
-export type InformerFinder = (type: ResourceType<ApiObject>) => Informer<ApiObject> | undefined;
+/** Finds the informers that cache a resource. */
+export type InformerFinder = (type: ResourceType<ApiObject>) => readonly Informer<ApiObject>[];
+
+/** A write whose response has no resourceVersion, with the object as it was cached before. */
+interface Effect {
+  readonly informer: Informer<ApiObject>;
+  readonly key: ObjectKey;
+  readonly before: ApiObject;
+  readonly kind: 'deletion' | 'binding';
+}
 
 /** An API client that remembers its writes until the caches have seen them. */
 export class TrackedApi implements ApiClient {
@@ -28,18 +37,14 @@ export class TrackedApi implements ApiClient {
     readonly key: ObjectKey;
     readonly resourceVersion: string;
   }[] = [];
-  private readonly deletions: {
-    readonly informer: Informer<ApiObject>;
-    readonly key: ObjectKey;
-    readonly uid: string;
-  }[] = [];
+  private readonly effects: Effect[] = [];
   private isRevoked = false;
   /** Writes that were answered: a run that makes some is not stuck. */
   writeCount = 0;
 
   constructor(
     private readonly client: ApiClient,
-    private readonly informerOf: InformerFinder,
+    private readonly informersOf: InformerFinder,
   ) {}
 
   /** Refuses all further requests: a run that was given up must not write beside its successor. */
@@ -54,13 +59,13 @@ export class TrackedApi implements ApiClient {
 
   /** Is this change of a cache the echo of one of its writes? */
   caused({ previous, current }: Change): boolean {
-    if (current === undefined) return this.deletions.some(({ uid }) => uid === previous?.metadata.uid);
+    if (current === undefined) return this.effects.some(({ before }) => before.metadata.uid === previous?.metadata.uid);
     return this.writes.some(({ resourceVersion }) => resourceVersion === current.metadata.resourceVersion);
   }
 
   /** Is there something written that the caches may not hold yet? */
   get hasWritten(): boolean {
-    return this.writes.length > 0 || this.deletions.length > 0;
+    return this.writes.length > 0 || this.effects.length > 0;
   }
 
   /** After `seen`: a cache has listed since a write, and lacks the object. If that was new, its deletion has caused no change. */
@@ -74,7 +79,7 @@ export class TrackedApi implements ApiClient {
   /** Resolves when the caches hold everything written so far; rejects with `AbortedError`. */
   async seen(signal: AbortSignal): Promise<void> {
     for (const { informer, resourceVersion } of this.writes) await informer.caughtUp(resourceVersion, signal);
-    for (const { informer, key, uid } of this.deletions) await deletionSeen(informer, key, uid, signal);
+    for (const effect of this.effects) await effectSeen(effect, signal);
   }
 
   get<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey): Promise<T | undefined> {
@@ -102,11 +107,10 @@ export class TrackedApi implements ApiClient {
   }
 
   async delete<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, options?: DeleteOptions): Promise<void> {
-    const informer = this.informerOf(type);
-    const uid = informer?.lister.get(key)?.metadata.uid;
+    const effects = this.effectsOf('deletion', type, key);
     await this.api.delete(type, key, options);
     this.writeCount += 1;
-    if (informer !== undefined && uid !== undefined) this.deletions.push({ informer, key, uid });
+    this.effects.push(...effects);
   }
 
   getSubresource<T extends ApiObject, B extends object>(
@@ -123,11 +127,24 @@ export class TrackedApi implements ApiClient {
     subresource: string,
     body: object,
   ): Promise<B> {
-    return this.api.createSubresource(type, key, subresource, body);
+    const kind = effectOfSubresource(subresource, body);
+    const effects = kind === undefined ? [] : this.effectsOf(kind, type, key);
+    return this.api.createSubresource<T, B>(type, key, subresource, body).then((response) => {
+      this.writeCount += 1;
+      this.effects.push(...effects);
+      return response;
+    });
   }
 
   updateSubresource<T extends ApiObject>(type: ResourceType<T>, object: T, subresource: string): Promise<T> {
     return this.write(type, (api) => api.updateSubresource(type, object, subresource));
+  }
+
+  private effectsOf(kind: Effect['kind'], type: ResourceType<ApiObject>, key: ObjectKey): Effect[] {
+    return this.informersOf(type).flatMap((informer) => {
+      const before = informer.lister.get(key);
+      return before === undefined ? [] : [{ informer, key, before, kind }];
+    });
   }
 
   private write<T extends ApiObject>(type: ResourceType<T>, send: (api: ApiClient) => Promise<T>): Promise<T> {
@@ -140,19 +157,30 @@ export class TrackedApi implements ApiClient {
 
   private track<T extends ApiObject>(type: ResourceType<T>, written: T): T {
     this.writeCount += 1;
-    const informer = this.informerOf(type);
     const resourceVersion = written.metadata?.resourceVersion;
-    if (informer !== undefined && resourceVersion !== undefined)
-      this.writes.push({ informer, key: keyOf(written), resourceVersion });
+    if (resourceVersion === undefined) return written;
+    for (const cache of this.informersOf(type)) {
+      const informer = cache.receiverOf?.(written);
+      if (informer !== undefined) this.writes.push({ informer, key: keyOf(written), resourceVersion });
+    }
     return written;
   }
 }
 
-/** The cache shows that the object is gone, replaced, or on its way out. */
-function deletionSeen(informer: Informer<ApiObject>, key: ObjectKey, uid: string, signal: AbortSignal): Promise<void> {
+/** The other subresources that take a POST, such as `token`, change no object. */
+function effectOfSubresource(subresource: string, body: object): Effect['kind'] | undefined {
+  if (subresource === 'binding') return 'binding';
+  const { deleteOptions } = body as { deleteOptions?: { dryRun?: readonly string[] } };
+  return subresource === 'eviction' && !deleteOptions?.dryRun?.length ? 'deletion' : undefined;
+}
+
+/** The cache shows that the object is gone or replaced, or else that it is on its way out, or bound. */
+function effectSeen({ informer, key, before, kind }: Effect, signal: AbortSignal): Promise<void> {
+  const { uid } = before.metadata;
   const isSeen = () => {
     const cached = informer.lister.get(key);
-    return cached?.metadata.uid !== uid || cached.metadata.deletionTimestamp !== undefined;
+    if (cached?.metadata.uid !== uid) return true;
+    return Boolean(kind === 'deletion' ? cached.metadata.deletionTimestamp : (cached as Pod).spec?.nodeName);
   };
   if (isSeen() || signal.aborted) return Promise.resolve();
   return new Promise((resolve) => {

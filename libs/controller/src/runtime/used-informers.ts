@@ -25,6 +25,11 @@ export class UsedInformers implements Informers {
     return this.informers.stop();
   }
 
+  /** Why one of those that were asked for is not filled, or does not follow. */
+  get usedProblem(): string | undefined {
+    return [...this.used].find(({ problem }) => problem !== undefined)?.problem;
+  }
+
   uses(type: ResourceType<ApiObject>): boolean {
     return [...this.used].some((informer) => informer.type === type);
   }

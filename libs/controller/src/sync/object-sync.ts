@@ -1,15 +1,28 @@
-import { type ApiObject, copyJson, isNotFound, keyOf, type ObjectKey, type ResourceType } from '@orrery/api/objects';
+import {
+  type ApiObject,
+  copyJson,
+  deepEqual,
+  isNotFound,
+  keyOf,
+  keyText,
+  type ObjectKey,
+  type ResourceType,
+} from '@orrery/api/objects';
 import {
   type ApiClient,
   ApiEventRecorder,
+  hasSelector,
   type Informers,
   isTerminating,
   type Lister,
   resourceName,
+  selectionOf,
+  wholeTypeOf,
 } from '@orrery/client';
-import type { Host } from '@orrery/runtime';
+import type { Host, Logger } from '@orrery/runtime';
 import { isUnknownResource } from '../problems/problem.ts';
 import { DeclarationError } from '../reconciler/declaration-error.ts';
+import { isSameResource } from '../reconciler/declared-informers.ts';
 import { done, type Outcome } from '../reconciler/outcome.ts';
 import {
   followedTypes,
@@ -20,48 +33,95 @@ import {
 import type { SyncContext, SyncingReconciler } from '../reconciler/sync-context.ts';
 import { TerminalError } from '../reconciler/terminal-error.ts';
 import { AppliedObjects } from './applied-objects.ts';
+import { BlockedOwners } from './blocked-owners.ts';
+import { DeselectedObjects } from './deselected-objects.ts';
+import { Finalizers } from './finalizers.ts';
 import { PendingStatus } from './pending-status.ts';
+
+export interface SyncParts {
+  readonly informers: Informers;
+  readonly api: ApiClient;
+  readonly host: Host;
+  readonly logger: Logger;
+  readonly namespaces?: readonly string[] | undefined;
+  /** Whether any reconciler of the runtime removes this finalizer from objects of the kind. */
+  readonly isHandled: (type: ResourceType<ApiObject>, finalizer: string) => boolean;
+}
 
 /** Runs a reconciler that has `sync`: finds the object, keeps its finalizer, prunes, and writes its status. */
 export class ObjectSync implements ReconcilerInstance {
+  readonly finalizers: Finalizers;
+  /** With its selection. */
   private readonly type: ResourceType<ApiObject>;
-  private readonly finalizer: string;
   private readonly events: ApiEventRecorder;
+  private readonly reportedFinalizers = new Set<string>();
+  private blocked: BlockedOwners | undefined;
+  private deselected: DeselectedObjects | undefined;
 
   constructor(
     private readonly reconciler: SyncingReconciler,
     private readonly settings: ReconcilerSettings,
-    private readonly parts: { readonly informers: Informers; readonly api: ApiClient; readonly host: Host },
+    private readonly parts: SyncParts,
   ) {
-    const { for: type, name, finalizer } = settings;
+    const { for: type, name } = settings;
     if (type === undefined) throw new DeclarationError(`${name} has "sync": name its kind in @Reconciler({ for })`);
     this.type = type;
-    this.finalizer = finalizer ?? `${type.group.includes('.') ? type.group : 'orrery.local'}/${name}`;
+    this.finalizers = new Finalizers(settings, reconciler.finalize !== undefined);
     this.events = new ApiEventRecorder(parts.api, parts.host, { component: name });
   }
 
+  start(enqueue: (key: ObjectKey) => void, signal: AbortSignal): void {
+    const { informers, host, api, logger, namespaces } = this.parts;
+    this.blocked = new BlockedOwners(enqueue, host.timers, signal);
+    if (!hasSelector(this.type) || this.finalizers.handled.length === 0) return;
+    const parts = { api, logger, namespaces, events: this.events };
+    this.deselected = new DeselectedObjects(informers.for(this.type), this.finalizers, parts);
+    this.deselected.start(signal);
+  }
+
   async reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
+    this.blocked?.remove(key);
     const object = this.cached(this.type).get(key);
     if (object === undefined) return done();
     const { finalizers = [] } = object.metadata;
-    const isHeld = finalizers.includes(this.finalizer);
-    if (isTerminating(object)) return isHeld ? this.run('finalize', object, context) : done();
-    if (isHeld || this.reconciler.finalize === undefined) return this.run('sync', object, context);
+    for (const finalizer of finalizers) this.reportIfUnhandled(key, finalizer);
+    if (isTerminating(object))
+      return this.finalizers.holds(finalizers) ? this.run('finalize', object, context) : done();
+    const wanted = this.finalizers.wanted(finalizers);
+    if (wanted === undefined) return this.run('sync', object, context);
     // The finalizer is stored before the first sync, which its change brings about.
-    await this.setFinalizers(object, [...finalizers, this.finalizer], context.api);
+    await this.setFinalizers(object, wanted, context.api);
     return done();
   }
 
+  private reportIfUnhandled(key: ObjectKey, finalizer: string): void {
+    if (!this.finalizers.isOfOwnGroup(finalizer) || this.reportedFinalizers.has(finalizer)) return;
+    if (this.parts.isHandled(this.type, finalizer)) return;
+    this.reportedFinalizers.add(finalizer);
+    const advice = `if an earlier version of this reconciler set it, add formerNames: ['${this.finalizers.nameOf(finalizer)}'] and apply the manifests again; objects that have it cannot be deleted`;
+    this.parts.logger.warn('no reconciler handles a finalizer', { key: keyText(key), finalizer, advice });
+  }
+
   private async run(method: 'sync' | 'finalize', object: ApiObject, context: ReconcileContext): Promise<Outcome> {
-    const { api, logger } = context;
+    const { api, logger, cause } = context;
     const status = new PendingStatus(object, this.parts.host.clock);
-    const applied = new AppliedObjects(object, this.settings, this.parts.informers, api);
+    const applied = new AppliedObjects(object, this.settings, this.parts.informers, api, (informer, blocker) =>
+      this.blocked?.add(keyOf(object), informer, blocker),
+    );
     let outcome: Outcome;
     try {
-      const given = { ...context, ...this.tools(object, status, applied) };
+      const given = {
+        get signal() {
+          return context.signal;
+        },
+        api,
+        logger,
+        cause,
+        ...this.tools(object, status, applied),
+      };
       const result = await this.reconciler[method]?.(copyJson(object), given);
       outcome = result?.kind === 'requeue-after' ? result : done();
-      if (method === 'sync' && this.settings.prune) await applied.prune();
+      if (method === 'sync' && this.prunesAfter(outcome) && !context.signal.aborted) await applied.prune();
     } catch (error) {
       const isLast = error instanceof TerminalError;
       if (isLast) this.events.event(object, 'Warning', 'Failed', error.message);
@@ -72,14 +132,18 @@ export class ObjectSync implements ReconcilerInstance {
       });
       throw error;
     }
-    if (method === 'finalize' && outcome.kind === 'done') {
-      await this.setFinalizers(
-        object,
-        object.metadata.finalizers?.filter((name) => name !== this.finalizer) ?? [],
-        api,
-      );
+    // A run that has returned because its signal aborted is not done, here and for pruning.
+    if (method === 'finalize' && outcome.kind === 'done' && !context.signal.aborted) {
+      const others = object.metadata.finalizers?.filter((name) => !this.finalizers.removed.includes(name)) ?? [];
+      this.deselected?.noteRelease(object);
+      await this.setFinalizers(object, others, api);
     } else await this.writeStatus(status, api);
     return outcome;
+  }
+
+  private prunesAfter({ kind }: Outcome): boolean {
+    const { prune } = this.settings;
+    return prune === 'when-done' ? kind === 'done' : Boolean(prune);
   }
 
   private tools(
@@ -98,22 +162,24 @@ export class ObjectSync implements ReconcilerInstance {
   }
 
   private cached<T extends ApiObject>(type: ResourceType<T>): Lister<T> {
-    const name = resourceName(type);
-    if (!followedTypes(this.settings).some((known) => resourceName(known) === name && known.version === type.version)) {
-      throw new DeclarationError(`${name} are not cached: add their kind to "watches" of @Reconciler`);
+    const selection = selectionOf(type);
+    const isDeclared = (known: ResourceType<ApiObject>) =>
+      isSameResource(known, type) && (selection === undefined || deepEqual(selection, selectionOf(known)));
+    if (!followedTypes(this.settings).some(isDeclared)) {
+      throw new DeclarationError(`${resourceName(type)} are not cached: add their kind to "watches" of @Reconciler`);
     }
     return this.parts.informers.for(type).lister;
   }
 
   private async writeStatus(status: PendingStatus, api: ApiClient): Promise<void> {
     const changed = status.changed();
-    if (changed !== undefined) await api.updateStatus(this.type, changed).catch(unlessGone);
+    if (changed !== undefined) await api.updateStatus(wholeTypeOf(this.type), changed).catch(unlessGone);
   }
 
   /** The resourceVersion keeps a stale list from undoing the finalizers of others. */
   private async setFinalizers(object: ApiObject, finalizers: string[], api: ApiClient): Promise<void> {
     const body = { metadata: { finalizers, resourceVersion: object.metadata.resourceVersion } };
-    await api.patch(this.type, keyOf(object), { type: 'merge', body }).catch(unlessGone);
+    await api.patch(wholeTypeOf(this.type), keyOf(object), { type: 'merge', body }).catch(unlessGone);
   }
 }
 
