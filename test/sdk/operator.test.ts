@@ -171,12 +171,12 @@ describe('an operator', () => {
       'shops/status * update',
       'shops/finalizers * update',
       'events * create,patch',
-      'mutatingwebhookconfigurations shops patch',
-      'validatingwebhookconfigurations shops patch',
-      'customresourcedefinitions shops.example.org patch',
+      'mutatingwebhookconfigurations shops list,patch,watch',
+      'validatingwebhookconfigurations shops list,patch,watch',
+      'customresourcedefinitions shops.example.org list,patch,watch',
       'leases * create',
       'leases shops get,update',
-      'secrets shops-webhooks get,update',
+      'secrets shops-webhooks create,get,list,patch,update,watch',
     ]);
   });
 

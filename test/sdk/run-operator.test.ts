@@ -4,7 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
-import { ConfigMap, Lease, Secret, ServiceAccount } from '@orrery/api';
+import {
+  ConfigMap,
+  CustomResourceDefinition,
+  Lease,
+  MutatingWebhookConfiguration,
+  Secret,
+  ServiceAccount,
+  ValidatingWebhookConfiguration,
+} from '@orrery/api';
 import { defineOperator, manifestsOf, runOperator } from '@orrery/operator';
 import { MemoryLogger } from '@orrery/runtime';
 import { freePort, startCluster, type TestCluster } from '@orrery/testing';
@@ -54,7 +62,7 @@ it('runs over HTTPS, with webhooks, metrics and traces, and frees its Lease', as
     await cluster.api.create(ConfigMap, { metadata: keyNamed('ban-casino') });
     await expect(Shop.client(cluster.api).create('casino', { shelves: [] })).rejects.toThrow('this name is banned');
     const read = async (path: string) => (await fetch(`http://127.0.0.1:${monitoringPort}${path}`)).text();
-    expect(await read('/readyz')).toBe('ok\n');
+    for (const path of ['/readyz', '/readyz/controllers']) expect(await read(path)).toBe('ok\n');
     expect(await read('/metrics')).toContain('controller_runtime_reconcile_total{controller="shop",result="success"}');
     await expect(runOperator(shopOperator, { ...options, webhookUrl })).rejects.toThrow('choose another port');
   } finally {
@@ -79,6 +87,39 @@ it('gives instances that start together one certificate', async () => {
     for (const one of both) await one.stop();
   }
 });
+
+it('keeps its CA through replaced manifests and a deleted Secret, and starts without the Secret', async () => {
+  const key = { ...home, name: 'shops-webhooks' };
+  await cluster.api.delete(Secret, key);
+  const running = await runOperator(shopOperator, { ...options, webhookUrl });
+  try {
+    const ca = (await cluster.api.get(Secret, key))?.data?.['ca.crt'];
+    const hasCa = (object: unknown) => JSON.stringify(object ?? '').includes(`"${ca}"`);
+    const holders = [CustomResourceDefinition, Secret, MutatingWebhookConfiguration, ValidatingWebhookConfiguration];
+    for (const { type, object } of manifestsOf(shopOperator, { webhookUrl })) {
+      if (!holders.some((holder) => holder === type)) continue;
+      const at = { namespace: object.metadata.namespace ?? '', name: object.metadata.name ?? '' };
+      const { resourceVersion } = (await cluster.api.get(type, at))?.metadata ?? {};
+      const replaced = await cluster.api.update(type, {
+        ...object,
+        metadata: { ...object.metadata, resourceVersion },
+      } as never);
+      expect(hasCa(replaced)).toBe(false);
+      await cluster.waitFor(
+        type,
+        at,
+        (now) => Number(now?.metadata.resourceVersion) > Number(replaced.metadata.resourceVersion) && hasCa(now),
+        { timeout: '20s' },
+      );
+    }
+    const { metadata } = (await cluster.api.get(Secret, key)) as Secret;
+    await cluster.api.delete(Secret, key);
+    await cluster.waitFor(Secret, key, (now) => now?.metadata.uid !== metadata.uid && hasCa(now), { timeout: '20s' });
+    await OldShop.client(cluster.api).create('maps', { shelves: 'a' });
+  } finally {
+    await running.stop();
+  }
+}, 60_000);
 
 it('tells why it cannot start', async () => {
   const other = defineOperator({ name: 'other', reconcilers: [ShopReconciler] });

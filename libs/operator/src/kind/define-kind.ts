@@ -22,6 +22,8 @@ export interface KindOptions<Spec extends Fields, Status extends Fields, Others 
   readonly plural?: string;
   /** Abbreviations for kubectl. */
   readonly shortNames?: readonly string[];
+  /** Groups of kinds that kubectl lists together, such as `all`. */
+  readonly categories?: readonly string[];
   /** Default true. */
   readonly namespaced?: boolean;
   /** Further versions that are served, by name; with the stored one's status unless they have their own. One whose fields differ needs a `@Conversion`. */
@@ -69,6 +71,7 @@ export function defineKind(options: KindOptions<Fields, Fields, Versions>): unkn
     version: stored = 'v1',
     plural = pluralOf(kind.toLowerCase()),
     shortNames,
+    categories,
     namespaced = true,
   } = options;
   const others = Object.entries(options.versions ?? {});
@@ -76,7 +79,13 @@ export function defineKind(options: KindOptions<Fields, Fields, Versions>): unkn
     metadata: { name: `${plural}.${group}` },
     spec: {
       group,
-      names: { kind, plural, singular: kind.toLowerCase(), ...(shortNames && { shortNames: [...shortNames] }) },
+      names: {
+        kind,
+        plural,
+        singular: kind.toLowerCase(),
+        ...(shortNames && { shortNames: [...shortNames] }),
+        ...(categories && { categories: [...categories] }),
+      },
       scope: namespaced ? 'Namespaced' : 'Cluster',
       versions: [
         versionEntry(stored, options, true),
@@ -98,7 +107,7 @@ export function isDefinedKind(type: ResourceType<ApiObject> | undefined): type i
 
 function check(options: KindOptions<Fields, Fields, Versions>): void {
   const { group, kind, versions = {} } = options;
-  const own = ['group', 'kind', 'version', 'plural', 'shortNames', 'namespaced', 'versions'];
+  const own = ['group', 'kind', 'version', 'plural', 'shortNames', 'categories', 'namespaced', 'versions'];
   checkOptionNames('defineKind', options, [...own, ...versionOptionNames]);
   for (const [name, other] of Object.entries(versions)) checkOptionNames(`version ${name}`, other, versionOptionNames);
   if (!/^[A-Z][A-Za-z0-9]*$/.test(kind)) {

@@ -12,7 +12,7 @@ import { stringify } from 'yaml';
 import type { Operator } from '../operator/operator.ts';
 import { deploymentManifest } from './deployment-manifest.ts';
 import { type Manifest, manifest } from './manifest.ts';
-import { clusterRules, homeRules } from './rights.ts';
+import { manifestRules } from './rights.ts';
 import { definitionOf, webhookManifests } from './webhook-manifests.ts';
 
 export type { Manifest };
@@ -32,20 +32,33 @@ export function manifestsOf(operator: Operator, options: ManifestOptions = {}): 
   checkOptionNames('a call for manifests', options, ['image', 'replicas', 'webhookUrl']);
   const { image, replicas = 1, webhookUrl } = options;
   const { name, namespace, kinds } = operator;
-  const subjects = [{ kind: 'ServiceAccount', namespace, name }];
-  const roleRef = (kind: string) => ({ apiGroup: Role.group, kind, name });
   return [
     ...kinds.map((kind) => manifest(CustomResourceDefinition, definitionOf(kind, operator, webhookUrl))),
     // Deleting the manifests must not take along a namespace that others use.
     ...(namespace === name ? [manifest(Namespace, { metadata: { name }, spec: {} })] : []),
     manifest(ServiceAccount, { metadata: { namespace, name } }),
-    manifest(ClusterRole, { metadata: { name }, rules: clusterRules(operator) }),
-    manifest(ClusterRoleBinding, { metadata: { name }, subjects, roleRef: roleRef('ClusterRole') }),
-    manifest(Role, { metadata: { namespace, name }, rules: homeRules(operator) }),
-    manifest(RoleBinding, { metadata: { namespace, name }, subjects, roleRef: roleRef('Role') }),
+    ...roleManifests(operator),
     ...webhookManifests(operator, webhookUrl),
     ...(image === undefined ? [] : [deploymentManifest(operator, image, replicas)]),
   ];
+}
+
+/** The ClusterRole is there even without rules, so that applying the manifests takes away those of an earlier version. */
+function roleManifests(operator: Operator): Manifest[] {
+  const { name } = operator;
+  const subjects = [{ kind: 'ServiceAccount', namespace: operator.namespace, name }];
+  const roleRef = (kind: string) => ({ apiGroup: Role.group, kind, name });
+  return [...manifestRules(operator)].flatMap(([namespace, rules]) =>
+    namespace === ''
+      ? [
+          manifest(ClusterRole, { metadata: { name }, rules }),
+          manifest(ClusterRoleBinding, { metadata: { name }, subjects, roleRef: roleRef('ClusterRole') }),
+        ]
+      : [
+          manifest(Role, { metadata: { namespace, name }, rules }),
+          manifest(RoleBinding, { metadata: { namespace, name }, subjects, roleRef: roleRef('Role') }),
+        ],
+  );
 }
 
 /** The manifests as `kubectl apply -f` takes them. */

@@ -1,11 +1,12 @@
 import {
+  type LabelSelector,
   MutatingWebhookConfiguration,
   type ResourceType,
   Secret,
   Service,
   ValidatingWebhookConfiguration,
 } from '@orrery/api/objects';
-import { resourceName } from '@orrery/client';
+import { kindFactsOf, resourceName } from '@orrery/client';
 import { isDefinedKind, type Kind } from '../kind/define-kind.ts';
 import type { Operator } from '../operator/operator.ts';
 import { type AdmissionSettings, admissionPath, conversionPath } from '../webhooks/webhook.ts';
@@ -88,7 +89,6 @@ export function webhookName(operator: Operator, hook: AdmissionSettings): string
 
 function entryOf(operator: Operator, hook: AdmissionSettings) {
   const { for: type, operations = ['CREATE', 'UPDATE'], failurePolicy = 'Fail', objectSelector } = hook;
-  const spared = { key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: ['kube-system', operator.namespace] };
   return {
     name: webhookName(operator, hook),
     admissionReviewVersions: ['v1'],
@@ -98,7 +98,18 @@ function entryOf(operator: Operator, hook: AdmissionSettings) {
       { apiGroups: [type.group], apiVersions: [type.version], resources: [type.resource], operations: [...operations] },
     ],
     objectSelector,
-    namespaceSelector: hook.namespaceSelector ?? (isDefinedKind(type) ? undefined : { matchExpressions: [spared] }),
+    namespaceSelector: namespaceSelectorOf(operator, hook),
+  };
+}
+
+function namespaceSelectorOf({ namespace, namespaces }: Operator, hook: AdmissionSettings): LabelSelector | undefined {
+  const key = 'kubernetes.io/metadata.name';
+  const spared = { key, operator: 'NotIn', values: ['kube-system', namespace] };
+  const own = hook.namespaceSelector ?? (isDefinedKind(hook.for) ? undefined : { matchExpressions: [spared] });
+  if (namespaces === undefined || kindFactsOf(hook.for)?.namespaced === false) return own;
+  return {
+    ...own,
+    matchExpressions: [...(own?.matchExpressions ?? []), { key, operator: 'In', values: [...namespaces] }],
   };
 }
 

@@ -1,7 +1,7 @@
 import type { DynamicModule } from '@nestjs/common';
 import { CustomResourceDefinition } from '@orrery/api/objects';
 import { mergedRights, PLAIN_HANDLERS, type PlainHandlers, repliesTo } from '@orrery/bus';
-import { type ApiClient, BusApiClient, resourceName } from '@orrery/client';
+import { type ApiClient, BusApiClient, isFiltered, resourceName } from '@orrery/client';
 import { followedTypes } from '@orrery/controller';
 import { recoveryTimers } from '@orrery/runtime';
 import { contextProviders, type Service, type ServiceContext } from '@orrery/service';
@@ -50,6 +50,7 @@ export function operatorService(operator: Operator, options: OperatorServiceOpti
     apiRights: serviceRules(operator),
     follows: reconcilers
       .flatMap(({ settings }) => followedTypes(settings))
+      .filter((type) => !isFiltered(type, operator.namespaces))
       .map(({ group, resource }) => ({ group, resource })),
     rights: ({ cluster }) =>
       mergedRights(messageRights(cluster, name, roles), {

@@ -34,7 +34,7 @@ export function operatorModule(
   service?: ServiceIdentity,
 ): DynamicModule {
   const { imports = [], providers = [], controllers = [], ...run } = options;
-  const classes = [...operator.reconcilers.map(({ source }) => source), ...operator.webhooks].filter(isClass);
+  const classes = injectedClasses(operator);
   const useFactory = (...made: object[]) =>
     new NestOperator(withInstances(operator, new Map(classes.map((one, index) => [one, made[index]]))), run, service);
   return {
@@ -58,7 +58,11 @@ class NestOperator extends OperatorInstance {
   }
 }
 
-function withInstances(operator: Operator, instances: ReadonlyMap<object, object | undefined>): Operator {
+export function injectedClasses({ reconcilers, webhooks }: Operator) {
+  return [...reconcilers.map(({ source }) => source), ...webhooks].filter(isClass);
+}
+
+export function withInstances(operator: Operator, instances: ReadonlyMap<object, object | undefined>): Operator {
   return {
     ...operator,
     webhooks: operator.webhooks.map((webhook) => instances.get(webhook) ?? webhook),

@@ -3,6 +3,7 @@ import {
   type AnyReconciler,
   checkOptionNames,
   DeclarationError,
+  declaredInformers,
   type ReconcilerSettings,
   settingsOf,
 } from '@orrery/controller';
@@ -19,6 +20,8 @@ export interface OperatorOptions {
   readonly name: string;
   /** An existing namespace for those. Default: one of its own, named as it is. */
   readonly namespace?: string;
+  /** The only namespaces whose objects it caches, may use and admits; they must exist. Default: all. */
+  readonly namespaces?: readonly string[];
   /** Classes with `@Reconciler`, or functions that make their instances. */
   readonly reconcilers?: readonly ReconcilerSource[];
   /** Classes with `@Webhook` or `@Conversion`, or instances of such. */
@@ -42,6 +45,8 @@ export interface Operator {
   readonly name: string;
   /** Where its ServiceAccount, Lease and Deployment are. */
   readonly namespace: string;
+  /** Those that it works in, unless that is all. */
+  readonly namespaces?: readonly string[];
   /** Its service account, as the API names it. */
   readonly user: string;
   /** The kinds whose CRDs it installs. */
@@ -60,7 +65,7 @@ const namesOfKubernetes = /^(admin|edit|view|cluster-admin|default|kube-(system|
 
 /** Puts reconcilers and webhooks together; starts nothing. A function among the reconcilers is called once here, to learn its class. */
 export function defineOperator(options: OperatorOptions): Operator {
-  checkOptionNames('defineOperator', options, ['name', 'namespace', 'reconcilers', 'webhooks', 'kinds']);
+  checkOptionNames('defineOperator', options, ['name', 'namespace', 'namespaces', 'reconcilers', 'webhooks', 'kinds']);
   const { name, namespace = name, webhooks = [] } = options;
   for (const label of [name, namespace]) checkLabel(label);
   if (namesOfKubernetes.test(name)) {
@@ -74,11 +79,13 @@ export function defineOperator(options: OperatorOptions): Operator {
   const conversions = hooks.filter((hook) => hook.does === 'conversion');
   const settings = reconcilers.map((reconciler) => reconciler.settings);
   for (const named of [settings, admissions]) checkUnique(named.map((one) => one.name));
+  checkFormerNames(settings);
   const served = options.kinds ?? [...settings, ...admissions].map((one) => one.for).filter(isDefinedKind);
   const all = [...served, ...conversions.map(({ stored }) => stored)];
   const kinds = [...new Map(all.map((kind) => [resourceName(kind), kind])).values()];
   const user = `system:serviceaccount:${namespace}:${name}`;
-  return { name, namespace, user, kinds, reconcilers, webhooks, admissions, conversions };
+  const scope = options.namespaces === undefined ? {} : { namespaces: checkedNamespaces(options.namespaces) };
+  return { name, namespace, ...scope, user, kinds, reconcilers, webhooks, admissions, conversions };
 }
 
 /** Is it a class rather than a function that makes an instance? */
@@ -103,7 +110,13 @@ function declared(source: ReconcilerSource): DeclaredReconciler {
   if (syncs && !('sync' in sample)) {
     throw new DeclarationError(`${settings.name} needs a method sync(object, context) or reconcile(key, context)`);
   }
-  return { source, settings, syncs, finalizes: 'finalize' in sample, make };
+  return {
+    source,
+    settings,
+    syncs,
+    finalizes: 'finalize' in sample,
+    make: (informers) => make(declaredInformers(informers, settings)),
+  };
 }
 
 /** For an instance that is only looked at. */
@@ -121,6 +134,24 @@ function checkLabel(label: unknown): void {
   throw new DeclarationError(
     `name and namespace of an operator have up to 63 small letters, digits and dashes, as "website-operator", not ${JSON.stringify(label)}`,
   );
+}
+
+function checkedNamespaces(namespaces: readonly string[]): string[] {
+  const isName = (name: unknown) => typeof name === 'string' && /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name);
+  if (Array.isArray(namespaces) && namespaces.length > 0 && namespaces.every(isName)) return [...new Set(namespaces)];
+  throw new DeclarationError(
+    `"namespaces" is a list of at least one namespace's name, or is left out for all, not ${JSON.stringify(namespaces)}`,
+  );
+}
+
+/** Two reconcilers would take each other's finalizer and children for ever. */
+function checkFormerNames(all: readonly ReconcilerSettings[]): void {
+  for (const { name, formerNames = [] } of all) {
+    const other = all.find(
+      (one) => one.name !== name && formerNames.some((former) => former === one.name || former === one.finalizer),
+    );
+    if (other) throw new DeclarationError(`"formerNames" of ${name} names ${other.name}, which the operator still has`);
+  }
 }
 
 function checkUnique(names: readonly string[]): void {

@@ -7,18 +7,24 @@ import {
   LeaderTerms,
   type Term,
 } from '@orrery/controller';
-import { errorMessage } from '@orrery/runtime';
+import { errorMessage, type Milliseconds, type Timer } from '@orrery/runtime';
 import { Leadership, MetricsRegistry, registerLeaderMetrics } from '@orrery/service';
 import type { Operator } from '../operator/operator.ts';
+import { checkLeaseTiming, type LeaseTiming } from './lease-timing.ts';
 import { installAdvice, OperatorError } from './operator-error.ts';
 
 /** A cluster as an operator sees it: any Kubernetes (`{ api, host }`), or an Orrery by its bus (`{ api, host, bus, subjects }`). */
 export type ClusterConnection = InformerContext | WatchInformerContext;
 
-export interface LeadingOptions extends Omit<ControllerRuntimeOptions, 'metrics'> {
+export interface LeadingOptions extends Pick<ControllerRuntimeOptions, 'tracer' | 'onProblem'> {
   /** Reconcilers run only while this instance holds the operator's Lease. Default true. */
   readonly leaderElection?: boolean;
+  /** The timing of that election. Default: as in client-go. */
+  readonly lease?: LeaseTiming;
 }
+
+/** A leader whose reconcilers have not started after so long lets another instance try. */
+const startTimeout: Milliseconds = 60_000;
 
 /** How an instance with a stable name competes for the Lease. */
 export type Candidate = Pick<LeaderElectionOptions, 'identity' | 'renewsInRealTime'>;
@@ -38,8 +44,10 @@ export class LeadingControllers {
     readonly metrics = new MetricsRegistry(),
   ) {
     const { namespace, name } = operator;
+    checkLeaseTiming(options.lease ?? {});
     this.counts = new ControllerMetrics(metrics);
     this.leadership = new Leadership(cluster.api, cluster.host, {
+      ...options.lease,
       leaderElect: options.leaderElection !== false,
       lease: { namespace, name },
       identity: options.identity ?? `${name}_${cluster.host.ids.uuid()}`,
@@ -48,6 +56,7 @@ export class LeadingControllers {
       onTaken: () => this.started.resolve(),
     });
     registerLeaderMetrics(metrics, name, () => this.leading);
+    for (const { settings } of operator.reconcilers) this.counts.watchProblem(settings.name, () => this.blockage);
   }
 
   get leading(): boolean {
@@ -57,6 +66,21 @@ export class LeadingControllers {
   /** Why the reconcilers of the leader do not work; `undefined` when they do, or another instance leads. */
   get problem(): string | undefined {
     return this.terms.problem;
+  }
+
+  /** As `problem`, and also if no instance may lead because the Lease is out of reach. */
+  get blockage(): string | undefined {
+    return this.leadership.lease?.problem ?? this.problem;
+  }
+
+  /** What only a restart of the process cures. */
+  get fatalProblem(): string | undefined {
+    return this.terms.fatalProblem;
+  }
+
+  /** Names a reconcile that does not return. */
+  get stuckRun(): string | undefined {
+    return this.terms.stuckRun;
   }
 
   /** Resolves when the reconcilers work, or another instance leads. Rejects where the Lease is out of reach, or a reconciler does not start. */
@@ -77,18 +101,28 @@ export class LeadingControllers {
 
   private newTerm(): Term {
     const { tracer, onProblem } = this.options;
-    const runtime = new ControllerRuntime(this.cluster, { tracer, onProblem, metrics: this.counts });
+    const { namespaces } = this.operator;
+    const { lease } = this.leadership;
+    const runtime = new ControllerRuntime(this.cluster, { tracer, onProblem, namespaces, lease, metrics: this.counts });
+    const { logger, timers } = this.cluster.host;
+    let giveUp: Timer | undefined;
     this.leaseFailure = undefined;
     return {
       runtime,
       register: () => {
         for (const { make } of this.operator.reconcilers) runtime.register(make);
       },
-      started: () => this.started.resolve(),
+      started: () => {
+        if (giveUp) logger.info('reconcilers started');
+        giveUp?.cancel();
+        this.started.resolve();
+      },
       failed: (error) => {
-        this.cluster.host.logger.error('reconcilers did not start', { error });
+        logger.error('reconcilers did not start', { error });
+        giveUp = timers.after(startTimeout, () => void this.leaveLeadership());
         this.started.reject(error);
       },
+      stop: async () => giveUp?.cancel(),
     };
   }
 

@@ -14,6 +14,7 @@ import {
 import { listening } from './listening.driver.ts';
 import { monitoringServer } from './monitoring-server.driver.ts';
 import { OperatorError } from './operator-error.ts';
+import { type HealthChecks, OperatorProbe } from './operator-probe.ts';
 import type { SharedWebhooks } from './shared-webhooks.ts';
 
 /** Options of `runOperator`. */
@@ -24,6 +25,12 @@ export interface RunOptions extends LeadingOptions {
   readonly cluster?: ClusterConnection;
   /** For `/metrics`, `/healthz` and `/readyz`. Default: 8080 in a pod, none elsewhere, where it is on loopback. */
   readonly monitoringPort?: number;
+  /** `/healthz` fails while one of them throws or returns false, and the kubelet then restarts the pod. */
+  readonly healthChecks?: HealthChecks;
+  /** The same for `/readyz`. A pod that is not ready gets no webhook requests. */
+  readonly readyChecks?: HealthChecks;
+  /** `/healthz` also fails while a reconcile has neither returned nor written for two minutes. Default false. */
+  readonly restartWhenStuck?: boolean;
   /** Where webhooks are served outside of a pod; the same as for the manifests. */
   readonly webhookUrl?: string;
   /** Default: standard error, as JSON unless that is a terminal. With `cluster`, its host's logger is used. */
@@ -37,6 +44,10 @@ const optionNames = [
   'webhookUrl',
   'logger',
   'leaderElection',
+  'lease',
+  'healthChecks',
+  'readyChecks',
+  'restartWhenStuck',
   'tracer',
   'onProblem',
 ] satisfies (keyof RunOptions)[];
@@ -65,6 +76,8 @@ export type ServiceIdentity = Candidate & { readonly address: string; readonly w
 export class OperatorInstance implements RunningOperator {
   readonly metrics = new MetricsRegistry();
   private readonly startup = new Startup();
+  private readonly liveness: OperatorProbe;
+  private readonly readiness: OperatorProbe;
   private controllers: LeadingControllers | undefined;
 
   constructor(
@@ -73,6 +86,8 @@ export class OperatorInstance implements RunningOperator {
     private readonly service?: ServiceIdentity,
   ) {
     checkOptionNames('runOperator', options, optionNames);
+    this.liveness = new OperatorProbe(options.healthChecks);
+    this.readiness = new OperatorProbe(options.readyChecks);
     if (operator?.user === undefined)
       throw new OperatorError('an operator is made by defineOperator({ name, reconcilers })');
   }
@@ -91,7 +106,23 @@ export class OperatorInstance implements RunningOperator {
   }
 
   health(): string | undefined {
-    return this.controllers?.problem;
+    return (
+      this.controllers?.problem ?? this.fatalProblem ?? this.liveness.lastProblem() ?? this.readiness.lastProblem()
+    );
+  }
+
+  private get fatalProblem(): string | undefined {
+    return this.controllers?.fatalProblem ?? (this.options.restartWhenStuck ? this.controllers?.stuckRun : undefined);
+  }
+
+  private probes() {
+    // The caches may need the operator's own conversions, which only a ready pod is asked for.
+    const whyNotReady = () => (this.operator.webhooks.length > 0 ? undefined : this.controllers?.problem);
+    return new Map([
+      ['/healthz', async () => this.fatalProblem ?? this.liveness.problem()],
+      ['/readyz', async () => whyNotReady() ?? this.readiness.problem()],
+      ['/readyz/controllers', async () => this.controllers?.blockage],
+    ]);
   }
 
   /** A start that fails leaves nothing behind. */
@@ -131,8 +162,7 @@ export class OperatorInstance implements RunningOperator {
     const { monitoringPort = inPod ? ports.monitoring : undefined } = options;
     if (monitoringPort !== undefined) {
       registerProcessMetrics(metrics);
-      // The caches may need the operator's own conversions, which only a ready pod is asked for.
-      const server = monitoringServer(metrics, () => (hasWebhooks ? undefined : this.health()));
+      const server = monitoringServer(metrics, this.probes());
       await startup.run(listening(server, monitoringPort, inPod ? undefined : '127.0.0.1', 'monitoringPort'));
     }
     this.controllers = new LeadingControllers(operator, cluster, { ...options, ...this.service }, metrics);

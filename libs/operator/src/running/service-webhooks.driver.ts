@@ -28,7 +28,7 @@ export async function serveOwnWebhooks(
     pair = await holdTime(host.timers, authority.ensure(pair, { commonName: 'webhooks', names: [address] }));
     return pair;
   };
-  const server = await holdTime(
+  const { server } = await holdTime(
     host.timers,
     serveReviews(startup, operator, cluster, { address, port: shared?.port ?? 0, certificate }),
   );

@@ -1,5 +1,5 @@
 import type { ApiObject, LabelSelector, ResourceType } from '@orrery/api/objects';
-import { type ApiClient, resourceName } from '@orrery/client';
+import { type ApiClient, resourceName, selectionOf } from '@orrery/client';
 import { checkOptionNames, checkResourceType, DeclarationError, kebabCase, type Right } from '@orrery/controller';
 import type { Kind } from '../kind/define-kind.ts';
 
@@ -36,7 +36,7 @@ export interface WebhookOptions<T extends ApiObject> {
   readonly failurePolicy?: 'Fail' | 'Ignore';
   /** Only objects with these labels. */
   readonly objectSelector?: LabelSelector;
-  /** Default: all for a kind from `defineKind`; for others all but `kube-system` and the operator's, so that it can always start. */
+  /** Default: all for a kind from `defineKind`; for others all but `kube-system` and the operator's, so that it can always start. An operator's `namespaces` narrow it further. */
   readonly namespaceSelector?: LabelSelector;
   /** What it reads through `api`. */
   readonly rights?: readonly Right[];
@@ -77,6 +77,8 @@ export function Webhook<T extends ApiObject>(options: WebhookOptions<T>): (targe
       'rights',
     ]);
     checkResourceType(subject, options.for);
+    if (selectionOf(options.for))
+      throw new DeclarationError(`${subject} takes a plain kind, with "objectSelector" in place of select()`);
     const methods = (['mutate', 'validate'] as const).filter((method) => method in target.prototype);
     if (methods.length === 0) throw new DeclarationError(`${target.name} needs a method "mutate" or "validate"`);
     const name = kebabCase(target.name).replace(/[^a-z0-9-]/g, '');

@@ -65,8 +65,9 @@ async function prepareNamespace(world: ClusterWorld): Promise<void> {
 }
 
 async function deploy(world: ClusterWorld, operator: Operator): Promise<void> {
-  const { name, namespace, user } = operator;
-  await install(world, [{ type: Namespace, object: { metadata: { name: namespace } } }, ...manifestsOf(operator)]);
+  const { name, namespace, namespaces = [], user } = operator;
+  const needed = [namespace, ...namespaces].map((one) => ({ type: Namespace, object: { metadata: { name: one } } }));
+  await install(world, [...needed, ...manifestsOf(operator)]);
   const onProblem = (problem: ControllerProblem) => world.timeline.addProblem(problemText(problem));
   for (const replica of [1, 2]) {
     const machine = world.addMachine(`operator/${name}-${replica}`, (host, bus) => {
