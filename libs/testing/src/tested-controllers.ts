@@ -46,8 +46,10 @@ export class TestedControllers {
     const { cluster } = this;
     const { api, host } = await this.connectAs(operator);
     this.reviews.set(`${operator.namespace}/${operator.name}`, new Reviews(operator.webhooks, api, host.logger));
-    const home: Manifest = { type: Namespace, object: { metadata: { name: operator.namespace } } };
-    for (const { type, object } of [home, ...manifestsOf(operator)]) {
+    const namespaces = [operator.namespace, ...(operator.namespaces ?? [])].map(
+      (name): Manifest => ({ type: Namespace, object: { metadata: { name } } }),
+    );
+    for (const { type, object } of [...namespaces, ...manifestsOf(operator)]) {
       const { namespace = '', name = '' } = object.metadata;
       const patch = { type: 'apply', body: object, force: true } as const;
       await cluster.settle(cluster.api.patch(type, { namespace, name }, patch, { fieldManager: 'test' }));

@@ -38,6 +38,7 @@ export {
   KubeconfigError,
   LeaderElection,
   type LeaderElectionOptions,
+  type LeaseGuard,
   type Lister,
   type ListOptions,
   loadKubeconfig,

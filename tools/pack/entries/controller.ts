@@ -1,5 +1,6 @@
 /** The SDK, and what a controller needs that runs outside of a test: a host, and where its lines go. */
 
+export type { Selection } from '@orrery/client';
 export {
   type AnyReconciler,
   ControllerMetrics,
@@ -33,6 +34,7 @@ export {
   type SyncContext,
   type SyncingReconciler,
   type SyncResult,
+  select,
   TerminalError,
   type Tracer,
   type Verb,
@@ -50,9 +52,11 @@ export {
   type Field,
   type Fields,
   field,
+  type HealthChecks,
   type Kind,
   type KindClient,
   type KindOptions,
+  type LeaseTiming,
   type Manifest,
   type ManifestOptions,
   manifestsOf,

@@ -57,6 +57,7 @@ export {
   type ReconcilerFactory,
   type ReconcilerReport,
   type ReconcilerTest,
+  type ReconcilerUpgrade,
   type Settle,
   type SimulationRule,
   SnapshotError,

@@ -1,5 +1,7 @@
 import type { FaultId, FaultSpelling } from '@orrery/chaos';
 import type { ApiClient } from '@orrery/client';
+import type { Operator, ReconcilerSource } from '@orrery/operator';
+import type { Injection } from '@orrery/operator/nest';
 import type { TestCluster } from '../test-cluster.ts';
 import type { TestClusterOptions } from '../test-cluster-options.ts';
 
@@ -16,8 +18,20 @@ export interface Step {
   check?(api: ApiClient, cluster: TestCluster): unknown;
 }
 
+/** An earlier version that each trial runs first, without faults. It has providers of its own. */
+export interface ReconcilerUpgrade extends Injection {
+  /** The earlier reconciler or operator. */
+  readonly from: ReconcilerSource | Operator;
+  /** What users do while it runs. */
+  readonly steps: readonly Step[];
+  /** The check of the step "upgrade", which applies the new manifests and replaces the process, with faults. */
+  check(api: ApiClient, cluster: TestCluster): unknown;
+}
+
 /** What `testReconciler` runs. */
-export interface ReconcilerTest {
+export interface ReconcilerTest extends Injection {
+  /** Tests an upgrade before the steps. */
+  readonly upgrade?: ReconcilerUpgrade;
   /** Each trial runs them in this order. */
   readonly steps: readonly Step[];
   /** Has to hold after each write of the controller. */
@@ -30,10 +44,10 @@ export interface ReconcilerTest {
   readonly mixes?: number;
   /** Runs only the trial of this name, as a finding tells it. */
   readonly replay?: string;
-  /** What `edit-owned`, `delete-owned`, `recreate`, `lost-pod`, `lost-node` and `round-trip` find is only a warning, unless they are named here or in `replay`. */
-  readonly failOn?: readonly FaultSpelling<'testReconciler'>[];
-  /** Faults that are left out. */
-  readonly without?: readonly FaultSpelling<'testReconciler'>[];
+  /** What `edit-owned`, `delete-owned`, `recreate`, `lost-pod`, `lost-node` and `round-trip` find is only a warning, unless they are named here or in `replay`. So is a key that still fails at the end of a trial, unless `failing-key` is. */
+  readonly failOn?: readonly (FaultSpelling<'testReconciler'> | 'failing-key')[];
+  /** Faults that are left out, or `failing-key`. */
+  readonly without?: readonly (FaultSpelling<'testReconciler'> | 'failing-key')[];
   /** Virtual time that a `check` may take to hold. Default `1m`. */
   readonly patience?: string | number;
   /** A finding saves the recording of its shortest trial in this directory, and names the file. Default: `ORRERY_RECORDING_DIR`, else none. */
@@ -60,7 +74,7 @@ export interface ReconcilerReport {
   readonly trials: readonly string[];
   /** How often each fault has struck. */
   readonly faults: Readonly<Partial<Record<Fault, number>>>;
-  /** The printed findings of the faults that are not in `failOn`. */
+  /** The printed findings that are not in `failOn`. */
   readonly warnings: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 import { faultName, faultSpellings } from '@orrery/chaos';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
-import { defineOperator, type Operator, type ReconcilerSource } from '@orrery/operator';
+import type { Operator, ReconcilerSource } from '@orrery/operator';
 import { checkOptions, errorMessage, keepsEarlier, type OptionRule, type OptionRules, rule } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
 import { attachRecording, recordingDirectory } from '../failure-recordings.driver.ts';
@@ -10,9 +10,10 @@ import { storyText } from '../trials/story.ts';
 import { nameOf, namesIn, trialNamed } from './fault-choice.ts';
 import { faultPlans, optInFaults, roundTrips, splitDrift } from './fault-plans.ts';
 import { judgePlan, type Run } from './judge-plan.ts';
+import { versionOf } from './operator-versions.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
 import { otherVersions } from './round-trip.ts';
-import { runTrial } from './trial.ts';
+import { runTrial, type TriedVersions } from './trial.ts';
 import type { TrialRecord } from './trial-record.ts';
 
 /** The work of `testReconciler`. */
@@ -21,10 +22,11 @@ export async function searchBugs(
   test: ReconcilerTest,
 ): Promise<ReconcilerReport> {
   checkTest(test);
-  const isOperator = typeof subject === 'object' && 'reconcilers' in subject;
-  const operator = isOperator ? subject : defineOperator({ name: 'tested-operator', reconcilers: [subject] });
-  return new BugSearch(operator, test).search();
+  const earlier = test.upgrade && versionOf(test.upgrade.from, test.upgrade);
+  return new BugSearch({ current: versionOf(subject, test), earlier }, test).search();
 }
+
+const failingKey = 'failing-key';
 
 class BugSearch {
   private readonly faults: Partial<Record<Fault, number>> = {};
@@ -32,13 +34,19 @@ class BugSearch {
   private readonly warnings: string[] = [];
   private readonly keep = keepMode();
   private readonly seed: number;
-  private readonly run: Run = (plan, options) => runTrial(this.operator, this.test, plan, options);
+  private readonly operator: Operator;
+  /** After its one warning, no trial spends time on it. */
+  private failingKey: 'fails' | 'warns' | undefined;
+  private readonly run: Run = (plan, options) =>
+    runTrial(this.versions, this.test, plan, { ...options, failingKey: this.failingKey });
 
   constructor(
-    private readonly operator: Operator,
+    private readonly versions: TriedVersions,
     private readonly test: ReconcilerTest,
   ) {
     this.seed = test.seed ?? 1;
+    this.operator = versions.current.operator;
+    if (!test.without?.includes(failingKey)) this.failingKey = test.failOn?.includes(failingKey) ? 'fails' : 'warns';
   }
 
   async search(): Promise<ReconcilerReport> {
@@ -103,8 +111,11 @@ class BugSearch {
       (record) => record.finding && bugOf(this.operator, record, this.seed, name).message,
       (error: unknown) => `the trial "${name}" did not finish: ${errorMessage(error)}`,
     );
-    if (story === undefined) return;
-    const warning = `${story}\n\nThis is only a warning. To fail the test, add failOn: ['${name}']; to skip the trial, without: ['${name}']`;
+    if (story !== undefined) this.warn(story, name, 'trial');
+  }
+
+  private warn(story: string, name: string, skipped: 'trial' | 'check'): void {
+    const warning = `${story}\n\nThis is only a warning. To fail the test, add failOn: ['${name}']; to skip the ${skipped}, without: ['${name}']`;
     this.warnings.push(warning);
     process.emitWarning(warning, 'ReconcilerBugWarning');
   }
@@ -113,13 +124,22 @@ class BugSearch {
     const record = await judgePlan(plan, this.run);
     for (const { fault } of record.struck) this.faults[fault] = (this.faults[fault] ?? 0) + 1;
     for (const chance of record.struck) this.struckNames.add(nameOf(chance));
+    if (record.failingKey !== undefined) {
+      const { lines, struck } = record;
+      this.warn(
+        bugOf(this.operator, { lines, struck, finding: record.failingKey }, this.seed, plan.name).message,
+        failingKey,
+        'check',
+      );
+      this.failingKey = undefined;
+    }
     return record;
   }
 }
 
 function bugOf(
   { reconcilers }: Operator,
-  { finding, lines, struck }: TrialRecord,
+  { finding, lines, struck }: Pick<TrialRecord, 'finding' | 'lines' | 'struck'>,
   seed: number,
   replay: string,
 ): Error {
@@ -139,8 +159,11 @@ function bugOf(
   return new ReconcilerBugError(story, faults, { seed, replay }, options);
 }
 
+const anyList = rule.array(rule.any);
+const injectionRules = { imports: anyList, providers: anyList, overrides: anyList, nest: rule.any };
+
 function checkTest(test: ReconcilerTest): void {
-  const list = rule.array(rule.oneOf(faultSpellings('testReconciler')));
+  const list = rule.array(rule.oneOf([...faultSpellings('testReconciler'), failingKey]));
   const faults: OptionRule = (value, path) => list(value ?? [], path);
   const rules: OptionRules<ReconcilerTest> = {
     steps: rule.any,
@@ -154,11 +177,28 @@ function checkTest(test: ReconcilerTest): void {
     patience: rule.duration(),
     recordingDirectory: rule.warn(rule.string),
     cluster: rule.any,
+    upgrade: rule.any,
+    ...injectionRules,
   };
   checkOptions('testReconciler', test ?? {}, rules, DeclarationError);
+  checkSteps('testReconciler', test?.steps);
+  if (test.upgrade === undefined) return;
+  const subject = '"upgrade" of testReconciler';
+  checkOptions(
+    subject,
+    test.upgrade,
+    { from: rule.any, steps: rule.any, check: rule.function, ...injectionRules },
+    DeclarationError,
+  );
+  if (!test.upgrade.from || !test.upgrade.check)
+    throw new DeclarationError(`${subject} needs "from", "steps" and "check"`);
+  checkSteps(subject, test.upgrade.steps);
+}
+
+function checkSteps(subject: string, steps: ReconcilerTest['steps']): void {
   const isStep = (step: unknown) => typeof Reflect.get(Object(step), 'act') === 'function';
-  if (!Array.isArray(test?.steps) || test.steps.length === 0 || !test.steps.every(isStep)) {
-    throw new DeclarationError('testReconciler needs steps: [{ name, act: (api) => …, check: (api) => … }]');
+  if (!Array.isArray(steps) || steps.length === 0 || !steps.every(isStep)) {
+    throw new DeclarationError(`${subject} needs steps: [{ name, act: (api) => …, check: (api) => … }]`);
   }
-  for (const step of test.steps) checkOptionNames(`the step "${step.name}"`, step, ['name', 'act', 'check']);
+  for (const step of steps) checkOptionNames(`the step "${step.name}"`, step, ['name', 'act', 'check']);
 }

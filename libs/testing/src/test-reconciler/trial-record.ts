@@ -23,6 +23,10 @@ export class TrialRecord {
   /** By step: how long its check took to hold for the first time. */
   readonly checkTimes = new Map<number, Milliseconds>();
   finding: Finding | undefined;
+  /** A key that still fails after the last step, which only warns unless the test says otherwise. */
+  failingKey: Finding | undefined;
+  /** After the last step no fault strikes. */
+  isOver = false;
   /** When the last line was noted. */
   lastAt: Milliseconds;
   /** -1 while the controller first starts. */
@@ -47,7 +51,7 @@ export class TrialRecord {
 
   /** Offers the plan a chance, and tells whether the fault strikes. */
   strikes(fault: Fault, target = ''): boolean {
-    if (this.step < 0 || this.finding !== undefined) return false;
+    if (this.step < 0 || this.isOver || this.finding !== undefined) return false;
     if (this.without.length > 0 && this.without.includes(nameOf({ fault, target }))) return false;
     this.offered.add(fault);
     const place = `${fault} ${target}`;

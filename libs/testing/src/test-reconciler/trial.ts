@@ -1,6 +1,6 @@
 import type { ApiObject } from '@orrery/api/objects';
 import { type ApiClient, resourceName } from '@orrery/client';
-import type { Operator } from '@orrery/operator';
+import { problemText } from '@orrery/controller';
 import { inMilliseconds, type Milliseconds, SystemTimers } from '@orrery/runtime';
 import { assembleCluster } from '../start-cluster.ts';
 import type { TestCluster } from '../test-cluster.ts';
@@ -8,7 +8,9 @@ import type { FaultPlan } from '../trials/fault-plan.ts';
 import { changesOfIdleRestart } from '../trials/idle-faults.ts';
 import { Disturbances } from './disturbances.ts';
 import { namesIn } from './fault-choice.ts';
-import type { ReconcilerTest, Step } from './reconciler-test.ts';
+import { instantiate, type OperatorVersion } from './operator-versions.ts';
+import { pendingClaimsHint } from './pending-claims.ts';
+import type { ReconcilerTest, ReconcilerUpgrade, Step } from './reconciler-test.ts';
 import { areRegenerated, hasConstantChange } from './regeneration.ts';
 import { lossInRoundTrip, type OtherVersion, otherVersions } from './round-trip.ts';
 import { TrialRecord } from './trial-record.ts';
@@ -25,7 +27,15 @@ const hastyPause: Milliseconds = 1;
 const restTimeout: Milliseconds = 300_000;
 const changesMax = 1000;
 
+/** The operator under test, and the one that it replaces in a test of an upgrade. */
+export interface TriedVersions {
+  readonly current: OperatorVersion;
+  readonly earlier: OperatorVersion | undefined;
+}
+
 export interface TrialOptions {
+  /** What a key that still fails after the last step is: the trial's `finding`, or its `failingKey`. Default: not looked for. */
+  readonly failingKey?: 'fails' | 'warns' | undefined;
   readonly https?: boolean;
   /** Gets the cluster before it closes. */
   inspect?(cluster: TestCluster): Promise<void>;
@@ -35,22 +45,32 @@ export interface TrialOptions {
 
 /** Lives through the test's steps once, in a cluster of its own, with the faults of `plan`. */
 export async function runTrial(
-  operator: Operator,
+  versions: TriedVersions,
   test: ReconcilerTest,
   plan: FaultPlan,
-  { https = false, inspect, unobserved }: TrialOptions = {},
+  { https = false, inspect, unobserved, failingKey }: TrialOptions = {},
 ): Promise<TrialRecord> {
   const options = { ...test.cluster, seed: test.seed, https };
   const cluster = await assembleCluster({ ...options, time: 'virtual', storage: 'orrery' }, undefined);
-  try {
+  const closers: (() => Promise<void>)[] = [];
+  const install = async (version: OperatorVersion): Promise<void> => {
+    // Its webhooks outlive each life of its reconcilers.
+    const { operator, close } = await instantiate(
+      version.operator.webhooks.length > 0 ? version : { ...version, injection: undefined },
+    );
+    closers.push(close);
     await cluster.install(operator);
+  };
+  try {
+    await install(versions.earlier ?? versions.current);
     await test.setUp?.(cluster);
     const record = new TrialRecord(plan, namesIn(test.without), cluster.time);
-    await new Trial(operator, test, cluster, record, unobserved).run();
+    await new Trial(versions, test, cluster, record, unobserved).run(install, failingKey);
     await inspect?.(cluster);
     return record;
   } finally {
     await cluster.close();
+    for (const close of closers) await close();
   }
 }
 
@@ -64,13 +84,14 @@ class Trial {
   private isDisturbed = false;
 
   constructor(
-    operator: Operator,
+    private readonly tried: TriedVersions,
     private readonly test: ReconcilerTest,
     private readonly cluster: TestCluster,
     private readonly record: TrialRecord,
     private readonly unobserved: TrialOptions['unobserved'],
   ) {
-    this.operator = new TriedOperator(operator, cluster, record, () => this.afterChange());
+    const { operator } = tried.current;
+    this.operator = new TriedOperator(tried.earlier ?? tried.current, cluster, record, () => this.afterChange());
     const kinds = operator.reconcilers.flatMap(({ settings }) => settings.for ?? []);
     this.disturbances = new Disturbances({
       cluster,
@@ -83,25 +104,65 @@ class Trial {
     this.versions = otherVersions(operator);
   }
 
-  async run(): Promise<void> {
-    const { steps } = this.test;
+  async run(
+    install: (version: OperatorVersion) => Promise<void>,
+    failingKey: TrialOptions['failingKey'],
+  ): Promise<void> {
+    const { upgrade, steps } = this.test;
     try {
       await this.rest(0);
-      for (const [index, step] of steps.entries()) {
-        if (this.goesOn) await this.take(step, index);
+      const all = upgrade ? [await this.prepareUpgrade(upgrade, install), ...steps] : steps;
+      for (const [index, step] of all.entries()) {
+        if (this.goesOn) await this.take(step, index, index === all.length - 1);
       }
+      if (failingKey && this.goesOn) await this.findFailingKey(failingKey);
     } finally {
-      this.operator.kill();
+      await this.operator.close();
     }
+  }
+
+  /** Takes the earlier version through its steps, and returns the step that replaces it. */
+  private async prepareUpgrade(
+    upgrade: ReconcilerUpgrade,
+    install: (version: OperatorVersion) => Promise<void>,
+  ): Promise<Step> {
+    const { operator, record, tried } = this;
+    // `always` is about the current version.
+    this.isDisturbed = true;
+    for (const step of upgrade.steps) {
+      if (this.goesOn) await this.act(step);
+      await this.check(step);
+    }
+    operator.replaceBy(tried.current);
+    if (this.goesOn) await install(tried.current);
+    record.resources.clear();
+    return { name: 'upgrade', act: () => undefined, check: (...given) => upgrade.check(...given) };
+  }
+
+  /** Injected faults leave keys in backoff, and a reconciler may throw while it waits, so they are retried for as long as a check would be. */
+  private async findFailingKey(consequence: 'fails' | 'warns'): Promise<void> {
+    const { operator, record } = this;
+    record.isOver = true;
+    const hasNone = () => {
+      operator.retryFailures();
+      return operator.failures.length === 0;
+    };
+    if (hasNone()) return;
+    await this.check({ name: 'no key fails', check: hasNone });
+    // What this extra time has brought out is no failure of a test that has not asked for it.
+    record.finding = undefined;
+    const [problem] = operator.failures;
+    if (problem === undefined) return;
+    const finding = { headline: 'a key still fails at the end', detail: problemText(problem), cause: problem.error };
+    record[consequence === 'fails' ? 'finding' : 'failingKey'] = finding;
   }
 
   private get goesOn(): boolean {
     return this.record.finding === undefined;
   }
 
-  private async take(step: Step, index: number): Promise<void> {
+  private async take(step: Step, index: number, isLast: boolean): Promise<void> {
     const { record, operator } = this;
-    const isLast = index === this.test.steps.length - 1;
     this.isDisturbed = this.unobserved?.has(index) ?? false;
     record.beginStep();
     operator.beginStep();
@@ -200,7 +261,10 @@ class Trial {
       await this.rest();
       const failure = await this.cluster.settle(this.failureOf((api) => step.check?.(api, this.cluster)));
       if (failure === undefined) return;
-      if (left <= 0) return this.record.find(`the check of "${step.name}" does not hold`, failure.message, failure);
+      if (left <= 0) {
+        const detail = failure.message + (await pendingClaimsHint(this.cluster));
+        return this.record.find(`the check of "${step.name}" does not hold`, detail, failure);
+      }
       await time.advance(Math.min(pause, left));
       left -= pause;
     }

@@ -1,13 +1,13 @@
 import type { ApiObject, ResourceType } from '@orrery/api/objects';
 import { type ApiWatcher, resourceName, type WatchOptions } from '@orrery/client';
 import { type ControllerProblem, ControllerRuntime, problemText } from '@orrery/controller';
-import type { Operator } from '@orrery/operator';
 import type { Milliseconds } from '@orrery/runtime';
 import type { AnsweredCall } from '../faults/api-call.ts';
 import { FaultyProcess, type RequestFault } from '../faults/faulty-process.ts';
 import { FaultyWatch } from '../faults/faulty-watch.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import { staleness } from './fault-texts.ts';
+import { injectionHint, instantiate, type OperatorVersion } from './operator-versions.ts';
 import type { TrialRecord } from './trial-record.ts';
 
 /** Problems that no further attempt mends. */
@@ -23,6 +23,7 @@ interface Instance {
   readonly process: FaultyProcess;
   readonly runtime: ControllerRuntime;
   readonly watches: FaultyWatch[];
+  readonly close: () => Promise<void>;
   hasStarted: boolean;
 }
 
@@ -39,7 +40,7 @@ export class TriedOperator {
   private readonly delays = new Map<string, Milliseconds>();
 
   constructor(
-    private readonly operator: Operator,
+    private version: OperatorVersion,
     private readonly cluster: TestCluster,
     private readonly record: TrialRecord,
     private readonly afterChange: () => Promise<void>,
@@ -53,8 +54,15 @@ export class TriedOperator {
     return hasStarted && runtime.idle() ? 'idle' : 'working';
   }
 
+  /** The keys that wait for a retry. */
+  get failures(): ControllerProblem[] {
+    return this.instance?.runtime.failures() ?? [];
+  }
+
   async start(): Promise<void> {
-    const { name, user, reconcilers } = this.operator;
+    await this.close();
+    const { operator, close } = await instantiate(this.version);
+    const { name, user, reconcilers, namespaces } = operator;
     const process = new FaultyProcess(await this.cluster.connect(name), {
       user,
       strikes: (fault, call) => this.strikes(fault, call),
@@ -62,8 +70,8 @@ export class TriedOperator {
     });
     const watches: FaultyWatch[] = [];
     const context = { host: process.host, api: this.withFaultyWatches(process, watches) };
-    const runtime = new ControllerRuntime(context, { onProblem: (problem) => this.met(problem) });
-    const instance = { process, runtime, watches, hasStarted: false };
+    const runtime = new ControllerRuntime(context, { namespaces, onProblem: (problem) => this.met(problem) });
+    const instance = { process, runtime, watches, close, hasStarted: false };
     this.instance = instance;
     for (const { make } of reconcilers) runtime.register(make);
     runtime.start().then(
@@ -78,6 +86,24 @@ export class TriedOperator {
 
   kill(): void {
     this.instance?.process.kill();
+  }
+
+  /** Kills it. A real `kill -9` would run no shutdown hooks, but it would free what its providers hold. */
+  async close(): Promise<void> {
+    const { instance } = this;
+    this.kill();
+    this.instance = undefined;
+    await instance?.close();
+  }
+
+  /** Kills it; its next life is of that version. */
+  replaceBy(version: OperatorVersion): void {
+    this.kill();
+    this.version = version;
+  }
+
+  retryFailures(): void {
+    this.instance?.runtime.retryFailures();
   }
 
   beginStep(): void {
@@ -129,7 +155,8 @@ export class TriedOperator {
 
   private met(problem: ControllerProblem): void {
     const headline = headlines[problem.kind];
-    if (headline !== undefined) this.record.find(headline, problemText(problem), problem.error);
+    const hint = problem.kind === 'mistake' ? injectionHint(this.version) : '';
+    if (headline !== undefined) this.record.find(headline, problemText(problem) + hint, problem.error);
     else
       this.record.note(
         'controller',
