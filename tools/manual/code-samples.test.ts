@@ -23,9 +23,9 @@ it.each([
   }
 });
 
-it('needs 60 lines at most for kind, reconciler and test', () => {
+it('needs 70 lines at most for kind, reconciler and test', () => {
   const files = ['kind', 'reconciler', 'reconciler.test'].map((name) =>
     read(`examples/vitest-typescript/src/${name}.ts`),
   );
-  expect(files.join('').trimEnd().split('\n').length).toBeLessThanOrEqual(60);
+  expect(files.join('').trimEnd().split('\n').length).toBeLessThanOrEqual(70);
 });

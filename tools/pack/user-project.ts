@@ -11,6 +11,7 @@ const quietly = ['--no-audit', '--no-fund', '--no-update-notifier', '--loglevel=
 
 interface Manifest {
   readonly scripts: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 
@@ -26,7 +27,8 @@ export const npmExamples = readdirSync(join(checkout, 'examples')).filter((name)
 export function missingRunners(): string[] {
   const ours = manifestOf().devDependencies;
   return npmExamples
-    .flatMap((example) => Object.entries(manifestOf('examples', example).devDependencies))
+    .map((example) => manifestOf('examples', example))
+    .flatMap(({ dependencies, devDependencies }) => Object.entries({ ...dependencies, ...devDependencies }))
     .filter(([name, version]) => name !== 'orrery' && ours[name] !== version)
     .map(([name, version]) => `${name}@${version}`)
     .concat(`@types/node@${ours['@types/node']}`);

@@ -7,6 +7,12 @@ const condaPackages = [
   { name: 'go-nocgo=1.26', program: 'go', why: 'the operators and clients in Go' },
   { name: 'kubernetes-helm=4.2', program: 'helm', why: "renders Orrery's chart" },
   { name: 'kubernetes-client=1.34', program: 'kubectl', why: 'the tests with real kubectl' },
+  {
+    name: 'kubernetes-server=1.34',
+    program: 'kube-apiserver',
+    why: "runs the scaffolded operator on upstream's control plane",
+  },
+  { name: 'coredns', program: 'coredns', why: "the DNS of upstream's cluster", isLong: true },
   { name: 'opensearch=3.5', program: 'opensearch', why: 'a real destination for shipped logs', isLong: true },
 ];
 

@@ -1,12 +1,18 @@
+import { Inject } from '@nestjs/common';
 import { Deployment } from 'orrery/api';
 import { Reconciler, type SyncContext } from 'orrery/controller';
 import { Website } from './kind.ts';
+import { WebsiteSettings } from './settings.ts';
 
-@Reconciler({ for: Website, owns: [Deployment] })
+// The name is stored in the cluster. If you change it, list the old one in `formerNames`.
+@Reconciler({ name: 'website', for: Website, owns: [Deployment], prune: 'when-done', adopt: 'orphans' })
 export class WebsiteReconciler {
+  constructor(@Inject(WebsiteSettings) private readonly settings: WebsiteSettings) {}
+
   async sync({ metadata, spec }: Website, { apply, setStatus, setCondition }: SyncContext<Website>) {
     const labels = { 'example.org/website': metadata.name };
-    const template = { metadata: { labels }, spec: { containers: [{ name: 'main', image: spec.image }] } };
+    const containers = [{ name: 'main', image: this.settings.imagePrefix + spec.image }];
+    const template = { metadata: { labels }, spec: { containers } };
     const { status } = await apply(Deployment, {
       spec: { replicas: spec.replicas, selector: { matchLabels: labels }, template },
     });

@@ -132,7 +132,10 @@ export function startBinary(binary: string, flags: Flags): Server {
 
 async function credentials(folder: string, server: string) {
   const authority = await CertificateAuthority.create('bench');
-  const serving = await authority.issue({ commonName: 'kube-apiserver', names: ['127.0.0.1', 'localhost'] });
+  const serving = await authority.issue({
+    commonName: 'kube-apiserver',
+    names: ['127.0.0.1', 'localhost', '10.96.0.1'],
+  });
   const admin = await authority.issue({ commonName: 'kubernetes-admin', organizations: ['system:masters'] });
   const write = (name: string, text: string): string => {
     const path = join(folder, name);

@@ -17,9 +17,11 @@ it.each(Object.entries(projectSources(projectNames('website'))))('writes %s as t
 });
 
 it('pins the tools of the example, whose failing test is run on each supported Node', () => {
-  const { orrery: _, ...tools } = JSON.parse(readFileSync(join(example, 'package.json'), 'utf8')).devDependencies;
+  const { dependencies, devDependencies } = JSON.parse(readFileSync(join(example, 'package.json'), 'utf8'));
+  const { orrery: _, ...tools } = devDependencies;
   const manifest = projectFiles(projectNames('website'), 'orrery.tgz')['package.json'] ?? '';
   expect(JSON.parse(manifest).devDependencies).toEqual(tools);
+  expect(JSON.parse(manifest).dependencies).toMatchObject(dependencies);
 });
 
 it.each(['backup-policy', 'BackupPolicy'])('makes a kind and an operator of the name %s', (name) => {

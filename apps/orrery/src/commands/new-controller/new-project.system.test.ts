@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { startCluster } from '@orrery/testing';
+import { liveOnUpstream } from '../../../../../test/sdk/shipping/in-processes.ts';
 import { installNodes } from '../../../../../tools/pack/other-nodes.ts';
 import { UserProject } from '../../../../../tools/pack/user-project.ts';
 
@@ -92,6 +93,10 @@ it('runs as the service account of its manifests, and ends at SIGTERM', async ()
   } finally {
     await cluster.close();
   }
+});
+
+it("is installed, upgraded, failed over and uninstalled on upstream's control plane [needs kube-apiserver, etcd]", async () => {
+  await liveOnUpstream(project, join(folder, 'upstream'));
 });
 
 it.each([

@@ -2,11 +2,7 @@ import type { ProjectNames } from './project-names.ts';
 
 export const eventDependencies = {
   '@bufbuild/protobuf': '2.17.0',
-  '@nestjs/common': '12.5.1',
-  '@nestjs/core': '12.5.1',
   '@nestjs/microservices': '12.1.1',
-  'reflect-metadata': '0.2.2',
-  rxjs: '7.8.2',
 };
 export const eventDevDependencies = { '@bufbuild/buf': '1.75.0', 'ts-proto': '2.18.0' };
 
@@ -14,8 +10,7 @@ const nestImports = `import * as core from '@nestjs/core';
 import * as microservices from '@nestjs/microservices';`;
 
 /** What `--events` adds to a project, or replaces in it, by path. */
-export function eventSources({ kind, operator }: ProjectNames): Record<string, string> {
-  const name = operator.replace(/-operator$/, '');
+export function eventSources({ kind, name, operator }: ProjectNames): Record<string, string> {
   return {
     'buf.gen.yaml': `version: v2
 inputs:
@@ -58,10 +53,11 @@ import { CLIENT, type MessageClient, operatorService } from 'orrery/nest';
 import { ${kind} as Kind } from './kind.ts';
 import { ${kind}Messages } from './messages.ts';
 import { ${kind}Reconciler } from './reconciler.ts';
+import { ${kind}Settings } from './settings.ts';
 
 const changeOf = ({ metadata: { uid, name, generation = 0 } }: Kind) => ({ uid, name, generation });
 
-@Reconciler({ for: Kind })
+@Reconciler({ name: 'announcer', for: Kind })
 class Announcer {
   constructor(@Inject(CLIENT) private readonly client: MessageClient<typeof ${kind}Messages>) {}
 
@@ -84,7 +80,7 @@ class ReplicaLimit {
 
 export default operatorService(
   defineOperator({ name: '${operator}', reconcilers: [${kind}Reconciler, Announcer], webhooks: [ReplicaLimit] }),
-  { nest: { core, microservices }, emits: [${kind}Messages] },
+  { nest: { core, microservices }, providers: [${kind}Settings], emits: [${kind}Messages] },
 );
 `,
     'src/ledger.ts': `import { Controller, Inject, Module } from '@nestjs/common';

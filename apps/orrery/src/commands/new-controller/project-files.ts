@@ -1,8 +1,16 @@
+import { pluralOf } from '@orrery/runtime';
 import { initialFiles } from '../init/initial-files.ts';
 import { eventDependencies, eventDevDependencies, eventSources, eventsReadme } from './project-events.ts';
 import { projectManifests } from './project-manifests.ts';
 import type { ProjectNames } from './project-names.ts';
 import { projectSources } from './project-sources.ts';
+
+const nestDependencies = {
+  '@nestjs/common': '12.5.1',
+  '@nestjs/core': '12.5.1',
+  'reflect-metadata': '0.2.2',
+  rxjs: '7.8.2',
+};
 
 /** All text files of a new project, by path. `archive` is the path of Orrery's package in it. */
 export function projectFiles(names: ProjectNames, archive: string, hasEvents = false): Record<string, string> {
@@ -16,8 +24,9 @@ export function projectFiles(names: ProjectNames, archive: string, hasEvents = f
       test: 'vitest run --dir src',
       start: `${build} && node dist/main.js`,
       manifests: `${build} >&2 && node dist/main.js manifests`,
+      undeploy: undeployScript(names),
     },
-    dependencies: { ...(hasEvents && eventDependencies), orrery: `file:${archive}` },
+    dependencies: { ...nestDependencies, ...(hasEvents && eventDependencies), orrery: `file:${archive}` },
     // Vitest 5 needs Node 22: on Node 20 its reporter crashes at the first failure.
     devDependencies: {
       ...(hasEvents && eventDevDependencies),
@@ -39,6 +48,16 @@ export function projectFiles(names: ProjectNames, archive: string, hasEvents = f
   };
 }
 
+/** The objects and their children go while the operator still runs their finalizers, and the CRD after them, so that no new ones come. */
+function undeployScript({ kind }: ProjectNames): string {
+  const crd = `${pluralOf(kind.toLowerCase())}.example.org`;
+  return [
+    `kubectl delete ${crd} --all --all-namespaces --cascade=foreground`,
+    `kubectl delete crd ${crd}`,
+    'kubectl delete --ignore-not-found -f manifests.yaml',
+  ].join(' && ');
+}
+
 const dockerfile = `FROM node:24-slim AS build
 WORKDIR /operator
 COPY . .
@@ -56,7 +75,7 @@ CMD ["node", "dist/main.js"]
 function readme({ kind, operator, image }: ProjectNames): string {
   return `# ${operator}
 
-Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what becomes of it in \`src/reconciler.ts\`. It needs Node 20.19, 22.12 or later.
+Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what becomes of it in \`src/reconciler.ts\`, and the configuration in \`src/settings.ts\`. It needs Node 20.19, 22.12 or later.
 
     npm install
     npm test
@@ -87,6 +106,8 @@ Against the cluster of your kubeconfig; \`npx --no-install orrery up --bus memor
     docker build --push -t ${image} .
     npm run --silent manifests ${image} > manifests.yaml
     kubectl apply -f manifests.yaml
+
+\`npm run undeploy\` deletes every ${kind} with its Deployment, and then the operator. \`kubectl delete -f\` alone would remove the operator before it has run its finalizers.
 
 Keep \`vendor/\` under version control: it holds Orrery, and the \`orrery\` of npm's registry is another package.
 `;

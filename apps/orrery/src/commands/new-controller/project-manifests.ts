@@ -16,7 +16,7 @@ export function projectManifests({ kind, operator, image }: ProjectNames): strin
     columns: { Image: '.spec.image', Ready: '.status.ready' },
   });
 
-  @Reconciler({ for: defined, owns: [Deployment] })
+  @Reconciler({ for: defined, owns: [Deployment], prune: 'when-done', adopt: 'orphans' })
   class Declared {
     sync(): void {}
   }

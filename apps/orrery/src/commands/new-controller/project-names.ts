@@ -7,6 +7,8 @@ export class NewControllerError extends Error {
 export interface ProjectNames {
   /** `BackupPlan`. */
   readonly kind: string;
+  /** `backup-plan`. */
+  readonly name: string;
   /** `backup-plan-operator`. */
   readonly operator: string;
   readonly image: string;
@@ -14,7 +16,7 @@ export interface ProjectNames {
 
 const lengthMax = 40;
 /** The generated code imports these. */
-const takenNames = ['Deployment', 'Reconciler', 'SyncContext', 'ObjectOf'];
+const takenNames = ['Deployment', 'Reconciler', 'SyncContext', 'ObjectOf', 'Inject'];
 
 /** From `backup-plan` or `BackupPlan`. */
 export function projectNames(name: string): ProjectNames {
@@ -30,6 +32,7 @@ export function projectNames(name: string): ProjectNames {
       `the project's code uses the name ${kind} for something else: take another, such as "my-${name}"`,
     );
   }
-  const operator = `${words.join('-').toLowerCase()}-operator`;
-  return { kind, operator, image: `example.org/${operator}:0.1.0` };
+  const dashed = words.join('-').toLowerCase();
+  const operator = `${dashed}-operator`;
+  return { kind, name: dashed, operator, image: `example.org/${operator}:0.1.0` };
 }

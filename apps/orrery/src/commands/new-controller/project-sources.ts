@@ -1,7 +1,7 @@
 import type { ProjectNames } from './project-names.ts';
 
 /** The code of a new project, by path. For the name `website` it is that of `examples/vitest-typescript`; a test holds the two together. */
-export function projectSources({ kind, operator }: ProjectNames): Record<string, string> {
+export function projectSources({ kind, name, operator }: ProjectNames): Record<string, string> {
   return {
     'src/kind.ts': `import { defineKind, field, type ObjectOf } from 'orrery/controller';
 
@@ -17,15 +17,30 @@ export const ${kind} = defineKind({
 });
 export type ${kind} = ObjectOf<typeof ${kind}>;
 `,
-    'src/reconciler.ts': `import { Deployment } from 'orrery/api';
+    'src/settings.ts': `import { Injectable } from '@nestjs/common';
+
+/** The operator's configuration, which is read once, at its start. */
+@Injectable()
+export class ${kind}Settings {
+  /** Goes before each image: \`mirror.example.org/\`. */
+  readonly imagePrefix = process.env.IMAGE_PREFIX ?? '';
+}
+`,
+    'src/reconciler.ts': `import { Inject } from '@nestjs/common';
+import { Deployment } from 'orrery/api';
 import { Reconciler, type SyncContext } from 'orrery/controller';
 import { ${kind} } from './kind.ts';
+import { ${kind}Settings } from './settings.ts';
 
-@Reconciler({ for: ${kind}, owns: [Deployment] })
+// The name is stored in the cluster. If you change it, list the old one in \`formerNames\`.
+@Reconciler({ name: '${name}', for: ${kind}, owns: [Deployment], prune: 'when-done', adopt: 'orphans' })
 export class ${kind}Reconciler {
+  constructor(@Inject(${kind}Settings) private readonly settings: ${kind}Settings) {}
+
   async sync({ metadata, spec }: ${kind}, { apply, setStatus, setCondition }: SyncContext<${kind}>) {
     const labels = { 'example.org/${kind.toLowerCase()}': metadata.name };
-    const template = { metadata: { labels }, spec: { containers: [{ name: 'main', image: spec.image }] } };
+    const containers = [{ name: 'main', image: this.settings.imagePrefix + spec.image }];
+    const template = { metadata: { labels }, spec: { containers } };
     const { status } = await apply(Deployment, {
       spec: { replicas: spec.replicas, selector: { matchLabels: labels }, template },
     });
@@ -39,14 +54,16 @@ export class ${kind}Reconciler {
 import { expect, test } from 'vitest';
 import { ${kind} } from './kind.ts';
 import { ${kind}Reconciler } from './reconciler.ts';
+import { ${kind}Settings } from './settings.ts';
 
 const timeout = process.env.ORRERY_KEEP_CLUSTER ? 0 : 120_000;
 
 test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(${kind}Reconciler, {
+    providers: [${kind}Settings],
     cluster: { version: '1.36', skipIdle: true },
     // Add 'lost-node' with a second node, and 'round-trip' with a second version of the kind.
-    failOn: ['drift', 'recreate', 'lost-pod'],
+    failOn: ['drift', 'recreate', 'lost-pod', 'failing-key'],
     steps: [
       {
         name: 'create',
@@ -62,21 +79,32 @@ test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   });
 });
 `,
-    'src/main.ts': `import { defineOperator, manifestsYaml, runOperator } from 'orrery/controller';
+    'src/main.ts': `import { NestFactory } from '@nestjs/core';
+import { defineOperator, manifestsYaml } from 'orrery/controller';
+import { OperatorModule } from 'orrery/nest';
 import { ${kind}Reconciler } from './reconciler.ts';
+import { ${kind}Settings } from './settings.ts';
 
 const operator = defineOperator({ name: '${operator}', reconcilers: [${kind}Reconciler] });
 
 const [command, image] = process.argv.slice(2);
 if (command === 'manifests') process.stdout.write(manifestsYaml(operator, { image }));
-else await runOperator(operator);
+else {
+  const module = OperatorModule.register(operator, { providers: [${kind}Settings], restartWhenStuck: true });
+  const app = await NestFactory.createApplicationContext(module, { logger: ['error', 'warn'] });
+  // Without this, SIGTERM does not release the Lease, and the first process of a container ignores it.
+  app.enableShutdownHooks(['SIGTERM', 'SIGINT'], { useProcessExit: true });
+}
 `,
     'src/service.ts': `import { defineOperator } from 'orrery/controller';
 import { operatorService } from 'orrery/nest';
 import { ${kind}Reconciler } from './reconciler.ts';
+import { ${kind}Settings } from './settings.ts';
 
 // For \`orrery up --service dist/service.js\`, in place of main.ts and the manifests.
-export default operatorService(defineOperator({ name: '${operator}', reconcilers: [${kind}Reconciler] }));
+export default operatorService(defineOperator({ name: '${operator}', reconcilers: [${kind}Reconciler] }), {
+  providers: [${kind}Settings],
+});
 `,
     'sample.yaml': `apiVersion: example.org/v1
 kind: "${kind}"
@@ -92,6 +120,7 @@ spec:
     "module": "NodeNext",
     "strict": true,
     "experimentalDecorators": true,
+    "emitDecoratorMetadata": true,
     "rewriteRelativeImportExtensions": true,
     "rootDir": "src",
     "outDir": "dist",
