@@ -30,6 +30,7 @@ import { kwokBenchmarks } from './kwok.bench.ts';
 import { logCollector } from './log-collector.bench.ts';
 import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
 import { observabilityCost } from './observability.bench.ts';
+import { operatorBenchmark } from './operator.bench.ts';
 import { podLatency } from './pod-latency.bench.ts';
 import { processModes } from './process-modes.bench.ts';
 import { realPods } from './real-pods.bench.ts';
@@ -59,6 +60,7 @@ const benchmarks: readonly Benchmark[] = [
   throughput,
   processModes,
   ...kwokBenchmarks,
+  operatorBenchmark,
   workloads,
   crowdedMemory,
   podMemory,
