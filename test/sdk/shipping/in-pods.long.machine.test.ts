@@ -5,6 +5,7 @@ import { join, relative } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { buildImage, type ImageFile, storeArchive } from '@orrery/container-runtime';
 import { machineProgramFiles } from '@orrery/deploy';
+import { storeUpstreamImage } from '../../../tools/bench/upstream/upstream-host.ts';
 import { UserProject } from '../../../tools/pack/user-project.ts';
 import { TestMachine } from '../../support/test-machine.ts';
 import { buildVersions, operatorName } from './operator-versions.ts';
@@ -56,7 +57,10 @@ it.each(['upstream', 'orrery'])(
     await machine.start();
     try {
       const data = join(machine.folder, 'cluster');
-      for (const [reference, archive] of archives) await storeArchive(archive, reference, join(data, 'images'));
+      for (const [reference, archive] of archives) {
+        if (side === 'upstream') storeUpstreamImage(archive, data);
+        else await storeArchive(archive, reference, join(data, 'images'));
+      }
       const contained = ['unshare', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', '"$@" & wait $!', 'sh'];
       const command = [process.execPath, join(import.meta.dirname, 'in-pods.fixture.ts'), side, project, data];
       const { stdout, stderr } = await machine.run([...contained, ...command], '', timeoutMs);

@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram, Server } from '../cluster/child-process.ts';
 import { type Flags, UpstreamControlPlane } from './upstream-control-plane.ts';
@@ -40,6 +41,12 @@ export async function startUpstreamHost(folder: string, apiServerFlags: Flags = 
       running[service] = start(nodeCommands[service]);
     },
   };
+}
+
+/** Call it before `startUpstreamHost`. containerd cannot import the form in which `storeArchive` keeps an image. */
+export function storeUpstreamImage(archive: Uint8Array, folder: string): void {
+  mkdirSync(join(folder, 'images'), { recursive: true });
+  writeFileSync(join(folder, `images/${randomUUID()}.tar`), archive);
 }
 
 function startNetworkServices(plane: UpstreamControlPlane, folder: string): void {

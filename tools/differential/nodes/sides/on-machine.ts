@@ -8,6 +8,7 @@ import { MemoryLogger, systemHost } from '@orrery/runtime';
 import { runProgram } from '../../../bench/cluster/child-process.ts';
 import { commandOf, OrreryCluster } from '../../../bench/cluster/orrery-cluster.ts';
 import { until } from '../../../bench/upstream/upstream-control-plane.ts';
+import { storeUpstreamImage } from '../../../bench/upstream/upstream-host.ts';
 import { checkout } from '../../../pack/user-project.ts';
 import { comparedVersion } from '../../run/suite.ts';
 import { image } from '../scenarios/chart.ts';
@@ -29,7 +30,9 @@ const files = {
   '/bin/serve': { content: serve, mode: 0o755 },
   '/www/index.html': { content: 'up' },
 };
-await storeArchive(buildImage({ reference: image, files, command: ['serve'] }), image, join(data, 'images'));
+const archive = buildImage({ reference: image, files, command: ['serve'] });
+if (side === 'upstream') storeUpstreamImage(archive, data);
+else await storeArchive(archive, image, join(data, 'images'));
 
 const { access, restart } = await (side === 'upstream' ? startUpstreamSide(data) : startOrrery());
 const host = systemHost({ dataFolder: folder, logger: new MemoryLogger() });
