@@ -125,6 +125,19 @@ it('a frozen member that the requester has never seen costs it one request', asy
 });
 
 it.each([
+  ['the known member', 'a', 'b'],
+  ['one that has joined unseen', 'b', 'a'],
+])('a requester with a short timeout turns away from %s when that freezes', async (_, frozen, other) => {
+  const a = await member('a');
+  const ask = requester({ timeoutMs: 300 });
+  await outcomes(ask, 2_000);
+  const b = await member('b');
+  (frozen === 'a' ? a : b).wire.freeze();
+  await outcomes(ask, 5_000, 500);
+  expect(await outcomes(ask, 20_000, 500)).toEqual(new Set([other]));
+});
+
+it.each([
   [true, 4_000],
   [false, 10_000],
 ])(

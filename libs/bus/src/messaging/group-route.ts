@@ -24,6 +24,8 @@ const openRollCallsMax = 32;
 /** One request, until its response begins. */
 export interface GroupCall {
   readonly subject: string;
+  /** Its own timeout, if the caller has set one. */
+  readonly timeoutMs?: Milliseconds | undefined;
   transmit(subject: string): void;
   /** Ends the wait with an unknown outcome. Left out: the request waits for its own timeout. */
   readonly giveUp?: ((waitedMs: Milliseconds) => void) | undefined;
@@ -83,7 +85,7 @@ export class GroupRoute {
     // A sign of life says nothing of the member's progress.
     if (!state || message.headers[SEQUENCE_HEADER] === '0') return false;
     const { holder, since } = state;
-    this.end(call);
+    this.remove(call);
     if (typeof holder !== 'object') return false;
     if (!message.isNoResponders) {
       this.members.responded(holder, since, this.parts.clock.monotonic());
@@ -94,7 +96,20 @@ export class GroupRoute {
     return true;
   }
 
+  /** The caller waits no longer. A short timeout ends a request before it is seen to be overdue, and says the same. */
   end(call: GroupCall): void {
+    const state = this.pending.get(call);
+    const { timeoutMs = Number.POSITIVE_INFINITY } = call;
+    this.remove(call);
+    if (state === undefined || timeoutMs > overdueAfter + checkInterval) return;
+    const now = this.parts.clock.monotonic();
+    // Otherwise it was cancelled.
+    if (now - state.since < timeoutMs / 2) return;
+    if (state.holder === 'queue') this.waryUntil = now + waryFor;
+    if (now - this.rollCalledAt >= rollCallInterval) this.callRoll(call.subject, now);
+  }
+
+  private remove(call: GroupCall): void {
     if (!this.pending.delete(call) || this.pending.size > 0) return;
     this.check?.cancel();
     this.check = undefined;

@@ -149,7 +149,8 @@ export class Requester {
     const route = this.routeOf(options.group);
     if (route) {
       const giveUp = (waitedMs: number): void => waiter.fail(new RequestTimeoutError(subject, waitedMs));
-      waiter.routed = { route, call: { subject, transmit, giveUp: options.givesUp ? giveUp : undefined } };
+      const call = { subject, transmit, timeoutMs: options.timeoutMs, giveUp: options.givesUp ? giveUp : undefined };
+      waiter.routed = { route, call };
       route.send(waiter.routed.call);
     } else transmit(subject);
   }
@@ -162,6 +163,7 @@ export class Requester {
   }
 
   private callRoll(subject: string, receive: (response: WireMessage | undefined) => void): () => void {
+    if (this.isClosed) return () => undefined;
     const token = this.wait({ subject, receive, fail: () => this.isClosed || receive(undefined) });
     this.wire.send(subject, NOTHING, this.replySubject(token), CALLS_ROLL);
     return () => this.forget(token);
