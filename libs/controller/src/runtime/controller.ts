@@ -1,25 +1,7 @@
-import {
-  ApiError,
-  type ApiObject,
-  keyOf,
-  keyText,
-  type ObjectKey,
-  parseApiVersion,
-  type ResourceType,
-} from '@orrery/api/objects';
+import { ApiError, type ApiObject, keyOf, keyText, type ObjectKey, type ResourceType } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
+import { type ApiClient, type Informer, type Informers, revisionOf, WorkQueue, withCause } from '@orrery/client';
 import {
-  type ApiClient,
-  controllerOf,
-  type Informer,
-  type Informers,
-  kindFactsOf,
-  revisionOf,
-  WorkQueue,
-  withCause,
-} from '@orrery/client';
-import {
-  AbortedError,
   awaited,
   errorTypeOf,
   type Host,
@@ -48,6 +30,8 @@ import type { SyncingReconciler } from '../reconciler/sync-context.ts';
 import { ObjectSync, type SyncParts } from '../sync/object-sync.ts';
 import { startRunSpan } from '../tracing/run-span.ts';
 import { inSpan, tracedApi } from '../tracing/tracer.ts';
+import { waitForCaches } from './cache-wait.ts';
+import { concernedKeys, ownerKeys } from './concerned-keys.ts';
 import type { ControllerRuntimeOptions } from './controller-runtime.ts';
 import { ReconcilerStart } from './reconciler-start.ts';
 import { type Run, runContext } from './run.ts';
@@ -57,13 +41,10 @@ import type { TimeSlices } from './time-slices.ts';
 import { TrackedApi } from './tracked-api.ts';
 import type { UsedInformers } from './used-informers.ts';
 
-/** A write whose event has not come by then is waited for no longer: the log is down, or the object's event was merged. */
-const seenTimeout = 5000;
 /** Between two runs of a key that writes in a circle. */
 const circlePause = 5000;
 /** A stop waits so long for runs; less than another leader waits after this one has lost its lease. */
 const stopTimeout = 3000;
-const noKeys: readonly ObjectKey[] = [];
 const noInformers: readonly Informer<ApiObject>[] = [];
 
 export interface ControllerParts extends ControllerRuntimeOptions {
@@ -228,14 +209,8 @@ export class Controller {
 
   private subscribe(type: ResourceType<ApiObject>, keys: (object: ApiObject) => readonly ObjectKey[]): void {
     const subscription = this.informers.for(type).onChange((change) => {
-      const { previous, current } = change;
-      // Each key once: a worker that waits takes the first at once, and would look at the second after it for nothing.
-      const before = previous === undefined ? noKeys : keys(previous);
-      const after = current === undefined ? noKeys : keys(current);
-      if (before.length === 0 && after.length === 0) return;
-      const concerned = new Map<string, ObjectKey>();
-      for (const key of before) concerned.set(keyText(key), key);
-      for (const key of after) concerned.set(keyText(key), key);
+      const concerned = concernedKeys(change, keys);
+      if (concerned === undefined) return;
       for (const [id, key] of concerned) {
         this.circles.changed(id, change);
         this.causes.note(id);
@@ -262,7 +237,7 @@ export class Controller {
   }
 
   private *awaitSlice(): Task<void> {
-    while (this.queue.length > 0) {
+    while (!this.queue.idle()) {
       const pause = this.parts.slices.pause();
       if (pause === undefined) return;
       yield* awaited(pause);
@@ -292,7 +267,14 @@ export class Controller {
     this.stuckRuns.end(run.id);
     if (this.stopping.signal.aborted) return;
     metrics?.reconciled(this.settings.name, result, (host.clock.monotonic() - begunAt) / 1000);
-    yield* this.waitForCaches(run.api, run.key);
+    if (!run.api.hasWritten) return;
+    yield* waitForCaches(run, {
+      timeout: this.settings.cacheTimeout,
+      timers: host.timers,
+      stopping: this.stopping.signal,
+      logger: this.logger,
+      requeue: (key) => this.queue.add(key),
+    });
   }
 
   private *attempt(run: Run): Task<ReconcileResult> {
@@ -367,30 +349,6 @@ export class Controller {
     });
     this.pauses.add(pause);
   }
-
-  private *waitForCaches(api: TrackedApi, key: ObjectKey): Task<void> {
-    if (!api.hasWritten) return;
-    const requeueIfUnseen = (): void => {
-      if (api.hasUnseenDeletion && !this.stopping.signal.aborted) this.queue.add(key);
-    };
-    const deadline = new AbortController();
-    const { cacheTimeout = seenTimeout } = this.settings;
-    const timer = Number.isFinite(cacheTimeout)
-      ? this.parts.host.timers.after(cacheTimeout, () => deadline.abort())
-      : undefined;
-    try {
-      yield* awaited(api.seen(AbortSignal.any([deadline.signal, this.stopping.signal])));
-      requeueIfUnseen();
-    } catch (error) {
-      if (!(error instanceof AbortedError)) throw error;
-      if (this.stopping.signal.aborted) return;
-      this.logger.warn('cache lags behind own writes', { key: keyText(key) });
-      // It rejects only at the stop.
-      api.seen(this.stopping.signal).then(requeueIfUnseen, () => undefined);
-    } finally {
-      timer?.cancel();
-    }
-  }
 }
 
 /** The reconciler in the style that takes keys. */
@@ -402,15 +360,4 @@ function byKey(reconciler: AnyReconciler, settings: ReconcilerSettings, parts: S
 
 function typeId(type: ResourceType<ApiObject>): string {
   return `${type.group}/${type.version}/${type.resource}`;
-}
-
-/** The owner of `object`, where it is one of `resource`. */
-function ownerKeys(object: ApiObject, resource: ResourceType<ApiObject> | undefined): ObjectKey[] {
-  const owner = controllerOf(object);
-  if (owner === undefined || resource === undefined) return [];
-  if (parseApiVersion(owner.apiVersion)?.group !== resource.group) return [];
-  const info = kindFactsOf(resource);
-  if (info !== undefined && info.kind !== owner.kind) return [];
-  const namespace = info?.namespaced === false ? '' : (object.metadata.namespace ?? '');
-  return [{ namespace, name: owner.name }];
 }
