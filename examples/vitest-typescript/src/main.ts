@@ -12,5 +12,5 @@ else {
   const module = OperatorModule.register(operator, { providers: [WebsiteSettings], restartWhenStuck: true });
   const app = await NestFactory.createApplicationContext(module, { logger: ['error', 'warn'] });
   // Without this, SIGTERM does not release the Lease, and the first process of a container ignores it.
-  app.enableShutdownHooks(['SIGTERM', 'SIGINT'], { useProcessExit: true });
+  app.enableShutdownHooks();
 }

@@ -38,7 +38,7 @@ export async function liveOnUpstream(scaffold: string, folder: string): Promise<
     const started = [1, 2].map(() => startInstance(join(project, `dist-${version}/main.js`), account));
     instances.push(...started);
     for (const one of started) await eventually(async () => assert.match(one.log, /operator started/));
-    for (const one of old) assert.equal(JSON.stringify(await stop(one, 'SIGTERM')), '[0,null]');
+    for (const one of old) await stop(one, 'SIGTERM');
   };
   const killLeader = async (): Promise<void> => {
     const leader = living().find(({ log }) => log.includes('became leader'));

@@ -66,7 +66,7 @@ it('has the manifests that follow from its code', async () => {
   expect(readFileSync(join(project, 'manifests.yaml'), 'utf8')).toBe(computed);
 });
 
-it('runs as the service account of its manifests, and ends at SIGTERM', async () => {
+it('runs as the service account of its manifests, and releases its Lease at SIGTERM', async () => {
   const cluster = await startCluster({ https: true, time: 'real' });
   try {
     writeFileSync(env.KUBECONFIG, cluster.kubeconfig ?? '');
@@ -89,7 +89,10 @@ it('runs as the service account of its manifests, and ends at SIGTERM', async ()
     } finally {
       operator.kill();
     }
-    expect(await exit).toEqual([0, null]);
+    // Nest raises the signal again after its shutdown hooks.
+    expect(await exit).toEqual([null, 'SIGTERM']);
+    const lease = ['get', 'lease', '-n', 'backup-plan-operator', 'backup-plan-operator'];
+    expect(await run('kubectl', ...lease, '-o=jsonpath={.spec.holderIdentity}')).toBe('');
   } finally {
     await cluster.close();
   }
