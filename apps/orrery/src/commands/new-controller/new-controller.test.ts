@@ -29,6 +29,10 @@ it.each(['backup-policy', 'BackupPolicy'])('makes a kind and an operator of the 
   expect(projectManifests(projectNames(name))).toContain('name: backuppolicies.example.org');
 });
 
+it("takes a name that Nest's decorator has too", () => {
+  expect(projectSources(projectNames('inject'))['src/reconciler.ts']).toContain('@NestInject(InjectSettings)');
+});
+
 it('keeps a name text that YAML would read as a boolean', () => {
   expect(projectManifests(projectNames('no'))).toContain('kind: "No"');
 });

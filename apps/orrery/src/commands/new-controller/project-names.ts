@@ -16,7 +16,7 @@ export interface ProjectNames {
 
 const lengthMax = 40;
 /** The generated code imports these. */
-const takenNames = ['Deployment', 'Reconciler', 'SyncContext', 'ObjectOf', 'Inject'];
+const takenNames = ['Deployment', 'Reconciler', 'SyncContext', 'ObjectOf'];
 
 /** From `backup-plan` or `BackupPlan`. */
 export function projectNames(name: string): ProjectNames {

@@ -2,6 +2,7 @@ import type { ProjectNames } from './project-names.ts';
 
 /** The code of a new project, by path. For the name `website` it is that of `examples/vitest-typescript`; a test holds the two together. */
 export function projectSources({ kind, name, operator }: ProjectNames): Record<string, string> {
+  const [injectImport, inject] = kind === 'Inject' ? ['Inject as NestInject', 'NestInject'] : ['Inject', 'Inject'];
   return {
     'src/kind.ts': `import { defineKind, field, type ObjectOf } from 'orrery/controller';
 
@@ -26,7 +27,7 @@ export class ${kind}Settings {
   readonly imagePrefix = process.env.IMAGE_PREFIX ?? '';
 }
 `,
-    'src/reconciler.ts': `import { Inject } from '@nestjs/common';
+    'src/reconciler.ts': `import { ${injectImport} } from '@nestjs/common';
 import { Deployment } from 'orrery/api';
 import { Reconciler, type SyncContext } from 'orrery/controller';
 import { ${kind} } from './kind.ts';
@@ -35,7 +36,7 @@ import { ${kind}Settings } from './settings.ts';
 // The name is stored in the cluster. If you change it, list the old one in \`formerNames\`.
 @Reconciler({ name: '${name}', for: ${kind}, owns: [Deployment], prune: 'when-done', adopt: 'orphans' })
 export class ${kind}Reconciler {
-  constructor(@Inject(${kind}Settings) private readonly settings: ${kind}Settings) {}
+  constructor(@${inject}(${kind}Settings) private readonly settings: ${kind}Settings) {}
 
   async sync({ metadata, spec }: ${kind}, { apply, setStatus, setCondition }: SyncContext<${kind}>) {
     const labels = { 'example.org/${kind.toLowerCase()}': metadata.name };
