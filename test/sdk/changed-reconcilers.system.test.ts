@@ -89,13 +89,13 @@ describe('an object without a controller', () => {
 
   it.each([
     ['orphans', 'note', 'new', undefined],
-    ['orphans', 'somebody', 'old', "adopt: 'any'"],
+    ['orphans', 'somebody', 'old', /apply another name$/],
     ['any', 'somebody', 'new', undefined],
     [undefined, 'note', 'old', "adopt: 'orphans'"],
   ] as const)('with adopt %s, applied by %s, is %s', async (adopt, manager, keep, advice) => {
     await meet(adopt, manager);
     expect((await child())?.data).toEqual({ keep });
-    expect(bed.complaints.map(({ error }) => String(error))).toEqual(advice ? [expect.stringContaining(advice)] : []);
+    expect(bed.complaints.map(({ error }) => String(error))).toEqual(advice ? [expect.stringMatching(advice)] : []);
   });
 
   it('is replaced as soon as it is deleted, whatever the backoff', async () => {

@@ -92,9 +92,9 @@ export class AppliedObjects {
     if (existing === undefined || this.controls(existing)) return this.takeOver(type, key, body, existing);
     if (this.mayAdopt(existing)) return this.takeOver(type, key, body, existing, existing.metadata.resourceVersion);
     this.onBlocked(informer, existing);
-    const adoption = controllerOf(existing)
-      ? ''
-      : `, or let @Reconciler take it with adopt: '${this.hasApplied(existing) ? 'orphans' : 'any'}'`;
+    // Only for its own orphans: somebody else's object would be overwritten, and deleted with the owner.
+    const isOrphan = controllerOf(existing) === undefined && this.hasApplied(existing);
+    const adoption = isOrphan && !this.settings.adopt ? `, or let @Reconciler take it with adopt: 'orphans'` : '';
     throw new Error(
       `${existing.kind} ${keyText(key)} exists and does not belong to this ${this.owner.kind}: delete it, or apply another name${adoption}`,
     );
