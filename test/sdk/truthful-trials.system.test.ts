@@ -5,6 +5,7 @@ import type { ApiClient } from '@orrery/client';
 import { Reconciler, type SyncContext } from '@orrery/controller';
 import { defineOperator, Webhook } from '@orrery/operator';
 import { freePort, type ReconcilerTest, testReconciler } from '@orrery/testing';
+import { printedFaultWarnings } from '../support/printed-fault-warnings.ts';
 import { Note } from './known-bugs.ts';
 import { noteReconciler } from './operator-bed.ts';
 import { keyNamed } from './shop.fixture.ts';
@@ -21,6 +22,7 @@ const create = (done = 'one') => ({
 const calm: ReconcilerTest = { cluster, replay: 'calm', steps: [create()] };
 
 describe('a key that still fails at the end of a trial', () => {
+  const printed = printedFaultWarnings('ReconcilerBugWarning');
   const failing = (failures: number) => {
     let runs = 0;
     const sync = async ({ spec }: Note, { apply, setStatus }: SyncContext<Note>) => {
@@ -30,19 +32,17 @@ describe('a key that still fails at the end of a trial', () => {
     return noteReconciler({ owns: [ConfigMap] }, { sync });
   };
 
-  it('warns once, and fails through failOn', async () => {
-    const { warnings } = await testReconciler(failing(Number.POSITIVE_INFINITY), { ...calm, replay: 'restart' });
-    expect(warnings).toEqual([
+  it('prints one warning, and fails through failOn', async () => {
+    const test = (more: Partial<ReconcilerTest>) =>
+      testReconciler(failing(Number.POSITIVE_INFINITY), { ...calm, ...more });
+    expect((await test({ replay: 'restart' })).warnings).toEqual([]);
+    await test({ without: ['failing-key'] });
+    expect(printed).toEqual([
       expect.stringMatching(
         /a key still fails at the end[\s\S]*default\/a: ConfigMap "a" is invalid[\s\S]*failOn: \['failing-key'\]/,
       ),
     ]);
-    await expect(
-      testReconciler(failing(Number.POSITIVE_INFINITY), { ...calm, failOn: ['failing-key'] }),
-    ).rejects.toThrow('a key still fails at the end');
-    expect(
-      (await testReconciler(failing(Number.POSITIVE_INFINITY), { ...calm, without: ['failing-key'] })).warnings,
-    ).toEqual([]);
+    await expect(test({ failOn: ['failing-key'] })).rejects.toThrow('a key still fails at the end');
   });
 
   it('is not one that only waits in its backoff', async () => {

@@ -74,7 +74,7 @@ export interface ReconcilerReport {
   readonly trials: readonly string[];
   /** How often each fault has struck. */
   readonly faults: Readonly<Partial<Record<Fault, number>>>;
-  /** The printed findings that are not in `failOn`. */
+  /** The printed findings of the faults that are not in `failOn`. */
   readonly warnings: readonly string[];
 }
 
