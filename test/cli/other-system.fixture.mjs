@@ -1,7 +1,9 @@
 /** Preloaded into Node on Linux: refuses what the system in `EMULATED_PLATFORM` refuses, `darwin` or `win32`. */
 import childProcess from 'node:child_process';
+import dgram from 'node:dgram';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import net from 'node:net';
 
 const platform = process.env.EMULATED_PLATFORM;
 const { readdirSync, readlinkSync, statSync } = fs;
@@ -30,6 +32,21 @@ for (const name of ['readFile', 'readlink', 'readdir', 'realpath']) {
   const isProc = (path) => String(path).startsWith('/proc/');
   refuse(fs, `${name}Sync`, 'ENOENT', isProc);
   refuse(fs.promises, name, 'ENOENT', isProc);
+}
+// Users can open a low port only on all addresses.
+for (const [{ prototype }, name] of platform === 'darwin'
+  ? [
+      [net.Server, 'listen'],
+      [dgram.Socket, 'bind'],
+    ]
+  : []) {
+  const original = prototype[name];
+  prototype[name] = function (...args) {
+    const [port, address = '::'] = args;
+    if (!(port > 0 && port < 1024) || ['0.0.0.0', '::'].includes(address)) return original.apply(this, args);
+    process.nextTick(() => this.emit('error', Object.assign(new Error(`${name} EACCES`), { code: 'EACCES' })));
+    return this;
+  };
 }
 if (platform === 'win32') {
   for (const name of ['getuid', 'geteuid', 'getgid', 'getegid']) delete process[name];

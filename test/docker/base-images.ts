@@ -1,6 +1,8 @@
 import { execFile } from 'node:child_process';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { builtOnce } from '../../tools/test/built-once.ts';
+import { repository } from '../support/orrery-command.ts';
 import { dockerfile } from './dockerfile.ts';
 
 /** Where the base images look for Debian's packages: an address of the engine's network namespace. */
@@ -26,9 +28,29 @@ for file in *.deb; do
 done > Packages`;
 
 /** A directory with `debian.tar`, the files of a minimal Debian, and `apt`, a repository with all that the Dockerfile installs. Downloads from Debian's mirror. */
-export function baseImageFiles(): Promise<string> {
+function baseImageFiles(): Promise<string> {
   const settings = [dockerfile.packagesOfAllStages.join(' '), `http://${aptServer.address}:${aptServer.port}`];
   return builtOnce({ kind: 'docker-bases', inputs: [], settings: [build, ...settings] }, (directory) =>
     promisify(execFile)('unshare', ['--mount', 'bash', '-ec', build, 'bash', directory, ...settings]),
   );
+}
+
+/** Runs a script as root on an engine's host. */
+type Shell = (script: string, ...args: string[]) => Promise<string>;
+
+/** Gives the engine the Dockerfile's base images under their default names. A build also needs `serveDebianPackages`. */
+export async function loadBaseImages(shell: Shell): Promise<void> {
+  await shell(
+    `docker import "$1/debian.tar" "$2"
+    tar -cC "$4" --transform='s#^#usr/local/#' bin/node LICENSE | docker import - "$3"
+    ip address add ${aptServer.address}/32 dev lo`,
+    await baseImageFiles(),
+    dockerfile.debianImage,
+    dockerfile.nodeImage,
+    join(repository, `node_modules/node/node_modules/node-linux-${process.arch}`),
+  );
+}
+
+export async function serveDebianPackages(shell: Shell): Promise<void> {
+  await shell(`busybox httpd -p ${aptServer.address}:${aptServer.port} -h "$1/apt"`, await baseImageFiles());
 }

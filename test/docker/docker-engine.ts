@@ -1,8 +1,5 @@
-import { join } from 'node:path';
 import { containerPrivileges } from '@orrery/cluster/basics';
-import { repository, run, succeeded } from '../support/orrery-command.ts';
-import { aptServer, baseImageFiles } from './base-images.ts';
-import { dockerfile } from './dockerfile.ts';
+import { run, succeeded } from '../support/orrery-command.ts';
 import { importArguments } from './driver-image.ts';
 import { EngineHost, engineAddress } from './engine-host.ts';
 import { EngineUser } from './engine-user.ts';
@@ -48,26 +45,6 @@ export class DockerEngine {
   /** Gives the engine `driverImage`, without a build. */
   async loadDriverImage(): Promise<void> {
     await this.host.shell('docker import "$@"', ...(await importArguments()), driverImage);
-  }
-
-  /** Gives the engine the Dockerfile's base images under their default names. A build also needs `serveDebianPackages`. */
-  async loadBaseImages(): Promise<void> {
-    await this.host.shell(
-      `docker import "$1/debian.tar" "$2"
-      tar -cC "$4" --transform='s#^#usr/local/#' bin/node LICENSE | docker import - "$3"
-      ip address add ${aptServer.address}/32 dev lo`,
-      await baseImageFiles(),
-      dockerfile.debianImage,
-      dockerfile.nodeImage,
-      join(repository, `node_modules/node/node_modules/node-linux-${process.arch}`),
-    );
-  }
-
-  async serveDebianPackages(): Promise<void> {
-    await this.host.shell(
-      `busybox httpd -p ${aptServer.address}:${aptServer.port} -h "$1/apt"`,
-      await baseImageFiles(),
-    );
   }
 
   /** Containers stop, and only those with a restart policy start again. */

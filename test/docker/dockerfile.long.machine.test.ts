@@ -1,10 +1,14 @@
-/** @needs docker, dockerd, mmdebstrap, npm */
+/** @needs docker, dockerd, mmdebstrap, npm, socat */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { CertificateAuthority } from '@orrery/certificates';
 import { installNodes } from '../../tools/pack/other-nodes.ts';
 import { packedOnce } from '../../tools/pack/packed-once.ts';
 import { succeeded } from '../support/orrery-command.ts';
+import { aptServer, loadBaseImages, serveDebianPackages } from './base-images.ts';
 import { DockerEngine, privilegeFlags } from './docker-engine.ts';
+import { dockerfile } from './dockerfile.ts';
 import { pod, podWithVolume, StandaloneContainer } from './standalone-container.ts';
 
 const buildTimeoutMs = 15 * 60_000;
@@ -12,6 +16,7 @@ jest.setTimeout(buildTimeoutMs);
 
 const engine = new DockerEngine();
 const { user } = engine;
+const onEngine = engine.host.shell.bind(engine.host);
 let node20: string;
 
 /** The installed package on Node 20. `env` has variables such as `NAME=value`. */
@@ -26,7 +31,7 @@ const builtImage = () => engine.docker('images', '--format={{.Repository}}:{{.Ta
 beforeAll(async () => {
   node20 = (await installNodes([20]))(20);
   await engine.start();
-  await engine.loadBaseImages();
+  await loadBaseImages(onEngine);
   // As a file system of Windows would have it.
   await user.asRoot(
     `cd; mkdir 'my package'; cd 'my package'; tar -xzf "$1" --strip-components=1; find . -type f -exec chmod 644 {} +
@@ -56,7 +61,7 @@ describe('the Dockerfile of the installed package [ordered]', () => {
   });
 
   it('is built once for two commands that start together', async () => {
-    await engine.serveDebianPackages();
+    await serveDebianPackages(onEngine);
     const outcomes = await Promise.all(['first', 'second'].map((name) => up(name, 'DOCKER_BUILDKIT=0')));
     outcomes.forEach(succeeded);
     const messages = outcomes.map(({ stderr }) => stderr).join('');
@@ -127,10 +132,23 @@ describe('the Dockerfile of the installed package [ordered]', () => {
     await container.remove();
   });
 
-  it('is built by BuildKit too', async () => {
+  it("names the cure where Debian's mirror has the certificate of an unknown CA", async () => {
     await engine.docker('image', 'rm', await builtImage());
+    const authority = await CertificateAuthority.create('company');
+    const { certificate, key } = await authority.issue({ commonName: 'mirror', names: [aptServer.address] });
+    writeFileSync(join(user.folder, 'company.crt'), authority.keyPair.certificate);
+    await onEngine(
+      `echo "$2" > ~/mirror.pem; socat OPENSSL-LISTEN:443,fork,verify=0,cert=$HOME/mirror.pem TCP:$3:${aptServer.port} &> /dev/null &
+      printf '%s\\n' "FROM $1" "RUN echo 'deb [trusted=yes] https://$3 ./' > /etc/apt/sources.list" | docker build --tag "$1" -`,
+      ...[dockerfile.debianImage, `${certificate}\n${key}`, aptServer.address],
+    );
+    expect((await up('third', 'DOCKER_BUILDKIT=0')).stderr).toContain('name the file of its CA in NODE_EXTRA_CA_CERTS');
+  });
+
+  it("is built by BuildKit too, with that CA, and for the engine's architecture", async () => {
+    const variables = ['NODE_EXTRA_CA_CERTS=company.crt', 'DOCKER_DEFAULT_PLATFORM=linux/s390x'];
     // Debian's client uses the engine's BuildKit without the buildx plugin.
-    const outcome = await up('third', 'DOCKER_BUILDKIT=1', 'PATH=/usr/bin');
+    const outcome = await up('third', 'DOCKER_BUILDKIT=1', 'PATH=/usr/bin', ...variables);
     succeeded(outcome);
     expect(outcome.stderr).toContain("installing Debian's packages");
     const history = await engine.docker('image', 'history', '--format={{.Comment}}', await builtImage());

@@ -5,12 +5,18 @@
 import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { CertificateAuthority } from '@orrery/certificates';
 import { writeTar } from '@orrery/runtime/tar';
+import {
+  otherArchitecture,
+  platformArchive,
+} from '../../apps/container-runtime/src/image-build/platform-archive.fixture.ts';
 import { MockRegistry } from '../../apps/container-runtime/src/images/mock-registry.fixture.driver.ts';
 import { busybox } from '../node/rootless/rootless-machine.ts';
 import { eventually } from '../support/eventually.ts';
+import { repository } from '../support/orrery-command.ts';
 import { retried } from '../support/test-machine.ts';
-import { DockerEngine, driverImage } from './docker-engine.ts';
+import { DockerEngine, driverImage, userAddress } from './docker-engine.ts';
 import { typed, webPod } from './web-pod.ts';
 
 jest.setTimeout(300_000);
@@ -22,23 +28,38 @@ const failure = (script: string) => type(`${script} || echo "exit code $?"`);
 const page = (port: number) => type(retried(`curl -fs --max-time 2 127.0.0.1:${port}/note`));
 const up = `orrery up dev --driver docker --driver-image ${driverImage}`;
 const clusters = () => join(engine.user.folder, '.local/state/orrery');
+const resolveAt = (
+  server: string,
+) => `const resolver = new dns.promises.Resolver({ timeout: 1000, tries: 1 }); resolver.setServers(['${server}']);
+  resolver.resolve4('web.default.svc.cluster.local').then(([found]) => console.log(found), () => process.exit(1))`;
 const onEngine = () => type('docker ps --all --quiet; docker volume ls --quiet');
 
+/** Of `corp.example`. Unlike a registry on loopback, a mirror needs a trusted certificate. */
+let mirror: MockRegistry;
 let started: { container: string; dashboard: string; pid: number };
 
 beforeAll(async () => {
-  await engine.start('cat', 'curl', 'date', 'rm', 'sleep');
+  await engine.start('cat', 'curl', 'date', 'mkdir', 'ps', 'rm', 'sleep');
   await Promise.all([engine.loadDriverImage(), registry.start(engine.user.networkNamespace)]);
   registry.addImage('busybox', [writeTar(busybox())]);
+  const authority = await CertificateAuthority.create('company');
+  const { certificate: cert, key } = await authority.issue({ commonName: 'mirror', names: ['127.0.0.1'] });
+  writeFileSync(join(engine.user.folder, 'company.crt'), authority.keyPair.certificate);
+  mirror = await new MockRegistry({ cert, key }).start(engine.user.networkNamespace);
+  mirror.addImage('busybox', [writeTar(busybox())]);
 });
 afterAll(async () => {
   registry.close();
+  mirror.close();
   await engine.remove();
 });
 
 it('says what is wrong with the engine, a flag or a port, and leaves nothing', async () => {
   expect(await failure(`DOCKER_HOST=unix://$HOME/none.sock ${up}`)).toMatch(
     /engine is not running; start it.*code 1$/s,
+  );
+  expect(await type('DOCKER_HOST=unix://$HOME/none.sock orrery doctor')).toMatch(
+    /^(?!.*Docker can run).*unusable the Docker engine is not running/s,
   );
   expect(await failure(`PATH=/none ${process.execPath} bin/${up}`)).toContain('there is no docker command on PATH');
   expect(await failure(`${up} --node-mount /a:/b`)).toMatch(/--node-mount: the container has none of .*code 2$/s);
@@ -48,9 +69,12 @@ it('says what is wrong with the engine, a flag or a port, and leaves nothing', a
 });
 
 it("runs a pod from the user's own registry, and publishes its port and the dashboard on the user's loopback", async () => {
+  const options = { registries: { mirrors: { 'corp.example': [`https://${mirror.host}`] } } };
+  await type('mkdir -p "$clusters/dev"; echo "$1" > "$clusters/dev/container-runtime.json"', JSON.stringify(options));
   started = JSON.parse(
     await type(
-      `${up} --bus memory --containers runc --control-api on --publish 8080:30080 --publish 5353:30053/udp --json`,
+      `SSL_CERT_FILE=company.crt DOCKER_DEFAULT_PLATFORM=linux/${otherArchitecture} ${up} --bus memory --containers runc --control-api on \\
+        --publish 8080:30080 --publish 5353:30053/udp --driver-capabilities WAKE_ALARM --json`,
     ),
   );
   await type(
@@ -63,13 +87,35 @@ it("runs a pod from the user's own registry, and publishes its port and the dash
   expect(await failure('orrery up dev')).toContain('a cluster is running from');
 });
 
+it("pulls with the user's CA, gives a pod the added capability, and names the field for a missing one", async () => {
+  for (const capability of ['WAKE_ALARM', 'SYS_TIME']) {
+    const [name, securityContext] = [capability.slice(-4).toLowerCase(), { capabilities: { add: [capability] } }];
+    const containers = [{ name, image: 'corp.example/images:busybox', command: ['sh', '-c', ':'], securityContext }];
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { restartPolicy: 'Never', containers } };
+    await type('on dev create --validate=false -f - <<< "$1"', JSON.stringify(pod));
+  }
+  await type('on dev wait --for=jsonpath={.status.phase}=Succeeded --timeout=2m pod/larm');
+  await eventually('the Event', async () => /SYS_TIME; .* driverCapabilities/.test(await type('on dev get events')));
+  await type('on dev delete pods larm time --wait=false');
+});
+
+it('loads an index with one other platform, and fails for what no node can use', async () => {
+  const load = (name: string, platforms: Parameters<typeof platformArchive>[1]) => {
+    writeFileSync(join(engine.user.folder, 'image.tar'), platformArchive(`localhost/${name}:1`, platforms));
+    return failure('orrery image load image.tar --name dev');
+  };
+  expect(await load('other', { held: [otherArchitecture] })).toMatch(/exec format error.*\nloaded localhost\/other:1$/);
+  expect(await load('other', { held: ['s390x', 'riscv64'] })).toMatch(/^orrery: \S+ is not loaded: .*\nexit code 1$/);
+  expect(await type('orrery image list --name dev')).toMatch(/other:1 .*node-1/);
+  const damaged = { held: [otherArchitecture], layers: [Buffer.alloc(1024, 'no tar')] };
+  expect(await load('damaged', damaged)).toMatch(/is not present on node-1: .*\nexit code 1$/);
+});
+
 it('publishes a UDP port', async () => {
   const spec = { type: 'NodePort', ports: [{ port: 53, protocol: 'UDP', nodePort: 30053, name: 'dns' }] };
   await type('on dev patch service kube-dns -n kube-system --type=merge -p "$1"', JSON.stringify({ spec }));
-  const resolve = `const resolver = new dns.promises.Resolver({ timeout: 1000, tries: 1 }); resolver.setServers(['127.0.0.1:5353']);
-    resolver.resolve4('web.default.svc.cluster.local').then(([found]) => console.log(found), () => process.exit(1))`;
   const clusterIp = await type('on dev get service web -o jsonpath={.spec.clusterIP}');
-  expect(await type(retried('node -e "$1"'), resolve)).toBe(clusterIp);
+  expect(await type(retried('node -e "$1"'), resolveAt('127.0.0.1:5353'))).toBe(clusterIp);
 });
 
 it('forwards commands with their exit codes and files', async () => {
@@ -81,6 +127,9 @@ it('forwards commands with their exit codes and files', async () => {
   const file = join(engine.user.folder, 'ü $&.orrery');
   expect(exported).toContain(`exported first to ${file} (`);
   expect(statSync(file).mode & 0o777).toBe(0o600);
+  expect(await failure('orrery snapshot export first - --name dev 2>&1 > /dev/full')).toMatch(
+    /^orrery: cannot write to standard output: ENOSPC[^\n]*\nexit code 1$/,
+  );
   expect(await failure('orrery image load "./ü $&.orrery" --name dev')).toMatch(
     /^orrery: \.\/ü \$&\.orrery is not an image/,
   );
@@ -124,11 +173,18 @@ it('forks a snapshot into a second container, which goes with its owner', async 
   expect(await engine.docker('exec', started.container, 'ls', '-A')).toBe('dev');
 });
 
-it("starts an ephemeral cluster from the file, and removes it after its owner's death", async () => {
+it("starts an ephemeral cluster from the file, with port 80 on emulated macOS, and removes it after its owner's death", async () => {
   const owner = await type('sleep 600 > /dev/null 2>&1 & echo $!');
-  const flags = `--ephemeral --detach --owner ${owner} --bus memory --publish 8082:30080`;
-  await type(`${up.replace('dev', 'brief')} --from "ü $&.orrery" ${flags}`);
-  expect(await page(8082)).toBe('saved');
+  const flags = `--ephemeral --detach --owner ${owner} --bus memory --publish 80:30080 --publish 53:30053/udp`;
+  await engine.user.asRoot('echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start');
+  const macOs = `EMULATED_PLATFORM=darwin NODE_OPTIONS=--import=${repository}/test/cli/other-system.fixture.mjs`;
+  await type(`${macOs} ${up.replace('dev', 'brief')} --from "ü $&.orrery" ${flags}`);
+  expect(await page(80)).toBe('saved');
+  await type(retried('node -e "$1"'), resolveAt('127.0.0.1'));
+  const fromElsewhere = (...command: string[]) => engine.host.run(command).then(({ exitCode }) => exitCode);
+  // The reset may arrive while curl connects, sends or receives.
+  expect([7, 55, 56]).toContain(await fromElsewhere('curl', '-fs', `${userAddress}/note`));
+  expect(await fromElsewhere(process.execPath, '-e', resolveAt(userAddress))).toBe(1);
   await type(`kill -9 ${owner}`);
   await eventually('it is removed', async () => !existsSync(join(clusters(), 'brief')));
 });

@@ -7,7 +7,7 @@ import { type Outcome, repository, run, succeeded } from '../support/orrery-comm
 import { TestMachine } from '../support/test-machine.ts';
 import { engineAddress, enginePort } from './engine-host.ts';
 
-const nobody = 65_534;
+export const nobody = 65_534;
 
 /** Orrery also looks in the system's directories, whatever `PATH` says. */
 const hideNodeBinaries = `for path in /usr/sbin /usr/lib/cni /usr/libexec/cni /opt/cni; do
@@ -49,9 +49,14 @@ export class EngineUser extends TestMachine {
     return { ...super.environment, DOCKER_HOST: `tcp://${engineAddress}:${enginePort}` };
   }
 
+  /** Of the user, and of the user's group. */
+  protected get id(): number {
+    return nobody;
+  }
+
   /** A command line that runs `command` as the user, in the home directory. For `spawn`, with `environment`. */
   asUser(command: readonly string[]): string[] {
-    const user = ['setpriv', `--reuid=${nobody}`, `--regid=${nobody}`, '--clear-groups'];
+    const user = ['setpriv', `--reuid=${this.id}`, `--regid=${this.id}`, '--clear-groups'];
     return this.inside([...user, 'env', '-C', this.folder, `PATH=${this.bin}`, ...command]);
   }
 

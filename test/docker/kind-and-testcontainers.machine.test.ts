@@ -3,6 +3,7 @@ import { copyFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } f
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { UserProject } from '../../tools/pack/user-project.ts';
+import { askControlPlane } from '../node/rootless/control-plane-port.ts';
 import { repository } from '../support/orrery-command.ts';
 import { DockerEngine, driverImage } from './docker-engine.ts';
 import { importWebImage, webImage, webPod } from './web-server.ts';
@@ -11,6 +12,7 @@ jest.setTimeout(400_000);
 
 const engine = new DockerEngine();
 const { user } = engine;
+const onControlPlane = webPod.replace('"spec":{', '"spec":{"nodeName":"e2e-control-plane",');
 const leftOver = () => user.shell('docker ps --all --quiet; docker volume ls --quiet');
 
 beforeAll(async () => {
@@ -35,7 +37,7 @@ describe('kind with the Docker driver [ordered]', () => {
   });
 
   it("creates a cluster with kind's names, labels and storage class, through the action", async () => {
-    const nodes = [{ extraPortMappings: [{ containerPort: 80, hostPort: 8080 }] }];
+    const nodes = [{ extraPortMappings: [{ containerPort: 80, hostPort: 8080 }] }, { role: 'worker' }];
     const config = { kind: 'Cluster', apiVersion: 'kind.x-k8s.io/v1alpha4', nodes };
     writeFileSync(join(user.folder, 'kind.json'), JSON.stringify(config));
     expect(await action('main.ts')).toContain('real containers, in Docker');
@@ -48,8 +50,15 @@ describe('kind with the Docker driver [ordered]', () => {
 
   it("loads an image of the engine, and maps a port of the user's host to its pod", async () => {
     expect(await kind('load', 'docker-image', webImage)).toBe(`loaded ${webImage}`);
-    await user.shell('kubectl create -f - <<< "$1"; kubectl wait --for=condition=Ready --timeout=120s pod/web', webPod);
+    await user.shell(
+      'kubectl create -f - <<< "$1"; kubectl wait --for=condition=Ready --timeout=120s pod/web',
+      onControlPlane,
+    );
     expect(await user.shell('busybox wget -qO- http://127.0.0.1:8080/note')).toBe('first');
+  });
+
+  it("serves the API on port 6443 of the control-plane node's name and address, with a valid certificate", async () => {
+    expect(await user.shell(askControlPlane)).toBe('okok'.repeat(2));
   });
 
   it('exports the logs of services and pods', async () => {

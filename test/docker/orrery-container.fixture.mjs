@@ -18,6 +18,7 @@ seen.badFlag = await new OrreryContainer(image).withFlags('--nodse=2').start().c
 
 const network = await new Network().start();
 process.env.ORRERY_DRIVER_IMAGE = image;
+process.env.TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX = '127.0.0.1:1/mirror/';
 const container = new OrreryContainer().withFlags('--node-names', 'only');
 const cluster = await container.withNetwork(network).withNetworkAliases('kube').start();
 writeFileSync('container.kubeconfig', cluster.getKubeConfig());

@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs';
+import { loadBaseImages, serveDebianPackages } from '../../test/docker/base-images.ts';
 import { DockerEngine } from '../../test/docker/docker-engine.ts';
 import { succeeded } from '../../test/support/orrery-command.ts';
 import { TestMachine } from '../../test/support/test-machine.ts';
@@ -22,8 +23,8 @@ export const dockerDriver: Benchmark = {
     const [engine, native] = [new DockerEngine(), new TestMachine()];
     try {
       await Promise.all([engine.start(), native.start()]);
-      await engine.loadBaseImages();
-      await engine.serveDebianPackages();
+      await loadBaseImages(engine.host.shell.bind(engine.host));
+      await serveDebianPackages(engine.host.shell.bind(engine.host));
       return await measure(engine, native, bench);
     } finally {
       await Promise.all([engine.remove(), native.remove()]);

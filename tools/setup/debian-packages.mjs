@@ -85,6 +85,7 @@ const debianPackages = [
   },
   { name: 'containerd', program: 'containerd', service: 'containerd', for: 'test', why: 'an external CRI runtime' },
   { name: 'podman', program: 'podman', for: 'test', why: 'orrery image load takes images from it' },
+  { name: 'rootlesskit', program: 'rootlesskit', for: 'test', why: 'rootless Docker' },
   { name: 'uidmap', program: 'newuidmap', for: 'test', why: 'the subordinate IDs of rootless clusters' },
   { name: 'slirp4netns', program: 'slirp4netns', for: 'test', why: 'the egress of rootless clusters' },
   {
@@ -115,6 +116,7 @@ const debianPackages = [
     for: 'long',
     why: "boots the distribution's kernel, with cgroup v2",
   },
+  { name: 'qemu-system-arm', program: 'qemu-system-aarch64', for: 'long', why: 'runs the package on arm64' },
   // Without systemd-sysv it does not become this machine's init.
   { name: 'systemd', paths: ['/lib/systemd/systemd'], for: 'long', why: 'the init of the guest in qemu' },
   { name: 'kmod', program: 'depmod', for: 'long', why: 'kernel modules of the guest in qemu' },

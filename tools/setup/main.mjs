@@ -15,7 +15,7 @@ import { onPath } from './on-path.mjs';
 import { requirePinnedNode } from './pinned-node.mjs';
 import { say } from './run.mjs';
 import { returningFilesToCaller } from './sudo-caller.mjs';
-import { unpackFirewalls, unpackKernel, unpackOldKubectl } from './unpacked-packages.mjs';
+import { unpackFirewalls, unpackKernel, unpackNewerDocker, unpackOldKubectl } from './unpacked-packages.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const purposes = {
@@ -49,7 +49,7 @@ async function provideDebianPackages() {
 async function provideForTests() {
   await provideCondaPackages(root, purposes);
   await provideDebianPackages();
-  if (distribution() === 'debian') await unpackOldKubectl(root);
+  if (distribution() === 'debian') await Promise.all([unpackOldKubectl(root), unpackNewerDocker(root)]);
   if (!purposes.long) return;
   await unpackKernel(root, distribution());
   await unpackFirewalls(root);

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { onPath } from './on-path.mjs';
 import { run, say } from './run.mjs';
@@ -25,6 +25,31 @@ export function unpackFirewalls(root) {
   });
 }
 
+/** Debian 13's Docker, which has the containerd image store, and runs with Debian 12's libraries. */
+export function unpackNewerDocker(root) {
+  const names = ['containerd', 'docker-buildx', 'docker-cli', 'docker.io'];
+  return unpack(root, 'newer-docker', () => names, process.env.ORRERY_TEST_DOCKER_SUITE ?? 'trixie');
+}
+
+/** Options of apt-get for another release of Debian, from this machine's mirror, with its lists in `directory`. */
+async function optionsForSuite(suite, directory) {
+  const targets = ['indextargets', '--no-release-info', '--format', '$(REPO_URI)', 'Identifier: Packages'];
+  const mirror = execFileSync('apt-get', targets, textOutput).match(/^\S+\/debian\/?$/m)?.[0];
+  if (mirror === undefined) throw new Error('apt knows no mirror of Debian');
+  mkdirSync(join(directory, 'partial'), { recursive: true });
+  const keyring = 'signed-by=/usr/share/keyrings/debian-archive-keyring.gpg';
+  writeFileSync(`${directory}.list`, `deb [${keyring}] ${mirror} ${suite} main\n`);
+  const settings = [
+    `Dir::Etc::SourceList=${directory}.list`,
+    'Dir::Etc::SourceParts=-',
+    `Dir::State::Lists=${directory}`,
+  ];
+  const quick = ['Dir::Cache::pkgcache=', 'Dir::Cache::srcpkgcache=', 'Acquire::Languages=none'];
+  const options = [...settings, ...quick].map((setting) => `-o${setting}`);
+  await run('apt-get', ['update', '-qq', ...options]);
+  return options;
+}
+
 /** Ubuntu has the modules in packages of their own. */
 function kernelPackages(distribution) {
   const meta = distribution === 'ubuntu' ? 'linux-image-generic' : 'linux-image-amd64';
@@ -36,8 +61,8 @@ function kernelPackages(distribution) {
   return [...parts, ...partsOf(image)];
 }
 
-/** Extracts packages into `node_modules/.cache/orrery/<folder>` without installing them. A failure is only reported. */
-async function unpack(root, folder, packageNames) {
+/** Extracts packages into `node_modules/.cache/orrery/<folder>` without installing them, by default those of this machine's release. A failure is only reported. */
+async function unpack(root, folder, packageNames, suite) {
   const target = join(root, 'node_modules/.cache/orrery', folder);
   if (existsSync(target) || !onPath('apt-get') || !onPath('dpkg-deb')) return;
   mkdirSync(dirname(target), { recursive: true });
@@ -47,8 +72,10 @@ async function unpack(root, folder, packageNames) {
     say(`unpacking ${folder} for the tests`);
     const hasLists = readdirSync('/var/lib/apt/lists').some((name) => /(Packages|\.lz4)$/.test(name));
     if (process.getuid?.() === 0 && !hasLists) await run('apt-get', ['update', '-qq']);
-    await run('apt-get', ['download', '-qq', ...packageNames()], { cwd: draft });
-    for (const file of readdirSync(draft)) await run('dpkg-deb', ['--extract', file, 'files'], { cwd: draft });
+    const options = suite ? await optionsForSuite(suite, join(draft, 'lists')) : [];
+    await run('apt-get', ['download', '-qq', ...options, ...packageNames()], { cwd: draft });
+    for (const file of readdirSync(draft).filter((name) => name.endsWith('.deb')))
+      await run('dpkg-deb', ['--extract', file, 'files'], { cwd: draft });
     renameSync(join(draft, 'files'), target);
   } catch (error) {
     say(`${error.message}; continuing without ${folder}`);

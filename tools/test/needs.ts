@@ -23,7 +23,7 @@ export function needsOfFile(path: string, text = '', storage?: string): string[]
 export function sharesHost(path: string, text: string): boolean {
   return (
     path.endsWith('.machine.test.ts') &&
-    !/new (TestMachine|RootlessMachine|Guest|HostNetwork|DockerEngine)\(/.test(text)
+    !/new (TestMachine|RootlessMachine|Guest|HostNetwork|DockerEngine|Laptop)\(/.test(text)
   );
 }
 

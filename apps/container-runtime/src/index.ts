@@ -33,7 +33,8 @@ export {
   NoImageArchiveError,
   storeArchive,
 } from './image-build/image-archives.driver.ts';
-export { LoadedImages } from './image-build/loaded-images.driver.ts';
+export { platformWarning, UnusableImageError } from './image-build/image-platform.ts';
+export { type ImageCheck, LoadedImages } from './image-build/loaded-images.driver.ts';
 export {
   findPortableImages,
   installPortableImages,

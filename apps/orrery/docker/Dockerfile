@@ -1,24 +1,31 @@
 # The image of `orrery up --driver docker`: a whole cluster with real containers. The build context is the package's directory.
 # It must build with the classic builder too, so it uses no BuildKit syntax.
-ARG DEBIAN_IMAGE=debian:bookworm-slim
-ARG NODE_IMAGE=node:24.9.0-bookworm-slim
+# Podman resolves no short names without a terminal.
+ARG DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:24.9.0-bookworm-slim
 
 FROM ${NODE_IMAGE} AS node
 
+# The driver adds its host's CAs to the context, for apt alone. A pattern may match nothing where another source exists.
+FROM ${DEBIAN_IMAGE} AS base
+COPY LICENSE host-cas.pe[m] /tmp/build/
+
 # The symbols are a fifth of Node's binary.
-FROM ${DEBIAN_IMAGE} AS stripped
-RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends binutils
+FROM base AS stripped
+ARG APT_OPTIONS
+RUN apt-get $APT_OPTIONS update \
+ && DEBIAN_FRONTEND=noninteractive apt-get $APT_OPTIONS install --yes --no-install-recommends binutils
 COPY --from=node /usr/local/bin/node /usr/local/LICENSE /node/
 RUN strip /node/node
 
-FROM ${DEBIAN_IMAGE}
-RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
+FROM base
+ARG APT_OPTIONS
+RUN apt-get $APT_OPTIONS update \
+ && DEBIAN_FRONTEND=noninteractive apt-get $APT_OPTIONS install --yes --no-install-recommends \
       attr busybox-static ca-certificates conntrack containernetworking-plugins curl e2fsprogs iproute2 iptables ipvsadm \
       libatomic1 nats-server nftables procps runc socat tini \
  && find /usr/lib/cni -type f ! -name bandwidth ! -name bridge ! -name host-local ! -name loopback ! -name portmap -delete \
- && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /var/cache/debconf/*-old /var/lib/dpkg/*-old
+ && rm -rf /tmp/build /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /var/cache/debconf/*-old /var/lib/dpkg/*-old
 COPY --from=stripped /node/node /usr/local/bin/node
 COPY --from=stripped /node/LICENSE /usr/share/doc/node/LICENSE
 

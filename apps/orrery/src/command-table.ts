@@ -129,6 +129,12 @@ export const commands: readonly Command[] = [
     flags: {
       probe: { about: 'run a real pod in a temporary cluster, offline; exit with 1 if a step fails' },
       cluster: { about: "test the running cluster's network with short-lived pods; exit with 1 if a step fails" },
+      driver: {
+        value: 'native|docker',
+        about:
+          'what --probe tests (default: $ORRERY_DRIVER where this host cannot run real containers itself, or native)',
+      },
+      'driver-image': driverFlags['driver-image'],
     },
     runningClusterWith: 'cluster',
     run: async (call) => {

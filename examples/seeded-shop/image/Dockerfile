@@ -2,4 +2,5 @@
 FROM docker.io/library/postgres:15
 COPY --from=docker.io/library/busybox:1.37-musl /bin/busybox /usr/local/bin/busybox
 COPY migrate.sql /shop/
-COPY --chmod=755 orders /shop/cgi-bin/
+COPY orders /shop/cgi-bin/
+RUN chmod 755 /shop/cgi-bin/orders

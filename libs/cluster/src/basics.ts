@@ -4,6 +4,7 @@ export { clusterName } from './cluster-plan/cluster-name.ts';
 export { apiServerAddresses } from './cluster-plan/ha-topology.ts';
 export { machineIp, machineIpv6, nodeCidr, nodeCidrIpv6, nodeNames } from './cluster-plan/node-hosts.ts';
 export { UsageError } from './cluster-plan/usage-error.ts';
+export * from './container-engine.ts';
 export { containerPrivileges } from './container-privileges.ts';
 export { beginsWith, topicOf, topics } from './events/topics.ts';
 export { absoluteNatsUrl, type NatsUrl, natsAccessOf, parseNatsUrl, withNatsFiles } from './external-nats/nats-url.ts';

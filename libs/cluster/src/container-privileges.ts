@@ -17,6 +17,11 @@ export const containerPrivileges: {
     'DAC_READ_SEARCH',
     'IPC_LOCK',
     'SYS_NICE',
+    // Every pod has these. They are among Docker's defaults, but not among Podman's.
+    'AUDIT_WRITE',
+    'MKNOD',
+    'NET_RAW',
+    'SYS_CHROOT',
   ],
   optionalCapabilities: [
     // OOM scores below the container's, higher resource limits in pods, and growing a mounted volume.

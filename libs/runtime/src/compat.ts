@@ -117,6 +117,11 @@ const untilFourth = {
     earlier: 'It reports success, but compacts only as far as the registry log has got.',
     instead: 'repeat the compaction when NATS works',
   },
+  unusableImagesLoad: {
+    now: '`orrery image load` and `orrery image build` fail unless every reachable node has the image.',
+    earlier: 'They warn, and report success.',
+    instead: 'what the error names, such as disk space or an image for the platform of the nodes',
+  },
   unreadableStreamsPass: {
     now: '`orrery status --check` fails while it cannot read an event stream.',
     earlier: 'It only warns, unless a NATS server is unhealthy.',

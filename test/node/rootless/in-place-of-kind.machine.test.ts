@@ -9,6 +9,7 @@ import { processFacts } from '@orrery/cluster/basics';
 import { eventually } from '../../support/eventually.ts';
 import { repository } from '../../support/orrery-command.ts';
 import { retried, unanswered } from '../../support/test-machine.ts';
+import { askControlPlane } from './control-plane-port.ts';
 import { claim, outerAddress, RootlessMachine } from './rootless-machine.ts';
 
 jest.setTimeout(300_000);
@@ -180,9 +181,16 @@ it('resolves the names of nodes, and lets a pod whose egress is limited to port 
       egress: [{ ports: [{ port: 6443 }] }],
     },
   });
-  await machine.inPod('client', `${retried(unanswered(webIp))}; nc -w 5 10.96.0.1 443 -e true`);
+  await machine.inPod(
+    'client',
+    `${retried(unanswered(webIp))}; nc -w 5 10.96.0.1 443 -e true; nc -w 5 10.243.0.1 6443 -e true`,
+  );
   await machine.kubectl('delete', 'networkpolicy/api-only');
   await machine.inPod('client', retried(`timeout 1 wget -qO- ${webIp}`));
+});
+
+it("serves the API on port 6443 of the control-plane node's name and address", async () => {
+  expect(await machine.shell(askControlPlane)).toBe('okok'.repeat(2));
 });
 
 it('enforces a NetworkPolicy', async () => {

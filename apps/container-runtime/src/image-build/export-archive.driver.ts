@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { streamedMember, writeTar } from '@orrery/runtime/tar';
 import { ArchiveSource } from '../images/archive-source.driver.ts';
-import { type Descriptor, findManifest, mediaTypes } from '../images/image-manifest.ts';
+import { type Descriptor, findLoadedManifest, mediaTypes } from '../images/image-manifest.ts';
 import type { Load } from '../images/loaded-image.driver.ts';
 import { fileNameOf, LoadedImages } from './loaded-images.driver.ts';
 
@@ -48,7 +48,9 @@ export async function* archiveOfImage(reference: string, archivesFolder: string)
 /** A loaded image as an OCI layout that Docker reads too. */
 async function* archiveOf({ references, blob }: Load): AsyncGenerator<Uint8Array> {
   const [name = '', top = ''] = [...references].flat();
-  const { digest, document } = await findManifest(top, async (of) => JSON.parse((await buffer(blob(of))).toString()));
+  const { digest, document } = await findLoadedManifest(top, async (of) =>
+    JSON.parse((await buffer(blob(of))).toString()),
+  );
   const { mediaType = mediaTypes.ociManifest, config, layers } = document;
   const manifest: Descriptor = { mediaType, digest, size: (await buffer(blob(digest))).length };
   const pathOf = (descriptor: Descriptor) => `blobs/${descriptor.digest.replace(':', '/')}`;

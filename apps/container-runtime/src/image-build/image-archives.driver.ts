@@ -6,7 +6,8 @@ import { promisify } from 'node:util';
 import { readArchive } from '../images/archive-contents.driver.ts';
 import { uncompressedStream } from '../images/uncompressed.driver.ts';
 import type { ImageFile } from './build-image.ts';
-import { LoadedImages } from './loaded-images.driver.ts';
+import { UnusableImageError } from './image-platform.ts';
+import { type ImageCheck, LoadedImages } from './loaded-images.driver.ts';
 
 const run = promisify(execFile);
 
@@ -38,8 +39,12 @@ export async function busyboxFiles(busyboxPath = '/bin/busybox'): Promise<Record
 export type ArchiveInput = string | { readonly name: string; readonly content: AsyncIterable<Uint8Array> };
 
 /** Makes an image known to the nodes that look into `archivesFolder`. Resolves with the references that it holds. Throws `NoImageArchiveError`. */
-export async function importArchive(input: ArchiveInput, archivesFolder: string): Promise<{ references: string[] }> {
-  return { references: await referencesBy((tar) => new LoadedImages(archivesFolder).add(tar), input) };
+export async function importArchive(
+  input: ArchiveInput,
+  archivesFolder: string,
+  check?: ImageCheck,
+): Promise<{ references: string[] }> {
+  return { references: await referencesBy((tar) => new LoadedImages(archivesFolder).add(tar, check), input) };
 }
 
 /** The images in an archive. Throws `NoImageArchiveError`. */
@@ -66,7 +71,8 @@ async function referencesBy(
   }
   const references = await read(uncompressedStream(content())).catch((cause: NodeJS.ErrnoException) => {
     // A full disk is not the archive's fault.
-    throw cause.syscall || cause instanceof NoImageArchiveError ? cause : new NoImageArchiveError(name, { cause });
+    const isKnown = cause instanceof NoImageArchiveError || cause instanceof UnusableImageError;
+    throw cause.syscall || isKnown ? cause : new NoImageArchiveError(name, { cause });
   });
   if (references.length === 0) throw new NoImageArchiveError(name);
   return references;

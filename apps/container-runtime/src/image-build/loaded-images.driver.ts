@@ -8,7 +8,7 @@ import { syncFolder } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 import { readArchive } from '../images/archive-contents.driver.ts';
 import { ArchiveSource } from '../images/archive-source.driver.ts';
-import { findManifest, sizeOf } from '../images/image-manifest.ts';
+import { findLoadedManifest, type ImageConfig, sizeOf } from '../images/image-manifest.ts';
 import { blobFile, type Load, type LoadedRecord, loadedSuffix, recordFile } from '../images/loaded-image.driver.ts';
 import { uncompressed } from '../images/uncompressed.driver.ts';
 
@@ -19,6 +19,9 @@ export interface LoadedImage {
   readonly sizeBytes?: number;
 }
 
+/** Sees each image of an archive before any replaces an earlier load, and may throw. `config` is missing where the archive has none for this machine. */
+export type ImageCheck = (reference: string, config: ImageConfig | undefined) => void;
+
 /** Changes a cluster's folder of loaded images. Several processes may do so at once, and be killed at any time. */
 export class LoadedImages {
   private readonly source: ArchiveSource;
@@ -28,8 +31,8 @@ export class LoadedImages {
   }
 
   /** Reads an uncompressed archive once, and resolves with its references. They replace earlier loads. */
-  async add(tar: AsyncIterable<Uint8Array>): Promise<string[]> {
-    const references = await this.import(tar, () => true);
+  async add(tar: AsyncIterable<Uint8Array>, check?: ImageCheck): Promise<string[]> {
+    const references = await this.import(tar, () => true, { check });
     const loads = await this.loads();
     for (const [at, load] of loads.entries()) {
       const isReplaced = (name: string) => loads.slice(at + 1).some((later) => later.references.has(name));
@@ -47,7 +50,7 @@ export class LoadedImages {
     const images: LoadedImage[] = [];
     for (const [reference, { load, digest }] of newest) {
       const read = async (of: string) => JSON.parse((await buffer(load.blob(of))).toString());
-      const manifest = (await findManifest(digest, read).catch(() => undefined))?.document;
+      const manifest = (await findLoadedManifest(digest, read).catch(() => undefined))?.document;
       images.push({ reference, ...(manifest && { id: manifest.config.digest, sizeBytes: sizeOf(manifest) }) });
     }
     return images;
@@ -58,7 +61,7 @@ export class LoadedImages {
     for (const load of await this.source.list()) {
       if (!load.references.has(reference)) continue;
       if (load.references.size > 1)
-        await this.import(uncompressed(load.path), (other) => other !== reference, load.loadedAt);
+        await this.import(uncompressed(load.path), (other) => other !== reference, { loadedAt: load.loadedAt });
       await this.delete(load);
     }
   }
@@ -88,7 +91,7 @@ export class LoadedImages {
   private import(
     tar: AsyncIterable<Uint8Array>,
     isWanted: (reference: string) => boolean,
-    loadedAt?: number,
+    { loadedAt, check }: { readonly loadedAt?: number; readonly check?: ImageCheck | undefined },
   ): Promise<string[]> {
     return this.withDraft(async (draft) => {
       const { references, documents } = await readArchive(tar, async (content, digest) => {
@@ -100,6 +103,7 @@ export class LoadedImages {
       // The clock may have been set back since the last load.
       const time = loadedAt ?? Math.max(Date.now(), ...loads.map((load) => Math.floor(load.loadedAt) + 1));
       const wanted = [...references].filter(([reference]) => isWanted(reference));
+      for (const [reference, digest] of wanted) check?.(reference, await configOf(digest, draft));
       for (const [reference, digest] of wanted) await this.publish({ reference, digest, loadedAt: time }, draft);
       return wanted.map(([reference]) => reference);
     });
@@ -136,13 +140,24 @@ export function fileNameOf(reference: string): string {
   return `${readable}-${createHash('sha256').update(reference).digest('hex').slice(0, 8)}`;
 }
 
+async function readDocument(draft: string, digest: string) {
+  return JSON.parse(await readFile(blobFile(draft, digest), 'utf8'));
+}
+
+function configOf(digest: string, draft: string): Promise<ImageConfig | undefined> {
+  return findLoadedManifest(digest, (of) => readDocument(draft, of))
+    .then(({ document }) => readDocument(draft, document.config.digest))
+    .catch(() => undefined);
+}
+
 /** What this machine needs of an image, as far as the archive tells. */
 async function blobsOf(digest: string, draft: string): Promise<string[]> {
   const digests: string[] = [];
   try {
-    const { document } = await findManifest(digest, async (of) => {
+    const { document } = await findLoadedManifest(digest, async (of) => {
+      const read = await readDocument(draft, of);
       digests.push(of);
-      return JSON.parse(await readFile(blobFile(draft, of), 'utf8'));
+      return read;
     });
     digests.push(...[document.config, ...document.layers].map((blob) => blob.digest));
   } catch {

@@ -1,6 +1,6 @@
 import { forEachBounded } from '@orrery/runtime';
 import type { BlobStore } from './blob-store.driver.ts';
-import { type Descriptor, findManifest, type ImageManifest } from './image-manifest.ts';
+import { type Descriptor, findLoadedManifest, findManifest, type ImageManifest } from './image-manifest.ts';
 import type { FoundImage } from './image-source.ts';
 
 /** containerd's `max_concurrent_downloads`. */
@@ -15,7 +15,7 @@ export class ImageDownload {
 
   /** The manifest for this machine. `digest`: of that manifest or of its index. */
   manifest(digest = this.found.digest): Promise<{ digest: string; document: ImageManifest }> {
-    return findManifest(digest, (of) => this.document(of));
+    return (this.found.fromRegistry ? findManifest : findLoadedManifest)(digest, (of) => this.document(of));
   }
 
   async blob({ digest, size }: Descriptor): Promise<void> {

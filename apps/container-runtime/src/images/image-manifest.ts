@@ -54,18 +54,51 @@ export const mediaTypes = {
   dockerManifestList: 'application/vnd.docker.distribution.manifest.list.v2+json',
 } as const;
 
+/** As images name it. */
+export const hostArchitecture: string = process.arch === 'x64' ? 'amd64' : process.arch;
+
+type ReadManifest = (digest: string) => Promise<ImageManifest | ImageIndex>;
+
 /** The manifest for this machine. `digest`: of that manifest or of its index. */
 export async function findManifest(
   digest: string,
-  read: (digest: string) => Promise<ImageManifest | ImageIndex>,
+  read: ReadManifest,
   depth = 0,
 ): Promise<{ digest: string; document: ImageManifest }> {
   const document = await read(digest);
   if (!isIndex(document)) return { digest, document };
-  const chosen = chooseManifest(document, process.arch === 'x64' ? 'amd64' : process.arch);
+  const chosen = chooseManifest(document, hostArchitecture);
   if (!chosen) throw new CriError('notFound', 'no match for platform in manifest: not found');
   if (depth === nestedIndexesMax) throw new CriError('unknown', `more than ${nestedIndexesMax} nested indexes`);
   return findManifest(chosen.digest, read, depth + 1);
+}
+
+/**
+ * The same for a loaded image. Where its archive has none for this machine and one for another, that counts, as it does without an index. The index of
+ * `docker save` also names attestations, and platforms that the engine has not pulled.
+ */
+export function findLoadedManifest(digest: string, read: ReadManifest): ReturnType<typeof findManifest> {
+  return findManifest(digest, read).catch(async (error: unknown) => {
+    const [only, second] = await linuxManifests(digest, read);
+    if (only && !second) return only;
+    throw error;
+  });
+}
+
+/** Those that can be read. */
+async function linuxManifests(
+  digest: string,
+  read: ReadManifest,
+  depth = 0,
+): Promise<{ digest: string; document: ImageManifest }[]> {
+  const document = await read(digest).catch(() => undefined);
+  if (!document || !isIndex(document)) return document ? [{ digest, document }] : [];
+  const found = [];
+  for (const { platform, digest: below } of depth < nestedIndexesMax ? document.manifests : []) {
+    if ((platform?.os ?? 'linux') === 'linux') found.push(...(await linuxManifests(below, read, depth + 1)));
+    if (found.length > 1) break;
+  }
+  return found;
 }
 
 /** In bytes, as its source stores it. */

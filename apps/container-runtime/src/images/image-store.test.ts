@@ -166,7 +166,9 @@ describe('a registry with TLS', () => {
   it("as a mirror needs one of the system's CAs", async () => {
     const config = { mirrors: { [registry.host]: [`https://${secure.host}`] } };
     registry.intercept = (_, response) => response.writeHead(404).end();
-    await expect(pull(registry, sourceWith(config))).rejects.toThrow('certificate');
+    await expect(pull(registry, sourceWith(config))).rejects.toThrow(
+      /certificate.* name its file in NODE_EXTRA_CA_CERTS/,
+    );
     await pull(registry, sourceWith(config, { SSL_CERT_FILE: ca }));
     expect(secure.requests).toEqual(firstPull);
   });

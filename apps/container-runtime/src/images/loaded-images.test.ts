@@ -7,7 +7,9 @@ import { type Host, type Milliseconds, systemProcesses, virtualHost } from '@orr
 import { writeTar } from '@orrery/runtime/tar';
 import { storeArchive } from '../image-build/image-archives.driver.ts';
 import { LoadedImages } from '../image-build/loaded-images.driver.ts';
+import { otherArchitecture, platformArchive } from '../image-build/platform-archive.fixture.ts';
 import { ArchiveSource } from './archive-source.driver.ts';
+import { hostArchitecture } from './image-manifest.ts';
 import { ImageStore } from './image-store.driver.ts';
 import { MockRegistry, recordedBackoff } from './mock-registry.fixture.driver.ts';
 import { RegistrySource } from './registry-source.driver.ts';
@@ -136,4 +138,13 @@ describe('a loaded image', () => {
     await follow();
     expect((await store.list()).map(({ repoTags }) => repoTags)).toEqual([['docker.io/library/other:1']]);
   });
+});
+
+it.each([
+  ['only another', { held: [otherArchitecture] }, otherArchitecture],
+  ["another, and only names this host's", { held: [otherArchitecture], absent: [hostArchitecture] }, otherArchitecture],
+  ["another and this host's", { held: [otherArchitecture, hostArchitecture] }, hostArchitecture],
+])('unpacks a loaded index with an attestation that has %s architecture', async (_, platforms, chosen) => {
+  await storeArchive(platformArchive(app, platforms), app, join(folder, 'images'));
+  expect(await present()).toBe(chosen);
 });

@@ -15,6 +15,7 @@ const idleTimeout: Milliseconds = 4_000;
 const tlsProbeTimeout: Milliseconds = 10_000;
 const transientStatuses: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
 const transientCodes: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'EAI_AGAIN']);
+const unknownIssuerCodes = /^(UNABLE_TO_(GET_ISSUER_CERT|VERIFY_LEAF)|(DEPTH_ZERO_)?SELF_SIGNED_CERT)/;
 
 export interface RegistryRequest {
   /** Default GET, or POST with a `form`. */
@@ -174,5 +175,7 @@ function serverMessage({
 /** A connection that failed at several addresses has only a code. */
 export function causeOf(error: unknown): string {
   const { message, code } = error as NodeJS.ErrnoException;
+  if (unknownIssuerCodes.test(code ?? ''))
+    return `${message}; if you trust the CA of this registry or of your proxy, name its file in NODE_EXTRA_CA_CERTS, and restart the cluster`;
   return message || code || String(error);
 }

@@ -2,7 +2,7 @@ import { stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { CriError } from '@orrery/cri';
 import type { Processes, RunResult } from '@orrery/runtime';
-import { mountOf, readMountTable, rootlessHost, unfitForOverlay } from '@orrery/runtime';
+import { isInUserNamespace, mountOf, readMountTable, unfitForOverlay } from '@orrery/runtime';
 
 /** mount(2) takes one page of options, and silently cuts off the rest. */
 const optionBytesMax = 4095;
@@ -58,7 +58,7 @@ export function overlayOptions({ lower, upper, work, label }: OverlayMount): {
 } {
   const names = lower.map((path) => basename(path)).reverse();
   // Only the host's root may write the `trusted` attributes in which overlayfs notes deletions.
-  const attributes = rootlessHost() ? 'userxattr,' : '';
+  const attributes = isInUserNamespace() ? 'userxattr,' : '';
   const options = `${attributes}lowerdir=${names.join(':')},upperdir=${upper},workdir=${work}${label ? `,context="${label}"` : ''}`;
   if (Buffer.byteLength(options) > optionBytesMax) {
     const advice = 'squash the image, or use a data folder with a shorter path';

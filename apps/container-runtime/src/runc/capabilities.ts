@@ -1,5 +1,6 @@
 import { CriError } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
+import { containerHostSocket } from '@orrery/runtime';
 
 /** By their numbers in the kernel, without `CAP_`. */
 export const capabilities = [
@@ -78,11 +79,17 @@ export function containerCapabilities(
   const add = bare(addCapabilities);
   const drop = bare(dropCapabilities);
   const missing = add.filter((name) => name !== 'ALL' && !available.includes(name));
-  if (missing.length > 0)
-    throw new CriError('unknown', `capabilities that the container adds are not to be had here: ${missing.join(', ')}`);
+  if (missing.length > 0) throw new CriError('unknown', missingText(missing));
   const first = drop.includes('ALL') ? [] : add.includes('ALL') ? available : defaults;
   const names = new Set(first.filter((name) => available.includes(name)));
   for (const name of add) if (name !== 'ALL') names.add(name);
   for (const name of drop) names.delete(name);
   return [...names].map((name) => `CAP_${name}`);
+}
+
+function missingText(missing: readonly string[]): string {
+  const problem = `capabilities that the container adds are not to be had here: ${missing.join(', ')}`;
+  const exist = missing.every((name) => capabilities.some((known) => known === name));
+  if (!exist || containerHostSocket() === undefined) return problem;
+  return `${problem}; add them to driverCapabilities in the cluster's specification, or to --driver-capabilities of orrery up, and restart the cluster`;
 }

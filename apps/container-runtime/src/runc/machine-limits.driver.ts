@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { release } from 'node:os';
 import type { Logger, Processes } from '@orrery/runtime';
-import { rootlessHost } from '@orrery/runtime';
+import { isInUserNamespace, rootlessHost } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 import { capabilities } from './capabilities.ts';
 import { type DeviceRule, parseDeviceList } from './device-list.ts';
@@ -60,7 +60,8 @@ export async function findMachineLimits(processes: Processes, logger: Logger): P
     limitsHugePages: controllers?.includes('hugetlb') ?? (await exists('/sys/fs/cgroup/hugetlb')),
     recursiveReadOnlyMounts: hasKernel('5.12'),
     // From this kernel on tmpfs can be id-mapped, which every pod has.
-    userNamespaces: !rootlessHost() && hasKernel('6.3') && userNamespacesMax > 0 && (await exists('/usr/bin/perl')),
+    userNamespaces:
+      !isInUserNamespace() && hasKernel('6.3') && userNamespacesMax > 0 && (await exists('/usr/bin/perl')),
   };
   for (const [message, fields] of restrictions(limits)) logger.warn(message, fields);
   return limits;

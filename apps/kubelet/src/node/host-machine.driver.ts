@@ -1,7 +1,7 @@
 import { readdir, statfs } from 'node:fs/promises';
 import { arch, availableParallelism, platform, release, totalmem, uptime } from 'node:os';
 import { Quantity } from '@orrery/api/objects';
-import { interfaceCounters, rootlessHost } from '@orrery/runtime';
+import { interfaceCounters, isInUserNamespace, rootlessHost } from '@orrery/runtime';
 import { HostCgroups } from '../cgroups/host-cgroups.driver.ts';
 import { folderUse, hostSupplies } from '../eviction/host-supplies.driver.ts';
 import type { Supplies } from '../eviction/pod-consumption.ts';
@@ -36,7 +36,7 @@ export class HostMachine implements Machine {
       operatingSystem: platform(),
       architecture: goArchitectures[arch()] ?? arch(),
       kernelVersion: release(),
-      isInUserNamespace: await isInUserNamespace(),
+      isInUserNamespace: isInUserNamespace(),
       osImage: /^PRETTY_NAME="?([^"\n]*)/m.exec(await textOf('/etc/os-release'))?.[1] ?? platform(),
       machineId,
       systemUuid: (await textOf('/sys/class/dmi/id/product_uuid')).trim() || machineId,
@@ -102,10 +102,4 @@ async function hugePages(): Promise<Record<string, string>> {
 async function resolvConfForPods(): Promise<string> {
   const own = await textOf('/etc/resolv.conf');
   return (/^nameserver\s+127\.0\.0\.53\b/m.test(own) && (await textOf('/run/systemd/resolve/resolv.conf'))) || own;
-}
-
-/** The initial namespace maps every UID to itself. A kernel without user namespaces has no map. */
-async function isInUserNamespace(): Promise<boolean> {
-  const map = (await textOf('/proc/self/uid_map')).trim();
-  return map !== '' && !/^0\s+0\s+4294967295$/.test(map);
 }

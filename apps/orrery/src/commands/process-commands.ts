@@ -1,5 +1,6 @@
 import { type Command, internalCommand } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/option-values.ts';
+import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
 import { upFlags } from '../options/up-flags.ts';
 
 /** The processes that launchers and the Docker driver start. */
@@ -20,6 +21,12 @@ export const processCommands: readonly Command[] = [
     summary: 'start a fork whose data directory another container has written',
     flags: timeoutFlag('15m'),
     run: async (call) => (await import('./container/run-container.driver.ts')).startFork(call),
+  }),
+  internalCommand({
+    name: 'store-probe-image',
+    summary: "build the image of orrery doctor --probe in a cluster's container",
+    run: async ({ values }) =>
+      (await import('./doctor/probe/probe-image.driver.ts')).storeProbeImage(chosenCluster(values).archives),
   }),
   internalCommand({
     name: 'run-relay',

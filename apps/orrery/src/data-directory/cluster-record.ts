@@ -70,6 +70,8 @@ export interface DockerNote {
   readonly name?: string | undefined;
   /** As `--driver-image` gave it. */
   readonly image?: string | undefined;
+  /** Those of the specification's `driverCapabilities`. */
+  readonly capabilities?: readonly string[] | undefined;
   /** The API's port on this host. */
   readonly port: number;
   /** As `--port` gave it. */

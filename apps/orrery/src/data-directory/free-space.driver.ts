@@ -1,12 +1,13 @@
 import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UnitStatus } from '@orrery/cluster/basics';
-import { systemProcesses } from '@orrery/runtime';
+import { containerHostSocket, systemProcesses } from '@orrery/runtime';
 
 /** With less free space a disk counts as full: a failed write may leave a few blocks unused. */
 const freeBytesMin = 1024 * 1024;
 /** Reaches `nats/nats-1/jetstream` and `services/storage-1/wal`, but not the volumes of pods. */
 const depthMax = 3;
+const dockerDisk = "the Docker engine's disk (see docker system df)";
 
 /** The topmost directory of each full file system in the data directory, relative to it. */
 export function fullDirectories(root: string): string[] {
@@ -16,7 +17,12 @@ export function fullDirectories(root: string): string[] {
 /** What a failed command says about a full disk, if the data directory has one. */
 export function fullDiskIn(root: string): string | undefined {
   const [full] = fullDirectories(root);
-  return full && `the disk of ${join(root, full)} is full; free some space and repeat the command`;
+  return full && `${diskOf(join(root, full))} is full; free some space and repeat the command`;
+}
+
+/** Its name in messages. A user of `--driver docker` knows no path of the container. */
+export function diskOf(path: string): string {
+  return containerHostSocket() ? dockerDisk : `the disk of ${path}`;
 }
 
 /** The directories that are on another device than their parent. Symbolic links are followed. */
@@ -60,7 +66,7 @@ export function fullDisks(root: string): UnitStatus[] {
     state: 'running',
     processId: 0,
     healthy: false,
-    message: `the disk is full; free space in ${join(root, directory)}`,
+    message: `the disk is full; free space ${containerHostSocket() ? `on ${dockerDisk}` : `in ${join(root, directory)}`}`,
     version: '',
   }));
 }

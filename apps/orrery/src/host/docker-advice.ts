@@ -6,5 +6,5 @@ import { inPlaceOfRoot, rootlessChecks } from './rootless-checks.ts';
 export function dockerAdvice(facts: HostFacts): string | undefined {
   const checks = inPlaceOfRoot(hostChecks(facts), rootlessChecks(facts));
   if (!facts.hasDocker || obstaclesTo('containers', checks).length === 0) return undefined;
-  return 'Docker can run real containers here: orrery up --driver docker';
+  return 'with a running Docker engine, orrery up --driver docker runs real containers';
 }

@@ -40,12 +40,16 @@ export async function planner(
     nodes,
     addOns,
     volumeProvisioner,
-    // A fork has no note.
-    hasKindNetwork: Boolean(options.likeKind || readRecord(layout.root).kind),
+    hasKindNetwork: hasKindNetwork(layout.root, options),
     monitoringPorts: monitoringPorts(options),
     ...(!hasRecorder && { recorder: undefined }),
   };
   return (certificates, serverNumber) => planCluster({ ...shape, serverNumber }, layout, certificates, userServices);
+}
+
+/** A fork has no note. */
+export function hasKindNetwork(root: string, { likeKind }: Pick<RunOptions, 'likeKind'>): boolean {
+  return Boolean(likeKind || readRecord(root).kind);
 }
 
 /** Upstream's ports where a cluster is more than an experiment in one process, unless others were asked for. */
@@ -56,11 +60,12 @@ export function monitoringPorts(options: RunOptions): MonitoringPorts {
   return { ...(manager > 0 && { 'controller-manager': manager }), ...(scheduler > 0 && { scheduler }) };
 }
 
-/** Of all certificates that the cluster's servers have. */
+/** Of all certificates that the cluster's servers have. `apiNodes` are the nodes whose names and addresses lead to the API. */
 export function certificateNames(
   options: RunOptions,
   nodes: readonly string[],
   { hosts, gatewayIp, spansMachines }: ClusterNetwork,
+  apiNodes: readonly string[] = [],
 ): CertificateNames {
   const { loadBalancerCidr: pool } = options;
   const ownNames = machineNames().filter((name) => !(pool && isInRange(name, pool)));
@@ -72,6 +77,7 @@ export function certificateNames(
         gatewayIp,
         ...ownNames,
         ...podApiOf(options).addresses,
+        ...apiNodes.flatMap((node) => [node, hosts?.[node]?.address ?? address]),
         ...(options.tlsSans ?? []),
       ]),
     ],

@@ -25,9 +25,10 @@ import type { LauncherProcess } from './become-launcher.driver.ts';
 import { occupyAccount } from './external-nats/cluster-account.driver.ts';
 import { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
+import { controlPlaneNodes, forwardApiPort, kindApiPort } from './machine-network/control-plane-port.ts';
 import { prepareMachineNetwork, removeStaleCniConfig } from './machine-network/machine-network.driver.ts';
 import { checkNodeAddresses } from './node-bootstrap/node-addresses.driver.ts';
-import { certificateNames, monitoringPorts, planner, type RunOptions } from './plan-server.ts';
+import { certificateNames, hasKindNetwork, monitoringPorts, planner, type RunOptions } from './plan-server.ts';
 
 /** Checks the options against the host and the data directory, records them, and prepares the host. Wrong options change nothing. */
 export async function prepareServer(
@@ -50,7 +51,8 @@ export async function prepareServer(
   for (const warning of control.notices) tellParent({ warning });
   const dashboardPort = await dashboardPortOf(options);
   const planWith = await planner(layout, { ...options, dashboardPort, controlApi: control.isOn }, nodes, host.logger);
-  const names = () => certificateNames(options, nodes, network);
+  const apiNodes = isReal && hasKindNetwork(root, options) ? controlPlaneNodes(nodes) : [];
+  const names = () => certificateNames(options, nodes, network, apiNodes);
   const keeper = new CertificateKeeper({ disk, host, names, apiPort: options.port });
   const keys = await keeper.ensure();
   const { server, directory, resolved } = readRecord(root);
@@ -79,6 +81,9 @@ export async function prepareServer(
   });
 
   if (isReal) await prepareHost(root, network, processes);
+  // NetworkPolicies see the port after the translation. As root, another Kubernetes may have kind's, and `ha` does not serve it.
+  const servedPort = options.rootless && options.topology !== 'ha' ? kindApiPort : options.port;
+  if (apiNodes.length > 0) await forwardApiPort(processes, network, servedPort);
   if (options.rootless) await removeStaleCniConfig(layout, nodes);
   return {
     options,

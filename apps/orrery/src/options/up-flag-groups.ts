@@ -43,6 +43,7 @@ export const upFlagGroups: FlagGroups<typeof upFlags> = {
     'publish',
     'host-paths',
     'node-mount',
+    'driver-capabilities',
     'like-kind',
     'node-names',
     'container-runtime-endpoint',

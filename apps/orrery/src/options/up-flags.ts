@@ -120,6 +120,10 @@ export const clusterFlags = {
     multiple: true,
     about: 'where hostPath volumes find a path of the host; repeatable:\n[NODE=]/HOST_PATH:/NODE_PATH[:ro]',
   },
+  'driver-capabilities': {
+    value: 'LIST',
+    about: "with --driver docker: more capabilities for the cluster's container and its pods: SYS_TIME,…",
+  },
   'host-paths': {
     value: 'host|node',
     about:

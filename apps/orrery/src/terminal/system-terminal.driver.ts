@@ -26,7 +26,8 @@ export function systemTerminal(json: boolean): Terminal {
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     // A reader such as `head` has seen enough.
     if (error.code === 'EPIPE') process.exit(0);
-    throw error;
+    stderr.write(`${messageLine(`cannot write to standard output: ${error.message}`)}\n`);
+    process.exit(1);
   });
   let shown = '';
   const progress = (text: string): void => {

@@ -273,6 +273,16 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     simulated: needsRunc,
     docker: notInDocker(noSharedFiles),
   },
+  // Without the driver, nodes have all capabilities of their host, so one file serves both drivers.
+  driverCapabilities: {
+    ...configuration,
+    ...inEveryFork,
+    restore: kept,
+    deployment: own,
+    test: own,
+    kind: kept,
+    server: own,
+  },
   hostPaths: {
     ...onThisHost,
     file: notFromFile(is('host')),

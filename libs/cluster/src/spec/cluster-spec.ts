@@ -80,6 +80,8 @@ export interface ClusterSpec {
   readonly publish?: readonly string[];
   /** Where hostPath volumes find paths of the host: `[NODE=]/HOST_PATH:/NODE_PATH[:ro]`. */
   readonly nodeMounts?: readonly string[];
+  /** With `--driver docker`: more Linux capabilities for the cluster's container, such as `SYS_TIME`, which pods can then add. */
+  readonly driverCapabilities?: readonly string[];
   /** `node`: each node has its own hostPaths, which are deleted with the cluster. */
   readonly hostPaths?: 'host' | 'node';
   /** The name of the kind cluster whose provider IDs and local-path provisioner this one has. */

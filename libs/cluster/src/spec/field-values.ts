@@ -59,6 +59,10 @@ export const addresses = list(
   mustBe('a list of IP addresses', (address) => /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f:]*)$/i.test(address)),
 );
 
+export const capabilityList = list(
+  mustBe('a list of capabilities, such as SYS_TIME', (name) => /^[A-Z_]+$/.test(name)),
+);
+
 export const serverNames = repeated(
   mustBe('a DNS name or an IP address', (name) =>
     /^[\d.]+$|:/.test(name) ? isIpAddress(name) : /^(?=.{1,253}$)(\*\.)?[a-z0-9]+((-+|\.)[a-z0-9]+)*$/i.test(name),

@@ -69,6 +69,7 @@ export const specFields = {
   clusterDns: { flag: 'cluster-dns', kind: values.addresses, usual: [] },
   publish: { flag: 'publish', kind: repeated(parsedBy(publishedPort)), usual: [] },
   nodeMounts: { flag: 'node-mount', kind: repeated(parsedBy(nodeMount)), usual: [] },
+  driverCapabilities: { flag: 'driver-capabilities', kind: values.capabilityList, usual: [] },
   hostPaths: { flag: 'host-paths', kind: choice('host', 'node'), usual: 'host' },
   likeKind: { flag: 'like-kind', kind: text(), usual: '' },
   dualStack: { flag: 'dual-stack', kind: toggle, usual: false },

@@ -33,6 +33,15 @@ export function systemCas(environment: NodeJS.ProcessEnv): string[] {
   return [...new Map(certificates.map((pem) => [pem.replace(/\s/g, ''), pem])).values()];
 }
 
+/** A sentence for each of those variables that names no certificate. */
+export function caProblems(environment: NodeJS.ProcessEnv): string[] {
+  return ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS'].flatMap((variable) => {
+    const path = environment[variable];
+    if (!path || contentOf(path).match(pemCertificate)) return [];
+    return `${variable} is ignored: ${path} is not a readable file with PEM certificates; openssl x509 -inform DER converts a binary one`;
+  });
+}
+
 /** macOS' keychains and Windows' certificate store, which Node reads from 22.15 on. */
 function nativeStore(): readonly string[] {
   return process.platform === 'linux' ? [] : (tls.getCACertificates?.('system') ?? []);
@@ -48,7 +57,9 @@ function filesIn(folder: string): string[] {
 
 function contentOf(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    const bytes = readFileSync(path);
+    // Windows PowerShell redirects output as UTF-16.
+    return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
   } catch {
     return '';
   }

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 /** What the processes of a cluster in a user namespace know of the host around it. */
 export interface RootlessHost {
   /** Where the supervisor takes `CONNECT` requests for the host's loopback. No container has this path. */
@@ -18,6 +20,15 @@ export const rootlessVariable = 'ORRERY_ROOTLESS_HOST';
 export function rootlessHost(): RootlessHost | undefined {
   const text = process.env[rootlessVariable];
   return text ? JSON.parse(text) : undefined;
+}
+
+/** Also in a container of a rootless engine. The initial namespace maps every UID to itself, and a kernel without user namespaces has no map. */
+export function isInUserNamespace(): boolean {
+  try {
+    return !readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295');
+  } catch {
+    return false;
+  }
 }
 
 /** Why no process or file can have these IDs; `undefined` if it can. */

@@ -1,4 +1,4 @@
-import { containerPrivileges } from '@orrery/cluster/basics';
+import { containerPrivileges, engineFactsOf, rootlessObstacle } from '@orrery/cluster/basics';
 import { errorMessage } from '@orrery/runtime';
 import { GenericContainer, getContainerRuntimeClient, ImageName, Wait } from 'testcontainers';
 import { runOrrery } from '../real-cluster/orrery-command.driver.ts';
@@ -42,11 +42,16 @@ export class OrreryContainer extends GenericContainer {
 
   /** Resolves when the nodes are Ready. If the cluster does not start, the error ends with the container's output. */
   override async start(): Promise<StartedOrreryContainer> {
+    const client = await getContainerRuntimeClient();
+    const obstacle = rootlessObstacle(engineFactsOf(await client.container.dockerode.info()));
+    if (obstacle) throw new Error(obstacle);
     if (this.image === undefined) {
-      this.imageName = ImageName.fromString((await runOrrery<{ image: string }>('driver-image', [])).image);
-      this.createOpts.Image = this.imageName.string;
+      const { image } = await runOrrery<{ image: string }>('driver-image', []);
+      // The engine has it under this name. With `TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX`, parsing would put a mirror before it.
+      this.imageName = Object.assign(ImageName.fromString(image), { string: image });
+      this.createOpts.Image = image;
     }
-    const { host } = (await getContainerRuntimeClient()).info.containerRuntime;
+    const { host } = client.info.containerRuntime;
     super.withCommand([...this.flags, ...[host, ...this.networkAliases].map((name) => `--tls-san=${name}`)]);
     const started = await this.explainingFailure(() => super.start());
     return new StartedOrreryContainer(started, await execIn(started, ['cat', '/var/lib/orrery/.orrery/kubeconfig']));

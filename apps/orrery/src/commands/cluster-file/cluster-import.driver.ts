@@ -3,16 +3,18 @@ import { basename } from 'node:path';
 import { chosenVersion, isBefore } from '@orrery/api/basics';
 import { flagText, nodeNames, UsageError, type WrittenSpec, writtenSpec } from '@orrery/cluster';
 import {
+  type ImageCheck,
   importArchive,
   installPortableImages,
   NoImageArchiveError,
+  platformWarning,
   sharedLayersFolder,
 } from '@orrery/container-runtime';
 import { encodeSnapshot, SnapshotStore } from '@orrery/control';
-import { errorMessage, FileDisk, systemProcesses } from '@orrery/runtime';
+import { errorMessage, FileDisk, isInUserNamespace, systemProcesses } from '@orrery/runtime';
 import { CutOffError, SparseMapError, TarFormatError } from '@orrery/runtime/tar';
 import { isClusterEntry } from '../../data-directory/cluster-entries.ts';
-import { syncFileSystem } from '../../data-directory/free-space.driver.ts';
+import { diskOf, syncFileSystem } from '../../data-directory/free-space.driver.ts';
 import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../../data-directory/initial-snapshot.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
@@ -168,8 +170,14 @@ export class ClusterImport {
     for (const reference of simulatedLoads) markImageLoaded(root, reference);
     // First, so that the file's images of the same names replace them.
     if (nodes.length > 0) await ensureExampleImages(cluster);
+    const check: ImageCheck = (reference, config) => {
+      const warning = platformWarning(reference, config ?? {});
+      if (warning) this.call.terminal.warn(warning);
+    };
+    for (const { references, config } of unpacked)
+      check(references.join(', '), JSON.parse(Buffer.from(config, 'base64').toString()));
     if (unpacked.length > 0) {
-      const overlayPrefix = process.getuid?.() === 0 ? 'trusted.overlay.' : 'user.overlay.';
+      const overlayPrefix = process.getuid?.() === 0 && !isInUserNamespace() ? 'trusted.overlay.' : 'user.overlay.';
       await this.unpack(
         sharedLayersFolder(root),
         { tops: this.head.layers, isContent: () => true, overlayPrefix },
@@ -180,7 +188,7 @@ export class ClusterImport {
     }
     for (const name of archived) {
       signal.throwIfAborted();
-      await importArchive({ name: `the image ${name}`, content: this.file.section() }, archives);
+      await importArchive({ name: `the image ${name}`, content: this.file.section() }, archives, check);
     }
   }
 
@@ -195,7 +203,7 @@ export class ClusterImport {
       throw new ClusterFileError(`${this.file.name} is invalid: ${errorMessage(cause)}`, { cause });
     if (/no space left|quota exceeded|Wrote only/i.test(errorMessage(cause)))
       throw new ClusterFileError(
-        `the disk of ${root} is full; an import needs room for the images, and twice for the volumes`,
+        `${diskOf(root)} is full; an import needs room for the images, and twice for the volumes`,
         { cause },
       );
     throw cause;

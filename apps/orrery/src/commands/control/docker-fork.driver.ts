@@ -40,8 +40,9 @@ export async function forkOnDocker({ values, given = {}, operands, terminal }: C
     // Before the record names it, and an undo would delete it.
     if ((await link.ask<ListedFile[]>({ kind: 'list', path: containerRoot(name) })).length > 0)
       throw new UsageError(`the volume ${volume} has a cluster named ${name} already; choose another name`);
-    const [container, port, { engine, image }] = [newContainerName(name), await freeApiPort(undefined), original];
-    const note: DockerNote = { format: 1, container, engine, volume, isShared: true, name, image, port, owner };
+    const [container, port] = [newContainerName(name), await freeApiPort(undefined)];
+    const inherited = { engine: original.engine, image: original.image, capabilities: original.capabilities };
+    const note: DockerNote = { format: 1, container, volume, isShared: true, name, port, owner, ...inherited };
     await updateRecord(root, { docker: note });
     ({ objects } = await remoteResult<{ objects: number }>(
       link,

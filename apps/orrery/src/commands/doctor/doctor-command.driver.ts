@@ -13,6 +13,7 @@ import { missingLoopbackAliases } from '../../host/loopback-aliases.driver.ts';
 import { rootlessChecks } from '../../host/rootless-checks.ts';
 import { chooseMode } from '../../options/mode-choice.ts';
 import type { Paint } from '../../terminal/terminal.ts';
+import { type EngineCheck, engineCheck } from './engine-check.driver.ts';
 import { runModeCheck } from './run-mode-check.ts';
 
 const headings: Record<HostCheck['neededFor'], string> = {
@@ -32,9 +33,10 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
   const { platform, arch } = process;
   const { node } = process.versions;
   const pods = containers === 'runc' ? 'real containers' : 'simulated pods';
-  const run = runModeCheck(platform, await namespacesProblem());
+  const [problem, docker] = await Promise.all([namespacesProblem(), facts.hasDocker ? engineCheck() : undefined]);
+  const run = runModeCheck(platform, problem);
   terminal.result(
-    { platform, arch, node, up: { bus, containers }, run, checks, rootless, firewall },
+    { platform, arch, node, up: { bus, containers }, run, checks, rootless, firewall, docker },
     `${platform} ${arch}, Node ${node}`,
     ...Object.entries(headings).flatMap(([feature, heading]) => [
       `\n${terminal.paint('bold', heading)}`,
@@ -42,6 +44,7 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
     ]),
     ...(rootless.length > 0 ? [`\n${terminal.paint('bold', 'In place of root, for --containers runc')}`] : []),
     ...rootless.map((check) => line(check, terminal.paint)),
+    ...(docker ? [`\n${terminal.paint('bold', 'For --driver docker')}`, engineLine(docker, terminal.paint)] : []),
     ...(firewall
       ? [
           `\n${terminal.paint('bold', 'Firewall, for a cluster of several hosts')}`,
@@ -53,7 +56,7 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
     line({ ...run, name: 'namespaces', neededFor: 'optional', ok: run.mode === 'namespaces' }, terminal.paint),
     ...run.limits.map((limit) => `  limit    ${limit}`),
     `\norrery up would use ${bus === 'nats' ? 'NATS' : 'the in-memory bus'} and ${pods}.`,
-    ...[dockerAdvice(facts) ?? []].flat(),
+    ...(docker?.ok && dockerAdvice(facts) ? ['Docker can run real containers here: orrery up --driver docker'] : []),
     'startCluster(), orrery envtest and orrery up --bus memory need only Node.',
   );
 }
@@ -61,6 +64,10 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
 function firewallAdvice(): { name: string; command: string } | undefined {
   const name = activeFirewall();
   return name && { name, command: firewallRules(clusterCidr, ['$HOSTS'])[name] };
+}
+
+function engineLine({ ok, detail }: EngineCheck, paint: Paint): string {
+  return `  ${ok ? `${paint('green', 'ok')}       engine:` : `${paint('yellow', 'unusable')}`} ${plainLines(detail)}`;
 }
 
 function line({ name, ok, detail, fix, neededFor }: HostCheck, paint: Paint): string {

@@ -58,7 +58,7 @@ export async function imageRemove(root: string, operands: readonly string[], ter
       );
   }
   handOver(root);
-  await shareChanges(root, loaded, terminal);
+  for (const failure of await shareChanges(root, loaded, terminal)) terminal.warn(failure);
   if (failures.length > 0) throw new CommandError(failures.join('\n  '));
   terminal.result({ removed: names }, ...names.map((name) => `removed ${plain(name)}`));
 }

@@ -1,4 +1,4 @@
-import { keepsEarlier } from '@orrery/runtime';
+import { keepsEarlier, plain } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { consumerStatus } from '../../channels/admin/consumer-status.ts';
 import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
@@ -61,7 +61,9 @@ export const statusCommand = onRunningCluster({
     terminal.print(values.json ? JSON.stringify(detailed, undefined, 2) : sections.join('\n\n'));
     if (consumers.length > 0 && !values.json) terminal.print(`\n${consumerTable(consumers, terminal.paint)}`);
     await warnOfServices();
-    for (const problem of problems) terminal.warn(problem);
+    // The JSON has those of the consumers.
+    const shown = values.json ? consumers.flatMap((consumer) => consumer.problems.map((text) => plain(text))) : [];
+    for (const problem of problems) if (!shown.includes(problem)) terminal.warn(problem);
     const run = options?.joined ? { mappings: [] } : await currentMappings(adminSocket);
     if (run.mappings.length > 0 && !values.json) terminal.print(`\n${mappingTable(run, terminal.paint)}`);
     for (const warning of mappingWarnings(run)) terminal.warn(warning);

@@ -8,13 +8,9 @@ import { lastOptions, readRecord, updateRecord } from '../../data-directory/reco
 import { removeEntries } from '../../data-directory/remove-data.driver.ts';
 import { rememberedFlags, remembering } from '../../data-directory/stored-spec.driver.ts';
 import { isRepeat, vacate } from '../../drivers/create-cluster.driver.ts';
-import {
-  checkEngine,
-  containerState,
-  newContainerName,
-  removeContainer,
-} from '../../drivers/docker/cluster-container.driver.ts';
+import { containerState, newContainerName, removeContainer } from '../../drivers/docker/cluster-container.driver.ts';
 import { imageOf, startRelay, volumeWithData } from '../../drivers/docker/docker-cluster.driver.ts';
+import { checkEngine } from '../../drivers/docker/engine.driver.ts';
 import { entriesToMove, sendEntries } from '../../drivers/docker/host-entries.driver.ts';
 import type { Link } from '../../drivers/docker/link.driver.ts';
 import { sendFile } from '../../drivers/docker/link-files.driver.ts';
@@ -54,7 +50,11 @@ export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPl
   const given = former ? typed : { ...remembered, ...typed };
   const files = await StartFiles.read(given, former?.files);
   const image = values['driver-image'] ?? (isReset(values, 'driver-image') ? undefined : former?.image);
-  const engine = await checkEngine();
+  const { driverCapabilities: capabilities = files.written.driverCapabilities } = specOfFlags({
+    ...remembered,
+    ...typed,
+  });
+  const { identity: engine } = await checkEngine();
   if (chosen && former && !isRepeat(chosen.root)) await volumeWithData(chosen, former);
   const choices = { image: await imageOf({ image }, terminal), isEphemeral: values.ephemeral };
 
@@ -69,10 +69,11 @@ export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPl
       const note: DockerNote = {
         ...(former ?? { format: 1, container, name, volume: values.ephemeral ? undefined : container }),
         ...{ engine, image, givenPort, port: port || (await freeApiPort(former?.port)), files: files.paths, owner },
+        capabilities,
       };
       relay = await startContainer(cluster, note, choices, terminal, async (link) => {
         await sendEntries(link, cluster, note, moved, terminal);
-        reported = await upInContainer(link, note, { given, files }, call);
+        reported = await upInContainer(link, { name: note.name, root }, { given, files }, call);
       });
       await updateRecord(root, remembering(root, { ...remembered, ...typed }));
     };
@@ -115,13 +116,13 @@ function resetOf({ values: { reset = [] } }: UpCall): string[] {
 
 async function upInContainer(
   link: Link,
-  { name }: DockerNote,
+  { name, root }: Pick<DockerNote, 'name'> & Pick<Cluster, 'root'>,
   { given, files }: { readonly given: FlagValues; readonly files: StartFiles },
   call: UpCall,
 ): Promise<Reported> {
   const { values, terminal } = call;
   const { from, ephemeral } = values;
-  const names = new FileNames(await link.ask<string>({ kind: 'directory' }));
+  const names = new FileNames(await link.ask<string>({ kind: 'directory' }), { name, root });
   if (from && from !== '-' && !existsSync(from)) throw new UsageError(`--from: there is no file ${from}`);
   const copy = from && from !== '-' ? names.add(from) : from;
   if (from && copy && copy !== from) await sendFile(link, from, copy, terminal);

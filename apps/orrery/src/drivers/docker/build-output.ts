@@ -1,4 +1,4 @@
-import { engineProblem } from './engine-problems.ts';
+import { engineProblem, untrustedByEngine } from './engine-problems.ts';
 
 const linesShownMax = 12;
 const otherImage = 'or name a ready image with --driver-image';
@@ -13,6 +13,11 @@ const causes: readonly (readonly [RegExp, string])[] = [
     /error getting credentials/i,
     "Docker's credential helper has failed; check credsStore in ~/.docker/config.json, or run docker logout",
   ],
+  [untrustedByEngine[0], `${untrustedByEngine[1]}, ${otherImage}`],
+  [
+    /Certificate verification failed/,
+    `the certificate of Debian's mirror is not trusted; behind a proxy that inspects TLS, name the file of its CA in NODE_EXTRA_CA_CERTS, ${otherImage}`,
+  ],
   [
     /failed to resolve source metadata|pull access denied|registry-1\.docker\.io|auth\.docker\.io/i,
     `the engine cannot pull the base images from Docker Hub; check its network, proxy and registry mirror, ${otherImage}`,
@@ -24,10 +29,12 @@ const causes: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** The instruction that a line of `docker build` announces, with BuildKit or the classic builder. */
+/** The instruction that a line of `docker build` announces, with BuildKit, the classic builder or Podman. */
 export function stepOf(line: string): string | undefined {
-  const [, classic, buildKit] = /^(?:Step \d+\/\d+ : (.+)|#\d+ \[(?:\S+ +)?\d+\/\d+\] (.+))/.exec(line) ?? [];
+  const [, classic, buildKit] =
+    /^(?:(?:Step|\[\d+\/\d+\] STEP) \d+\/\d+ ?: (.+)|#\d+ \[(?:\S+ +)?\d+\/\d+\] (.+))/.exec(line) ?? [];
   const instruction = classic ?? buildKit ?? '';
+  if (/^FROM base\b|host-cas/.test(instruction)) return undefined;
   if (instruction.startsWith('FROM ')) return 'pulling the base images';
   if (instruction.startsWith('RUN apt-get ')) return "installing Debian's packages";
   if (instruction.startsWith('COPY ')) return 'copying Node and Orrery';

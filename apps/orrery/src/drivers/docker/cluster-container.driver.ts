@@ -7,7 +7,8 @@ import { containerHostVariable } from '@orrery/runtime';
 import { containerRoot, relaySocket, volumePath } from '../../channels/container-link/container-layout.ts';
 import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import { DockerError, docker, spawnDocker, unlessMissing } from './docker-cli.driver.ts';
-import { type EngineFacts, engineObstacle, outOfMemory } from './engine-problems.ts';
+import { engineFacts } from './engine.driver.ts';
+import { outOfMemory } from './engine-problems.ts';
 import { Link } from './link.driver.ts';
 
 /** As `docker inspect` reports it. */
@@ -28,22 +29,6 @@ const label = 'orrery.dev/cluster';
 const inheritedVariables = /^((https?|no)_proxy|ORRERY_(COMPAT|SET_\w+))$/i;
 const removalTimeoutMs = 20_000;
 const retryDelayMs = 100;
-
-/** Two engines of one host may have the same ID, and Podman has none. Throws `DockerError`. */
-export async function engineFacts(): Promise<EngineFacts & { identity: string }> {
-  const facts = JSON.parse(await docker(['info', '--format={{json .}}']));
-  // Older clients report a failed connection so, and exit with 0.
-  if (facts.ServerErrors?.length > 0) throw new DockerError(facts.ServerErrors.join('\n'));
-  return { ...facts, identity: [facts.ID, facts.DockerRootDir].join(' in ') };
-}
-
-/** Resolves with the engine's identity. Throws `DockerError` where no cluster can run. */
-export async function checkEngine(): Promise<string> {
-  const facts = await engineFacts();
-  const obstacle = engineObstacle(facts);
-  if (obstacle) throw new DockerError('', obstacle);
-  return facts.identity;
-}
 
 export function newContainerName(cluster: string | undefined): string {
   return ['orrery', ...(cluster === undefined ? [] : [cluster]), randomBytes(4).toString('hex')].join('-');
@@ -69,12 +54,17 @@ export function volumeOf(container: string): Promise<string> {
  * engine removes its volume too, if that came as anonymous: so a fork takes it from `ephemeralOriginal`, a container.
  */
 export async function runContainer(
-  { container, volume, name }: DockerNote,
+  { container, volume, name, capabilities = [] }: DockerNote,
   { image, isEphemeral, ephemeralOriginal }: ContainerChoices,
 ): Promise<void> {
+  if (volume !== undefined && !(await hasVolume(volume)))
+    await docker(['volume', 'create', `--label=${label}=`, volume]);
   const args = [
     ...['--detach', `--name=${container}`, '--hostname=orrery', `--label=${label}=${name ?? ''}`, '--stop-timeout=60'],
     ...(isEphemeral ? ['--rm'] : []),
+    // Podman's default is 2048 threads, for all pods together.
+    ...((await engineFacts()).product === 'Podman' ? ['--pids-limit=-1'] : []),
+    ...capabilities.map((capability) => `--cap-add=${capability}`),
     ephemeralOriginal ? `--volumes-from=${ephemeralOriginal}` : mountOf(volume),
     ...Object.keys(process.env).flatMap((variable) => (inheritedVariables.test(variable) ? `--env=${variable}` : [])),
     ...[`--env=${containerHostVariable}=${relaySocket}`, '--', image],
@@ -122,11 +112,11 @@ export async function removeData({ volume, isShared, name }: DockerNote, image: 
     if (await docker(['run', ...flags, '--', await image(), '-c', script, 'sh', containerRoot(name)])) return;
   }
   // Other clusters in it may be being removed too.
-  await retried(/volume is in use/, () => docker(['volume', 'rm', volume]));
+  await retried(/volume is (in use|being used)/, () => docker(['volume', 'rm', volume]));
 }
 
 function mountOf(volume: string | undefined): string {
-  const named = volume === undefined ? '' : `source=${volume},volume-label=${label}=,`;
+  const named = volume === undefined ? '' : `source=${volume},`;
   return `--mount=type=volume,${named}target=${volumePath}`;
 }
 

@@ -6,15 +6,9 @@ import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { launchCommand } from '../native/launch.driver.ts';
-import {
-  containerState,
-  engineFacts,
-  hasVolume,
-  linkToVolume,
-  removeContainer,
-  removeData,
-} from './cluster-container.driver.ts';
+import { containerState, hasVolume, linkToVolume, removeContainer, removeData } from './cluster-container.driver.ts';
 import { DockerError, docker, unlessMissing } from './docker-cli.driver.ts';
+import { engineFacts } from './engine.driver.ts';
 import { Link } from './link.driver.ts';
 
 const relayTimeoutMs = 120_000;

@@ -32,6 +32,7 @@ export async function forwardCommand(cluster: Cluster, command: ForwardedCommand
     const spelled = (name: string) => (command.flags?.json ? JSON.stringify(name).slice(1, -1) : name);
     const translated = (descriptor: 1 | 2, data: Buffer): Buffer => {
       const inBytes = (name: string) => Buffer.from(plain(descriptor === 1 ? spelled(name) : name)).toString('latin1');
+      if (descriptor === 2) return Buffer.from(names.translateMessage(data.toString('latin1'), inBytes), 'latin1');
       return names.isEmpty ? data : Buffer.from(names.translate(data.toString('latin1'), inBytes), 'latin1');
     };
     // The result says that the file is written.
@@ -88,7 +89,7 @@ function withSentFiles<T>(
   if (readsInput && process.stdin.isTTY) throw new UsageError('- needs an image archive on standard input');
 
   return withClusterLink(cluster, terminal, async (link, note) => {
-    const names = new FileNames(await link.ask<string>({ kind: 'directory' }));
+    const names = new FileNames(await link.ask<string>({ kind: 'directory' }), { name: note.name, root: cluster.root });
     const send = async (path: string, shown = path): Promise<string> => {
       const to = names.add(shown);
       await sendFile(link, path, to, terminal);

@@ -1,6 +1,6 @@
-import { createSocket } from 'node:dgram';
+import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { type AddressInfo, createServer, isIPv6, type Socket } from 'node:net';
+import { type AddressInfo, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { splice } from '@orrery/runtime';
 import { receiveDatagrams, sendDatagram } from '../../channels/container-link/frames.driver.ts';
@@ -15,6 +15,7 @@ export interface OpenPort {
 /** For each port. Further connections are closed, and the datagrams of further clients dropped. */
 const clientsMax = 8192;
 const udpIdleMs = 30_000;
+const lowPortMax = 1023;
 
 /** Ports of this host that lead into the container. While there is no link, their connections are closed. */
 export class HostPorts {
@@ -22,20 +23,28 @@ export class HostPorts {
 
   /** `to`: a Unix socket or a TCP port in the container. Rejects as `server.listen` fails. */
   async open(address: string, port: number, to: string | number): Promise<OpenPort> {
-    const server = createServer({ noDelay: true, allowHalfOpen: true }, this.carrier(to));
+    const carry = this.carrier(to);
+    const server = await listening(address, port, (bound) =>
+      createServer({ noDelay: true, allowHalfOpen: true }, (client) =>
+        bound === address || client.localAddress === address ? carry(client) : client.resetAndDestroy(),
+      ).listen(port, bound),
+    );
     server.maxConnections = clientsMax;
-    await once(server.listen(port, address), 'listening');
     return { port: (server.address() as AddressInfo).port, close: () => server.close() };
   }
 
   /** Each client gets a stream of its own, by which responses find it. */
   async openUdp(address: string, port: number, to: number): Promise<OpenPort> {
-    const front = createSocket(isIPv6(address) ? 'udp6' : 'udp4');
-    await once(front.bind(port, address), 'listening');
+    const front = await listening(address, port, (bound) =>
+      createSocket(isIPv6(address) ? 'udp6' : 'udp4').bind(port, bound),
+    );
+    // A datagram does not show where it was sent to. The kernel drops those from elsewhere that claim to be from loopback.
+    const isWidened = front.address().address !== address && wildcardFor(address) !== undefined;
     const flows = new Map<string, { readonly stream: Duplex; readonly idle: NodeJS.Timeout }>();
     // UDP promises no delivery.
     front.on('error', () => undefined);
     front.on('message', (datagram, client) => {
+      if (isWidened && !isLoopback(client.address)) return;
       const key = `${client.address} ${client.port}`;
       const stream =
         flows.has(key) || flows.size >= clientsMax ? undefined : this.stream({ kind: 'datagrams', port: to });
@@ -67,4 +76,32 @@ export class HostPorts {
     accepted.catch(() => stream.destroy());
     return stream;
   }
+}
+
+/** macOS lets users open a low port only on all addresses. Where that stands in for loopback, the caller must turn away other hosts. */
+async function listening<T extends Server | UdpSocket>(
+  address: string,
+  port: number,
+  listen: (address: string) => T,
+): Promise<T> {
+  const listener = listen(address);
+  try {
+    return await once(listener, 'listening').then(() => listener);
+  } catch (cause) {
+    listener.close();
+    // The container explains this code with a sysctl of Linux.
+    if ((cause as NodeJS.ErrnoException).code !== 'EACCES' || process.platform === 'linux') throw cause;
+    const wildcard = port <= lowPortMax && wildcardFor(address);
+    if (wildcard) return listening(wildcard, port, listen);
+    throw new Error('this system does not let you open it; choose another port or address', { cause });
+  }
+}
+
+function wildcardFor(address: string): string | undefined {
+  if (!isLoopback(address)) return undefined;
+  return isIPv6(address) ? '::' : '0.0.0.0';
+}
+
+function isLoopback(address: string): boolean {
+  return /^(127\.|::1$)/.test(address);
 }

@@ -10,6 +10,11 @@ import { ownRoot } from '../../host/own-package.ts';
 /** Within the build context. */
 export const dockerfilePath = 'dist/apps/orrery/docker/Dockerfile';
 
+/** At the top of the build context, where the Dockerfile expects it. */
+const caFile = 'host-cas.pem';
+/** For the Dockerfile's `APT_OPTIONS`. */
+export const aptTrustsHost = `-oAcquire::https::CaInfo=/tmp/build/${caFile}`;
+
 /** Only a checkout has it. Its own bundles need the compiler's output and `node_modules` beside them. */
 const releaseBundler = 'tools/pack/command-files.ts';
 /** What the package has for importers, and its compile cache, which is the host's. */
@@ -27,13 +32,13 @@ export function contextDigest(root = ownRoot): string {
   return hash.digest('hex').slice(0, 12);
 }
 
-/** The build context as a tar archive: the part of the package's directory that the image needs. */
-export async function imageContext(root = ownRoot): Promise<Uint8Array> {
-  if (!isCheckout(root)) return archiveOf(root, join(root, '..'));
+/** The build context as a tar archive: the part of the package's directory that the image needs, and the CAs that its build trusts. */
+export async function imageContext(root = ownRoot, cas = ''): Promise<Uint8Array> {
+  if (!isCheckout(root)) return archiveOf(root, join(root, '..'), cas);
   const dist = mkdtempSync(join(tmpdir(), 'orrery-image-'));
   try {
     await promisify(execFile)(process.execPath, [join(root, releaseBundler), dist]);
-    return archiveOf(dist, root);
+    return archiveOf(dist, root, cas);
   } finally {
     rmSync(dist, { recursive: true, force: true });
   }
@@ -54,11 +59,12 @@ function checkoutInputs(root: string): string[] {
   ];
 }
 
-function archiveOf(dist: string, licenses: string): Uint8Array {
+function archiveOf(dist: string, licenses: string, cas: string): Uint8Array {
   const file = (path: string, source: string): TarMember => ({ path, type: 'file', content: readFileSync(source) });
   return writeTar([
     ...['LICENSE', 'NOTICE'].map((name) => file(name, join(licenses, name))),
     ...filesBelow(dist).map((path) => file(`dist/${path}`, join(dist, path))),
+    ...(cas ? [{ path: caFile, type: 'file', content: Buffer.from(cas) } as const] : []),
   ]);
 }
 

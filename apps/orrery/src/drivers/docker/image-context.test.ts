@@ -39,5 +39,5 @@ it("the digest changes with the image's files, and not with the host's", () => {
 it('the image has the Node that the tests run on', () => {
   const read = (path: string) => readFileSync(join(import.meta.dirname, path), 'utf8');
   const { node } = JSON.parse(read('../../../../../package.json')).devDependencies;
-  expect(read('../../../docker/Dockerfile')).toContain(`ARG NODE_IMAGE=node:${node}-`);
+  expect(read('../../../docker/Dockerfile')).toContain(`ARG NODE_IMAGE=docker.io/library/node:${node}-`);
 });

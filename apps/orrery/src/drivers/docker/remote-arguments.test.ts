@@ -36,3 +36,12 @@ it("keeps any file in the session's directory, and gives messages its name back"
 it('keeps the extension of a Windows path', () => {
   expect(new FileNames('/d').add('C:\\Users\\Zoë\\my images.tar.gz')).toBe('/d/0-my_images.tar.gz');
 });
+
+it.each([
+  ['/var/lib/orrery/dev is not empty.', '/home/$&/dev is not empty.'],
+  ['/var/lib/orrery/dev/container-runtime.json: bad', '/home/$&/dev/container-runtime.json: bad'],
+  ["write '/var/lib/orrery/dev/images/a'", "write 'images/a in the cluster's Docker volume'"],
+  ['/var/lib/orrery/dev-2 and /mnt/var/lib/orrery/dev', '/var/lib/orrery/dev-2 and /mnt/var/lib/orrery/dev'],
+])('shows the message %s as %s', (message, shown) => {
+  expect(new FileNames('/d', { name: 'dev', root: '/home/$&/dev' }).translateMessage(message)).toBe(shown);
+});

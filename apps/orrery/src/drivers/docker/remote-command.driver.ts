@@ -54,7 +54,7 @@ export async function remoteResult<T>(
   terminal: Terminal,
   { names, ...io }: Omit<RemoteIo, 'write'> & { readonly names?: FileNames } = {},
 ): Promise<T> {
-  const report = new RemoteReport(terminal, (text) => names?.translate(text) ?? text);
+  const report = new RemoteReport(terminal, (text) => names?.translateMessage(text) ?? text);
   const output: Buffer[] = [];
   const exit = await runRemotely(link, ['--json', ...args], {
     ...io,

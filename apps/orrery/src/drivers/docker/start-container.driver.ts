@@ -8,8 +8,9 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { StartError } from '../native/launch.driver.ts';
 import { type ContainerChoices, exitReason, runContainer } from './cluster-container.driver.ts';
 import { startRelay } from './docker-cluster.driver.ts';
+import { containerCaFile, hostCas } from './host-cas.ts';
 import { Link } from './link.driver.ts';
-import { readText } from './link-files.driver.ts';
+import { readText, sendText } from './link-files.driver.ts';
 
 /** Runs a cluster's container and its relay, has `start` start the cluster in it, and copies to this host what clients need. Resolves with the relay's ID. */
 export async function startContainer(
@@ -33,6 +34,7 @@ export async function startContainer(
     try {
       if (relay.status === 'rejected') throw relay.reason;
       checkSignals();
+      await sendText(linked.value, hostCas(terminal), containerCaFile);
       await start(linked.value);
       await copyAccess(linked.value, cluster, note);
       return relay.value;
@@ -42,7 +44,11 @@ export async function startContainer(
   } catch (error) {
     const reason = await exitReason(note.container).catch(() => undefined);
     // The engine has removed it with its log.
-    if (choices.isEphemeral && error instanceof Error && /no such container|is not running/i.test(error.message))
+    if (
+      choices.isEphemeral &&
+      error instanceof Error &&
+      /no such container|is not running|container state improper/i.test(error.message)
+    )
       error.message = "the cluster's container has exited; without --ephemeral, orrery up can say why";
     throw reason === undefined || signals.first ? error : new StartError(reason, { cause: error });
   } finally {

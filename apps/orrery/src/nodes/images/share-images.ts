@@ -48,19 +48,24 @@ export async function noteChanges(root: string, references: readonly string[], i
   if (nodeIps || joined) for (const reference of references) await new ImageLedger(root).note(reference, isRemoved);
 }
 
-/** Passes the recorded changes of these names on to the other hosts, and warns of each that is missed. */
-export async function shareChanges(root: string, references: readonly string[], terminal: Terminal): Promise<void> {
+/** Passes the recorded changes of these names on to the other hosts, and warns of each that is missed. Resolves with the failures on the others. */
+export async function shareChanges(root: string, references: readonly string[], terminal: Terminal): Promise<string[]> {
   const hosts = new ClusterHosts(root).others();
-  if (hosts.length === 0 || references.length === 0) return;
+  if (hosts.length === 0 || references.length === 0) return [];
   const nodes = hosts.map(({ node }) => node).join(', ');
-  if (!(await isRunning(clusterLayout(root).adminSocket).catch(() => false)))
-    return terminal.warn(`${nodes} will get this change when this server runs`);
+  if (!(await isRunning(clusterLayout(root).adminSocket).catch(() => false))) {
+    terminal.warn(`${nodes} will get this change when this server runs`);
+    return [];
+  }
   const changes = (await new ImageLedger(root).entries()).filter(({ reference }) => references.includes(reference));
   terminal.progress(`updating ${nodes}`);
-  await forEachBounded(hosts, hostsAtOnceMax, async (host) => {
-    const problems = await sendChanges(root, host, changes).catch((error: unknown) => [
-      `${host.node} was missed, and gets this change when it is reachable: ${errorMessage(error)}`,
-    ]);
-    for (const problem of problems) terminal.warn(plain(problem));
-  });
+  const failures: string[] = [];
+  await forEachBounded(hosts, hostsAtOnceMax, (host) =>
+    sendChanges(root, host, changes).then(
+      (problems) => void failures.push(...problems.map((problem) => plain(problem))),
+      (error: unknown) =>
+        terminal.warn(`${host.node} was missed, and gets this change when it is reachable: ${errorMessage(error)}`),
+    ),
+  );
+  return failures;
 }

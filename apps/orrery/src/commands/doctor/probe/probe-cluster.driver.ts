@@ -8,18 +8,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Event, PersistentVolumeClaim, Pod, Service } from '@orrery/api/objects';
 import { ApiUnreachableError, HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { type ClusterLayout, clusterLayout } from '@orrery/cluster/basics';
-import { buildImage, busyboxFiles, readNodeOptions, storeArchive } from '@orrery/container-runtime';
-import { machineProgramFiles } from '@orrery/deploy';
-import { errorMessage, findProgram, SystemTimers } from '@orrery/runtime';
+import { readNodeOptions } from '@orrery/container-runtime';
+import { errorMessage, SystemTimers } from '@orrery/runtime';
 import { askAdmin } from '../../../channels/admin/admin-socket.driver.ts';
 import { runtimeOptionsFile } from '../../../data-directory/initial-snapshot.ts';
+import { chosenCluster } from '../../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../../data-directory/record-file.driver.ts';
+import { forwardedResult } from '../../../drivers/docker/forward-command.driver.ts';
 import { ownProgram } from '../../../host/own-package.ts';
 import type { Terminal } from '../../../terminal/terminal.ts';
 import { upCall } from '../../up/up-choices.ts';
 import { up } from '../../up/up-command.driver.ts';
 import { judgePod, type PodStep } from './judge-pod.ts';
-import { imageVolume, probeClaim, probeImage, probeKey, probePod, probeService } from './probe-objects.ts';
+import { storeProbeImage } from './probe-image.driver.ts';
+import { probeClaim, probeKey, probePod, probeService } from './probe-objects.ts';
 import { ProbeError, probeSteps } from './probe-steps.ts';
 
 const pollIntervalMs = 200;
@@ -47,8 +49,8 @@ export class ProbeCluster {
     this.layout = clusterLayout(join(placeFor(userData), `.orrery-probe-${randomBytes(3).toString('hex')}`));
   }
 
-  /** Starts the cluster, and creates the pod. */
-  async start(): Promise<void> {
+  /** Starts the cluster, with `driverImage` in Docker, and creates the pod. */
+  async start(driverImage?: string): Promise<void> {
     const { root, archives, kubeconfig } = this.layout;
     // Nothing of the probe's image may stay in the user's cache.
     process.env.XDG_CACHE_HOME = join(root, 'cache');
@@ -62,9 +64,14 @@ export class ProbeCluster {
       without: 'dashboard,recorder,log-collector,ingress-controller',
       timeout: `${probeSteps.cluster.timeoutMs}ms`,
     };
-    await up(upCall({ ...given, data: root }, silent));
-    await this.adoptRuntimeOptions();
-    await storeArchive(await buildProbeImage(), probeImage, archives);
+    const driver = driverImage !== undefined && { driver: 'docker', 'driver-image': driverImage };
+    await up(upCall({ ...given, ...driver, data: root }, silent));
+    if (driver) {
+      await forwardedResult(chosenCluster({ data: root }), { name: 'store-probe-image' }, silent);
+    } else {
+      await this.adoptRuntimeOptions();
+      await storeProbeImage(archives);
+    }
     this.api = new HttpApiClient(readKubeconfigFile(kubeconfig), new SystemTimers(), { environment: {} });
     const { spec } = await this.api.create(Service, probeService);
     await this.api.create(PersistentVolumeClaim, probeClaim);
@@ -141,12 +148,4 @@ function isWritable(directory: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** From the host's busybox, which every cluster with real containers needs, with its libraries if it has any. */
-async function buildProbeImage(): Promise<Uint8Array> {
-  const busybox = findProgram('busybox') ?? '';
-  const [libraries, applets] = await Promise.all([machineProgramFiles(busybox), busyboxFiles(busybox)]);
-  const files = { ...libraries, ...applets, [imageVolume]: { folderMode: 0o1777 } };
-  return buildImage({ reference: probeImage, files, volumes: [imageVolume], isCompressed: false });
 }

@@ -80,6 +80,16 @@ export const probeSteps = {
 
 export type StepName = keyof typeof probeSteps;
 
+/** With `--driver docker` the image has all binaries, so the user can change only the engine. */
+export const fixesInDocker: Readonly<Partial<Record<StepName, string>>> = {
+  host: 'run orrery doctor',
+  cluster: 'run orrery up --driver docker, and read orrery logs',
+  claim: 'give the engine more disk space and memory; docker system df shows what fills its disk',
+  removal: probeSteps.removal.fix,
+};
+export const engineFix =
+  'upgrade the engine, keep its data on ext4, XFS or Btrfs, and load the kernel modules bridge, veth, br_netfilter and nf_nat on its host';
+
 /** What a step has found. `fix` is absent when `ok`. */
 export interface StepResult {
   readonly name: StepName;
