@@ -128,7 +128,7 @@ it('forwards commands with their exit codes and files', async () => {
   expect(exported).toContain(`exported first to ${file} (`);
   expect(statSync(file).mode & 0o777).toBe(0o600);
   expect(await failure('orrery snapshot export first - --name dev 2>&1 > /dev/full')).toMatch(
-    /^orrery: cannot write to standard output: ENOSPC[^\n]*\nexit code 1$/,
+    /\norrery: cannot write to standard output: ENOSPC[^\n]*\nexit code 1$/,
   );
   expect(await failure('orrery image load "./ü $&.orrery" --name dev')).toMatch(
     /^orrery: \.\/ü \$&\.orrery is not an image/,

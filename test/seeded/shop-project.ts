@@ -37,7 +37,8 @@ export class ShopProject {
 
   /** A command line that runs a script in the project. */
   command(script: string): string[] {
-    const variables = [`PATH=${this.project.env.PATH}`, `TMPDIR=${this.machine.folder}/tmp`, 'NO_COLOR=1'];
+    const path = `PATH=${this.machine.folder}/bin:${this.project.env.PATH}`;
+    const variables = [path, `TMPDIR=${this.machine.folder}/tmp`, 'NO_COLOR=1'];
     return ['env', '-C', this.project.folder, ...variables, ...this.variables, 'sh', '-ec', script];
   }
 

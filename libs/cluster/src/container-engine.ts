@@ -43,9 +43,6 @@ export type EngineInfo = DockerInfo | PodmanInfo;
 
 const kernelArchitectures: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm' };
 
-export const rootlessPodman =
-  "Podman runs without root, and then grants no container the devices that a cluster's nodes need; use it as root (sudo on Linux, podman machine set --rootful elsewhere), or on Linux use orrery up --containers runc, which needs neither root nor an engine";
-
 export function engineFactsOf(info: EngineInfo): EngineFacts {
   if ('host' in info) {
     const { os, arch: architecture, memTotal: memoryBytes, cgroupVersion, security } = info.host;
@@ -65,10 +62,17 @@ export function engineFactsOf(info: EngineInfo): EngineFacts {
   };
 }
 
-/** Why an engine without root cannot run the container, with the cure; `undefined` if it can, or has root. */
-export function rootlessObstacle({ product, isRootless, hasCgroups }: EngineFacts): string | undefined {
-  if (!isRootless) return undefined;
-  if (product === 'Podman') return rootlessPodman;
-  if (hasCgroups) return undefined;
-  return "the Docker engine runs without root and has no cgroups, which a cluster's nodes need; choose an engine with root (docker context use default), or use orrery up --containers runc, which needs neither root nor an engine";
+/** Why an engine without root cannot run real containers, with the cure; `undefined` if it can, or has root. */
+export function rootlessObstacle({
+  product,
+  isRootless,
+  hasCgroups,
+}: Pick<EngineFacts, 'product' | 'isRootless' | 'hasCgroups'>): string | undefined {
+  if (!isRootless || (product === 'Docker' && hasCgroups)) return undefined;
+  const lack = hasCgroups ? 'grants no devices' : 'has no cgroups';
+  const [engine, cure] =
+    product === 'Podman'
+      ? [product, 'use it as root (with sudo on Linux, and elsewhere after podman machine set --rootful)']
+      : ['the Docker engine', 'choose an engine with root (docker context use default)'];
+  return `${engine} runs without root and ${lack}, which nodes need for real containers; ${cure}, or on Linux use orrery up --containers runc without --driver docker, which needs no root`;
 }

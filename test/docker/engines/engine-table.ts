@@ -63,12 +63,12 @@ export const engines: readonly Engine[] = [
     name: 'rootless Docker without cgroups',
     setUp: `ln -s /usr/bin/docker ~/bin; ${subordinateIds}`,
     userSetUp: `PATH=/usr/sbin:/usr/bin
-      ${dockerd('rootlesskit --copy-up=/etc --copy-up=/run --net=none /usr/sbin/dockerd --rootless --iptables=false --bridge=none', {})}`,
+      ${dockerd('rootlesskit --copy-up=/etc --copy-up=/run /usr/sbin/dockerd --rootless --iptables=false --ip-forward=false --bridge=none', {})}`,
     refusal: /Docker engine runs without root and has no cgroups.*orrery up --containers runc/,
   },
   {
     name: 'rootless Podman',
     setUp: `${podman}; ${subordinateIds}`,
-    refusal: /Podman runs without root.*podman machine set --rootful/,
+    refusal: /Podman runs without root and has no cgroups.*podman machine set --rootful/,
   },
 ];

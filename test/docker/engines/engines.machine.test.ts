@@ -26,13 +26,24 @@ describe.each(share(engines, 1, 'engines'))('$name [ordered]', (engine) => {
   if (refusal) {
     it('is refused by up and by the probe, with the reason and the cure', async () => {
       const stderr = expect.stringMatching(refusal);
-      expect(await laptop.run(['orrery', 'up', 'dev', ...flags])).toMatchObject({ exitCode: 1, stderr });
+      expect(await laptop.run(['orrery', 'up', 'dev', '--containers=runc', ...flags])).toMatchObject({
+        exitCode: 1,
+        stderr,
+      });
       expect(await laptop.run(['orrery', 'doctor', '--probe', ...flags])).toMatchObject({
         exitCode: 1,
         stdout: stderr,
       });
       expect(await laptop.onEngine()).toBe('');
     });
+
+    if (engine.name.includes('Docker'))
+      it('runs simulated pods, with the same reason as a warning, where no real ones are asked for', async () => {
+        await laptop.shell('docker import "$@"', ...(await importArguments()), driverImage);
+        const { stdout, stderr } = await laptop.run(['orrery', 'up', 'dev', '--bus=nats', ...flags]);
+        expect([stdout, stderr]).toEqual([expect.stringContaining('simulated'), expect.stringMatching(refusal)]);
+        await laptop.shell('orrery down dev --remove');
+      });
 
     it('is refused in the seeded Jest suite', async () => {
       await expect(laptop.shop.jest(1)).rejects.toThrow(refusal);

@@ -42,18 +42,20 @@ export class OrreryContainer extends GenericContainer {
 
   /** Resolves when the nodes are Ready. If the cluster does not start, the error ends with the container's output. */
   override async start(): Promise<StartedOrreryContainer> {
-    const client = await getContainerRuntimeClient();
-    const obstacle = rootlessObstacle(engineFactsOf(await client.container.dockerode.info()));
-    if (obstacle) throw new Error(obstacle);
     if (this.image === undefined) {
       const { image } = await runOrrery<{ image: string }>('driver-image', []);
       // The engine has it under this name. With `TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX`, parsing would put a mirror before it.
       this.imageName = Object.assign(ImageName.fromString(image), { string: image });
       this.createOpts.Image = image;
     }
+    const client = await getContainerRuntimeClient();
     const { host } = client.info.containerRuntime;
     super.withCommand([...this.flags, ...[host, ...this.networkAliases].map((name) => `--tls-san=${name}`)]);
-    const started = await this.explainingFailure(() => super.start());
+    const started = await this.explainingFailure(() => super.start()).catch(async (cause: unknown) => {
+      const info = await client.container.dockerode.info().catch(() => ({}));
+      const obstacle = rootlessObstacle(engineFactsOf(info));
+      throw obstacle ? new Error(`${obstacle}\n${errorMessage(cause)}`, { cause }) : cause;
+    });
     return new StartedOrreryContainer(started, await execIn(started, ['cat', '/var/lib/orrery/.orrery/kubeconfig']));
   }
 

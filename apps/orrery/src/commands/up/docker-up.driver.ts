@@ -10,7 +10,7 @@ import { rememberedFlags, remembering } from '../../data-directory/stored-spec.d
 import { isRepeat, vacate } from '../../drivers/create-cluster.driver.ts';
 import { containerState, newContainerName, removeContainer } from '../../drivers/docker/cluster-container.driver.ts';
 import { imageOf, startRelay, volumeWithData } from '../../drivers/docker/docker-cluster.driver.ts';
-import { checkEngine } from '../../drivers/docker/engine.driver.ts';
+import { checkEngine, checkEngineForSimulation, engineFacts } from '../../drivers/docker/engine.driver.ts';
 import { entriesToMove, sendEntries } from '../../drivers/docker/host-entries.driver.ts';
 import type { Link } from '../../drivers/docker/link.driver.ts';
 import { sendFile } from '../../drivers/docker/link-files.driver.ts';
@@ -50,11 +50,14 @@ export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPl
   const given = former ? typed : { ...remembered, ...typed };
   const files = await StartFiles.read(given, former?.files);
   const image = values['driver-image'] ?? (isReset(values, 'driver-image') ? undefined : former?.image);
-  const { driverCapabilities: capabilities = files.written.driverCapabilities } = specOfFlags({
-    ...remembered,
-    ...typed,
-  });
-  const { identity: engine } = await checkEngine();
+  const { driverCapabilities: capabilities, containers } = {
+    ...files.written,
+    ...specOfFlags({ ...remembered, ...typed }),
+  };
+  if (containers === 'runc') await checkEngine();
+  const limit = await checkEngineForSimulation();
+  if (limit && containers !== 'simulated') terminal.warn(limit);
+  const { identity: engine } = await engineFacts();
   if (chosen && former && !isRepeat(chosen.root)) await volumeWithData(chosen, former);
   const choices = { image: await imageOf({ image }, terminal), isEphemeral: values.ephemeral };
 

@@ -109,7 +109,9 @@ export async function removeData({ volume, isShared, name }: DockerNote, image: 
   if (isShared) {
     const script = `rm -rf -- "$1" && for one in ${containerRoot('*')} ${containerRoot(undefined)}; do [ ! -d "$one" ] || echo "$one"; done`;
     const flags = ['--rm', '--network=none', '--entrypoint=sh', mountOf(volume)];
-    if (await docker(['run', ...flags, '--', await image(), '-c', script, 'sh', containerRoot(name)])) return;
+    const args = ['run', ...flags, '--', await image(), '-c', script, 'sh', containerRoot(name)];
+    // Podman fails where another cluster removes the volume meanwhile.
+    if (await docker(args).catch(async () => (await hasVolume(volume)) && docker(args))) return;
   }
   // Other clusters in it may be being removed too.
   await retried(/volume is (in use|being used)/, () => docker(['volume', 'rm', volume]));

@@ -1,4 +1,4 @@
-import { type EngineFacts, rootlessObstacle, rootlessPodman } from '@orrery/cluster/basics';
+import { type EngineFacts, rootlessObstacle } from '@orrery/cluster/basics';
 
 /** A cluster in one process needs about half of this, and the engine and the pods need the rest. */
 const memoryMin = 900 * 2 ** 20;
@@ -23,7 +23,8 @@ export function engineProblem(stderr: string, platform: NodeJS.Platform): string
   if (/cannot connect to podman/i.test(stderr))
     return `Podman is not running; start it with podman machine start (${said})`;
   // Behind Docker's client, only this shows that the engine is Podman.
-  if (/device cgroup rules are not supported in rootless mode/.test(stderr)) return rootlessPodman;
+  if (/device cgroup rules are not supported in rootless mode/.test(stderr))
+    return rootlessObstacle({ product: 'Podman', isRootless: true, hasCgroups: true }) ?? stderr;
   if (untrustedByEngine[0].test(stderr)) return `${untrustedByEngine[1]} (${said})`;
   if (/no space left on device/i.test(stderr))
     return `the Docker engine's disk is full; docker system df shows what fills it (${said})`;

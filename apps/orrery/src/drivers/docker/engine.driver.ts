@@ -1,4 +1,4 @@
-import { type EngineFacts, engineFactsOf } from '@orrery/cluster/basics';
+import { type EngineFacts, engineFactsOf, rootlessObstacle } from '@orrery/cluster/basics';
 import { DockerError, docker } from './docker-cli.driver.ts';
 import { engineObstacle } from './engine-problems.ts';
 
@@ -14,10 +14,18 @@ export async function engineFacts(timeoutMs?: number): Promise<EngineFacts> {
   return known;
 }
 
-/** Throws `DockerError` where no cluster can run. */
+/** Throws `DockerError` where no cluster with real containers can run. */
 export async function checkEngine(timeoutMs?: number): Promise<EngineFacts> {
   const facts = await engineFacts(timeoutMs);
   const obstacle = engineObstacle(facts);
   if (obstacle) throw new DockerError('', obstacle);
   return facts;
+}
+
+/** The same check for a cluster that may do with simulated pods, which need no cgroups. Resolves with why it cannot have real containers, if so. */
+export async function checkEngineForSimulation(): Promise<string | undefined> {
+  const facts = await engineFacts();
+  const obstacle = engineObstacle({ ...facts, hasCgroups: facts.hasCgroups || facts.product === 'Docker' });
+  if (obstacle) throw new DockerError('', obstacle);
+  return rootlessObstacle(facts);
 }

@@ -9,7 +9,9 @@ export function remoteArguments(
   flags: FlagValues,
   operands: readonly string[] = [],
 ): string[] {
-  const words = flagWords({ ...flags, data: undefined, name });
+  // Without either, an ephemeral cluster would get a temporary directory, outside the volume.
+  const data = name === undefined && flags.ephemeral ? containerRoot(name) : undefined;
+  const words = flagWords({ ...flags, data, name });
   return [...command.split(' '), ...words, ...(operands.length > 0 ? ['--', ...operands] : [])];
 }
 
