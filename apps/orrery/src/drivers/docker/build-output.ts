@@ -34,7 +34,7 @@ export function stepOf(line: string): string | undefined {
   const [, classic, buildKit] =
     /^(?:(?:Step|\[\d+\/\d+\] STEP) \d+\/\d+ ?: (.+)|#\d+ \[(?:\S+ +)?\d+\/\d+\] (.+))/.exec(line) ?? [];
   const instruction = classic ?? buildKit ?? '';
-  if (/^FROM base\b|host-cas/.test(instruction)) return undefined;
+  if (/^(FROM base\b|COPY .*host-cas)/.test(instruction)) return undefined;
   if (instruction.startsWith('FROM ')) return 'pulling the base images';
   if (instruction.startsWith('RUN apt-get ')) return "installing Debian's packages";
   if (instruction.startsWith('COPY ')) return 'copying Node and Orrery';
