@@ -109,6 +109,15 @@ it('loads an index with one other platform, and fails for what no node can use',
   expect(await type('orrery image list --name dev')).toMatch(/other:1 .*node-1/);
   const damaged = { held: [otherArchitecture], layers: [Buffer.alloc(1024, 'no tar')] };
   expect(await load('damaged', damaged)).toMatch(/is not present on node-1: .*\nexit code 1$/);
+  await type('on dev create deployment other --image=localhost/other:1 --replicas=0');
+});
+
+it("names Docker's disk where that is full", async () => {
+  const inContainer = (...command: string[]) => engine.docker('exec', started.container, ...command);
+  await inContainer('mount', '-t', 'tmpfs', '-o', 'size=4k', 'tmpfs', 'dev/images');
+  const printed = await failure('orrery image load image.tar --name dev');
+  await inContainer('umount', 'dev/images');
+  expect(printed).toMatch(/no space left on the Docker engine's disk.*\nexit code 1$/);
 });
 
 it('publishes a UDP port', async () => {
@@ -167,6 +176,9 @@ it('forks a snapshot into a second container, which goes with its owner', async 
   const owner = await type('sleep 600 > /dev/null 2>&1 & echo $!');
   await type(`orrery fork copy --name dev --volumes --snapshot first --publish 8081:30080 --remove-with ${owner}`);
   expect([await page(8081), await page(8080)]).toEqual(['saved', 'later']);
+  expect(
+    await type("docker inspect --format '{{.HostConfig.CapAdd}}' $(docker ps --quiet --filter name=copy)"),
+  ).toContain('WAKE_ALARM');
   await type(`kill -9 ${owner}`);
   await eventually('the fork is removed', async () => !existsSync(join(clusters(), 'copy')));
   expect(await engine.docker('ps', '--all', '--format={{.Names}}')).toBe(started.container);
@@ -178,7 +190,9 @@ it("starts an ephemeral cluster from the file, with port 80 on emulated macOS, a
   const flags = `--ephemeral --detach --owner ${owner} --bus memory --publish 80:30080 --publish 53:30053/udp`;
   await engine.user.asRoot('echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start');
   const macOs = `EMULATED_PLATFORM=darwin NODE_OPTIONS=--import=${repository}/test/cli/other-system.fixture.mjs`;
-  await type(`${macOs} ${up.replace('dev', 'brief')} --from "ü $&.orrery" ${flags}`);
+  expect(await type(`${macOs} ${up.replace('dev', 'brief')} --from "ü $&.orrery" ${flags}`)).toContain(
+    `localhost/other:1 is for linux/${otherArchitecture}`,
+  );
   expect(await page(80)).toBe('saved');
   await type(retried('node -e "$1"'), resolveAt('127.0.0.1'));
   const fromElsewhere = (...command: string[]) => engine.host.run(command).then(({ exitCode }) => exitCode);

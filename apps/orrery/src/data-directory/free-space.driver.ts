@@ -2,12 +2,12 @@ import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UnitStatus } from '@orrery/cluster/basics';
 import { containerHostSocket, systemProcesses } from '@orrery/runtime';
+import { dockerDisk } from './docker-disk.ts';
 
 /** With less free space a disk counts as full: a failed write may leave a few blocks unused. */
 const freeBytesMin = 1024 * 1024;
 /** Reaches `nats/nats-1/jetstream` and `services/storage-1/wal`, but not the volumes of pods. */
 const depthMax = 3;
-const dockerDisk = "the Docker engine's disk (see docker system df)";
 
 /** The topmost directory of each full file system in the data directory, relative to it. */
 export function fullDirectories(root: string): string[] {

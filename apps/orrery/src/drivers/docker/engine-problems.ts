@@ -1,4 +1,5 @@
 import { type EngineFacts, rootlessObstacle } from '@orrery/cluster/basics';
+import { dockerDisk } from '../../data-directory/docker-disk.ts';
 
 /** A cluster in one process needs about half of this, and the engine and the pods need the rest. */
 const memoryMin = 900 * 2 ** 20;
@@ -37,6 +38,11 @@ export function engineObstacle(facts: EngineFacts): string | undefined {
   if (os !== 'linux') return `the Docker engine runs ${os} containers; switch it to Linux containers`;
   if (memoryBytes >= memoryMin) return rootlessObstacle(facts);
   return `the Docker engine has ${Math.round(memoryBytes / 2 ** 20)} MiB of memory, and a cluster needs 1 GiB; ${moreMemory}`;
+}
+
+/** A message from the cluster's container, where the system's words do not say which disk is full. */
+export function namingDockerDisk(message: string): string {
+  return message.replace(/(no space left on) device/gi, `$1 ${dockerDisk}`);
 }
 
 export const outOfMemory = `the Docker engine ran out of memory; ${moreMemory}, or stop other containers`;

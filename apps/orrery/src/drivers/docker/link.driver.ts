@@ -13,6 +13,7 @@ import {
   sessionWindowBytes,
 } from '../../channels/container-link/link-requests.ts';
 import { DockerError, spawnDocker, succeeded } from './docker-cli.driver.ts';
+import { namingDockerDisk } from './engine-problems.ts';
 
 /** The container could not do what was asked, or has gone. */
 export class LinkError extends Error {
@@ -54,7 +55,7 @@ export class Link {
       stream.on('error', () => stream.destroy()).once('close', () => reject(connectionLost()));
       stream.once('response', (headers) => {
         if (headers[':status'] === 200) return resolve();
-        reject(new LinkError(`in the cluster's container: ${decodeHeader(headers[errorHeader])}`));
+        reject(new LinkError(`in the cluster's container: ${namingDockerDisk(decodeHeader(headers[errorHeader]))}`));
         stream.destroy();
       });
     });

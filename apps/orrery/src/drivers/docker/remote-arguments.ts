@@ -1,6 +1,7 @@
 import { type FlagValues, flagWords } from '@orrery/cluster/basics';
 import { containerRoot } from '../../channels/container-link/container-layout.ts';
 import { runtimeOptionsFile } from '../../data-directory/initial-snapshot.ts';
+import { namingDockerDisk } from './engine-problems.ts';
 
 /** The words of a command in the container, for the cluster that has `name` there. No value can be taken for a flag. */
 export function remoteArguments(
@@ -58,6 +59,6 @@ export class FileNames {
         ? `${spelled(root)}${below}`
         : `${below.slice(1)} in the cluster's Docker volume`,
     );
-    return this.translate(named, spelled);
+    return this.translate(namingDockerDisk(named), spelled);
   }
 }
