@@ -40,7 +40,7 @@ describe.each(share(engines, 1, 'engines'))('$name [ordered]', (engine) => {
     if (engine.name.includes('Docker'))
       it('runs simulated pods, with the same reason as a warning, where no real ones are asked for', async () => {
         await laptop.shell('docker import "$@"', ...(await importArguments()), driverImage);
-        const { stdout, stderr } = await laptop.run(['orrery', 'up', 'dev', '--bus=nats', ...flags]);
+        const { stdout, stderr } = await laptop.run(['orrery', 'up', 'dev', ...flags]);
         expect([stdout, stderr]).toEqual([expect.stringContaining('simulated'), expect.stringMatching(refusal)]);
         await laptop.shell('orrery down dev --remove');
       });
@@ -69,6 +69,17 @@ describe.each(share(engines, 1, 'engines'))('$name [ordered]', (engine) => {
       done`,
     );
     expect(built).toBe('755\n755');
+  });
+
+  it("keeps the data of an ephemeral cluster's lasting fork through a restart [1 in 4]", async () => {
+    const kept = await laptop.shell(
+      `orrery up brief --ephemeral --detach --owner $$ --bus memory "$@" >&2; clusters=~/.local/state/orrery
+      kubectl --kubeconfig $clusters/brief/kubeconfig create configmap kept >&2
+      { orrery fork lasting --name brief; orrery down brief; orrery down lasting; orrery up lasting; } >&2
+      kubectl --kubeconfig $clusters/lasting/kubeconfig get configmap kept -o name; orrery down lasting --remove >&2`,
+      ...flags,
+    );
+    expect([kept, await laptop.onEngine()]).toEqual(['configmap/kept', '']);
   });
 
   it('passes the seeded Jest suite, which leaves nothing', async () => {

@@ -62,7 +62,7 @@ export interface DockerNote {
   readonly container: string;
   /** The ID and root directory of the engine that has it. Release 0.4.0 recorded none. */
   readonly engine?: string;
-  /** Absent for an ephemeral cluster without forks: its volume is anonymous, and goes with its container. */
+  /** Absent for an ephemeral cluster in Docker without forks: its volume is anonymous, and goes with its container. */
   readonly volume?: string | undefined;
   /** Forks have their directories in the volume of their original. */
   readonly isShared?: boolean;

@@ -57,7 +57,9 @@ export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPl
   if (containers === 'runc') await checkEngine();
   const limit = await checkEngineForSimulation();
   if (limit && containers !== 'simulated') terminal.warn(limit);
-  const { identity: engine } = await engineFacts();
+  const { identity: engine, product } = await engineFacts();
+  // Podman deletes an anonymous volume with any container that has it, so a lasting fork would lose its data.
+  const isAnonymous = values.ephemeral && product !== 'Podman';
   if (chosen && former && !isRepeat(chosen.root)) await volumeWithData(chosen, former);
   const choices = { image: await imageOf({ image }, terminal), isEphemeral: values.ephemeral };
 
@@ -70,7 +72,7 @@ export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPl
     let relay: number | undefined;
     const start = async (): Promise<void> => {
       const note: DockerNote = {
-        ...(former ?? { format: 1, container, name, volume: values.ephemeral ? undefined : container }),
+        ...(former ?? { format: 1, container, name, volume: isAnonymous ? undefined : container }),
         ...{ engine, image, givenPort, port: port || (await freeApiPort(former?.port)), files: files.paths, owner },
         capabilities,
       };

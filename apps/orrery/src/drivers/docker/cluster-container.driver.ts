@@ -110,8 +110,12 @@ export async function removeData({ volume, isShared, name }: DockerNote, image: 
     const script = `rm -rf -- "$1" && for one in ${containerRoot('*')} ${containerRoot(undefined)}; do [ ! -d "$one" ] || echo "$one"; done`;
     const flags = ['--rm', '--network=none', '--entrypoint=sh', mountOf(volume)];
     const args = ['run', ...flags, '--', await image(), '-c', script, 'sh', containerRoot(name)];
-    // Podman fails where another cluster removes the volume meanwhile.
-    if (await docker(args).catch(async () => (await hasVolume(volume)) && docker(args))) return;
+    const others = await docker(args).catch((error: unknown) => {
+      // Podman's result where another cluster has removed the volume meanwhile.
+      if (error instanceof DockerError && error.stderr.includes(`${volume}/_data: no such file`)) return undefined;
+      return unlessMissing(error);
+    });
+    if (others) return;
   }
   // Other clusters in it may be being removed too.
   await retried(/volume is (in use|being used)/, () => docker(['volume', 'rm', volume]));
