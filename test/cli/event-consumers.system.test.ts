@@ -62,6 +62,10 @@ it.each(modes)(
     const table = /clerk +jobs +running +0 +2 +idle\s+idler +jobs +running +2 +0 +jobs.queued #4 for/;
     await eventually('status shows both consumers, and passes', async () => table.test(await orrery('status --check')));
     expect(await orrery('why')).toContain('clerk has 2 dead letters from jobs');
+    expect(await cluster.orrery('status', '--json')).toMatchObject({
+      stdout: expect.stringContaining('2 dead letters'),
+      stderr: expect.not.stringContaining('dead letters'),
+    });
     expect(await launcherMetrics()).toContain('orrery_events_backlog{consumer="idler",stream="jobs"} 2');
 
     writeFileSync(join(cluster.data, 'fixed'), '');

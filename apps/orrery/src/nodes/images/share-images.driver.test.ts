@@ -19,24 +19,34 @@ class ImageHost {
   readonly root = mkdtempSync(join(directory, 'h'));
   readonly images = new LoadedImages(join(this.root, 'images'));
   readonly ledger = new ImageLedger(this.root);
+  architecture: string = process.arch;
 
   load(content: string): Promise<void> {
     return storeArchive(buildImage({ reference, files: { '/a': { content } } }), reference, join(this.root, 'images'));
   }
 
-  async sendTo({ root }: ImageHost): Promise<void> {
+  async sendTo(other: ImageHost): Promise<void> {
+    expect(await this.failuresOfSending(other)).toEqual([]);
+  }
+
+  async failuresOfSending(
+    { root, architecture }: ImageHost,
+    onOwnBuild?: (problem: string) => void,
+  ): Promise<string[]> {
     const { adminSocket } = clusterLayout(root);
     mkdirSync(join(root, 'run'), { recursive: true });
     const receiver = new ImageReceiver(root, async () => undefined);
     const server = await serveAdmin(adminSocket, (path, body) => {
       const [, , change] = path.split('/').map(decodeURIComponent);
-      return change ? receiver.receive(JSON.parse(change), body) : receiver.state();
+      return change
+        ? receiver.receive(JSON.parse(change), body)
+        : receiver.state().then((state) => ({ ...state, architecture }));
     });
     const host = new OtherHost({ node: 'other', address: '127.0.0.1', isServer: true }, async () =>
       connectToSocket(adminSocket),
     );
     const changes = [...(await this.ledger.changes()).values()];
-    expect(await sendChanges(this.root, host, changes).finally(server.stop)).toEqual([]);
+    return sendChanges(this.root, host, changes, onOwnBuild).finally(server.stop);
   }
 }
 
@@ -68,4 +78,16 @@ it('a server that missed a removal does not bring the image back, even to a new 
   await joined.sendTo(away);
 
   for (const { images } of [away, remover, joined]) expect(await images.list()).toEqual([]);
+});
+
+it('a host of another architecture is a failure, until it has loaded that name itself', async () => {
+  const [server, other, warnings] = [new ImageHost(), new ImageHost(), [] as string[]];
+  other.architecture = 's390x';
+  const send = () => server.failuresOfSending(other, (problem) => warnings.push(problem));
+  await server.load('ours');
+  expect(await send()).toEqual([expect.stringMatching(/is not present on other: .* load the image there/)]);
+  await other.load('theirs');
+  await other.ledger.write({ reference, at: 1, isRemoved: false });
+  await server.ledger.write({ reference, at: Date.now() + 60_000, isRemoved: false });
+  expect([await send(), warnings]).toEqual([[], [expect.stringContaining('other keeps its own')]]);
 });

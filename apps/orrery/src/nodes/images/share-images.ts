@@ -18,21 +18,32 @@ export interface HostImages {
   readonly changes: readonly ImageChange[];
 }
 
-/** Sends a host those of the changes that it lacks. Resolves with what went wrong for single images; rejects where the host is unreachable. */
+/**
+ * Sends a host those of the changes that it lacks. Resolves with what went wrong for single images; rejects where the host is unreachable.
+ * `onOwnBuild` takes the problem instead where a host of another architecture has loaded that name itself.
+ */
 export async function sendChanges(
   root: string,
   host: Pick<OtherHost, 'node' | 'ask'>,
   changes: readonly ImageChange[],
+  onOwnBuild?: (problem: string) => void,
 ): Promise<string[]> {
   const theirs = await host.ask(['image-changes'], responseTimeoutMs);
   const times = new Map(theirs.changes.map(({ reference, at }) => [reference, at]));
   const problems: string[] = [];
   for (const change of changes.filter(({ reference, at }) => at > (times.get(reference) ?? 0))) {
     const { reference, isRemoved } = change;
+    // A load keeps only the layers of its host's platform.
+    const obstacle =
+      !isRemoved &&
+      theirs.architecture !== process.arch &&
+      `it is an ${theirs.architecture} host; load the image there`;
+    if (obstacle && onOwnBuild && theirs.changes.some((own) => own.reference === reference && !own.isRemoved)) {
+      onOwnBuild(`${host.node} keeps its own ${reference}: ${obstacle}`);
+      continue;
+    }
     try {
-      // A load keeps only the layers of its host's platform.
-      if (!isRemoved && theirs.architecture !== process.arch)
-        throw new Error(`it is an ${theirs.architecture} host; load the image there`);
+      if (obstacle) throw new Error(obstacle);
       const archive = isRemoved ? undefined : archiveOfImage(reference, clusterLayout(root).archives);
       await host.ask(['image-change', change], undefined, archive);
     } catch (error) {
@@ -61,7 +72,7 @@ export async function shareChanges(root: string, references: readonly string[], 
   terminal.progress(`updating ${nodes}`);
   const failures: string[] = [];
   await forEachBounded(hosts, hostsAtOnceMax, (host) =>
-    sendChanges(root, host, changes).then(
+    sendChanges(root, host, changes, (problem) => terminal.warn(problem)).then(
       (problems) => void failures.push(...problems.map((problem) => plain(problem))),
       (error: unknown) =>
         terminal.warn(`${host.node} was missed, and gets this change when it is reachable: ${errorMessage(error)}`),
