@@ -62,7 +62,7 @@ it.each(modes)(
     const table = /clerk +jobs +running +0 +2 +idle\s+idler +jobs +running +2 +0 +jobs.queued #4 for/;
     await eventually('status shows both consumers, and passes', async () => table.test(await orrery('status --check')));
     expect(await orrery('why')).toContain('clerk has 2 dead letters from jobs');
-    expect(await cluster.orrery('status', '--json')).toMatchObject({
+    expect(await attempt('status --json')).toMatchObject({
       stdout: expect.stringContaining('2 dead letters'),
       stderr: expect.not.stringContaining('dead letters'),
     });

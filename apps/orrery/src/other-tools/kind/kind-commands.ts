@@ -12,7 +12,16 @@ export const kindCommands: readonly Command[] = [
     ],
     flags: kindFlags,
     flagGroups: {
-      'Common options': ['run', 'run-env', 'run-mode', 'run-strict', 'kubernetes-version', 'driver', 'driver-image'],
+      'Common options': [
+        'run',
+        'run-env',
+        'run-mode',
+        'run-strict',
+        'kubernetes-version',
+        'driver',
+        'driver-image',
+        'driver-capabilities',
+      ],
     },
     refuses: ['newCluster'],
     run: async (call) => (await import('./write-kind.driver.ts')).writeKind(call),
