@@ -5,7 +5,7 @@ import { afterAll, expect, it } from '@jest/globals';
 import { caProblems, systemCas } from './system-cas.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-test-cas-'));
-const pem = '-----BEGIN CERTIFICATE-----\r\nQ29tcGFueQ==\r\n-----END CERTIFICATE-----';
+const pem = '-----BEGIN CERTIFICATE-----\nQ29tcGFueQ==\n-----END CERTIFICATE-----';
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function environmentWith(content: Buffer) {
@@ -13,8 +13,11 @@ function environmentWith(content: Buffer) {
   return { SSL_CERT_FILE: join(folder, 'ca.crt') };
 }
 
-it.each(['utf8', 'utf16le'] as const)('reads a CA in %s, with a byte order mark', (encoding) => {
-  const environment = environmentWith(Buffer.from(`\ufeff${pem}`, encoding));
+it.each([
+  ['utf8', '\r'],
+  ['utf16le', '\r\n'],
+] as const)('reads a CA in %s, with a byte order mark and the line ending %j', (encoding, ending) => {
+  const environment = environmentWith(Buffer.from(`\ufeff${pem.replaceAll('\n', ending)}`, encoding));
   expect([systemCas(environment).includes(pem), caProblems(environment)]).toEqual([true, []]);
 });
 

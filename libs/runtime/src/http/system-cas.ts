@@ -29,7 +29,7 @@ export function systemCas(environment: NodeJS.ProcessEnv): string[] {
     ...(folders ? folders.split(delimiter) : certificateFolders).flatMap(filesIn).map(contentOf),
   ];
   // Most of them come three times, with lines of different lengths.
-  const certificates = texts.flatMap((text) => text.match(pemCertificate) ?? []);
+  const certificates = texts.flatMap((text) => text.replace(/\r\n?/g, '\n').match(pemCertificate) ?? []);
   return [...new Map(certificates.map((pem) => [pem.replace(/\s/g, ''), pem])).values()];
 }
 

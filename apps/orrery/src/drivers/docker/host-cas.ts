@@ -10,5 +10,5 @@ let hasWarned = false;
 export function hostCas(terminal: Terminal): string {
   if (!hasWarned) for (const problem of caProblems(process.env)) terminal.warn(problem);
   hasWarned = true;
-  return `${systemCas(process.env).join('\n').replaceAll('\r', '')}\n`;
+  return `${systemCas(process.env).join('\n')}\n`;
 }
