@@ -74,7 +74,7 @@ async function unpack(root, folder, packageNames, suite) {
     if (process.getuid?.() === 0 && !hasLists) await run('apt-get', ['update', '-qq']);
     const options = suite ? await optionsForSuite(suite, join(draft, 'lists')) : [];
     await run('apt-get', ['download', '-qq', ...options, ...packageNames()], { cwd: draft });
-    for (const file of readdirSync(draft).filter((name) => name.endsWith('.deb')))
+    for (const file of readdirSync(draft).filter((name) => !name.startsWith('lists')))
       await run('dpkg-deb', ['--extract', file, 'files'], { cwd: draft });
     renameSync(join(draft, 'files'), target);
   } catch (error) {
