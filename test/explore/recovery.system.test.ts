@@ -24,7 +24,7 @@ it('finds an operator that does not recover from one reverted change', async () 
   expect(findings).toMatchObject([{ headline: 'Note default/hello keeps phase=Degraded after a revert' }]);
 });
 
-it('finds an operator that does not recover, or breaks what worked, and fails only a strict run for that [1 in 4]', async () => {
+it('finds an operator that does not recover, or breaks what worked, and fails only a strict run for that [1 in 8]', async () => {
   const { findings, exitCode } = await explore();
   expect(findings.map(({ title }) => title).sort()).toEqual([
     'Namespace hello is still missing when the spec is corrected, after a change of spec.text',
@@ -36,7 +36,7 @@ it('finds an operator that does not recover, or breaks what worked, and fails on
   expect(exitCode).toBe(0);
 });
 
-it('finds none of that once the operator is fixed [1 in 4]', async () => {
+it('finds none of that once the operator is fixed [1 in 8]', async () => {
   const { findings, unconfirmed, trials } = await explore('fixed');
   expect([...findings, ...unconfirmed]).toEqual([]);
   expect(trials.filter(({ status }) => status === 'passed').map(({ name }) => name)).toEqual(
