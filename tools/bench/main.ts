@@ -42,7 +42,9 @@ import { sequentialRequests } from './requests.bench.ts';
 import { largestCluster, podMemory, virtualTime } from './scale.bench.ts';
 import { scheduling } from './scheduling.bench.ts';
 import { seededChartBenchmarks } from './seeded-chart.bench.ts';
+import { separateServices } from './separate.bench.ts';
 import { serviceBenchmarks } from './services.bench.ts';
+import { slo } from './slo.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
 import { testCluster } from './test-cluster.bench.ts';
 import { throughput } from './throughput.bench.ts';
@@ -59,6 +61,8 @@ const benchmarks: readonly Benchmark[] = [
   podLatency,
   throughput,
   processModes,
+  separateServices,
+  slo,
   ...kwokBenchmarks,
   operatorBenchmark,
   workloads,
@@ -103,8 +107,9 @@ const against = values.against && resolve(values.against);
 const pairs = Number(values.pairs);
 if (!Number.isInteger(pairs) || pairs < 1) refuse(`--pairs must be a positive integer, not ${values.pairs}`);
 if (against && !existsSync(join(against, 'apps/orrery/dist'))) refuse(`${against} is not a built checkout`);
-if (against && names.some((name) => !name.startsWith('cpu') && name !== processModes.name))
-  refuse('only the cpu benchmarks and process-modes take --against');
+const comparable = ['cpu', 'kwok', processModes.name, separateServices.name, slo.name];
+if (against && names.some((name) => !comparable.some((start) => name.startsWith(start))))
+  refuse(`only these benchmarks take --against: ${comparable.join(', ')}`);
 if (against && names.length === 0) names.push('cpu');
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 

@@ -1,9 +1,7 @@
-import { once } from 'node:events';
-import { type ClientHttp2Session, connect } from 'node:http2';
-import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterAccess } from '@orrery/client';
 import { examplePod } from '../cluster/example-objects.ts';
+import { JsonSession } from './json-session.ts';
 
 const { spec } = examplePod('');
 const subjects = {
@@ -24,7 +22,7 @@ const widgetSpec = objectOf({
   replicas: { type: 'integer', minimum: 0, default: 1 },
   ports: { type: 'array', items: objectOf({ port: { type: 'integer' } }) },
 });
-const widgetDefinition = {
+export const widgetDefinition = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: 'widgets.bench.example' },
@@ -42,17 +40,17 @@ const newDefinitionMs = 5_500;
 
 /** One HTTP/2 client that waits for each response, as a test does. */
 export class SequentialClient implements Disposable {
-  private readonly session: ClientHttp2Session;
+  private readonly session: JsonSession;
 
-  constructor({ server, certificateAuthority: ca, clientCertificate: cert, clientKey: key }: ClusterAccess) {
-    this.session = connect(server, { ca, cert, key });
+  constructor(access: ClusterAccess) {
+    this.session = new JsonSession(access);
   }
 
   async prepare(subject: Subject): Promise<void> {
     // kube-apiserver can be ready before it has created the namespace `default`.
-    await this.send('POST', '/api/v1/namespaces', { metadata: { name: 'bench' } });
+    await this.session.send('POST', '/api/v1/namespaces', { metadata: { name: 'bench' } });
     if (subject !== 'custom') return;
-    await this.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', widgetDefinition);
+    await this.session.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', widgetDefinition);
     await sleep(newDefinitionMs);
   }
 
@@ -61,28 +59,18 @@ export class SequentialClient implements Disposable {
     const { path, object } = subjects[subject];
     for (let index = 0; index < requests / 5; index++) {
       const name = `bench-${index}`;
-      await this.send('POST', path, { ...object, metadata: { name } });
-      const stored = await this.send('GET', `${path}/${name}`);
-      await this.send('PUT', `${path}/${name}`, {
+      await this.session.send('POST', path, { ...object, metadata: { name } });
+      const stored = await this.session.send('GET', `${path}/${name}`);
+      await this.session.send('PUT', `${path}/${name}`, {
         ...stored,
         metadata: { ...stored.metadata, labels: { step: 'put' } },
       });
-      await this.send('PATCH', `${path}/${name}`, { metadata: { labels: { step: 'patch' } } });
-      await this.send('DELETE', `${path}/${name}`);
+      await this.session.send('PATCH', `${path}/${name}`, { metadata: { labels: { step: 'patch' } } });
+      await this.session.send('DELETE', `${path}/${name}`);
     }
   }
 
   [Symbol.dispose](): void {
-    this.session.destroy();
-  }
-
-  private async send(method: string, path: string, body?: object): Promise<{ metadata: object }> {
-    const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-    const stream = this.session.request({ ':method': method, ':path': path, 'content-type': type });
-    if (body) stream.end(JSON.stringify(body));
-    const [headers] = await once(stream, 'response');
-    const response = await json(stream);
-    if (headers[':status'] >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(response)}`);
-    return response as { metadata: object };
+    this.session[Symbol.dispose]();
   }
 }

@@ -23,7 +23,7 @@ export interface Bench {
   readonly folder: string;
   /** Says as well what the server does with the processor's time, where the benchmark knows how to; figures are lower then. */
   readonly profile: boolean;
-  /** Another built checkout, with which the `cpu` benchmarks and `process-modes` compare this one, in so many pairs of runs. */
+  /** Another built checkout, with which some benchmarks compare this one, in so many pairs of runs. */
   readonly against: string | undefined;
   readonly pairs: number;
   /** Tells the person who waits what happens now. */

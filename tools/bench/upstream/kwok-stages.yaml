@@ -20,3 +20,11 @@ spec:
     statusTemplate: |
       phase: Running
       conditions: [{type: Ready, status: 'True', lastTransitionTime: '{{ Now }}'}]
+---
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata: {name: deleted-pod}
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector: {matchExpressions: [{key: .metadata.deletionTimestamp, operator: Exists}]}
+  next: {delete: true}
