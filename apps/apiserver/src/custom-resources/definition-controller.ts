@@ -17,6 +17,7 @@ import {
   withCondition,
 } from '@orrery/custom-resource';
 import { formatTime, type Host, WorkLoop } from '@orrery/runtime';
+import type { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { CacheListener, ResourceCache } from '../cache/resource-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
@@ -31,6 +32,8 @@ const retryMs = 1_000;
 export class DefinitionController implements CacheListener {
   private readonly stopping = new AbortController();
   private readonly loop: WorkLoop;
+  /** Versions of CRDs that have all their names and the right status, whatever becomes of other CRDs. */
+  private readonly settled = new WeakSet<CachedObject>();
   private started = false;
 
   constructor(
@@ -77,10 +80,14 @@ export class DefinitionController implements CacheListener {
   /** True where nothing is left to be done. The older of two that want the same name comes first. */
   private async reconcileAll(signal: AbortSignal): Promise<boolean> {
     let settled = true;
-    for (const definition of this.cached().sort(byAge)) {
+    const open = this.definitions
+      .range(storagePrefix(this.info))
+      .filter((cached) => !this.settled.has(cached))
+      .map((cached) => ({ cached, definition: cached.object as CustomResourceDefinition }));
+    for (const { cached, definition } of open.sort((a, b) => byAge(a.definition, b.definition))) {
       if (signal.aborted) return true;
       try {
-        settled = (await this.reconcile(definition)) && settled;
+        settled = (await this.reconcile(definition, cached)) && settled;
       } catch (error) {
         if (signal.aborted) return true;
         settled = false;
@@ -91,20 +98,24 @@ export class DefinitionController implements CacheListener {
     return settled;
   }
 
-  private async reconcile(definition: CustomResourceDefinition): Promise<boolean> {
-    await this.keepStatus(definition);
+  private async reconcile(definition: CustomResourceDefinition, cached: CachedObject): Promise<boolean> {
+    const wasRight = await this.keepStatus(definition);
     const { deletionTimestamp, finalizers = [] } = definition.metadata;
+    if (wasRight && deletionTimestamp === undefined && conditionIsTrue(definition, 'NamesAccepted'))
+      this.settled.add(cached);
     if (deletionTimestamp === undefined || !finalizers.includes(cleanupFinalizer)) return true;
     return this.cleanUp(definition);
   }
 
-  private async keepStatus(definition: CustomResourceDefinition): Promise<void> {
+  /** True if there was nothing to write. */
+  private async keepStatus(definition: CustomResourceDefinition): Promise<boolean> {
     const now = formatTime(this.host.clock.now());
-    if (deepEqual(definitionStatus(definition, this.cached(), now), definition.status)) return;
+    if (deepEqual(definitionStatus(definition, this.cached(), now), definition.status)) return true;
     await this.modify(definition, 'status', (current) => ({
       ...current,
       status: definitionStatus(current, this.cached(), now),
     }));
+    return false;
   }
 
   /** Deletes the instances of a definition; lets it go when there are none left. */
