@@ -8,6 +8,8 @@ import type { NatsLogParts } from './nats-log-parts.ts';
 const INTERVAL_MS = { all: 500, filtered: 2_000 };
 /** A single server has no elections and no replicas that could stall. */
 const SINGLE_SERVER_FACTOR = 4;
+/** Longer than the time between two renewals of a leader's Lease, which are all that an idle cluster writes. */
+const SILENCE_MIN_MS = 2_500;
 /** Between requests while the consumer is stalled. */
 const BYPASS_INTERVAL_MS = { all: 20, filtered: 250 };
 /** A broker whose configuration is of an earlier release refuses the request, and logs each refusal. */
@@ -42,6 +44,8 @@ export class CatchUpPoller {
   private timer: Timer | undefined;
   /** Last position that JetStream has delivered. */
   private delivered: LogPosition = 0;
+  /** When JetStream last delivered an entry. */
+  private deliveredAt = Number.NEGATIVE_INFINITY;
   /** When the writer last responded or JetStream last delivered; `undefined` while no writer has ever responded. */
   private reachedAt: Milliseconds | undefined;
   private readonly breadth: 'all' | 'filtered';
@@ -68,8 +72,9 @@ export class CatchUpPoller {
   noteDelivered(position: LogPosition): void {
     const { state, parts } = this;
     this.delivered = position;
-    if (this.reachedAt !== undefined) this.reachedAt = parts.clock.monotonic();
-    if (state.kind === 'bypassed') this.state = { ...state, stalledSince: parts.clock.monotonic() };
+    this.deliveredAt = parts.clock.monotonic();
+    if (this.reachedAt !== undefined) this.reachedAt = this.deliveredAt;
+    if (state.kind === 'bypassed') this.state = { ...state, stalledSince: this.deliveredAt };
   }
 
   /** A new consumer has nothing to deliver up to this position. */
@@ -91,7 +96,17 @@ export class CatchUpPoller {
 
   private pollAfter(delay: Milliseconds): void {
     if (this.state.kind === 'stopped' || this.parts.closed.aborted) return;
-    this.timer = this.parts.pollRounds.within(delay, () => void this.poll().then((next) => this.pollAfter(next)));
+    this.timer = this.parts.pollRounds.within(delay, () => this.pollUnlessDelivering());
+  }
+
+  /** A single server that keeps delivering is not stuck, and has no replica that could be behind. */
+  private pollUnlessDelivering(): void {
+    const { clock, timers, wire, closed } = this.parts;
+    if (closed.aborted) return;
+    const isTrusted = this.state.kind === 'in-step' && this.breadth === 'all' && !wire.isClustered;
+    const waitMs = isTrusted ? this.deliveredAt + SILENCE_MIN_MS - clock.monotonic() : 0;
+    if (waitMs > 0) this.timer = timers.after(waitMs, () => this.pollUnlessDelivering());
+    else void this.poll().then((next) => this.pollAfter(next));
   }
 
   /** Resolves to the delay before the next poll. */

@@ -65,6 +65,26 @@ function purge(log: string): Promise<unknown> {
   return askAboutLog(other, log, 'PURGE');
 }
 
+it('a follower of everything polls the writer only once a single server has fallen silent', async () => {
+  const writer = await openLog(bus);
+  const polls: number[] = [];
+  let last = 0;
+  await serveCatchUp(bus, name, (after) => {
+    polls.push(after);
+    return { entries: after === last ? [entry(last + 1)] : [], upTo: last + 1, last: last + 1 };
+  });
+  await writer.append(entry(++last), 0);
+  const reader = follow(await openLog(other), 0);
+  // Longer than the interval of polls.
+  while (last < 6) {
+    await server.host.timers.sleep(450);
+    await writer.append(entry(last + 1), last++);
+  }
+  await until(() => reader.positions.includes(7));
+  reader.abort.abort();
+  expect(polls[0]).toBe(6);
+});
+
 describe('a follower with a filter', () => {
   it('gets an entry from the writer that the broker cannot read from its disk', async () => {
     const entries = [1, 2, 3].map((position) => ({ ...entry(position), data: Buffer.from(`entry ${position}`) }));
