@@ -3,12 +3,17 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:h
 import { json } from 'node:stream/consumers';
 import type { ClusterAccess } from '@orrery/client';
 
+/** Go's. With Node's 64 KiB, one long list would hold up all other responses. */
+const streamWindowBytes = 4 * 1024 ** 2;
+const sessionWindowBytes = 1024 ** 3;
+
 /** One HTTP/2 connection to an API server. */
 export class JsonSession implements Disposable {
   private readonly session: ClientHttp2Session;
 
   constructor({ server, certificateAuthority: ca, clientCertificate: cert, clientKey: key }: ClusterAccess) {
-    this.session = connect(server, { ca, cert, key });
+    this.session = connect(server, { ca, cert, key, settings: { initialWindowSize: streamWindowBytes } });
+    this.session.once('connect', () => this.session.setLocalWindowSize(sessionWindowBytes));
   }
 
   /** A patch is a merge patch. Throws unless the request succeeds. */
