@@ -17,6 +17,7 @@ import { checkout, type Destination, programsFolder } from './destination.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
 import { metadataBeforeDecorators, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading, requiredModules } from './quick-loading.ts';
+import { serviceProgram, servicePrograms } from './service-programs.ts';
 import { sourceCommit } from './source-commit.ts';
 
 const root = checkout.folder;
@@ -32,12 +33,13 @@ if (import.meta.main) await bundlePrograms(checkout);
  */
 export async function bundlePrograms(destination: Destination): Promise<void> {
   const outdir = join(destination.folder, programsFolder);
-  const apps = packagesIn(join(root, 'apps'));
-  const mains = Object.fromEntries(apps.map((app) => [app, join(root, 'apps', app, 'dist/main.js')]));
+  // The log collector sets V8's flags at its start, so no code cache would fit it.
+  const services = packagesIn(join(root, 'apps')).filter((app) => app !== 'orrery' && app !== 'log-collector');
   const { metafile } = await build({
     ...moduleOptions(destination),
     entryPoints: {
-      ...mains,
+      ...Object.fromEntries(services.map((service) => [service, serviceProgram(service)])),
+      'log-collector': join(root, 'apps/log-collector/dist/main.js'),
       orrery: fileURLToPath(import.meta.resolve('./orrery-program.mjs')),
       'launcher-main': join(root, 'apps/orrery/dist/launcher-main.js'),
       'etcd-storage': join(root, 'apps/orrery/dist/other-tools/envtest/serve-storage.driver.js'),
@@ -47,12 +49,18 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
     chunkNames: 'part-[hash]',
     splitting: true,
     define: { ORRERY_COMMIT: JSON.stringify(sourceCommit(root)) },
-    plugins: [...plugins, metadataBeforeDecorators, placesOfModules(join(root, programsFolder)), asciiScripts],
+    plugins: [
+      servicePrograms,
+      ...plugins,
+      metadataBeforeDecorators,
+      placesOfModules(join(root, programsFolder)),
+      asciiScripts,
+    ],
   });
   await bundlePage(destination);
   if (destination.isRelease) await bundleHelpers(destination, Object.keys(metafile.inputs));
   else removeOldParts(outdir, Object.keys(metafile.outputs));
-  await Promise.all([bundleLauncher(destination), bundleEtcd(destination)]);
+  await Promise.all([bundleLauncher(destination, services, metafile), bundleEtcd(destination)]);
 }
 
 /** envtest's etcd shares no parts until it runs storage: they would double the time of its start. */

@@ -34,7 +34,8 @@ export async function bundleScript(
   destination: Destination,
   path: string,
   entries: readonly ScriptEntry[],
-  overrides: Pick<BuildOptions, 'packages' | 'alias' | 'plugins'> = {},
+  overrides: Pick<BuildOptions, 'packages' | 'alias' | 'plugins' | 'minifyWhitespace'> = {},
+  finish: (script: string) => string | Promise<string> = asciiSource,
 ): Promise<Metafile> {
   const outfile = join(destination.folder, path);
   const lines = entries.map(
@@ -61,7 +62,7 @@ export async function bundleScript(
   });
   for (const file of outputFiles) {
     if (file.path !== outfile) replaceFile(file.path, file.contents);
-    else if (replaceFile(outfile, withDigest(asciiSource(file.text))))
+    else if (replaceFile(outfile, withDigest(await finish(file.text))))
       rmSync(join(dirname(outfile), 'compiled'), { force: true, recursive: true });
   }
   return metafile;

@@ -1,7 +1,7 @@
 import type { BuildOptions } from 'esbuild';
 import { checkout, type Destination } from './destination.ts';
 
-const minified = {
+export const minified = {
   // Names stay, so that stack traces can be read.
   minifyWhitespace: true,
   minifySyntax: true,

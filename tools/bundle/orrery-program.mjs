@@ -1,35 +1,25 @@
 /* The entry of `orrery`. The launcher runs from a script with V8's code cache; the other commands load only the modules that they need. */
-import { fileURLToPath } from 'node:url';
-
-const { statSync } = process.getBuiltinModule('node:fs');
-const launcherCommands = ['run', 'as-kube-apiserver'];
+const launcherCommands = ['run', 'as-kube-apiserver', 'run-simulated-nodes'];
 
 const [command, ...args] = process.argv.slice(2);
 const flags = (args.includes('--') ? args.slice(0, args.indexOf('--')) : args).join(' ');
-// A script has neither the help nor a source map, and a launcher of processes would hold the services' code in vain.
 const profile = command === 'run' ? process.env.ORRERY_LAUNCHER_PROFILE : /(?<=--preset[ =])\w+/.exec(flags)?.[0];
+// A script has neither the help nor a source map, and a worker would hold the control plane's code in vain.
 const needsModules =
   /(^| )(-h|--help|--processes)( |$)/.test(flags) || profile === 'modules' || process.sourceMapsEnabled;
 const beside = (name) => new URL(`./${name}.js`, import.meta.url);
 
 if (command === 'as-etcd') await (await import(beside('etcd-main').href)).main(args.slice(args.indexOf('--') + 1));
-else if (launcherCommands.includes(command) && !needsModules)
-  await runLauncher(fileURLToPath(beside('launcher-script')));
+else if (launcherCommands.includes(command) && !needsModules) await runLauncher();
 else await import(beside('commands').href);
 
-/** V8's flags are part of the cache's key: one that is set later than this makes each start write a cache that none can use. */
-async function runLauncher(bundle) {
-  const { CachedScript } = (await import('./cached-script.cjs')).default;
+async function runLauncher() {
+  const { runScript } = await import('./run-script.mjs');
+  if (command === 'run-simulated-nodes') return runScript('simulated-nodes');
   if (command === 'as-kube-apiserver') delayOptimization();
-  // The profile has the choices that decide which code runs in this process.
-  const script = new CachedScript(bundle, ['', command, ...(profile?.match(/\w+/g) ?? [])].join('-'));
-  // Root's files in a user's checkout would break that user's next build.
-  const mayWrite = process.getuid?.() !== 0 || statSync(bundle).uid === 0;
-  const loader = {
-    import: (url) => import(url),
-    flushCompileCache: () => mayWrite && script.lacksCache && script.keepCache(),
-  };
-  await script.run(loader).main().main();
+  // Flags are typed by hand, and may differ from an inherited profile.
+  const slice = profile?.startsWith('processes-') && args.length === 2 ? 'launcher-of-processes' : 'launcher';
+  return runScript(slice, [command, ...(profile?.match(/\w+/g) ?? [])].join('-'));
 }
 
 /** Little of what a start runs is worth compiling in the background. `useCompilerTiers` lowers the first threshold once the cluster is ready. */

@@ -2,7 +2,7 @@ import { type Command, internalCommand } from './command-line/command.ts';
 import { clusterFlags } from './options/up-flags.ts';
 import { asKubeApiServerFlags } from './other-tools/envtest/envtest-flags.ts';
 
-/** The commands that run a cluster in their process. `tools/bundle/orrery-program.mjs` names them too. */
+/** The commands that run a cluster, or its simulated nodes, in their process. `tools/bundle/orrery-program.mjs` names them too. */
 export const launcherCommands: readonly Command[] = [
   internalCommand({
     name: 'run',
@@ -16,5 +16,11 @@ export const launcherCommands: readonly Command[] = [
     summary: "be envtest's kube-apiserver",
     flags: asKubeApiServerFlags,
     run: async (call) => (await import('./other-tools/envtest/as-kube-apiserver.driver.ts')).asKubeApiServer(call),
+  }),
+  internalCommand({
+    name: 'run-simulated-nodes',
+    operands: ['DIRECTORY'],
+    summary: 'be the process of --node-processes shared; the launcher starts it',
+    run: async ({ operands: [root = ''] }) => (await import('./launcher/cluster-process.ts')).runSimulatedNodes(root),
   }),
 ];

@@ -43,6 +43,7 @@ export type { HostPlacement } from './launcher/host-broker/host-placement.ts';
 export { mortalBus } from './launcher/mortal-bus.ts';
 export { pauseFor } from './launcher/pause-for.ts';
 export type { Predecessor } from './launcher/predecessor.ts';
+export { alertInterval } from './launcher/probe-pace.ts';
 export { Readiness } from './launcher/readiness.ts';
 export { runSharedProcess } from './launcher/run-shared-process.driver.ts';
 export { hostInTime, InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';

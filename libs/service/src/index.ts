@@ -1,3 +1,4 @@
+export { awaitsStartVariable, type StartMessage } from './await-start.driver.ts';
 export * from './built-in-service.ts';
 export * from './cluster/cluster-certificates.ts';
 export * from './cluster/cluster-layout.ts';

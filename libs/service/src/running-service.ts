@@ -5,6 +5,7 @@ import type { statusv1 } from '@orrery/proto';
 import { AbortedError, holdTime } from '@orrery/runtime';
 import { FaultSeams } from './faults/fault-seams.ts';
 import type { Application, ApplicationParts } from './instance/application.ts';
+import { moduleLoaders } from './modules/service-module.ts';
 import type { ServiceContext, Startable } from './service.ts';
 import { Symptoms } from './symptoms/symptoms.ts';
 
@@ -90,6 +91,12 @@ export async function startService<Config>(
       logger.info('service stopped');
     }),
   };
+}
+
+/** Loads what `startService` would, as far as that is known without a configuration. */
+export async function loadCodeOf(module: Startable<never>['module'] | undefined, inFleet = false): Promise<void> {
+  await (inFleet ? loadFleet() : loadNest());
+  if (module) await moduleLoaders.get(module)?.();
 }
 
 /** Its code is loaded only where it is on. */

@@ -9,10 +9,11 @@ import {
   systemProcesses,
   useCompilerTiers,
 } from '@orrery/runtime';
+import { awaitStart, reportToParent } from './await-start.driver.ts';
 import { passToImporter } from './import-service.ts';
 import { joinAccount } from './join-account.ts';
 import { answerRollCalls } from './roll-call.ts';
-import { type RunningService, startService } from './running-service.ts';
+import { loadCodeOf, type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
 import { serviceFileOfProcess } from './service-file.driver.ts';
 import type { ServiceFile } from './service-file.ts';
@@ -76,6 +77,7 @@ export async function runService<Settings, Config>(
   const bus = access
     ? await NatsBus.connect({ ...access, sharesConsumer })
     : new MemoryBroker({ timers, logger }).connect();
+  await awaitStart(() => loadCodeOf(service.module));
   const config = await configured(definition, file.settings, host);
   const context = { host, bus, subjects, instance: file.instance, address: file.address };
   const facts = { processId: process.pid, version: ORRERY_VERSION, ownProcess: true };
@@ -87,7 +89,7 @@ export async function runService<Settings, Config>(
     if (!stopping.signal.aborted) throw error;
     return undefined;
   });
-  process.send?.('ready');
+  if (running) reportToParent('ready');
   // Now, because a killed process does not leave the next one what it has compiled.
   flushCompileCache();
   useCompilerTiers();

@@ -40,10 +40,4 @@ export const processCommands: readonly Command[] = [
     run: async ({ operands: [module = '', file = ''] }) =>
       (await import('../launcher/user-services/import-user-services.driver.ts')).runUserService(module, file),
   }),
-  internalCommand({
-    name: 'run-simulated-nodes',
-    operands: ['DIRECTORY'],
-    summary: 'be the process of --node-processes shared; the launcher starts it',
-    run: async ({ operands: [root = ''] }) => (await import('../launcher/cluster-process.ts')).runSimulatedNodes(root),
-  }),
 ];

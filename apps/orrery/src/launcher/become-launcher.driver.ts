@@ -88,5 +88,10 @@ function serviceCommand(plan: ServicePlan | typeof sharedProcessName): ReturnTyp
       args: ['--enable-source-maps', bundle],
       env: { ...envOf(service), NODE_DISABLE_COMPILE_CACHE: '1' },
     };
-  return { program, args: [join(dirname(bundle), `${service}.js`)], env: envOf(service) };
+  return {
+    program,
+    args: [join(dirname(bundle), `${service}.js`)],
+    env: envOf(service),
+    awaitsStart: installation === ownInstallation,
+  };
 }

@@ -44,26 +44,23 @@ import type { ExternalBroker } from './external-broker.ts';
 import { type HostPlacement, streamKeeper } from './host-broker/host-placement.ts';
 import type { PeerCare } from './host-broker/peer-care.ts';
 import { InProcessUnit } from './in-process-unit.ts';
-import { lastErrorIn } from './last-error.ts';
 import { MachineUnit } from './machine-unit.ts';
 import { NatsBroker } from './nats-broker.ts';
 import type { Predecessor } from './predecessor.ts';
-import { EndedWhileStartingError, ProcessUnit, type ServiceCommand, type SpawnedService } from './process-unit.ts';
+import { ProbePace } from './probe-pace.ts';
+import { EndedWhileStartingError, type ServiceCommand } from './process-unit.ts';
 import { RevisionHistory } from './revision-history.ts';
 import { hostInTime, InProcessLinks, launchInProcess } from './service-catalog.ts';
-import { askStatus, awaitStatus } from './service-status.ts';
-import { SharedProcess } from './shared-process.driver.ts';
-import { type SharedProcessFile, sharedProcessName } from './shared-process-messages.ts';
-import { sharingPlans } from './sharing-plans.ts';
+import { ServiceProcesses } from './service-processes.driver.ts';
+import { askStatus } from './service-status.ts';
+import type { sharedProcessName } from './shared-process-messages.ts';
 import { startGroups } from './start-stage.ts';
 import { startWithRetries } from './start-with-retries.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
 import { RefusedOrderError, StillStartingError, UnknownUnitError } from './unit-errors.ts';
 import { withLag, withLeaderCheck } from './unit-progress.ts';
-import { ProcessHolds } from './watchdog/process-holds.driver.ts';
 import { Watchdog } from './watchdog/watchdog.ts';
-import { watchedService } from './watchdog/watched-service.ts';
 
 /** A member lays the whole file out before it sends the first part. */
 const BACKUP_CHUNK_TIMEOUT_MS = 60_000;
@@ -108,6 +105,7 @@ export interface LauncherParts {
 export class ClusterLauncher {
   readonly subjects = new Subjects(clusterName);
   readonly tap: BusTap;
+  readonly pace: ProbePace;
   /** Adds advances, restores, faults and upgrades to the history. */
   readonly operations: OperationJournal;
   private readonly links = new InProcessLinks(() => ({
@@ -131,8 +129,7 @@ export class ClusterLauncher {
   private broker: NatsBroker | undefined;
   /** Until it has run: lets the services in this process see the writes of a storage leader on another host. */
   private mirrorLog: (() => Promise<void>) | undefined;
-  /** Of the units that have no process of their own, by their names. */
-  private readonly sharedProcesses = new Map<string, SharedProcess>();
+  private readonly processes: ServiceProcesses;
   private ownBus: Bus | undefined;
   /** What each unit has been given, by its name. */
   private readonly plans: Map<string, ServicePlan>;
@@ -148,6 +145,7 @@ export class ClusterLauncher {
       bus: () => this.bus,
       disk: () => recorderDisk,
     });
+    this.pace = new ProbePace(parts.host.clock);
     this.children = new ChildProcesses(parts.records, parts.host);
     this.revisions = new RevisionHistory(parts.host.clock);
     this.tap = new BusTap(this.subjects, parts.processes ? () => this.connect(busObserver.name) : undefined);
@@ -155,6 +153,8 @@ export class ClusterLauncher {
     const { processes, unresponsiveMax: limit, host } = parts;
     const isBrokerSilent = () => this.isBrokerSilent();
     this.watchdog = processes && limit ? new Watchdog({ limit, host, isBrokerSilent }) : undefined;
+    const { children, subjects, watchdog } = this;
+    this.processes = new ServiceProcesses({ ...parts, children, subjects, watchdog, bus: () => this.bus });
   }
 
   /** Resolves when every service is ready for work. When one fails to start, or `stop` is called before, what has started is stopped and the error thrown. */
@@ -183,10 +183,13 @@ export class ClusterLauncher {
     );
     await startup.run(this.links.routing);
     if (this.watchdog) await startup.run(this.watchdog);
-    if (this.parts.processes && this.parts.nodeProcesses === 'shared') await this.prepareSharedProcess();
+    await startup.run({ stop: () => this.processes.stop() });
+    if (this.parts.processes && this.parts.nodeProcesses === 'shared')
+      await this.processes.prepareShared(this.parts.plans);
     const services: Unit[] = [];
     for (const plan of this.parts.plans) services.push(await this.unitOf(plan, this.links));
     this.units.push(...services);
+    if (this.parts.processes && !predecessor) this.processes.preload(this.parts.plans);
     let late: Unit[] = [];
     for (const group of predecessor ? this.upgradeGroups(services) : startGroups(services)) {
       await this.startTogether(group.filter((unit) => !late.includes(unit)));
@@ -203,7 +206,7 @@ export class ClusterLauncher {
 
   /** One by one, except for the instances of a shared process, which is replaced as a whole. */
   private upgradeGroups(services: readonly Unit[]): Unit[][] {
-    const groups = Map.groupBy(services, (unit) => this.sharedProcesses.get(unit.instance) ?? unit);
+    const groups = Map.groupBy(services, (unit) => this.processes.shared.get(unit.instance) ?? unit);
     return [...groups.values()];
   }
 
@@ -386,6 +389,7 @@ export class ClusterLauncher {
 
   /** A unit, or with `--topology ha` a machine with all that it carries: `machine-2`. Throws as `unit` does. */
   unitOrMachine(name: string): Pick<Unit, 'start' | 'stop' | 'kill'> {
+    this.pace.alert();
     const carried = this.units.filter(
       (unit) => this.parts.ha && machineOf(unit) === Number(/^machine-(\d)$/.exec(name)?.[1]),
     );
@@ -448,6 +452,7 @@ export class ClusterLauncher {
       host,
       childProcesses,
       revisions: this.revisions,
+      pace: this.pace,
       storageRevision: () => this.storageRevision(),
       onProcess: (unit, processId) => this.children.note(unit, processId),
     });
@@ -498,7 +503,7 @@ export class ClusterLauncher {
   private async unitOf(plan: ServicePlan, links: InProcessLinks): Promise<Unit> {
     const { processes, predecessor, host } = this.parts;
     if (!processes) return this.inProcessUnit(plan, links);
-    const unit = this.processUnit(plan);
+    const unit = this.processes.unitOf(plan);
     const prepare = () => this.writeServiceFile(plan);
     const health = () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance));
     const succeed = async () => {
@@ -538,69 +543,6 @@ export class ClusterLauncher {
       },
       health: () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance)),
     });
-  }
-
-  private processUnit(plan: ServicePlan): Unit {
-    const { host, layout } = this.parts;
-    const shared = this.sharedProcesses.get(plan.unit);
-    return new ProcessUnit({
-      service: plan.service,
-      instance: plan.unit,
-      timers: host.timers,
-      random: host.random,
-      clock: host.clock,
-      logger: this.logger,
-      logFile: layout.logFile(plan.unit),
-      spawn: async () => (shared ? shared.spawn(plan) : this.spawnWatched(plan)),
-      lastError: async () => {
-        const log = await new FileDisk(layout.logs).readFile(`${plan.unit}.log`);
-        return log && lastErrorIn(Buffer.from(log).toString('utf8'));
-      },
-      health: () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance)),
-      ...(!shared && { onProcess: (processId) => this.children.note(plan.unit, processId) }),
-    });
-  }
-
-  private async spawnWatched(plan: ServicePlan): Promise<SpawnedService> {
-    const { watchdog, subjects } = this;
-    if (!watchdog) return this.spawnOwnProcess(plan);
-    const { layout } = this.parts;
-    const holds = new ProcessHolds(layout.logFile(plan.unit), layout.serviceFile(plan.unit));
-    await holds.prepare();
-    const { bus } = this;
-    return watchedService(await this.spawnOwnProcess(plan), { watchdog, plan, holds, bus, subjects });
-  }
-
-  private async spawnOwnProcess(plan: ServicePlan): Promise<SpawnedService> {
-    const { host, layout, childProcesses, serviceCommand } = this.parts;
-    const { program, args, env } = serviceCommand(plan);
-    const log = { file: layout.logFile(plan.unit) };
-    const options = { ...(env && { env }), stdout: log, stderr: log, detached: true };
-    const child = await childProcesses.spawn(program, [...args, layout.serviceFile(plan.unit)], options);
-    const subject = this.subjects.status(plan.service, plan.instance);
-    return {
-      pid: child.pid,
-      exited: child.exited,
-      kill: (signal) => child.kill(signal),
-      ready: (gone) => awaitStatus(this.bus, subject, child.pid, host.timers, gone),
-    };
-  }
-
-  /** Its file lists the instances in it, for the launcher of an upgrade. */
-  private async prepareSharedProcess(): Promise<void> {
-    const { layout, host, plans, serviceCommand } = this.parts;
-    const command = serviceCommand(sharedProcessName);
-    const shared = new SharedProcess({
-      command: { ...command, args: [...command.args, layout.root] },
-      logFile: layout.logFile(sharedProcessName),
-      host,
-      watchdog: this.watchdog,
-      onProcess: (processId) => this.children.note(sharedProcessName, processId),
-    });
-    const file: SharedProcessFile = { units: sharingPlans(plans).map(({ unit }) => unit) };
-    for (const unit of file.units) this.sharedProcesses.set(unit, shared);
-    await this.startup.run({ stop: () => shared.stop() });
-    await new FileDisk(layout.root).writeFile(`run/${sharedProcessName}.json`, Buffer.from(JSON.stringify(file)));
   }
 
   /** What the service reads at each start of its process. */

@@ -21,6 +21,7 @@ import { PeerCare } from './host-broker/peer-care.ts';
 import { leaveCluster } from './host-broker/store-migration.ts';
 import type { Predecessor } from './predecessor.ts';
 import { privately } from './private-processes.ts';
+import type { ProbePace } from './probe-pace.ts';
 import type { RevisionHistory } from './revision-history.ts';
 
 export interface NatsBrokerParts {
@@ -38,6 +39,8 @@ export interface NatsBrokerParts {
   readonly host: Host;
   readonly childProcesses: Processes;
   readonly revisions: RevisionHistory;
+  /** Left out: the servers are probed every second. */
+  readonly pace?: ProbePace;
   /** That of storage's leader, where one responds. */
   storageRevision(): Promise<number | undefined>;
   /** Called with each new process, and with `undefined` when it has ended. */

@@ -16,10 +16,14 @@ export interface ServiceCommand {
   readonly args: readonly string[];
   /** The whole environment. Default: the launcher's. */
   readonly env?: Readonly<Record<string, string>>;
+  /** It is a built-in service of this build, which can be spawned before its turn, and reports over IPC when it is ready. */
+  readonly awaitsStart?: boolean;
 }
 
 /** A service's process, or its place in a shared one. */
 export interface SpawnedService extends ChildProcess {
+  /** Where it awaits its start: resolves when it has loaded its code, or has exited. */
+  readonly loaded?: Promise<unknown>;
   /** Resolves when the service is ready for work; rejects when `gone` aborts first. */
   ready(gone: AbortSignal): Promise<void>;
 }

@@ -12,7 +12,8 @@ import {
   Turns,
   useCompilerTiers,
 } from '@orrery/runtime';
-import type { ServiceFile } from '@orrery/service';
+import { loadCodeOf, type ServiceFile } from '@orrery/service';
+import { builtInNamed } from '../cluster-plan/built-in-services.ts';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { CrashScope } from './crash-scope.ts';
 import { HostedInstance, type HostedInstanceParts } from './hosted-instance.ts';
@@ -32,13 +33,13 @@ export function runSharedProcess(layout: ClusterLayout): void {
   const own = systemHost({ dataFolder: layout.root, logger, processes });
   CrashScope.catchErrors(logger);
   const instances = new HostedInstances(layout, own);
-  process.on('message', (order: InstanceOrder | typeof ping) =>
-    order === ping ? process.send?.(ping, () => undefined) : instances.carryOut(order),
-  );
+  process.on('message', (order: InstanceOrder | typeof ping) => (order === ping ? pong() : instances.carryOut(order)));
   for (const signal of ['SIGTERM', 'SIGINT'])
     process.once(signal, () => void instances.stop().then(() => process.exit(0)));
   releaseMemoryWhenIdle(own.timers, logger);
 }
+
+const pong = () => process.connected && process.send?.(ping, () => undefined);
 
 class HostedInstances {
   private readonly links = new InProcessLinks();
@@ -58,7 +59,8 @@ class HostedInstances {
   ) {}
 
   carryOut(order: InstanceOrder): void {
-    if (order.kind !== 'start') this.running.get(order.unit)?.instance[order.kind]();
+    if (order.kind === 'load') void loadCodeOf(builtInNamed(order.service)?.module, true).then(pong);
+    else if (order.kind !== 'start') this.running.get(order.unit)?.instance[order.kind]();
     else if (!this.isStopping) this.start(order.plan);
   }
 

@@ -5,7 +5,7 @@ import type { UnitHealth } from './unit.ts';
 
 const answerTimeout: Milliseconds = 1_000;
 /** Between two questions to a service that does not answer yet. */
-const retryDelay: Milliseconds = 10;
+const retryDelay: Milliseconds = 50;
 
 /** What a service says of its health; one that does not answer, or has not started yet, is not healthy. */
 export async function askStatus(bus: Bus, subject: string): Promise<UnitHealth> {

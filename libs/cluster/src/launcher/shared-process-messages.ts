@@ -13,6 +13,8 @@ export interface SharedProcessFile {
 /** From the launcher to that process. An instance reads its `ServiceFile` at each start, as its own process would. */
 export type InstanceOrder =
   | { readonly kind: 'start'; readonly plan: Pick<ServicePlan, 'service' | 'unit' | 'role'> }
+  /** Answered with `ping`. */
+  | { readonly kind: 'load'; readonly service: string }
   | { readonly kind: 'stop' | 'kill'; readonly unit: string };
 
 /** Sent in both directions: that process returns it, to show that it runs. */

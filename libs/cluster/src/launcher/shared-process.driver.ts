@@ -1,10 +1,10 @@
-import { type ChildProcess as NodeChild, spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync } from 'node:fs';
-import { dirname } from 'node:path';
+import type { ChildProcess as NodeChild } from 'node:child_process';
+import { once } from 'node:events';
 import { AbortedError, type Host, type Milliseconds, type ProcessExit } from '@orrery/runtime';
 import type { ServicePlan } from '../cluster-plan/service-plan.ts';
 import type { ServiceCommand, SpawnedService } from './process-unit.ts';
 import { type InstanceOrder, type InstanceReport, ping, sharedProcessName } from './shared-process-messages.ts';
+import { exitOf, spawnWithChannel } from './spawn-with-channel.driver.ts';
 import { ProcessHolds } from './watchdog/process-holds.driver.ts';
 import type { Watchdog } from './watchdog/watchdog.ts';
 
@@ -38,6 +38,7 @@ interface Running {
  */
 export class SharedProcess {
   private readonly instances = new Map<string, Instance>();
+  private readonly preloaded = new Set<string>();
   private running: Running | undefined;
 
   constructor(private readonly parts: SharedProcessParts) {}
@@ -68,6 +69,16 @@ export class SharedProcess {
     };
   }
 
+  /** Lets the process load the code of an instance that it will run. */
+  async preload({ service }: ServicePlan): Promise<void> {
+    if (this.preloaded.has(service)) return;
+    this.preloaded.add(service);
+    this.running ??= this.launch();
+    const { child, exited } = this.running;
+    child.send({ kind: 'load', service } satisfies InstanceOrder, () => undefined);
+    await Promise.race([once(child, 'message'), exited]);
+  }
+
   /** After its instances have stopped. */
   async stop(): Promise<void> {
     if (!this.running) return;
@@ -78,27 +89,20 @@ export class SharedProcess {
 
   private launch(): Running {
     const { command, logFile, host, onProcess } = this.parts;
-    mkdirSync(dirname(logFile), { recursive: true });
     const holds = new ProcessHolds(logFile);
-    const log = openSync(logFile, 'a', 0o600);
-    let child: NodeChild;
-    try {
-      const options = { env: command.env, detached: true, windowsHide: true };
-      child = spawn(command.program, command.args, { ...options, stdio: ['ignore', log, log, 'ipc'] });
-    } finally {
-      closeSync(log);
-    }
+    const child = spawnWithChannel(command, logFile);
     child.on('message', (report: InstanceReport | typeof ping) => {
       if (report !== ping && this.running?.child === child) this.receive(report);
     });
-    // Its first report ends its own start.
-    child.once('message', () => this.watch(child, holds));
+    // The first report of an instance ends its own start.
+    const watchFromReport = (report: unknown): void => {
+      if (report === ping) return;
+      child.off('message', watchFromReport);
+      this.watch(child, holds);
+    };
+    child.on('message', watchFromReport);
     child.on('error', (error) => host.logger.error('process of the simulated nodes failed', { error }));
-    const closed = new Promise<ProcessExit>((resolve) =>
-      child.once('close', (code, signal) =>
-        resolve(signal ? { kind: 'signalled', signal } : { kind: 'exited', exitCode: code ?? 1 }),
-      ),
-    );
+    const closed = new Promise<ProcessExit>((resolve) => child.once('close', (...how) => resolve(exitOf(...how))));
     const exited = closed.then((exit) => {
       this.running = undefined;
       for (const unit of [...this.instances.keys()]) this.receive({ kind: 'exited', unit, exit });

@@ -34,6 +34,9 @@ export function contextProviders<Config>(
   ];
 }
 
+/** What loads the class, for each result of `serviceModule`. */
+export const moduleLoaders = new WeakMap<object, () => Promise<Type>>();
+
 /**
  * `Service.module` for a `@Module()` class: it and all modules that it imports can inject the tokens above. The class is loaded with the first
  * instance, so that reading a service's permissions or settings loads neither its code nor Nest.
@@ -42,9 +45,11 @@ export function serviceModule(
   load: () => Promise<Type>,
 ): (config: unknown, context: ServiceContext) => Promise<DynamicModule> {
   let loaded: Promise<Type> | undefined;
-  return async (config, context) => {
-    loaded ??= load();
+  const loadOnce = () => (loaded ??= load());
+  const module = async (config: unknown, context: ServiceContext) => {
     const providers = contextProviders(config, context);
-    return { module: await loaded, global: true, providers, exports: providers.map(({ provide }) => provide) };
+    return { module: await loadOnce(), global: true, providers, exports: providers.map(({ provide }) => provide) };
   };
+  moduleLoaders.set(module, loadOnce);
+  return module;
 }

@@ -108,7 +108,7 @@ function environmentOf({
   spec: { nodeIps, processes, topology, bus, containers },
 }: NextStart): NodeJS.ProcessEnv {
   // `tools/bundle/orrery-program.mjs` chooses the code and its cache by this.
-  const profile = isWorker || processes ? 'modules' : `${bus}-${containers}`;
+  const profile = isWorker ? 'modules' : `${processes ? 'processes' : bus}-${containers}`;
   const env = { ...(process.env as Record<string, string>), ORRERY_LAUNCHER_PROFILE: profile };
   if (isWorker) return heapEnvironment('kubelet', env);
   return nodeIps && !processes && !topology ? heapEnvironment('apiserver', env) : env;

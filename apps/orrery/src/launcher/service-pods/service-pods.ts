@@ -9,7 +9,7 @@ import {
   servicePodNamespace,
 } from '@orrery/api/objects';
 import { type ApiClient, clusterSource, createInformers, type Lister, withCause } from '@orrery/client';
-import type { ClusterLauncher } from '@orrery/cluster';
+import { alertInterval, type ClusterLauncher } from '@orrery/cluster';
 import { formatTime, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
 import type { Part } from '@orrery/service';
 import { withKindPods } from './kind-pods.ts';
@@ -17,12 +17,13 @@ import { isOfLaunch, servicePod } from './service-pod.ts';
 import { servicePodStatus } from './service-pod-status.ts';
 import { type PlannedServices, type ShownService, shownServices } from './shown-services.ts';
 
-const syncInterval: Milliseconds = 1_000;
+/** A quiet cluster leaves most rounds out. */
+const syncInterval = alertInterval;
 /** While the API is down or admission rejects the pods, the interval doubles up to this. */
 const backoffMax: Milliseconds = 8_000;
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 
-type Launcher = Pick<ClusterLauncher, 'bus' | 'subjects' | 'allUnits' | 'unit' | 'natsPeers'>;
+type Launcher = Pick<ClusterLauncher, 'bus' | 'subjects' | 'allUnits' | 'unit' | 'natsPeers' | 'pace'>;
 
 /** Keeps a mirror pod in `kube-system` for each service of a launcher, with the status that `orrery status` shows. */
 export class ServicePods implements Part {
@@ -59,15 +60,23 @@ export class ServicePods implements Part {
     const { kind } = this.planned;
     const source = clusterSource({ bus, subjects, host, fieldManager: 'orrery' }, 'system:admin');
     const informers = createInformers({ ...source, sharesObjects: true });
-    const { lister } = informers.for(Pod, { namespace: servicePodNamespace, skipsOtherNamespaces: true });
+    const pods = informers.for(Pod, { namespace: servicePodNamespace, skipsOtherNamespaces: true });
+    const isDue = launcher.pace.schedule();
+    let hasChanged = false;
+    pods.onChange(() => {
+      hasChanged = true;
+    });
     signal.addEventListener('abort', () => void informers.stop(), { once: true });
     await informers.start();
     for (let delay = syncInterval; !signal.aborted; await sleepOrStop(host.timers, delay, signal)) {
+      if (launcher.allUnits.some(({ crashAges }) => crashAges?.length)) launcher.pace.alert();
+      if (!isDue() && !hasChanged && delay === syncInterval) continue;
+      hasChanged = false;
       // Without a controller's name, each write would count as a user's and begin a trace.
       const api = withCause(source.api, { controller: 'launcher', triggers: [] });
       const own = shownServices(launcher.allUnits, this.planned);
       const shown = kind ? withKindPods(own, kind.isSimulated) : own;
-      const [error] = await this.sync(api, lister, shown);
+      const [error] = await this.sync(api, pods.lister, shown);
       if (error && delay === syncInterval && !signal.aborted)
         host.logger.warn('mirror pods of the services not updated', { error });
       delay = error ? nextBackoffDelay(delay, backoffMax) : syncInterval;
@@ -110,6 +119,7 @@ export class ServicePods implements Part {
     // A finalizer holds it.
     if (existing?.metadata.deletionGracePeriodSeconds === 0) return;
     const unit = await this.launcher.unit(service.instance).status();
+    if (!unit.healthy && unit.state !== 'stopped') this.launcher.pace.alert();
     let pod = existing;
     if (!pod || pod.metadata.deletionTimestamp || !isOfLaunch(pod, this.launch)) {
       if (pod) await remove(api, pod);

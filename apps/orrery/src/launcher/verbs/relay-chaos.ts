@@ -13,6 +13,7 @@ export interface RelayedReply {
 export async function relay(launcher: ClusterLauncher, subject: string, base64: string): Promise<RelayedReply> {
   if (!/^(chaos|status)(\.[^.*>\s]+){2}$/.test(subject)) throw new Error(`"${subject}" is no subject for chaos`);
   const [topic = '', service, instance = ''] = subject.split('.');
+  if (topic === 'chaos') launcher.pace.alert();
   const request = Buffer.from(base64, 'base64url');
   const { data, refusal } = await (service === 'nats'
     ? askBroker(launcher, topic, instance, request)

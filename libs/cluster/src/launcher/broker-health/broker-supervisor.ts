@@ -1,5 +1,7 @@
+import type { StreamKey } from '@orrery/bus';
 import type { Host, Milliseconds, Timer } from '@orrery/runtime';
 import type { BrokerUnit } from '../broker-unit.ts';
+import { alertInterval, type ProbePace } from '../probe-pace.ts';
 import type { RevisionHistory } from '../revision-history.ts';
 import type { UnitHealth } from '../unit.ts';
 import { BrokerDiagnoser, type Diagnosis } from './broker-diagnoser.ts';
@@ -10,7 +12,6 @@ import type { KnownStreams } from './known-streams.ts';
 import { ReplicaAudits } from './replica-audits.ts';
 import type { ServerCopy } from './server-copy.ts';
 
-const probeInterval: Milliseconds = 1_000;
 /** Longer than an election. */
 const troubledAfter: Milliseconds = 10_000;
 
@@ -23,6 +24,9 @@ export interface BrokerSupervisorParts {
   readonly copies: ReadonlyMap<string, ServerCopy>;
   readonly units: readonly BrokerUnit[];
   readonly revisions: RevisionHistory;
+  readonly pace?: ProbePace;
+  /** The streams of the users' services. */
+  readonly declared?: readonly StreamKey[];
   /** That of storage's leader, where one responds. */
   storageRevision(): Promise<number | undefined>;
   readonly host: Host;
@@ -49,7 +53,14 @@ export class BrokerSupervisor {
   }
 
   start(): void {
-    this.probes ??= this.parts.host.timers.every(probeInterval, () => this.check());
+    const { host, pace, units, declared = [], known } = this.parts;
+    const isDue = pace?.schedule() ?? (() => true);
+    this.probes ??= host.timers.every(alertInterval, () => {
+      // Each probe records how far the users' events have come, by which a loss is noticed.
+      const isSimple = units.length === 1 && declared.length === 0 && known.all.size === 0;
+      if (this.unhealthySince !== undefined) pace?.alert();
+      if (isDue() || !isSimple) this.check();
+    });
   }
 
   stop(): void {
