@@ -7,7 +7,7 @@ import { CommandLineCluster, run, succeeded, withoutAddOns } from '../support/or
 const cluster = new CommandLineCluster();
 afterAll(() => cluster.remove());
 
-const flags = ['--containers=simulated', '--processes', '--node-processes=shared', ...withoutAddOns('scheduler')];
+const flags = ['--containers=simulated', '--processes', '--node-processes=shared', ...withoutAddOns()];
 
 async function processes(): Promise<{ processId: number; line: string }[]> {
   const lines = succeeded(await run('ps', ['-eww', '-o', 'pid=,args='])).split('\n');
