@@ -161,6 +161,8 @@ export interface ServeOptions {
   readonly queue?: string;
   /** Requests handled at once; more wait. Default 1,024. */
   readonly concurrencyMax?: number;
+  /** On NATS: once the starts of handlers have held the thread this long, the process's other sockets are served first. Default: no limit. */
+  readonly timeSliceMs?: number;
   /** For `serveMany`: a request without `demandsStream` gets the first chunk, as from `serve`. Default false. */
   readonly streamsOnDemand?: boolean;
   /**

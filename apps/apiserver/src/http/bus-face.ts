@@ -11,6 +11,8 @@ import { errorResponse } from './error-response.ts';
 const queue = 'apiserver';
 /** As many as come: flow control decides which of them wait, and lets leases pass the others. */
 const concurrencyMax = 16_384;
+/** Controllers send hundreds of requests at once, and an HTTPS client's write needs several turns of the event loop. */
+const timeSliceMs = 2;
 const nothing = new Uint8Array(0);
 /** A body up to this size is one message. */
 const wholeBytesMax = 256 * 1024;
@@ -35,7 +37,7 @@ export class BusFace {
     this.subscription = await this.bus.serveMany(
       this.subjects.apiOfAll(),
       (message, signal) => streamOf(this.answer(message, signal)),
-      { queue, concurrencyMax, isWell: this.isWell },
+      { queue, concurrencyMax, timeSliceMs, isWell: this.isWell },
     );
   }
 

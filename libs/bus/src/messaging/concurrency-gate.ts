@@ -1,5 +1,6 @@
 import { awaited, driveTask, eventLoop, type Work } from '@orrery/runtime';
 import { Fifo } from './fifo.ts';
+import type { TimeSlicer } from './time-slicer.ts';
 
 /** More work waited than the gate keeps. The work was not begun. */
 export class OverloadedError extends Error {
@@ -18,6 +19,7 @@ export class ConcurrencyGate {
   constructor(
     private readonly runningMax: number,
     private readonly waitingMax: number,
+    private readonly slicer?: TimeSlicer,
   ) {}
 
   /** Throws `OverloadedError` when too many wait already. `work` handles its own errors. */
@@ -34,6 +36,11 @@ export class ConcurrencyGate {
 
   private start(work: () => Work<void>): void {
     this.runningCount += 1;
+    if (this.slicer) this.slicer.run(() => this.drive(work));
+    else this.drive(work);
+  }
+
+  private drive(work: () => Work<void>): void {
     driveTask(awaited(work()), this.finished, this.failed);
   }
 

@@ -7,6 +7,10 @@ export class Fifo<Value> {
     return this.values.length - this.head;
   }
 
+  get first(): Value | undefined {
+    return this.values[this.head];
+  }
+
   push(value: Value): void {
     this.values.push(value);
   }

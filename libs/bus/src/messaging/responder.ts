@@ -1,4 +1,4 @@
-import { awaited, forEachOf, type Logger, type Task, type Timers } from '@orrery/runtime';
+import { awaited, type Clock, forEachOf, type Logger, type Task, type Timers } from '@orrery/runtime';
 import type { Message, RequestHandler, ServeOptions, StreamHandler, Subscription } from '../bus.ts';
 import { ConcurrencyGate } from './concurrency-gate.ts';
 import { everyMember, groupSubject, memberSubject } from './member-subjects.ts';
@@ -12,6 +12,7 @@ import {
 } from './reply-headers.ts';
 import { PART_BYTES_MAX } from './reply-parts.ts';
 import { StreamedReply } from './streamed-reply.ts';
+import { TimeSlicer } from './time-slicer.ts';
 import type { Wire, WireMessage } from './wire.ts';
 
 const CONCURRENCY_MAX = 1_024;
@@ -28,8 +29,8 @@ export class Responder {
     private readonly wire: Wire,
     private readonly timers: Timers,
     private readonly logger: Logger,
-    /** Otherwise the option `isWell` is ignored. */
-    private readonly takesRollCalls = false,
+    /** Without it, the options `isWell` and `timeSliceMs` are ignored. */
+    private readonly clock?: Pick<Clock, 'monotonic'>,
   ) {}
 
   serve(subject: string, handler: RequestHandler, options: ServeOptions = {}): Subscription {
@@ -56,8 +57,9 @@ export class Responder {
     options: ServeOptions,
     work: (message: WireMessage, reply: string) => Task<void>,
   ): Subscription {
-    const gate = new ConcurrencyGate(options.concurrencyMax ?? CONCURRENCY_MAX, WAITING_MAX);
-    const { queue, isWell } = options;
+    const { queue, isWell, timeSliceMs } = options;
+    const slicer = timeSliceMs && this.clock ? new TimeSlicer(timeSliceMs, this.clock, this.timers) : undefined;
+    const gate = new ConcurrencyGate(options.concurrencyMax ?? CONCURRENCY_MAX, WAITING_MAX, slicer);
     const take = (message: WireMessage): void => {
       const { reply } = message;
       // Any other reply subject would let a requester publish with the responder's permissions.
@@ -70,7 +72,7 @@ export class Responder {
       }
     };
     const takeAsMember = (message: WireMessage) => take({ ...message, subject: groupSubject(message.subject) });
-    const names = isWell && this.takesRollCalls ? [this.member, everyMember] : [];
+    const names = isWell && this.clock ? [this.member, everyMember] : [];
     const subscriptions = [
       this.wire.receive(subject, queue, take),
       ...names.map((name) => this.wire.receive(memberSubject(subject, name), undefined, takeAsMember)),

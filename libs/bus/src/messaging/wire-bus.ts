@@ -41,7 +41,7 @@ export abstract class WireBus implements Bus {
   protected constructor(protected readonly parts: WireBusParts) {
     const { wire, timers, logger, clock } = parts;
     this.requester = new Requester(wire, timers, clock);
-    this.responder = new Responder(wire, timers, logger, clock !== undefined);
+    this.responder = new Responder(wire, timers, logger, clock);
     wire.onRefusal((subject) => {
       const state = this.unconfirmed.get(subject);
       if (state) state.isRefused = true;
