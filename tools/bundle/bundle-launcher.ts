@@ -12,7 +12,8 @@ const otherCommands = '/(run-server\\.driver|run-worker|as-kube-apiserver\\.driv
 /** What the launcher's commands may load, except for these modules. `orrery-program.mjs` chooses among them. */
 const launcherSlices = {
   launcher: undefined,
-  'launcher-of-processes': new RegExp(serviceModules('[\\w-]+')),
+  // It starts a container runtime of its own to remove pods.
+  'launcher-of-processes': new RegExp(serviceModules('(?!container-runtime)[\\w-]+')),
   'simulated-nodes': new RegExp(
     `${serviceModules('storage|apiserver|controller-manager|scheduler|recorder|dashboard')}|${otherCommands}`,
   ),
