@@ -29,6 +29,6 @@ it('spreads a burst over turns of the event loop, in order, and a gate drains on
   expect(await order(1)).toEqual([1, 2, 'other', 3, 4, 'other', 5]);
 });
 
-it('begins all requests that busy sockets have delayed by half a second', async () => {
-  expect(await order(500)).toEqual([1, 2, 'other', 3, 4, 5]);
+it('begins all requests that busy sockets have delayed by 80 ms', async () => {
+  expect(await order(80)).toEqual([1, 2, 'other', 3, 4, 5]);
 });

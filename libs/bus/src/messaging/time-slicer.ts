@@ -1,8 +1,8 @@
 import type { Clock, Milliseconds, Timers } from '@orrery/runtime';
 import { Fifo } from './fifo.ts';
 
-/** Work that has waited this long begins regardless, so that a flood on other sockets cannot starve it. */
-const WAIT_MAX_MS = 500;
+/** Work that has waited this long begins regardless: other sockets cannot starve it, and a lasting backlog goes on in large batches, which cost less. */
+const WAIT_MAX_MS = 80;
 
 /** Begins work in order, for one time slice in each turn of the event loop. One packet can hold hundreds of requests, and other sockets wait meanwhile. */
 export class TimeSlicer {
