@@ -32,12 +32,12 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - name: Allow user namespaces, for rootless clusters and local binaries
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Have setup install its versions of Go, Helm and kubectl in place of the image's
+      - name: Have setup install its versions of Go, Java, Helm and kubectl in place of the image's
         run: |
-          which -a go gofmt helm kubectl | xargs sudo rm --force
+          which -a go gofmt mvn java javac helm kubectl | xargs sudo rm --force
           echo "$CONDA/condabin" >> "$GITHUB_PATH"
       - env:
           TIER: ${{ inputs.tier }}

@@ -61,8 +61,6 @@ const debianPackages = [
     why: 'scrapes test clusters, and runs the unit tests of the alert rules',
   },
   { name: 'python3-venv', for: 'test', why: 'the kopf operator and the Python helper' },
-  { name: 'maven', program: 'mvn', for: 'test', why: 'the example with the Java client' },
-  { name: 'default-jdk-headless', program: 'javac', for: 'test', why: 'compiles that example' },
   { name: 'git', program: 'git', for: 'test', why: 'the package is installed from a repository' },
   { name: 'procps', program: 'ps', for: 'test', why: 'lists processes, as on systems without /proc' },
   { name: 'nftables', program: 'nft', for: 'test', why: 'the proxy mode nftables' },

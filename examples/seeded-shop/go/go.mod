@@ -1,6 +1,6 @@
 module example.com/shop
 
-go 1.26.0
+go 1.27.0
 
 require orrery.dev/control v0.0.0
 

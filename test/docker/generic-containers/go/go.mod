@@ -1,9 +1,9 @@
 module example.com/generic-container
 
-go 1.26.0
+go 1.27.0
 
 require (
-	github.com/moby/moby/api v1.56.1
+	github.com/moby/moby/api v1.57.1
 	github.com/testcontainers/testcontainers-go v0.45.0
 )
 

@@ -1,10 +1,10 @@
 module example.com/kubernetes-contract
 
-go 1.26.0
+go 1.27.0
 
 require (
 	go.etcd.io/etcd/client/v3 v3.6.8
-	go.uber.org/zap v1.27.1
+	go.uber.org/zap v1.28.0
 	k8s.io/apimachinery v0.36.0
 	k8s.io/apiserver v0.36.0
 	k8s.io/component-base v0.36.0
