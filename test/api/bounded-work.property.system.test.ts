@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ResourceTable } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   costlyRequests,
   custom,
@@ -68,7 +68,7 @@ describe(`the work of a request, counted in calls (seed ${seed})`, () => {
   it.each(counted.map((costly, index) => [costly.title, costly, index] as const))(
     'is bounded for %s',
     async (title, { requests }, index) => {
-      for (const items of doubling.test(title) ? [doublingSize] : samples(size, 1, index)) {
+      for (const items of doubling.test(title) ? [doublingSize] : await samples(size, 1, index)) {
         await expectBounded(
           requests(items, newName()),
           expanding.test(title) ? expansionStepsMax : items * itemStepsMax,
@@ -93,14 +93,14 @@ describe(`the work of a request, counted in calls (seed ${seed})`, () => {
     const patches = fc
       .array(operation, { minLength: 26, maxLength: 30 })
       .filter((all) => all.filter(({ from }) => from === '/spec').length === 16);
-    for (const operations of samples(patches, 3)) {
+    for (const operations of await samples(patches, 3)) {
       await expectBounded([patch('json', customPath(name), operations)], expansionStepsMax);
     }
   });
 
   it('is a few steps for each item of YAML in any style', async () => {
     const scalar = fc.constantFrom('1', 'word', '"a\\nb"', "'it''s'", '~', '[]', '*anchor', 'a b');
-    for (const [items, scalars, isFlow] of samples(
+    for (const [items, scalars, isFlow] of await samples(
       fc.tuple(size, fc.array(scalar, { minLength: 1 }), fc.boolean()),
       6,
     )) {
@@ -118,7 +118,7 @@ describe(`the work of a request, counted in calls (seed ${seed})`, () => {
         const sample = () => sampleOf(info, { name: 'long', namespace: 'default', number: 1 });
         return listsIn(sample()).map((_, index) => ({ info, sample, index }));
       });
-    for (const [{ info, sample, index }, items] of samples(fc.tuple(fc.constantFrom(...lists), size), 15)) {
+    for (const [{ info, sample, index }, items] of await samples(fc.tuple(fc.constantFrom(...lists), size), 15)) {
       const object = sample();
       const list = listsIn(object)[index] ?? [];
       const item = JSON.stringify(list[0]);

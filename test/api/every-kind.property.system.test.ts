@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { decodeProtobuf, encodeProtobuf } from '@orrery/api';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { type RawAnswer, startCluster, type TestCluster } from '@orrery/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pathOf } from './contract/faces/face.ts';
 import { sampleOf } from './contract/samples.ts';
 import { Choices } from './every-kind/choices.ts';
@@ -45,13 +45,13 @@ describe(`objects of every kind, with anything in them (seed ${seed}) [ordered]`
   it.each(stored.map((info) => [`${info.resource}.${info.version}.${info.group || 'core'}`, info] as const))(
     '%s: what is accepted is kept, what is refused is explained',
     async (_, info) => {
-      const property = fc.asyncProperty(mutations, mutations, async (first, second) => {
+      const property = fc.property(mutations, mutations, async (first, second) => {
         number += 1;
         const place = { name: `case-${number}`, namespace, number: 1 + (number % 250) };
         const sample = sampleOf(info, place) as ApiObject;
         await liveThrough(info, mutated(sample, info, first), second);
       });
-      await fc.assert(property, { seed, numRuns, interruptAfterTimeLimit: 20_000, markInterruptAsFailure: false });
+      await fc.assert(property, { seed, numRuns, plugins: [fc.interruptAfterTimeLimit(20_000)] });
     },
   );
 

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { planImport } from '@orrery/control/import';
 import { readDumps } from '@orrery/manifests';
 import { writeTar } from '@orrery/runtime/tar';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { asList, foreignObject, foreignWorkloads, type Json } from '../support/foreign-dump.ts';
 
@@ -121,7 +121,7 @@ describe('an archive', () => {
       minLength: 1,
       maxLength: 3,
     });
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.constantFrom(zip(files), tar(files), gzipSync(tar(files))),
       changes,
       async (archive, edits) => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Node, Pod, Secret, Service } from '@orrery/api';
 import { ClusterSnapshot, type ImportOptions, type TestCluster } from '@orrery/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { repetitions } from '../../tools/test/rotation.ts';
 import { asList, foreignObject, foreignWorkloads, type Json, nodeName } from '../support/foreign-dump.ts';
@@ -191,11 +191,11 @@ describe('the input of an import', () => {
     expect(found).toMatchObject({ metadata: { uid: widget.metadata.uid }, status: { size: 3 } });
   });
 
-  it('is imported or rejected by name, however it is cut or changed', () => {
+  it('is imported or rejected by name, however it is cut or changed', async () => {
     const text = asList(objects.slice(2, 6));
     const pieces = fc.constantFrom('', 'null', '[]', '{}', '7', '"x"', '\n{', '==== START logs for ');
     const values = [...text.matchAll(/(?<=: )("[^"]*"|\d+|\{\})/g)];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...values), pieces, fc.boolean(), ({ 0: value, index }, piece, partial) => {
         try {
           imported(text.slice(0, index) + piece + text.slice(index + value.length), { partial });

@@ -12,7 +12,7 @@ import {
   StatefulSet,
 } from '@orrery/api/objects';
 import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { repetitions } from '../../tools/test/rotation.ts';
 import { startQuietCluster } from '../support/quiet-cluster.ts';
 
@@ -298,7 +298,7 @@ describe('a fork', () => {
     const newer = Buffer.concat([Buffer.from('orrery-snapshot 2'), bytes.subarray(17)]);
     expect(() => ClusterSnapshot.fromBytes(newer)).toThrow('has format 2 of a newer Orrery');
     const damage = fc.tuple(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([at, bits, isCut]) => {
         const damaged = isCut ? bytes.subarray(0, at) : bytes.map((byte, index) => (index === at ? byte ^ bits : byte));
         expect(() => ClusterSnapshot.fromBytes(damaged)).toThrow(/is damaged|is not a snapshot|of a newer Orrery/);
@@ -337,7 +337,7 @@ describe('with any changes', () => {
 
   it('two forks of one snapshot do not affect each other, and a restore gives back every object as it was saved', () =>
     fc.assert(
-      fc.asyncProperty(changes, changes, changes, async (before, inOne, inOther) => {
+      fc.property(changes, changes, changes, async (before, inOne, inOther) => {
         const source = await open(startQuietCluster({ nodes: 2 }));
         await apply(source, [{ verb: 'scale', name: 'a', value: 2 }, ...before]);
         const [saved, snapshot] = [await objectsOf(source), await source.snapshot()];

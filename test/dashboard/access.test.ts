@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ClusterRoleBinding } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { WebSocket } from 'ws';
 
 type Headers = Record<string, string>;
@@ -137,7 +137,7 @@ it('responds to any input with a result or a clear problem', async () => {
     'constructor',
   );
   await fc.assert(
-    fc.asyncProperty(name, fc.oneof(input, fc.string()), async (name, input) => {
+    fc.property(name, fc.oneof(input, fc.string()), async (name, input) => {
       const { body } = await send(`/api/${name}`, input, session);
       expect(body.problem?.reason).not.toBe('internal');
     }),

@@ -30,7 +30,7 @@ it(`five hosts keep their memory, descriptors and disk use in bounds while pods 
   await shop.deploy();
   const samples = new Map(cluster.members.map((host) => [host, [] as Usage[]]));
 
-  for (const start = performance.now(); performance.now() - start < durationMs; ) {
+  for (const start = performance.now(); performance.now() - start < durationMs;) {
     await Promise.all([cluster.client.run(churn, '', 300_000).then(succeeded), sleep(turnMs)]);
     for (const [host, kept] of samples) {
       const usage = await usageOf(host);

@@ -90,7 +90,7 @@ describe('a broker with certificates', () => {
   it('hears nothing of a client that speaks without TLS', async () => {
     const socket = await greetedByBroker(broker.port);
     const heard: Buffer[] = [];
-    socket.on('data', (data) => heard.push(data)).on('error', () => undefined);
+    socket.on('data', (data: Buffer) => heard.push(data)).on('error', () => undefined);
     socket.write('CONNECT {"user":"tester","pass":"secret"}\r\nPING\r\n');
     await once(socket, 'close');
     expect(Buffer.concat(heard).toString()).not.toContain('PONG');

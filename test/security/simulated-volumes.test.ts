@@ -6,7 +6,7 @@ import { statev1 } from '@orrery/proto';
 import type * as cri from '@orrery/proto/cri';
 import { createLogger, FileDisk, MemoryDisk, systemHost } from '@orrery/runtime';
 import { execWritesFolders } from '@orrery/service';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { SandboxRecord } from '../../apps/container-runtime/src/cri-service/records.ts';
 import { ExecWrites } from '../../apps/container-runtime/src/simulated/exec-writes.ts';
 import { SimulatedFiles } from '../../apps/container-runtime/src/simulated/simulated-files.ts';
@@ -85,7 +85,7 @@ it('a simulated container and its kubelet share the files of a volume', async ()
 });
 
 it("no hostPath or saved exec write leads a simulated container out of its kubelet's directory", async () => {
-  const property = fc.asyncProperty(hostPath, relativePath, (volume, name) => {
+  const property = fc.property(hostPath, relativePath, (volume, name) => {
     const [files, path] = [containerWith(volume), `/v/${name}`];
     return expectConfined([
       () => files.read(path),
@@ -97,12 +97,12 @@ it("no hostPath or saved exec write leads a simulated container out of its kubel
     [`${folder}/..`, 'file'],
     [`${folder}/pods`, '../../file'],
   ];
-  await fc.assert(property.beforeEach(resetTree), { examples, numRuns: 60 });
+  await fc.assert(property, { examples, numRuns: 60, plugins: [fc.beforeEach(resetTree)] });
 });
 
 it('no hostPath or projected path leads a simulated kubelet out of its directory', async () => {
   const kubelet = new SimulatedHostVolumes(folder);
-  const property = fc.asyncProperty(hostPath, relativePath, (volume, path) =>
+  const property = fc.property(hostPath, relativePath, (volume, path) =>
     expectConfined([
       () => kubelet.readInside(volume, path, 100),
       () => kubelet.list(volume),
@@ -116,5 +116,5 @@ it('no hostPath or projected path leads a simulated kubelet out of its directory
     [`${folder}/..`, 'file'],
     [`${folder}/pods`, '../../../file'],
   ];
-  await fc.assert(property.beforeEach(resetTree), { examples, numRuns: 60 });
+  await fc.assert(property, { examples, numRuns: 60, plugins: [fc.beforeEach(resetTree)] });
 });

@@ -5,7 +5,7 @@ import type { Bench, Benchmark, Figure } from './report/figure.ts';
 /** Times each is measured; the best counts, because others may use the machine. */
 const runs = 3;
 const script = fileURLToPath(new URL('./scheduling/schedule-pods.ts', import.meta.url));
-const flags = ['--experimental-transform-types', '--disable-warning=ExperimentalWarning'];
+const flags = [`--import=${new URL('../typescript/register.mjs', import.meta.url)}`];
 
 const cases = [
   { name: 'plain pods, 100 nodes', args: ['100', '5000', 'plain'] },

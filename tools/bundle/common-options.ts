@@ -21,8 +21,6 @@ export function commonOptions({ isRelease }: Destination, sourcemap: 'linked' | 
     bundle: true,
     platform: 'node',
     target: 'node20',
-    // Of a CommonJS package that is loaded later, importers would get no names.
-    alias: { '@peculiar/x509': '@peculiar/x509/build/x509.es.js' },
     metafile: true,
     logLevel: 'error',
     ...(isRelease ? minified : { sourcemap }),

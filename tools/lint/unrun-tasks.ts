@@ -5,9 +5,9 @@
  *   node tools/lint/unrun-tasks.ts [DIRECTORY]
  */
 import { join, relative, resolve, sep } from 'node:path';
-import { type Expression, type Node, type SourceFile, SyntaxKind } from 'typescript/unstable/ast';
-import * as is from 'typescript/unstable/ast/is';
-import { API, type Checker, SignatureKind, type Type } from 'typescript/unstable/sync';
+import { type Expression, type Node, type SourceFile, SyntaxKind } from 'typescript/ast';
+import * as is from 'typescript/ast/is';
+import { API, type Checker, SignatureKind, type Type } from 'typescript/sync';
 
 /** Judges the uses of tasks. A task is a generator of promises, whatever its type is called. */
 class TaskUses {
@@ -124,8 +124,8 @@ const directory = resolve(process.argv[2] ?? '.') + sep;
 const configFile = join(import.meta.dirname, 'tsconfig.sources.json');
 const compiler = new API({ cwd: import.meta.dirname });
 try {
-  const project = compiler.updateSnapshot({ openProjects: [configFile] }).getProject(configFile);
-  const paths = project?.rootFiles.filter((path) => resolve(path).startsWith(directory)) ?? [];
+  const project = compiler.createSnapshot({ openProjects: [configFile] }).getConfiguredProject(configFile);
+  const paths = project?.program.getRootFileNames().filter((path) => resolve(path).startsWith(directory)) ?? [];
   if (project === undefined || paths.length === 0) throw new Error(`${configFile} has no sources in ${directory}`);
   const uses = new TaskUses(project.checker);
   const unrun = paths

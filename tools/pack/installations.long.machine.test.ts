@@ -14,7 +14,7 @@ const projectOn = (major: number) => new UserProject(join(folder, 'project'), no
 let nodeOf: NodeOf;
 
 beforeAll(async () => {
-  nodeOf = await installNodes([20, 22, 26]);
+  nodeOf = await installNodes([20, 22, 24]);
   await projectOn(20).install(await packedOnce(), ...missingRunners());
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -4,7 +4,7 @@ import { UserProject } from './user-project.ts';
 
 /** The package with the binary itself, which the install script of the package `node` would fetch. */
 const nodePackage = `node-${process.platform}-${process.arch}`.replace('darwin-arm64', 'bin-darwin-arm64');
-const versions = { 20: '20.19.0', 22: '22.12.0', 26: '26.15.1' };
+const versions = { 20: '20.19.0', 22: '22.12.0', 24: '24.24.1' };
 
 /** The path of the binary of a major version. */
 export type NodeOf = (major: number) => string;

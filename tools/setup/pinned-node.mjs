@@ -5,7 +5,7 @@ import { run } from './run.mjs';
 
 /**
  * The package `node` fetches its binary in an install script, which npm skips silently under `ignore-scripts`. Every script would then run on the machine's
- * Node: 20 cannot run TypeScript, and 26 refuses a flag that the tests pass.
+ * Node, which may be too old to run TypeScript.
  */
 export async function requirePinnedNode(root) {
   const binary = join(root, 'node_modules/node/bin', process.platform === 'win32' ? 'node.exe' : 'node');

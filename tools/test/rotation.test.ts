@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TestNode } from './needs.ts';
 import { rotateTests, share } from './rotation.ts';
 
@@ -8,9 +8,9 @@ const range = (length: number) => Array.from({ length }, (_, index) => index);
 const wholeRuns: Record<string, string>[] = [{ ORRERY_TEST_LONG: '1' }, { ORRERY_TEST_ROTATION: 'off' }];
 
 describe('a share', () => {
-  it('has as many items as asked for, and consecutive seeds choose every item', () => {
+  it('has as many items as asked for, and consecutive seeds choose every item', async () => {
     const sizes = fc.integer({ min: 1, max: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, sizes, fc.nat(1_000_000), (length, count, first) => {
         const shares = range(length).map((step) => share(range(length), count, 'name', seeded(first + step)));
         expect(new Set(shares.map((one) => one.length))).toEqual(new Set([Math.min(count, length)]));

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runFixtures } from './jest.fixture.ts';
 import { nodeOnlyEnvironment } from './node-only.ts';
 import { type Plan, planOfTier, shardOf } from './plans.ts';
@@ -101,8 +101,9 @@ it('the quick tier finds no other binary of the host, and has an empty home', ()
   expect(readdirSync(env.HOME ?? '')).toEqual([]);
 });
 
-it("a property without a seed gets the run's, which differs between commits", () => {
-  expect(String(fc.check(fc.property(fc.nat(), () => true)).seed)).toBe(process.env.ORRERY_TEST_SEED);
+it("a property without a seed gets the run's, which differs between commits", async () => {
+  const failing = fc.property(fc.nat(), () => false);
+  await expect(fc.assert(failing)).rejects.toThrow(`seed: ${process.env.ORRERY_TEST_SEED},`);
   expect(seedOf('abc')).toBe(1 + (0xba7816bf % 1_000_000));
   expect(seedOf('abd')).not.toBe(seedOf('abc'));
 });

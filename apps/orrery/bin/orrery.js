@@ -13,7 +13,7 @@ const main = new URL('../dist/programs/orrery.js', import.meta.url);
 const usesCache = process.getuid?.() !== 0 || statSync(pathOf('.')).uid === 0;
 // Also for the services that the command starts: Node compiles a program once, not at each start.
 if (usesCache) process.env.NODE_COMPILE_CACHE ??= pathOf('../dist/programs/compiled');
-if (Number(process.versions.node.split('.')[0]) >= 24 || !existsSync(pinned)) {
+if (Number(process.versions.node.split('.')[0]) >= 26 || !existsSync(pinned)) {
   if (usesCache) module.enableCompileCache?.();
   await import(main.href);
 } else {

@@ -2,7 +2,7 @@
 # It must build with the classic builder too, so it uses no BuildKit syntax.
 # Podman resolves no short names without a terminal.
 ARG DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim
-ARG NODE_IMAGE=docker.io/library/node:24.9.0-bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:26.15.1-bookworm-slim
 
 FROM ${NODE_IMAGE} AS node
 

@@ -46,7 +46,7 @@ export function contentOf(bytes: Buffer): Buffer {
 /** The elements inside a well-formed one, each with its tag and length. */
 export function membersOf(bytes: Buffer): Buffer[] {
   const members: Buffer[] = [];
-  for (let rest = contentOf(bytes); rest.length > 0; ) {
+  for (let rest = contentOf(bytes); rest.length > 0;) {
     const [, end] = boundsOf(rest);
     members.push(rest.subarray(0, end));
     rest = rest.subarray(end);

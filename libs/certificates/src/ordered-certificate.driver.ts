@@ -14,8 +14,7 @@ import { x509Library } from './x509-library.ts';
 
 /** `size` is in bits: of the modulus, or of the NIST curve. */
 export type KeyKind =
-  | { readonly algorithm: 'RSA' | 'ECDSA'; readonly size: number }
-  | { readonly algorithm: 'Ed25519' };
+  { readonly algorithm: 'RSA' | 'ECDSA'; readonly size: number } | { readonly algorithm: 'Ed25519' };
 
 /** The whole content of a certificate but for its key and issuer. */
 export interface CertificateOrder

@@ -117,7 +117,7 @@ export class ClusterControl {
     ];
     const deadline = host.clock.monotonic() + limit;
     if (this.restorer.isUnfinished) await this.operate('the settle', { signal }, async () => undefined);
-    for (let before = await this.state.activity(); !signal.aborted; ) {
+    for (let before = await this.state.activity(); !signal.aborted;) {
       if (quiet > 0) await this.cluster.wait(quiet, signal);
       await this.letWindowPass(signal, Math.max(limit, 5 * settleWindow));
       const after = await this.state.activity();

@@ -54,13 +54,7 @@ export interface Cri {
 
 /** The gRPC status codes that CRI gives a meaning. */
 export type CriErrorCode =
-  | 'unknown'
-  | 'invalidArgument'
-  | 'notFound'
-  | 'alreadyExists'
-  | 'unavailable'
-  | 'unimplemented'
-  | 'deadlineExceeded';
+  'unknown' | 'invalidArgument' | 'notFound' | 'alreadyExists' | 'unavailable' | 'unimplemented' | 'deadlineExceeded';
 
 /** A runtime could not do what was asked. `message` is what users read in events. */
 export class CriError extends Error {

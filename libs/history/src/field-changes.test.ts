@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ApiObject } from '@orrery/api/objects';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fieldChanges, parseFieldPath, valueAt } from './field-changes.ts';
 import { HistoryError } from './history.ts';
 
@@ -36,7 +36,7 @@ describe('changed fields', () => {
     expect(JSON.stringify(changes)).not.toMatch(/b25l|dHdv/);
   });
 
-  it('have paths that lead back to their values', () => {
+  it('have paths that lead back to their values', async () => {
     const leaf = fc.oneof(fc.string(), fc.integer());
     const named = fc.array(fc.record({ name: fc.string({ maxLength: 2 }), value: leaf }), { maxLength: 3 });
     const map = <T>(value: fc.Arbitrary<T>) =>
@@ -49,7 +49,7 @@ describe('changed fields', () => {
         expect(change.before).not.toEqual(change.after);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 1000 });
+    await fc.assert(property, { seed: 1, numRuns: 1000 });
   });
 });
 
@@ -64,7 +64,7 @@ describe('a field path', () => {
     expect(() => parseFieldPath(text)).toThrow(/is not a field path/);
   });
 
-  it('is read or rejected, whatever the text', () => {
+  it('is read or rejected, whatever the text', async () => {
     const property = fc.property(fc.string({ unit: fc.constantFrom(...'a.[]"\\0') }), (text) => {
       try {
         return parseFieldPath(text).length > 0;
@@ -72,6 +72,6 @@ describe('a field path', () => {
         return error instanceof HistoryError;
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 2000 });
+    await fc.assert(property, { seed: 1, numRuns: 2000 });
   });
 });

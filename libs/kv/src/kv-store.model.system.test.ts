@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { storagev1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { keyBytes, keyText } from './key.ts';
 import { isKvError } from './kv-errors.ts';
 import { KvStore } from './kv-store.ts';
@@ -21,8 +21,8 @@ const shown = (kv: storagev1.KeyValue): ObviousKv => ({
 });
 
 describe('the store beside an obvious one', () => {
-  it('shows the same at every revision that is kept, whatever is asked', () => {
-    fc.assert(
+  it('shows the same at every revision that is kept, whatever is asked', async () => {
+    await fc.assert(
       fc.property(histories, fc.array(ranges, { minLength: 1, maxLength: 6 }), (steps, requests) => {
         const [store, model] = [new KvStore(), new ObviousStore()];
         for (const step of steps) doStep(store, model, step);
@@ -44,8 +44,8 @@ describe('the store beside an obvious one', () => {
     );
   });
 
-  it('tells the same changes of every revision after the last compaction', () => {
-    fc.assert(
+  it('tells the same changes of every revision after the last compaction', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const [store, model] = [new KvStore(), new ObviousStore()];
         for (const step of steps) doStep(store, model, step);
@@ -61,8 +61,8 @@ describe('the store beside an obvious one', () => {
     );
   });
 
-  it('knows the same leases with the same keys', () => {
-    fc.assert(
+  it('knows the same leases with the same keys', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const [store, model] = [new KvStore(), new ObviousStore()];
         for (const step of steps) doStep(store, model, step);
@@ -80,8 +80,8 @@ describe('the store beside an obvious one', () => {
     );
   });
 
-  it('frees memory without anybody noticing', () => {
-    fc.assert(
+  it('frees memory without anybody noticing', async () => {
+    await fc.assert(
       fc.property(histories, histories, (before, after) => {
         const [store, model] = [new KvStore(), new ObviousStore()];
         for (const step of before) doStep(store, model, step);
@@ -98,8 +98,8 @@ describe('the store beside an obvious one', () => {
 });
 
 describe('transactions that are refused', () => {
-  it('have changed nothing', () => {
-    fc.assert(
+  it('have changed nothing', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const [store, model] = [new KvStore(), new ObviousStore()];
         for (const step of steps) {

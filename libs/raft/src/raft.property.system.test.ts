@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RaftWorld } from './testing/raft-world.ts';
 import { heal, RandomHistory, type Weather } from './testing/random-history.ts';
 
@@ -26,8 +26,8 @@ function checkAgreement(world: RaftWorld): void {
   expect(world.truth.at(-1)).toContain('the end');
 }
 
-function search(weather: Omit<Weather, 'seed' | 'steps'>, numRuns: number): void {
-  fc.assert(
+async function search(weather: Omit<Weather, 'seed' | 'steps'>, numRuns: number): Promise<void> {
+  await fc.assert(
     fc.property(fc.integer(), (seed) => {
       const { world } = new RandomHistory({ ...weather, seed, steps: STEPS }).live();
       checkReads(world);
@@ -44,8 +44,8 @@ describe('Raft in random histories', () => {
     [5, 20],
   ])(
     'keeps its promises with %d members in random histories, and all agree when the trouble ends',
-    (memberCount, numRuns) => {
-      search({ memberCount, changes: false, snapshots: false }, numRuns);
+    async (memberCount, numRuns) => {
+      await search({ memberCount, changes: false, snapshots: false }, numRuns);
     },
   );
 
@@ -53,17 +53,17 @@ describe('Raft in random histories', () => {
     [1, 10],
     [3, 30],
     [5, 15],
-  ])('keeps them with %d members that also take snapshots', (memberCount, numRuns) => {
-    search({ memberCount, changes: false, snapshots: true }, numRuns);
+  ])('keeps them with %d members that also take snapshots', async (memberCount, numRuns) => {
+    await search({ memberCount, changes: false, snapshots: true }, numRuns);
   });
 
   it.each([
     [1, 20],
     [3, 30],
     [5, 15],
-  ])('keeps them with %d members at first, who come and go', (memberCount, numRuns) => {
-    search({ memberCount, changes: true, snapshots: false }, numRuns);
-    search({ memberCount, changes: true, snapshots: true }, numRuns);
+  ])('keeps them with %d members at first, who come and go', async (memberCount, numRuns) => {
+    await search({ memberCount, changes: true, snapshots: false }, numRuns);
+    await search({ memberCount, changes: true, snapshots: true }, numRuns);
   });
 
   it.each([
@@ -72,9 +72,9 @@ describe('Raft in random histories', () => {
     [5, 20],
   ])(
     'keeps them with %d members at first, who lose their disks and come back under their names',
-    (memberCount, numRuns) => {
-      search({ memberCount, changes: true, snapshots: false, returns: true }, numRuns);
-      search({ memberCount, changes: true, snapshots: true, returns: true }, numRuns);
+    async (memberCount, numRuns) => {
+      await search({ memberCount, changes: true, snapshots: false, returns: true }, numRuns);
+      await search({ memberCount, changes: true, snapshots: true, returns: true }, numRuns);
     },
   );
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   checkServiceFile,
   overrideOfFlag,
@@ -51,7 +51,7 @@ describe('the configuration of a service', () => {
     expect(() => set(flag)).toThrow(message);
   });
 
-  it('takes or refuses any flag, and changes no other object', () => {
+  it('takes or refuses any flag, and changes no other object', async () => {
     const word = fc.constantFrom('settings', '__proto__', 'constructor', 'x', '.', '.', '=', '\\', '1', '{', 'null');
     const before = JSON.stringify(file);
     const property = fc.property(fc.array(word), (words) => {
@@ -62,6 +62,6 @@ describe('the configuration of a service', () => {
       }
       expect([JSON.stringify(file), Object.keys(Object.prototype)]).toEqual([before, []]);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });

@@ -72,7 +72,7 @@ export class FaultyLink {
     const pair = { client, server: connect(this.targetPort, '127.0.0.1'), held: [] as Buffer[] };
     this.pairs.add(pair);
     const { server, held } = pair;
-    client.on('data', (bytes) => {
+    client.on('data', (bytes: Buffer) => {
       if (this.mode !== 'hold-requests') {
         server.write(bytes);
         return;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Decisions that a property draws: the same numbers give the same decisions, and smaller ones the simpler. */
 export class Choices {

@@ -1,5 +1,5 @@
 import { type ApiObject, type FieldType, type ResourceInfo, TypeSchemas } from '@orrery/api/objects';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Choices, choiceNumbers } from './choices.ts';
 import { typedValue, wrongValue } from './typed-value.ts';
 

@@ -3,13 +3,7 @@ import { CoreV1Api, type KubeConfig, type V1Secret } from '@kubernetes/client-no
 import type { ApiObject } from '@orrery/api/objects';
 
 export type ReleaseStatus =
-  | 'pending-install'
-  | 'pending-upgrade'
-  | 'pending-rollback'
-  | 'deployed'
-  | 'superseded'
-  | 'failed'
-  | 'uninstalling';
+  'pending-install' | 'pending-upgrade' | 'pending-rollback' | 'deployed' | 'superseded' | 'failed' | 'uninstalling';
 
 /** One revision of a release. */
 export interface Release {

@@ -1,4 +1,4 @@
-import { createPublicKey, type JsonWebKey, verify } from 'node:crypto';
+import { createPublicKey, verify, type webcrypto } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
 import type { TestCluster } from '@orrery/testing';
@@ -154,7 +154,7 @@ describe('service accounts', () => {
     const [header, claims] = [head, body].map((part) => JSON.parse(Buffer.from(part, 'base64url').toString('utf8')));
     expect(claims).toMatchObject({ iss: configuration.issuer, aud: ['vault.shop.example'] });
     expect(configuration.id_token_signing_alg_values_supported).toContain(header.alg);
-    const published = (JSON.parse(keys.text).keys as (JsonWebKey & { kid: string })[]).find(
+    const published = (JSON.parse(keys.text).keys as (webcrypto.JsonWebKey & { kid: string })[]).find(
       ({ kid }) => kid === header.kid,
     );
     const key = createPublicKey({ key: published ?? {}, format: 'jwk' });

@@ -38,7 +38,7 @@ export async function underLoad(machine: TestMachine, url: string, during: () =>
   const stopFile = join(dirname(machine.data), 'stop');
   const program = [
     process.execPath,
-    '--experimental-transform-types',
+    `--import=${join(repository, 'tools/typescript/register.mjs')}`,
     join(repository, 'test/deploy/upgrade/load.fixture.ts'),
   ];
   const load = machine.run([...program, join(machine.data, 'kubeconfig'), url, stopFile]);

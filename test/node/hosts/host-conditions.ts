@@ -21,7 +21,7 @@ export function node(major: 20 | 22 | 24 | 26): HostCondition {
   return {
     name: `Node ${major}`,
     async make({ machine }) {
-      const nodeOf = await installNodes(major === 24 ? [] : [major]);
+      const nodeOf = await installNodes(major === 26 ? [] : [major]);
       symlinkSync(nodeOf(major), join(machine.folder, 'bin/node'));
     },
     verify: prints('orrery doctor', new RegExp(`^linux \\w+, Node ${major}\\.`)),

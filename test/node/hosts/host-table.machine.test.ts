@@ -39,8 +39,8 @@ const rows: readonly Row[] = [
   { conditions: [node(26), newRunc, newCni, strictUmask, lockedFlags] },
   { conditions: [node(24), crun, legacyIptables] },
   { conditions: [node(20), noScript], fails: { step: 'terminal', detail: /script/, fix: /apt-get install bsdutils/ } },
-  { conditions: [node(24), dataOnFuse], fails: { step: 'container', detail: /overlay/, fix: /--data/ } },
-  { conditions: [node(24), dataOnOverlay], fails: { step: 'host', detail: /overlayfs/, fix: /--data/ } },
+  { conditions: [node(26), dataOnFuse], fails: { step: 'container', detail: /overlay/, fix: /--data/ } },
+  { conditions: [node(26), dataOnOverlay], fails: { step: 'host', detail: /overlayfs/, fix: /--data/ } },
 ];
 
 /** Node 20 once took many minutes over a container's sticky directory. */

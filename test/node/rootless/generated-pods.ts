@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { claim } from './rootless-machine.ts';
 
 const writable = ['claim', 'ephemeral', 'disk', 'memory', 'sub-path', 'node'] as const;
@@ -41,8 +41,8 @@ const anyShape: fc.Arbitrary<PodShape> = fc.record({
 });
 
 /** One pod with every feature, and `count` by the seed. */
-export function podShapes(seed: number, count: number): PodShape[] {
-  return [everything, ...fc.sample(anyShape, { seed, numRuns: count })];
+export async function podShapes(seed: number, count: number): Promise<PodShape[]> {
+  return [everything, ...(await fc.sample(anyShape, { seed, numRuns: count }))];
 }
 
 /** The containers of such a pod that run once. Each appends its name to the file `runs` of every writable volume, and logs it. */

@@ -17,7 +17,7 @@ import { busybox, RootlessMachine } from './rootless-machine.ts';
 jest.setTimeout(300_000);
 
 const seed = Number(process.env.ORRERY_TEST_SEED ?? 1);
-const pods = podShapes(seed, repetitions(2, 5)).map((shape, at) => ({ name: `pod-${at}`, shape }));
+const pods = (await podShapes(seed, repetitions(2, 5))).map((shape, at) => ({ name: `pod-${at}`, shape }));
 const modes = share([['--bus=memory'], ['--processes'], ['--bus=memory', '--nodes=2']], 1, 'modes');
 
 /** With the file ~/slow, the next copy takes longer than a probe waits. */

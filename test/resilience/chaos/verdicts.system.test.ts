@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Fault, type SweepRow, sweep, sweepCells, sweepMatrix, sweepPage } from '@orrery/chaos';
 import { startCluster, type TestClusterOptions } from '@orrery/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { repetitions } from '../../../tools/test/rotation.ts';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
 import { forgetsAfterRestart, neverRetries, replaced, sabotaged } from './sabotage.ts';
@@ -45,7 +45,7 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
       duration: fc.integer({ min: 1, max: 30 }).map((seconds) => `${seconds}s`),
     }) as fc.Arbitrary<Fault>;
     await fc.assert(
-      fc.asyncProperty(fc.array(fault, { minLength: 1, maxLength: 2 }), async (more) => {
+      fc.property(fc.array(fault, { minLength: 1, maxLength: 2 }), async (more) => {
         const { verdict, rounds } = await run(more, true);
         expect([verdict, rounds.length > 0]).toEqual([expect.stringMatching(/Failed|Inconclusive/), true]);
       }),

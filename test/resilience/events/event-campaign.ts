@@ -124,7 +124,7 @@ export class EventCampaign {
 }
 
 async function within(condition: () => boolean | Promise<boolean>): Promise<boolean> {
-  for (const deadline = Date.now() + recoveryMaxMs; Date.now() < deadline; ) {
+  for (const deadline = Date.now() + recoveryMaxMs; Date.now() < deadline;) {
     const start = Date.now();
     if (await condition()) return true;
     // An attempt that starts a process would otherwise take the CPU from the repair.

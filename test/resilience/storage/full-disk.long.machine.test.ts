@@ -62,7 +62,7 @@ describe(`storage members whose disks are full (seed ${seed})`, () => {
 
   /** Resolves when nothing has been acknowledged for longer than any request waits: what was allocated before is used up. */
   async function noMoreWritten(): Promise<void> {
-    for (let before = -1; before !== load.acknowledged; ) {
+    for (let before = -1; before !== load.acknowledged;) {
       before = load.acknowledged;
       await timers.sleep(3_000);
     }

@@ -25,7 +25,7 @@ export class HttpConnection {
   private constructor(socket: Socket) {
     this.socket = socket;
     socket.setNoDelay(true);
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       const status = this.reader.read(bytes);
       if (status !== undefined) this.answer?.(status);
     });

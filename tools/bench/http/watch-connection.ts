@@ -14,7 +14,7 @@ export class WatchConnection {
 
   private constructor(socket: TLSSocket, changed: (change: number) => void) {
     this.socket = socket;
-    socket.on('data', (bytes) => this.take(bytes, changed));
+    socket.on('data', (bytes: Buffer) => this.take(bytes, changed));
     socket.on('error', (error) => this.awaited?.reject(error));
     socket.on('close', () => this.awaited?.reject(new Error('the server closed a watch')));
   }

@@ -1,7 +1,7 @@
 /**
  * Finds nodes for pods without an API server, and prints how many a second of processor time is enough for.
  *
- *   node --experimental-transform-types schedule-pods.ts NODES PODS plain|apart
+ *   node --import ../../typescript/register.mjs schedule-pods.ts NODES PODS plain|apart
  */
 import type { Node, Pod } from '@orrery/api/objects';
 import { SeededRandom } from '@orrery/runtime';

@@ -36,7 +36,7 @@ export class GrpcConnection {
   private constructor(socket: Socket) {
     this.socket = socket;
     socket.setNoDelay(true);
-    socket.on('data', (bytes) => this.receive(bytes));
+    socket.on('data', (bytes: Buffer) => this.receive(bytes));
     socket.on('error', (error) => this.fail(error));
     socket.on('close', () => this.fail(new Error('the server closed the connection')));
     const setting = Buffer.alloc(6);

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
-import { type Node, SyntaxKind } from 'typescript/unstable/ast';
+import { type Node, SyntaxKind } from 'typescript/ast';
 import {
   isExportSpecifier,
   isIdentifier,
   isQualifiedName,
   isSourceFile,
   isVariableDeclaration,
-} from 'typescript/unstable/ast/is';
-import { type Checker, type Symbol as CompilerSymbol, type Project, SymbolFlags } from 'typescript/unstable/sync';
+} from 'typescript/ast/is';
+import { type Checker, type Symbol as CompilerSymbol, type Project, SymbolFlags } from 'typescript/sync';
 import { relativeSpecifier } from '../../bundle/relative-specifier.ts';
 import type { Declaration } from './package-exports.ts';
 
@@ -24,8 +24,8 @@ const referringKinds = new Set([
 ]);
 
 /** Our declarations of what the project's root files export, and of all that those refer to, transitively. */
-export function reachableDeclarations({ program, checker, rootFiles }: Project): Declaration[] {
-  const entries = rootFiles.flatMap((file) => program.getSourceFile(file) ?? []);
+export function reachableDeclarations({ program, checker }: Project): Declaration[] {
+  const entries = program.getRootFileNames().flatMap((file) => program.getSourceFile(file) ?? []);
   const reached = new Set(entries.flatMap((entry) => symbolsIn(entry, checker)));
   const declarations: Declaration[] = [];
   // Iteration also visits what is added meanwhile.

@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
-import { isExportDeclaration, isNamedExports } from 'typescript/unstable/ast/is';
-import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
+import { isExportDeclaration, isNamedExports } from 'typescript/ast/is';
+import { API, type Project, SymbolFlags } from 'typescript/sync';
 import type { PackageExport, PackageSurface } from './package-exports.ts';
 import { reachableDeclarations } from './reachable-declarations.ts';
 import { membersOf, signaturesOf } from './read-members.ts';
@@ -20,9 +20,12 @@ export function readExports(): PackageSurface {
   const configFile = join(import.meta.dirname, 'tsconfig.json');
   const compiler = new API({ cwd: import.meta.dirname });
   try {
-    const project = compiler.updateSnapshot({ openProjects: [configFile] }).getProject(configFile);
+    const project = compiler.createSnapshot({ openProjects: [configFile] }).getConfiguredProject(configFile);
     if (project === undefined) throw new Error(`${configFile} cannot be read`);
-    const exported = project.rootFiles.toSorted().flatMap((file) => exportsOf(project, file));
+    const exported = project.program
+      .getRootFileNames()
+      .toSorted()
+      .flatMap((file) => exportsOf(project, file));
     return { exported, declarations: reachableDeclarations(project) };
   } finally {
     compiler.close();

@@ -1,5 +1,5 @@
-import { isClassDeclaration } from 'typescript/unstable/ast/is';
-import { type Checker, type Symbol as CompilerSymbol, SymbolFlags } from 'typescript/unstable/sync';
+import { isClassDeclaration } from 'typescript/ast/is';
+import { type Checker, type Symbol as CompilerSymbol, SymbolFlags } from 'typescript/sync';
 import type { Member } from './package-exports.ts';
 import { ourDeclarations, publicText } from './reachable-declarations.ts';
 

@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { virtualHost } from '@orrery/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AuditFile } from './audit-sink.ts';
 import type { LogRotation } from './rotating-log.ts';
 
@@ -42,7 +42,7 @@ describe('the audit log', () => {
   it('loses no event, however they come', async () => {
     const batches = fc.array(fc.integer({ min: 1, max: 11 }), { maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(batches, async (sizes) => {
+      fc.property(batches, async (sizes) => {
         const { write, names, files } = audit();
         let count = 0;
         for (const size of sizes) await write(...Array.from({ length: size }, () => ++count));

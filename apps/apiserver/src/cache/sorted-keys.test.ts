@@ -1,12 +1,12 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SortedKeys } from './sorted-keys.ts';
 
-it('visits the keys of a set in order, however many changes lie between two reads', () => {
+it('visits the keys of a set in order, however many changes lie between two reads', async () => {
   const key = fc.nat(120).map(String);
   const rounds = fc.array(fc.tuple(fc.array(key, { maxLength: 150, size: 'max' }), key), { maxLength: 8 });
   const fewChanges = fc.array(fc.tuple(fc.array(key, { maxLength: 10 }), key), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(rounds, fewChanges, (large, small) => {
       const [keys, expected] = [new SortedKeys(), new Set<string>()];
       for (const [toggled, from] of [...large, ...small]) {

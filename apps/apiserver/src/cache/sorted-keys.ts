@@ -23,7 +23,7 @@ export class SortedKeys {
   visit(from: string, visit: (key: string) => boolean): void {
     this.sort();
     const { sorted } = this;
-    for (let at = positionOf(sorted, from); at < sorted.length && visit(sorted[at] as string); ) at += 1;
+    for (let at = positionOf(sorted, from); at < sorted.length && visit(sorted[at] as string);) at += 1;
   }
 
   private sort(): void {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { PriorityLevelConfiguration } from '@orrery/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { allocateSeats, concurrencyLimits } from './concurrency-limits.ts';
 import { defaultPriorityLevels } from './default-objects.ts';
 import { dealHand } from './shuffle-sharding.ts';
@@ -28,11 +28,11 @@ describe('seats', () => {
     expect(allocateSeats([idle, busy, capped], 600)).toEqual([24, 556, 20]);
   });
 
-  it('never exceed a level’s bounds, whatever the demand', () => {
+  it('never exceed a level’s bounds, whatever the demand', async () => {
     const claim = fc
       .tuple(fc.nat(100), fc.nat(200), fc.nat(1_000))
       .map(([min, more, demand]) => ({ min, max: min + more, demand }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(claim, { minLength: 1, maxLength: 10 }), (claims) => {
         for (const [index, seats] of allocateSeats(claims, 600).entries()) {
           const { min = 0, max = 0 } = claims[index] ?? {};
@@ -45,8 +45,8 @@ describe('seats', () => {
 });
 
 describe('a hand', () => {
-  it('has as many different cards as asked for, all of the deck', () => {
-    fc.assert(
+  it('has as many different cards as asked for, all of the deck', async () => {
+    await fc.assert(
       fc.property(fc.nat(2 ** 48 - 1), fc.integer({ min: 8, max: 128 }), (hash, deckSize) => {
         const hand = dealHand(hash, deckSize, 8);
         expect(new Set(hand).size).toBe(8);

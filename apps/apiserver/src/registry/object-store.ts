@@ -33,9 +33,7 @@ export interface CurrentObject {
 
 /** What a change of an object comes to. */
 export type Change =
-  | { readonly kind: 'put'; readonly object: ApiObject }
-  | { readonly kind: 'delete' }
-  | { readonly kind: 'keep' };
+  { readonly kind: 'put'; readonly object: ApiObject } | { readonly kind: 'delete' } | { readonly kind: 'keep' };
 
 export interface ChangeResult {
   /** The object after the change; where it was deleted, its last stored state, or what the update that let it go asked for. */

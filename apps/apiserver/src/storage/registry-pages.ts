@@ -5,7 +5,7 @@ const pageSize = 500;
 
 /** All objects at one revision, a page at a time. */
 export async function* registryPages(store: KeyValueStore, revision: number): AsyncIterable<readonly StoredValue[]> {
-  for (let from = REGISTRY_PREFIX, more = true; more; ) {
+  for (let from = REGISTRY_PREFIX, more = true; more;) {
     const page = await store.page({ prefix: REGISTRY_PREFIX, from, limit: pageSize, revision });
     yield page.items;
     from = `${page.items.at(-1)?.key}\0`;

@@ -15,7 +15,7 @@ export function formatLogLines(bytes: Uint8Array, stream: 'stdout' | 'stderr', a
   const partial = Buffer.from(`${start}P `);
   const end = Buffer.from('\n');
   const parts: Uint8Array[] = [];
-  for (let from = 0; from < bytes.length; ) {
+  for (let from = 0; from < bytes.length;) {
     const ending = bytes.indexOf(newline, from);
     const lineEnd = ending < 0 ? bytes.length : ending;
     const to = Math.min(lineEnd, from + logLineBytesMax);

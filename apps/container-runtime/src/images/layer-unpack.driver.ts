@@ -171,9 +171,9 @@ async function writeFile({ content, sparse, size }: TarEntry, path: string): Pro
   try {
     const places = placesOf(sparse?.parts ?? [{ offset: 0, length: size }]);
     for await (const chunk of content) {
-      for (let at = 0; at < chunk.length; ) {
+      for (let at = 0; at < chunk.length;) {
         const place = places(chunk.length - at);
-        for (let done = 0; done < place.length; )
+        for (let done = 0; done < place.length;)
           done += writeSync(file, chunk, at + done, place.length - done, place.offset + done);
         at += place.length;
       }

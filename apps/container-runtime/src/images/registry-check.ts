@@ -9,8 +9,7 @@ const shortTimeout: Milliseconds = 300;
 const silentRegistriesMax = 256;
 
 export type RegistryVerdict =
-  | { readonly kind: 'found'; readonly image: FoundImage }
-  | { readonly kind: 'fallback'; readonly reason: string };
+  { readonly kind: 'found'; readonly image: FoundImage } | { readonly kind: 'fallback'; readonly reason: string };
 
 /** Looks a loaded image's name up in its registry, without keeping the pods of an offline host waiting. */
 export class RegistryCheck {

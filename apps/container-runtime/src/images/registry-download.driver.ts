@@ -14,7 +14,7 @@ export interface Download {
 /** The bytes of a blob. After a broken or stalled connection it goes on where it was, for as long as it makes progress. */
 export async function* resumed({ open, backOff, size }: Download): AsyncGenerator<Uint8Array> {
   let offset = 0;
-  for (let fruitless = 0; ; ) {
+  for (let fruitless = 0; ;) {
     const before = offset;
     const response = await open(offset);
     try {

@@ -31,7 +31,7 @@ async function* frame(input: ByteReader, magic: Uint8Array): AsyncGenerator<Uint
   const descriptor = await exactly(input, 1);
   const flags = descriptor.readUInt8(0);
   yield Buffer.concat([magic, descriptor, await exactly(input, headerRest(flags))]);
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const header = await exactly(input, 3);
     const value = header.readUIntLE(0, 3);
     isLast = (value & 1) === 1;

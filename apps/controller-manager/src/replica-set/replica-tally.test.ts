@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { Pod, ReplicaSet } from '@orrery/api/objects';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { countReplicas } from './replica-set-status.ts';
 import { ReplicaTally } from './replica-tally.ts';
 
@@ -26,7 +26,7 @@ function pod({
   } as unknown as Pod;
 }
 
-it('has the counts of a walk through the pods after any changes, and none while a pod is to be released', () => {
+it('has the counts of a walk through the pods after any changes, and none while a pod is to be released', async () => {
   const pods = fc
     .record({
       owner: fc.constantFrom('own', 'own', 'other'),
@@ -41,7 +41,7 @@ it('has the counts of a walk through the pods after any changes, and none while 
       isDeleted: fc.boolean(),
     })
     .map(pod);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(4), fc.option(pods, { nil: undefined })), { size: 'medium' }), (changes) => {
       const [tally, current] = [new ReplicaTally(), [] as (Pod | undefined)[]];
       for (const [at, next] of changes) {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { specProblem } from './certificate-spec.ts';
 import { subjectOf } from './certificate-subject.ts';
 
@@ -13,11 +13,11 @@ it.each([
   expect(specProblem({ secretName: 'tls', ...spec })).toEqual(problem && expect.stringContaining(problem));
 });
 
-it('a literal subject keeps any escaped value, and reverses its attributes', () => {
+it('a literal subject keeps any escaped value, and reverses its attributes', async () => {
   const property = fc.property(fc.string({ minLength: 1, unit: 'grapheme' }), (value) => {
     const escaped = Buffer.from(value).toString('hex').replace(/../g, '\\$&');
     expect(subjectOf({ literalSubject: `CN=${escaped}, O=a\\,b` })?.map((one) => one.value)).toEqual(['a,b', value]);
     expect(() => subjectOf({ literalSubject: value })).not.toThrow();
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { readYaml } from '@orrery/api/yaml';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { yamlLines, yamlText } from './yaml-lines.ts';
 
 describe('YAML of an object', () => {
-  it('is read back by Kubernetes as the same object', () => {
+  it('is read back by Kubernetes as the same object', async () => {
     const pieces = [
       '\n',
       ' ',
@@ -41,7 +41,7 @@ describe('YAML of an object', () => {
       const object = { apiVersion: 'v1', kind: 'Thing', metadata: { name: 'a' }, spec };
       expect(JSON.parse(JSON.stringify(readYaml(yamlText(object)).value))).toEqual(object);
     };
-    fc.assert(fc.property(value, roundTrip), { seed: 31, numRuns: 2000 });
+    await fc.assert(fc.property(value, roundTrip), { seed: 31, numRuns: 2000 });
   });
 
   it('names the writers of each field, the last one first', () => {

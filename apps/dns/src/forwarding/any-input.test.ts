@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from '@jest/globals';
 import { VirtualTime } from '@orrery/runtime';
 import packet from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Query, readQuery } from '../messages/query.ts';
 import { writeReply } from '../messages/reply.ts';
 import { framed, unframed } from '../messages/tcp-frames.ts';
@@ -29,22 +29,22 @@ const damaged = fc
   });
 
 describe('whatever comes in', () => {
-  it('a query is turned down, or gets a reply that repeats its question', () => {
+  it('a query is turned down, or gets a reply that repeats its question', async () => {
     const holds = (message: Buffer) => {
       const query = readQuery(message, 'udp');
       return typeof query === 'number' || writeReply(query, { code: 0 }).includes(query.question, 12);
     };
-    fc.assert(fc.property(damaged, holds), runs);
+    await fc.assert(fc.property(damaged, holds), runs);
   });
 
-  it('a reply is kept whole or not at all', () => {
+  it('a reply is kept whole or not at all', async () => {
     const query = readQuery(sound, 'udp') as Query;
     const holds = (reply: Buffer) => {
       const cache = new ReplyCache(new VirtualTime());
       cache.put(query, reply);
       return [undefined, reply.length].includes(cache.get(query)?.length);
     };
-    fc.assert(fc.property(damaged, holds), runs);
+    await fc.assert(fc.property(damaged, holds), runs);
   });
 
   it('messages over TCP are found wherever the stream is cut', async () => {
@@ -57,7 +57,7 @@ describe('whatever comes in', () => {
     }
   });
 
-  it('a ConfigMap gives resolvers or a SyntaxError', () => {
+  it('a ConfigMap gives resolvers or a SyntaxError', async () => {
     const address = fc.oneof(
       fc.ipV4(),
       fc.ipV6(),
@@ -72,6 +72,6 @@ describe('whatever comes in', () => {
         return error instanceof SyntaxError;
       }
     };
-    fc.assert(fc.property(fc.oneof(fc.array(address, { maxLength: 2 }), fc.jsonValue()), holds), runs);
+    await fc.assert(fc.property(fc.oneof(fc.array(address, { maxLength: 2 }), fc.jsonValue()), holds), runs);
   });
 });

@@ -47,7 +47,7 @@ export function ttlOffsets(message: Buffer): number[] {
 }
 
 function endOfName(message: Buffer, start: number): number {
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     const length = message.readUInt8(at);
     if (length === 0) return at + 1;
     if (length >= 0xc0) return at + 2;

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RequestNormalizer } from './request-normalizer.ts';
 
 function normalized(text: string, cuts: readonly number[] = []): string {
@@ -19,12 +19,12 @@ const requests: [sent: string, parsed: string][] = [
   unchanged(`POST / HTTP/1.1\r\nTransfer-Encoding: Chunked\r\n\r\n11;a=b\r\n${ban}\r\n0\r\nsum: 1\r\n\r\n`),
 ];
 
-it('rewrites heads and no bodies, wherever the packets end', () => {
+it('rewrites heads and no bodies, wherever the packets end', async () => {
   const sequence = fc.array(fc.constantFrom(...requests), { minLength: 1 });
   const property = fc.property(sequence, fc.array(fc.nat(), { maxLength: 40, size: 'max' }), (pairs, cuts) => {
     expect(normalized(pairs.map(([sent]) => sent).join(''), cuts)).toBe(pairs.map(([, parsed]) => parsed).join(''));
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 it.each([

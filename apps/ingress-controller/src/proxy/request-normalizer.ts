@@ -37,7 +37,7 @@ export class RequestNormalizer {
     if (this.expected === 'opaque') return bytes;
     const parts: Buffer[] = [];
     let text = '';
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const data = this.takeData(bytes.length - at);
       if (data > 0) {
         if (text !== '') parts.push(Buffer.from(text, 'latin1'));

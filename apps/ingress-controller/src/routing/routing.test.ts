@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decide } from './decide.ts';
 import { type Headers, problemOfChanges } from './headers.ts';
 import { normalPath, type RequestHead, requestHead } from './request-head.ts';
@@ -95,11 +95,11 @@ it('filters cannot change where a header or a message ends', () => {
   expect(problemOfChanges({ set: [{ name: 'a', value: '1\r\nb: 2' }] })).toContain('not printable');
 });
 
-it('a normal path stays as it is, also for a backend that resolves it again', () => {
+it('a normal path stays as it is, also for a backend that resolves it again', async () => {
   const pieces = fc.array(fc.constantFrom('/', '.', '..', '%2e', '%2F', '%', '2', 'e', '%65', '%32'));
   const property = fc.property(pieces, (parts) => {
     const path = normalPath(`/${parts.join('')}`);
     return normalPath(path) === path && new URL(`http://h${path}`).pathname === path;
   });
-  fc.assert(property, { seed: 1, numRuns: 2000 });
+  await fc.assert(property, { seed: 1, numRuns: 2000 });
 });

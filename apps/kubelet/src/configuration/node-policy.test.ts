@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sysctlProblem } from '../admission/sysctls.ts';
 import { nodeAllocatable } from '../node/node-allocatable.ts';
 import { testPod } from '../pod-lifecycle/test-pod.fixture.ts';
@@ -23,7 +23,7 @@ it.each(wrong)('refuses %j', (document, message) => {
   expect(() => readNodePolicy(document)).toThrow(message);
 });
 
-it('names the field, whatever its value is', () => {
+it('names the field, whatever its value is', async () => {
   const names = fc.constantFrom(...wrong.flatMap(([document]) => Object.keys(document)));
   const reads = fc.property(names, fc.jsonValue(), (name, value) => {
     try {
@@ -32,7 +32,7 @@ it('names the field, whatever its value is', () => {
       expect(error).toBeInstanceOf(ConfigurationError);
     }
   });
-  fc.assert(reads, { seed: 1, numRuns: 300 });
+  await fc.assert(reads, { seed: 1, numRuns: 300 });
 });
 
 it('keeps reservations, hard thresholds and huge pages from pods', () => {

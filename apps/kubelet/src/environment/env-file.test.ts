@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { envFileValue } from './env-file.ts';
 
 it.each([
@@ -15,9 +15,9 @@ it.each(['A=x', "A ='x'", "A='x", "A='x'y", "='x'", 'A'])('refuses %j', (line) =
   expect(() => envFileValue(`B=''\n${line}`, 'A')).toThrow('line 2');
 });
 
-it('reads back any value without a quote', () => {
+it('reads back any value without a quote', async () => {
   const value = fc.string({ unit: fc.constantFrom(...'A=# \t\n"\\$ä') });
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (b, a) => envFileValue(`B='${b}'\nA='${a}'`, 'A') === a),
     { seed: 1 },
   );

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseImageReference } from '@orrery/cri';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nameProblem } from './image-name.ts';
 import { isInScope, loginsFor, loginsOfSecret } from './registry-logins.ts';
 
@@ -35,13 +35,13 @@ it('tries the most exact login of a secret first', () => {
   ]);
 });
 
-it('finds no login in a secret that holds something else', () => {
+it('finds no login in a secret that holds something else', async () => {
   const texts = fc.oneof(
     fc.string(),
     fc.json(),
     fc.json().map((auths) => `{"auths":${auths}}`),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => loginsOfSecret(secretOf(text)).length === 0),
     { seed: 1, numRuns: 300 },
   );

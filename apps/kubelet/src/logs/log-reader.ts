@@ -100,7 +100,7 @@ async function* restOfRotated(disk: Disk, path: string, offset: number): AsyncGe
 
 /** Returns the offset of the end. */
 async function* chunksFrom(file: DiskFile, start: number): AsyncGenerator<Uint8Array, number> {
-  for (let offset = start; ; ) {
+  for (let offset = start; ;) {
     const chunk = await file.read(offset, chunkBytes);
     if (chunk.length === 0) return offset;
     offset += chunk.length;
@@ -137,7 +137,7 @@ async function tailOffset(file: DiskFile, lines: number, parse: LogLineParser | 
   if (lines <= 0) return file.size;
   let found = 0;
   let rest: Uint8Array = new Uint8Array(0);
-  for (let end = file.size; end > 0; ) {
+  for (let end = file.size; end > 0;) {
     const start = Math.max(0, end - chunkBytes);
     const chunk = await file.read(start, end - start);
     const data = parse ? joined(chunk, rest) : chunk;

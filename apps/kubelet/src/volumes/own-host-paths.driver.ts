@@ -65,7 +65,7 @@ export class OwnHostPaths {
   private async followLinks(named: string): Promise<string> {
     const rest = named.split('/');
     let path = '/';
-    for (let followed = 0; rest.length > 0; ) {
+    for (let followed = 0; rest.length > 0;) {
       const next = posix.resolve(path, rest.shift() ?? '');
       const target = await readlink(this.root + next).catch(ignoring('ENOENT', 'ENOTDIR', 'EINVAL'));
       if (target === undefined) path = next;

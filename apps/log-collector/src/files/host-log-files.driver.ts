@@ -135,7 +135,7 @@ class CompressedFile implements LogFile {
   }
 
   private async *compressed(): AsyncGenerator<Buffer> {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const { buffer, bytesRead } = await this.handle.read({ buffer: Buffer.allocUnsafe(32 * 1024), position });
       if (bytesRead === 0) return;
       position += bytesRead;

@@ -55,7 +55,7 @@ export class StoreScan {
   async *follow(after: number): AsyncGenerator<logsv1.Batch> {
     await this.store.segments();
     // A position beyond the end is from a store that has been deleted since.
-    for (let position = after > this.store.end ? 0 : after; !this.signal.aborted; ) {
+    for (let position = after > this.store.end ? 0 : after; !this.signal.aborted;) {
       const segment = (await this.store.segments()).find(({ end }) => end > position);
       if (segment) {
         const { start, end } = segment;

@@ -81,7 +81,7 @@ export class Shipper {
   private async deliver(records: readonly LogRecord[]): Promise<boolean> {
     const { signal } = this.stopping;
     const end = this.cursor + records.length;
-    for (let rest = records; rest.length > 0; ) {
+    for (let rest = records; rest.length > 0;) {
       const { retry = [], reason, retryAfterMs = 0 } = await this.attempt(rest);
       if (retry.length === 0) break;
       if (signal.aborted) return false;

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseSamples, usagesBetween } from './samples.ts';
 
 const labels = '{container="web",namespace="shop",pod="a"}';
@@ -19,7 +19,7 @@ it.each([
   expect(usage(before, now)).toEqual(nanoCores && expect.objectContaining({ nanoCores, memoryBytes: 1_024_000 }));
 });
 
-it('makes a whole number or nothing of whatever a kubelet says', () => {
+it('makes a whole number or nothing of whatever a kubelet says', async () => {
   const holds = (cpu: unknown) => Number.isInteger(usage('', page(5000, cpu))?.nanoCores ?? 0);
-  fc.assert(fc.property(fc.oneof(fc.string(), fc.double()), holds), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(fc.oneof(fc.string(), fc.double()), holds), { seed: 1, numRuns: 300 });
 });

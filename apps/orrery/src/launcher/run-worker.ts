@@ -105,7 +105,7 @@ function repeating(look: () => Promise<void>, { timers, logger }: Host): Part {
   const stopping = new AbortController();
   const { signal } = stopping;
   const run = async (): Promise<void> => {
-    for (let delay = lookInterval; await sleepOrStop(timers, delay, signal).then(() => !signal.aborted); ) {
+    for (let delay = lookInterval; await sleepOrStop(timers, delay, signal).then(() => !signal.aborted);) {
       try {
         await look();
         delay = lookInterval;

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nodeWith, podWith } from './cluster.fixture.ts';
 import { ClusterCache } from './cluster-cache.ts';
 import type { PodInfo } from './node-info.ts';
@@ -18,8 +18,8 @@ const steps = fc.array(
   { maxLength: 60 },
 );
 
-it('has the same sum as counting everything anew, whatever happens in between', () => {
-  fc.assert(
+it('has the same sum as counting everything anew, whatever happens in between', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const cache = new ClusterCache();
       const running: PodInfo[] = [];

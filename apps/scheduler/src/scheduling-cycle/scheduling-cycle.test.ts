@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Node, Pod, PodSpec, Taint } from '@orrery/api/objects';
 import { SeededRandom } from '@orrery/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
 import { plugins } from '../scheduler/plugins.ts';
 import { chooseNode } from './choose-node.fixture.ts';
@@ -200,12 +200,12 @@ describe('choosing a node', () => {
     expect(pod({ initContainers: init }, { cpu: '3500m' }).requests.cpuMilli).toBe(4500);
   });
 
-  it('never puts more on a node than it has', () => {
+  it('never puts more on a node than it has', async () => {
     const sizes = fc.array(
       fc.record({ cpu: fc.integer({ min: 0, max: 3000 }), memory: fc.integer({ min: 0, max: 6000 }) }),
       { maxLength: 40 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.integer({ min: 1, max: 5 }), fc.integer(), (wanted, nodeCount, seed) => {
         const nodes = Array.from({ length: nodeCount }, (_, index) => node({ name: `n${index}`, pods: '8' }));
         const random = new SeededRandom(seed);

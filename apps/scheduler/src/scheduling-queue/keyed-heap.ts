@@ -71,7 +71,7 @@ export class KeyedHeap<T> {
   }
 
   private rise(from: number): void {
-    for (let place = from; place > 0; ) {
+    for (let place = from; place > 0;) {
       const parent = (place - 1) >> 1;
       if (!this.isBefore(place, parent)) return;
       this.swap(place, parent);
@@ -80,7 +80,7 @@ export class KeyedHeap<T> {
   }
 
   private sink(from: number): void {
-    for (let place = from; ; ) {
+    for (let place = from; ;) {
       let first = place;
       for (const child of [2 * place + 1, 2 * place + 2]) {
         if (child < this.items.length && this.isBefore(child, first)) first = child;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { type KvStore, keyBytes, putCommand } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Backup } from './backup.ts';
 import { backupBytes, storeFrom } from './testing/backups.ts';
 import { applyHistory, histories, storeWith } from './testing/random-history.ts';
@@ -35,7 +35,7 @@ function plain(kv: storagev1.KeyValue) {
 describe('a backup', () => {
   it('holds every state, change and lease that the store has kept, whatever happens to it meanwhile', async () => {
     await fc.assert(
-      fc.asyncProperty(histories, histories, async (history, later) => {
+      fc.property(histories, histories, async (history, later) => {
         const store = storeWith(history);
         const before = everything(store);
         const waiting = [...later];

@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeLease, encodeLease, readRevisionKey, revisionKey, uint64 } from './etcd-schema.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 describe("etcd's schema", () => {
-  it('orders versions as their keys order', () => {
+  it('orders versions as their keys order', async () => {
     expect(hex(revisionKey(258, 1))).toBe('00000000000001025f0000000000000001');
     expect(hex(revisionKey(258, 1, true))).toBe('00000000000001025f000000000000000174');
     const place = fc.record({ revision: fc.maxSafeNat(), sub: fc.nat(), deleted: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(place, place, (a, b) => {
         expect(readRevisionKey(revisionKey(a.revision, a.sub, a.deleted))).toEqual(a);
         const order = Buffer.compare(revisionKey(a.revision, a.sub), revisionKey(b.revision, b.sub));

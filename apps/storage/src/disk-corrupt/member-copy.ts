@@ -54,7 +54,7 @@ export class MemberCopy implements DataCopy {
   /** Only the leader knows what is on the members' disks: a follower applies entries before it has synced them. */
   private async isReplicated(commit: number): Promise<boolean> {
     const { clock, timers } = this.context.host;
-    for (const deadline = clock.monotonic() + catchUpTimeout; clock.monotonic() < deadline; ) {
+    for (const deadline = clock.monotonic() + catchUpTimeout; clock.monotonic() < deadline;) {
       const { leader } = this.member;
       const status = leader === '' ? undefined : await this.statusOf(leader);
       if ((status?.raftReplicated ?? 0) >= commit) return true;

@@ -26,7 +26,7 @@ export async function* resizeMembers(
   const { clock, timers } = connection.host;
   const deadline = clock.monotonic() + timeout;
   const wantedOf = typeof choice === 'function' ? choice : () => choice;
-  for (let wanted = wantedOf([]); ; ) {
+  for (let wanted = wantedOf([]); ;) {
     try {
       const members = await ask(connection, { $case: 'memberList', value: { linearizable: true } });
       wanted = wantedOf(members.map(({ name }) => name));

@@ -32,7 +32,7 @@ async function send(
   meta: raftv1.SnapshotMeta,
   partBytes: number,
 ): Promise<void> {
-  for (let offset = 0; offset < meta.bytes; ) {
+  for (let offset = 0; offset < meta.bytes;) {
     const data = await from.readPart(meta, offset, partBytes);
     if (data === undefined) throw new Error('the snapshot is gone');
     await to.receivePart(offset, data);

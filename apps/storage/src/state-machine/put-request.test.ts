@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { storagev1 } from '@orrery/proto';
 import { etcdserverpb } from '@orrery/proto/etcd';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodePut, decodeStorageRequest, encodeStorageRequest } from './put-request.ts';
 
 const bytes = fc.uint8Array({ maxLength: 200 });
@@ -29,8 +29,8 @@ const requests: fc.Arbitrary<storagev1.Request> = fc
   });
 
 describe('a storage request', () => {
-  it('is written and read as the generated code does it', () => {
-    fc.assert(
+  it('is written and read as the generated code does it', async () => {
+    await fc.assert(
       fc.property(requests, (request) => {
         const expected = storagev1.Request.encode(request).finish();
         expect(Buffer.compare(encodeStorageRequest(request), expected)).toBe(0);
@@ -51,7 +51,7 @@ describe('a storage request', () => {
     expect(Buffer.compare(read, expected)).toBe(0);
   });
 
-  it('that was cut off or changed on the way is read or refused as the generated code does it', () => {
+  it('that was cut off or changed on the way is read or refused as the generated code does it', async () => {
     const read = (decode: () => unknown): unknown => {
       try {
         return decode();
@@ -59,7 +59,7 @@ describe('a storage request', () => {
         return 'refused';
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(requests, fc.nat(), fc.nat(255), fc.boolean(), (request, place, byte, cut) => {
         const encoded = Buffer.from(storagev1.Request.encode(request).finish());
         const at = place % Math.max(1, Math.min(encoded.length, 40));
@@ -82,8 +82,8 @@ describe('a storage request', () => {
 });
 
 describe("etcd's put", () => {
-  it('is read as the generated code does it', () => {
-    fc.assert(
+  it('is read as the generated code does it', async () => {
+    await fc.assert(
       fc.property(fc.oneof(puts, plainPuts), (put) => {
         const encoded = etcdserverpb.PutRequest.encode(put).finish();
         expect(decodePut(encoded)).toEqual(etcdserverpb.PutRequest.decode(encoded));

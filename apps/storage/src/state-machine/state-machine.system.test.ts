@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { keyBytes, SnapshotFormatError } from '@orrery/kv';
 import { raftv1, storagev1 } from '@orrery/proto';
 import { SeededRandom } from '@orrery/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeRequest, encodeSkipRevisions } from './log-command.ts';
 import { StateMachine } from './state-machine.ts';
 import { CHUNK_BYTES_MAX } from './state-snapshot.ts';
@@ -76,8 +76,8 @@ function entries(seed: number, count: number): Uint8Array[] {
 }
 
 describe('the state machine', () => {
-  it('is the same wherever the same entries are applied, to the last byte of its snapshot', () => {
-    fc.assert(
+  it('is the same wherever the same entries are applied, to the last byte of its snapshot', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 300 }), (seed, count) => {
         const [one, other] = [new StateMachine(), new StateMachine()];
         const log = entries(seed, count);
@@ -96,7 +96,7 @@ describe('the state machine', () => {
 
   it('is what it was behind a snapshot, and goes on in the same way', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer(), fc.integer({ min: 1, max: 300 }), async (seed, count) => {
+      fc.property(fc.integer(), fc.integer({ min: 1, max: 300 }), async (seed, count) => {
         const original = new StateMachine();
         const log = entries(seed, count + 100);
         for (const entry of log.slice(0, count)) original.apply(entry);

@@ -58,7 +58,7 @@ export function writeBodies(bodies: readonly WalBody[], target: Buffer, offset: 
 /** The records of one batch; its checksum has been found right. Kinds that this release does not know are an error. */
 export function* readRecords(bytes: Uint8Array): Generator<WalRecord> {
   const view = viewOf(bytes);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + HEAD_BYTES + view.getUint32(at, true);
     yield recordOf(bytes[at + 4] ?? 0, bytes.subarray(at + HEAD_BYTES, end));
     at = end;

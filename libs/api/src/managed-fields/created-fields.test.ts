@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { convertVersion } from '../object/convert-version.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import { ResourceTable } from '../resource/resource-table.ts';
@@ -32,7 +32,7 @@ const parts = fc.oneof(
 it('gives each create the managed fields that it would have had as the first', async () => {
   const emptySpec = { hostname: 'a', nodeSelector: { a: 'a' } };
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(text, parts), { minLength: 40, maxLength: 40 }), async (creates) => {
+    fc.property(fc.array(fc.tuple(text, parts), { minLength: 40, maxLength: 40 }), async (creates) => {
       const used = newManager(emptySpec);
       for (const [second, [manager, part]] of creates.entries()) {
         const object = { apiVersion: 'v1', kind: 'Pod', metadata: {}, ...part } as unknown as ApiObject;

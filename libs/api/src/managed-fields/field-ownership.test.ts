@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deepEqual } from '../object/deep-equal.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { ApplyConflictsError } from './apply-conflicts.ts';
@@ -67,7 +67,7 @@ const ownedBy = (object: ApiObject, name: string) =>
 describe('applying', () => {
   it('twice changes nothing the second time', async () => {
     await fc.assert(
-      fc.asyncProperty(objects, objects, async (first, second) => {
+      fc.property(objects, objects, async (first, second) => {
         const live = await apply(undefined, first, 'alice');
         const once = await apply(live, second, 'bob', true);
         expect(await apply(once, second, 'bob')).toEqual(once);
@@ -77,7 +77,7 @@ describe('applying', () => {
 
   it('makes the object have all that was applied', async () => {
     await fc.assert(
-      fc.asyncProperty(objects, objects, async (first, second) => {
+      fc.property(objects, objects, async (first, second) => {
         const live = await apply(await apply(undefined, first, 'alice'), second, 'bob', true);
         const { managedFields: _, ...metadata } = live.metadata;
         const { added, modified } = compareFields(schema, { ...live, metadata }, second);
@@ -89,7 +89,7 @@ describe('applying', () => {
 
   it('without force leaves what others own as it is', async () => {
     await fc.assert(
-      fc.asyncProperty(objects, objects, async (first, second) => {
+      fc.property(objects, objects, async (first, second) => {
         const live = await apply(undefined, first, 'alice');
         const owned = ownedBy(live, 'alice');
         let result: ApiObject;
@@ -109,7 +109,7 @@ describe('applying', () => {
 
   it('nothing any more removes what only the applier owned', async () => {
     await fc.assert(
-      fc.asyncProperty(objects, async (object) => {
+      fc.property(objects, async (object) => {
         const live = await apply(undefined, object, 'alice');
         const nothing = { kind: 'Thing', apiVersion: 'v1', metadata: { name: 'x' } } as ApiObject;
         const left = await apply(live, nothing, 'alice');
@@ -120,8 +120,8 @@ describe('applying', () => {
 });
 
 describe('merging and comparing', () => {
-  it('agree about equality, and a value merged over itself is itself', () => {
-    fc.assert(
+  it('agree about equality, and a value merged over itself is itself', async () => {
+    await fc.assert(
       fc.property(objects, objects, (a, b) => {
         expect(deepEqual(mergeValues(schema, a, a), a)).toBe(true);
         const merged = mergeValues(schema, a, b);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FieldSet } from './field-set.ts';
 import { formatFieldsV1, parseFieldsV1 } from './fields-v1.ts';
 import { compareElements, fieldElement, keyElement, parseElement, pathText, valueElement } from './path-element.ts';
@@ -21,8 +21,8 @@ const none = new FieldSet();
 const texts = (set: FieldSet) => [...set.paths()].map((path) => path.join(' '));
 
 describe('sets of fields', () => {
-  it('follow the laws of sets', () => {
-    fc.assert(
+  it('follow the laws of sets', async () => {
+    await fc.assert(
       fc.property(sets, sets, sets, (a, b, c) => {
         expect(a.union(b).equals(b.union(a))).toBe(true);
         expect(a.union(b.union(c)).equals(a.union(b).union(c))).toBe(true);
@@ -37,8 +37,8 @@ describe('sets of fields', () => {
     );
   });
 
-  it('hold exactly their paths', () => {
-    fc.assert(
+  it('hold exactly their paths', async () => {
+    await fc.assert(
       fc.property(sets, sets, (a, b) => {
         for (const path of a.paths()) expect(a.has(path)).toBe(true);
         const [inA, inB] = [texts(a), new Set(texts(b))];
@@ -48,8 +48,8 @@ describe('sets of fields', () => {
     );
   });
 
-  it('come back from FieldsV1 as they were, in one order', () => {
-    fc.assert(
+  it('come back from FieldsV1 as they were, in one order', async () => {
+    await fc.assert(
       fc.property(sets, (set) => {
         const written = formatFieldsV1(set);
         const read = parseFieldsV1(JSON.parse(JSON.stringify(written)));
@@ -84,8 +84,8 @@ describe('steps of a path', () => {
     expect(elements.map(parseElement)).toEqual(elements);
   });
 
-  it('stand in one order', () => {
-    fc.assert(
+  it('stand in one order', async () => {
+    await fc.assert(
       fc.property(element, element, element, (a, b, c) => {
         expect(Math.sign(compareElements(a, b))).toBe(-Math.sign(compareElements(b, a)) + 0);
         if (compareElements(a, b) <= 0 && compareElements(b, c) <= 0)

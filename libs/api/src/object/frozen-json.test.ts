@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { freezeJson, frozenCopy } from './frozen-json.ts';
 
 /** Few names and values, so that the neighbours often have the same parts, also in another order. */
@@ -19,8 +19,8 @@ function isFrozenThroughout(value: unknown): boolean {
 }
 
 describe('a frozen copy', () => {
-  it('is what printing and parsing would give, whatever it may share with', () => {
-    fc.assert(
+  it('is what printing and parsing would give, whatever it may share with', async () => {
+    await fc.assert(
       fc.property(json, neighbours, neighbours, (value, first, second) => {
         const copy = frozenCopy(value, first, second);
         expect(JSON.stringify(copy)).toBe(JSON.stringify(value));

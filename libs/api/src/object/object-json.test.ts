@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { convertVersion } from './convert-version.ts';
 import { deepEqual } from './deep-equal.ts';
@@ -29,9 +29,9 @@ describe('the stored form of an object', () => {
     );
   });
 
-  it('comes back as it was, with the revision in it', () => {
+  it('comes back as it was, with the revision in it', async () => {
     const anyJson = fc.dictionary(fc.string(), fc.jsonValue());
-    fc.assert(
+    await fc.assert(
       fc.property(anyJson, anyJson, (annotations, spec) => {
         const object = objectOf({ name: 'a', annotations }, { spec });
         const stored = encodeObject(object);

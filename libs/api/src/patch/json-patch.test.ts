@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { applyJsonPatch, jsonPatchOperationsMax } from './json-patch.ts';
 import { PatchError } from './patch-error.ts';
@@ -23,8 +23,8 @@ describe('a JSON patch', () => {
     expect(JSON.stringify([original, patch])).toBe(before);
   });
 
-  it('undoes an addition by a removal', () => {
-    fc.assert(
+  it('undoes an addition by a removal', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), fc.string(), fc.jsonValue(), (document, key, value) => {
         fc.pre(!Object.hasOwn(document, key));
         const path = `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;

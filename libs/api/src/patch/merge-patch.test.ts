@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { applyMergePatch } from './merge-patch.ts';
 
@@ -20,8 +20,8 @@ describe('a merge patch', () => {
     else expect(() => applyMergePatch(original, patch)).toThrow(error);
   });
 
-  it('changes neither side, and nothing more after it is applied twice', () => {
-    fc.assert(
+  it('changes neither side, and nothing more after it is applied twice', async () => {
+    await fc.assert(
       fc.property(object, object, (original, patch) => {
         const before = JSON.stringify([original, patch]);
         // A list keeps its items' nulls only while it replaces an object.

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { PatchError } from './patch-error.ts';
 import { applyStrategicMergePatch } from './strategic-merge-patch.ts';
@@ -44,8 +44,8 @@ describe('a strategic merge patch', () => {
     expect(JSON.stringify(merged)).toBe(JSON.stringify(order?.expected));
   });
 
-  it('changes nothing when it is empty, and nothing more when it is applied twice', () => {
-    fc.assert(
+  it('changes nothing when it is empty, and nothing more when it is applied twice', async () => {
+    await fc.assert(
       fc.property(pod, pod, (original, patch) => {
         expect(applyStrategicMergePatch('api.core.v1.Pod', original, {})).toEqual(original);
         const once = applyStrategicMergePatch('api.core.v1.Pod', original, patch);
@@ -54,8 +54,8 @@ describe('a strategic merge patch', () => {
     );
   });
 
-  it('has every container of both sides, those of the patch as the patch says', () => {
-    fc.assert(
+  it('has every container of both sides, those of the patch as the patch says', async () => {
+    await fc.assert(
       fc.property(pod, pod, (original, patch) => {
         const merged = applyStrategicMergePatch('api.core.v1.Pod', original, patch).spec.containers;
         const names = [...original.spec.containers, ...patch.spec.containers].map(({ name }) => name);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { base64Decode } from '@bufbuild/protobuf/wire';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeProtobuf, encodeProtobuf, encodeWatchFrame } from './envelope.ts';
 import { ProtobufError } from './protobuf-error.ts';
 
@@ -45,11 +45,11 @@ describe('application/vnd.kubernetes.protobuf', () => {
     );
   });
 
-  it('refuses whatever is not of the format, and only with its own error', () => {
+  it('refuses whatever is not of the format, and only with its own error', async () => {
     const [first] = captured;
     const good = base64Decode(first?.bytes ?? '');
     const damaged = fc.tuple(fc.nat(good.length - 1), fc.nat(255), fc.nat(good.length));
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ([at, byte, length]) => {
         const bytes = good.slice(0, length);
         if (at < length) bytes[at] = byte;

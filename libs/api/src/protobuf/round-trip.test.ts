@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeProtobuf, encodeProtobuf } from './envelope.ts';
 import { type WireField, type WireMessage, WireSchemas } from './wire-schema.ts';
 
 describe('every kind in protobuf', () => {
   const schemas = WireSchemas.builtIn();
 
-  it.each(schemas.kinds().map((kind) => ({ kind })))('gives back every $kind that it wrote', ({ kind }) => {
+  it.each(schemas.kinds().map((kind) => ({ kind })))('gives back every $kind that it wrote', async ({ kind }) => {
     const [group = '', version = '', name = ''] = kind.split('/');
     const apiVersion = group === '' ? version : `${group}/${version}`;
     const message = schemas.messageOf(apiVersion, name);
@@ -15,7 +15,7 @@ describe('every kind in protobuf', () => {
       const object = { ...fields, apiVersion, kind: name };
       expect(decodeProtobuf(encodeProtobuf(object))).toEqual(object);
     });
-    fc.assert(property, { numRuns: 3, seed: 1 });
+    await fc.assert(property, { numRuns: 3, seed: 1 });
   });
 });
 

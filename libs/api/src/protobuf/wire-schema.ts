@@ -6,8 +6,7 @@ export type WireScalar = 'string' | 'bytes' | 'int32' | 'int64' | 'bool' | 'doub
 
 /** What one value of a field is on the wire. `name` of a message is that of its type in `TypeSchemas`. */
 export type WireValue =
-  | { readonly kind: 'scalar'; readonly scalar: WireScalar }
-  | { readonly kind: 'message'; readonly name: string };
+  { readonly kind: 'scalar'; readonly scalar: WireScalar } | { readonly kind: 'message'; readonly name: string };
 
 export interface WireField {
   readonly number: number;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalQuantity, Quantity } from './quantity.ts';
 
 const suffix = fc.constantFrom('', 'n', 'u', 'm', 'k', 'M', 'G', 'Ki', 'Mi', 'Gi', 'e3', 'e-3');
@@ -70,16 +70,16 @@ describe('a quantity', () => {
     expect(Quantity.parse('1e999999999').compare(Quantity.parse('1E'))).toBeGreaterThan(0);
   });
 
-  it('reads back what it writes', () => {
-    fc.assert(fc.property(quantity, (q) => Quantity.parse(q.toString()).equals(q)));
+  it('reads back what it writes', async () => {
+    await fc.assert(fc.property(quantity, (q) => Quantity.parse(q.toString()).equals(q)));
   });
 
-  it('has one canonical form', () => {
-    fc.assert(fc.property(quantity, (q) => canonicalQuantity(q.toString()) === q.toString()));
+  it('has one canonical form', async () => {
+    await fc.assert(fc.property(quantity, (q) => canonicalQuantity(q.toString()) === q.toString()));
   });
 
-  it('adds like numbers do', () => {
-    fc.assert(
+  it('adds like numbers do', async () => {
+    await fc.assert(
       fc.property(quantity, quantity, (a, b) => {
         expect(a.add(b).equals(b.add(a))).toBe(true);
         expect(a.add(b).sub(b).equals(a)).toBe(true);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ResourceTable } from '../resource/resource-table.ts';
 import { kubernetesVersions } from '../version/versioned-fact.ts';
 import { featureGateWarnings } from './feature-gate-warnings.ts';
@@ -35,7 +35,7 @@ describe('feature gates', () => {
     expect(() => parseFeatureGates('ImageVolume')).toThrow('Name=true or Name=false, not as "ImageVolume"');
   });
 
-  it('and versions are parsed or rejected with a message, whatever the text', () => {
+  it('and versions are parsed or rejected with a message, whatever the text', async () => {
     const unit = fc.constantFrom('1.35', 'v', '.', 'x', '=', ',', ':', 'true', 'constructor', '__proto__', ' ', '\n');
     const property = fc.property(fc.string({ unit }), fc.boolean(), (text, isVersion) => {
       try {
@@ -45,7 +45,7 @@ describe('feature gates', () => {
         return error instanceof ReleaseChoiceError;
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 2000 });
+    await fc.assert(property, { seed: 1, numRuns: 2000 });
   });
 
   it('that cannot be honoured are named, and change nothing', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Namespace, NetworkPolicy, Pod } from '../objects.ts';
 import { type AddressRange, covers, merged, rangesOf, rangeText, without } from './address-ranges.ts';
 import { planIsolation } from './plan-isolation.ts';
@@ -88,7 +88,7 @@ describe('planIsolation', () => {
   });
 });
 
-it('a block without its exceptions has the addresses that their prefixes say', () => {
+it('a block without its exceptions has the addresses that their prefixes say', async () => {
   const block = fc.tuple(fc.nat(255), fc.nat(8));
   const ranges = ([last, free]: [number, number]) => rangesOf(`200.0.0.${last}/${32 - free}`);
   const property = fc.property(block, fc.array(block, { maxLength: 3 }), fc.nat(255), (whole, holes, address) => {
@@ -96,5 +96,5 @@ it('a block without its exceptions has the addresses that their prefixes say', (
     const left = merged(without(ranges(whole), holes.flatMap(ranges)));
     return ranges([address, 0]).some((one) => covers(left, one)) === (has(whole) && !holes.some(has));
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });

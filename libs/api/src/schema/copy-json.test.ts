@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { copyJson } from './copy-json.ts';
 
 describe('copyJson', () => {
-  it('copies every JSON value as structuredClone does, in the same order of fields', () => {
+  it('copies every JSON value as structuredClone does, in the same order of fields', async () => {
     const value = fc.letrec((tie) => ({
       value: fc.oneof(
         { depthSize: 'small' },
@@ -18,7 +18,7 @@ describe('copyJson', () => {
         })
         .map((fields) => Object.fromEntries(fields)),
     })).value;
-    fc.assert(
+    await fc.assert(
       fc.property(value, (original) => {
         const copy = copyJson(original);
         expect(described(copy)).toEqual(described(structuredClone(original)));

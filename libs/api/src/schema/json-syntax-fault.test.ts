@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { jsonSyntaxFault } from './json-syntax-fault.ts';
 
@@ -13,14 +13,14 @@ describe('what is wrong with a text that is no JSON', () => {
     expect(jsonSyntaxFault(text)).toBe(fault);
   });
 
-  it('is found where JSON.parse finds it: each text that it refuses has a fault before its end, or ends too early', () => {
+  it('is found where JSON.parse finds it: each text that it refuses has a fault before its end, or ends too early', async () => {
     const almostJson = fc
       .tuple(fc.json(), fc.nat(), fc.constantFrom('{', '}', '[', ']', ',', ':', '"', '\\', 'x', '-', '.', '\n'))
       .map(([text, at, char]) => {
         const cut = at % (text.length + 1);
         return text.slice(0, cut) + char + text.slice(cut);
       });
-    fc.assert(
+    await fc.assert(
       fc.property(almostJson, (text) => {
         const fault = jsonSyntaxFault(text);
         // A whole value and nothing behind it: only then does the scan come to the end without a fault.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJsonStrict } from './parse-json-strict.ts';
 
 describe('strict JSON', () => {
@@ -16,8 +16,8 @@ describe('strict JSON', () => {
     expect(parseJsonStrict(text)).toMatchObject({ value: JSON.parse(text), duplicateFields: duplicates });
   });
 
-  it('finds nothing in what JSON.stringify writes', () => {
-    fc.assert(
+  it('finds nothing in what JSON.stringify writes', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => parseJsonStrict(JSON.stringify(value)).duplicateFields.length === 0),
     );
   });

@@ -62,7 +62,7 @@ const blank = 0x20;
 /** Strings with a colon behind them, in a text that is known to be JSON. */
 function keysOfText(text: string): number {
   let count = 0;
-  for (let start = text.indexOf('"'); start >= 0; ) {
+  for (let start = text.indexOf('"'); start >= 0;) {
     const end = closingQuote(text, start);
     let behind = end + 1;
     while (text.charCodeAt(behind) <= blank) behind += 1;

@@ -168,7 +168,7 @@ function scan(text: string): Token[] {
 /** The longest symbol first. */
 function scanSymbols(run: string): Token[] {
   const tokens: Token[] = [];
-  for (let at = 0; at < run.length; ) {
+  for (let at = 0; at < run.length;) {
     const text = run.slice(at, at + 2) in symbols ? run.slice(at, at + 2) : run.slice(at, at + 1);
     tokens.push({ kind: symbols[text] ?? 'error', text });
     at += text.length;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { labelSelectorMatcher, parseLabelSelector } from './label-selector.ts';
 import { SelectorError } from './selector-error.ts';
 
@@ -64,8 +64,8 @@ describe('a label selector as text', () => {
     expect(refusalOf(text)).toBe(message);
   });
 
-  it('means the same when it is written out again', () => {
-    fc.assert(
+  it('means the same when it is written out again', async () => {
+    await fc.assert(
       fc.property(fc.array(requirement, { maxLength: 4 }), labels, (requirements, set) => {
         const selector = parseLabelSelector(requirements.join(','));
         const again = parseLabelSelector(selector.toString());
@@ -75,8 +75,8 @@ describe('a label selector as text', () => {
     );
   });
 
-  it('matches exactly where each of its requirements does', () => {
-    fc.assert(
+  it('matches exactly where each of its requirements does', async () => {
+    await fc.assert(
       fc.property(fc.array(requirement, { minLength: 1, maxLength: 4 }), labels, (requirements, set) => {
         const each = requirements.every((text) => parseLabelSelector(text).matches(set));
         expect(parseLabelSelector(requirements.join(',')).matches(set)).toBe(each);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Pod } from '../generated/kinds.ts';
 import { appliedRules } from './applied-rules.ts';
 import { readContainerScript } from './container-script.ts';
@@ -62,8 +62,8 @@ describe('a SimulatedPodRule', () => {
   });
 });
 
-it('reads any value of the annotations without throwing', () => {
-  fc.assert(
+it('reads any value of the annotations without throwing', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.constantFrom('exec', 'http', 'log', 'exit-code'), (value, key) => {
       for (const applied of [value, { containers: value }, { containers: { main: { [key]: value } } }]) {
         const { exec, http } = readContainerScript('main', { [rulesAnnotation]: JSON.stringify(applied) });
@@ -74,9 +74,9 @@ it('reads any value of the annotations without throwing', () => {
   );
 });
 
-it('matches wildcards as a regular expression does', () => {
+it('matches wildcards as a regular expression does', async () => {
   const text = (...letters: string[]) => fc.string({ unit: fc.constantFrom(...letters), maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(text('a', 'b', '*'), text('a', 'b'), (pattern, given) => {
       expect(matchesWildcard(pattern, given)).toBe(new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(given));
     }),

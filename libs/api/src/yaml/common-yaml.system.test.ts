@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Document, parseAllDocuments, stringify } from 'yaml';
 import { readCommonYaml } from './common-yaml.ts';
 import { readYamlBody } from './read-yaml.ts';
@@ -32,17 +32,17 @@ describe('the one-pass reader of YAML', () => {
     lineWidth: fc.constantFrom(0, 60),
   });
 
-  it('reads values in every style as the library does', () => {
+  it('reads values in every style as the library does', async () => {
     const property = fc.property(value, style, (spec, options) => {
       const written = stringify({ spec }, options);
       expect(JSON.stringify(common(written))).toBe(
         JSON.stringify({ value: byLibrary(written).toJS(), repeatedKeys: [] }),
       );
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  it('agrees with the library on any text that it accepts', () => {
+  it('agrees with the library on any text that it accepts', async () => {
     const pieces =
       'a|b|1|~|: |:|- |-|? |\n|\n|\n  |\n  |\n    | |\t|[|]|{|}|, |"|\'| #c|&x |*x|<<: |!!str |>|>-|\\|a: |a:\n';
     const piece = fc.constantFrom(...pieces.split('|'), '|', '|+', '|2');
@@ -56,7 +56,7 @@ describe('the one-pass reader of YAML', () => {
       expect(document.errors).toEqual([]);
       expect(read).toEqual({ value: document.toJS(), repeatedKeys: expect.anything() });
     });
-    fc.assert(property, { ...runs, numRuns: 10 * runs.numRuns });
+    await fc.assert(property, { ...runs, numRuns: 10 * runs.numRuns });
   });
 
   it.each([

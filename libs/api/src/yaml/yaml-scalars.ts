@@ -33,7 +33,7 @@ export function readPlain(cursor: YamlCursor, parentIndent: number | undefined):
   const inFlow = parentIndent === undefined;
   let value = '';
   let fold = '';
-  for (let start = cursor.at; ; ) {
+  for (let start = cursor.at; ;) {
     const end = plainEnd(text, start, inFlow);
     if (end === start) return value;
     value += fold + text.slice(start, end);
@@ -80,7 +80,7 @@ export function readQuoted(cursor: YamlCursor): string {
   if (end === text.length) throw cursor.uncommon();
   const pieces: string[] = [];
   let taken = cursor.at + 1;
-  for (cursor.at = taken; cursor.at < end; ) {
+  for (cursor.at = taken; cursor.at < end;) {
     const start = cursor.at;
     const replacement = readSpecial(cursor, quote);
     if (replacement === undefined) continue;
@@ -152,7 +152,7 @@ export function readBlockScalar(cursor: YamlCursor, parentIndent: number): strin
 /** That of the first line with content; no empty line before it may be longer. */
 function detectedIndent(cursor: YamlCursor, parentIndent: number): number {
   let longest = 0;
-  for (let at = cursor.at; ; ) {
+  for (let at = cursor.at; ;) {
     const spaces = spacesAt(cursor.text, at);
     const character = cursor.text.charAt(at + spaces);
     if (character === '' || (character !== '\n' && spaces <= parentIndent)) return Infinity;

@@ -30,7 +30,7 @@ function decoded(bytes: Uint8Array): string {
 
 /** What is wrong with the first character that is not UTF-8. */
 function utf8Fault(bytes: Uint8Array): string {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const width = widthOf(bytes[at] ?? 0);
     if (width === 0) return 'invalid leading UTF-8 octet';
     if (at + width > bytes.length) return 'incomplete UTF-8 octet sequence';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { memoryFile } from '../testing/memory-file.ts';
 import { contentOf, fileOf } from '../testing/small-files.ts';
 import { BoltDamagedError, BoltVersionError, NotBoltError } from './bolt-errors.ts';
@@ -60,7 +60,7 @@ describe('the reader', () => {
 
   it('ends with an answer or a typed error whatever byte is changed', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(file.length - 1), fc.nat(255), async (at, byte) => {
+      fc.property(fc.nat(file.length - 1), fc.nat(255), async (at, byte) => {
         const outcome = await readAll(changed(at, byte)).catch((error: unknown) => error);
         const expected = [undefined, BoltDamagedError, BoltVersionError, NotBoltError];
         expect(expected).toContain(outcome === undefined ? undefined : (outcome as Error).constructor);

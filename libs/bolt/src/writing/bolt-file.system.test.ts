@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PAGE_HEADER_BYTES, PageFlag, readPageHeader, viewOf } from '../format/page.ts';
 import { bucketsOf, type Content, contentOf, fileOf, planned } from '../testing/small-files.ts';
 import { planBoltFile } from './bolt-file.ts';
@@ -13,7 +13,7 @@ const contents: fc.Arbitrary<Content> = fc.dictionary(names, pairs, { maxKeys: 5
 /** Each page of the file, what it goes on over skipped. */
 function pagesOf(file: Uint8Array, pageBytes: number) {
   const headers = [];
-  for (let at = 0; at < file.length; ) {
+  for (let at = 0; at < file.length;) {
     const header = readPageHeader(viewOf(file.subarray(at, at + PAGE_HEADER_BYTES)));
     expect(header.id).toBe(at / pageBytes);
     headers.push(header);
@@ -25,7 +25,7 @@ function pagesOf(file: Uint8Array, pageBytes: number) {
 describe('a written file', () => {
   it('reads as what went in, and is as large as was planned', async () => {
     await fc.assert(
-      fc.asyncProperty(contents, fc.constantFrom(1024, 4096), async (content, pageBytes) => {
+      fc.property(contents, fc.constantFrom(1024, 4096), async (content, pageBytes) => {
         const file = fileOf(content, pageBytes);
         expect(file.length).toBe(planned(bucketsOf(content), pageBytes).bytes);
         expect(await contentOf(file)).toEqual({ ...content });

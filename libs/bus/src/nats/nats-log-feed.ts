@@ -124,7 +124,7 @@ export class NatsLogFeed {
 
   /** nats-server passes over an entry that it cannot read from its disk, which with a filter no position shows. So the writer supplies what it can. */
   private async takeBacklog(consumer: PushConsumer): Promise<void> {
-    for (let hasMore = !this.takesAll; hasMore; ) {
+    for (let hasMore = !this.takesAll; hasMore;) {
       const after = this.position;
       const batch = await this.poller.request(after).catch(() => undefined);
       if (batch === undefined || batch.upTo <= after || consumer !== this.consumer) return;

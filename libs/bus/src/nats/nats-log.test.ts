@@ -229,7 +229,7 @@ describe('a log whose files are gone', () => {
   }
 
   async function writeUntilRefused(writer: Log, from: number): Promise<void> {
-    for (let position = from; position < from + 10_000; ) {
+    for (let position = from; position < from + 10_000;) {
       try {
         await writer.append(entry(position, 'pods', 512 * 1024), position - 1);
         position += 1;

@@ -206,7 +206,7 @@ export class NatsLog implements Log {
 
   private async appendAfter(before: LogPosition, entry: LogEntry, previous: LogPosition): Promise<void> {
     let backoff: Backoff | undefined;
-    for (let nobodyCount = 0; ; ) {
+    for (let nobodyCount = 0; ;) {
       const outcome = await this.publish(entry, before - this.sequenceOffset);
       if (outcome.kind === 'written') return;
       const last = await this.lastPosition();

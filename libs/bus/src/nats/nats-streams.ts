@@ -145,7 +145,7 @@ export class NatsStreams implements Streams {
   async read(key: StreamKey, after: number, count: number): Promise<StoredEvent[]> {
     const { last_seq: last = 0, num_deleted: deleted = 0 } = (await this.info(key))?.state ?? {};
     const events: StoredEvent[] = [];
-    for (let position = Math.max(after, last - count - deleted); position < last; ) {
+    for (let position = Math.max(after, last - count - deleted); position < last;) {
       const found = await this.peek(key, position);
       if (!found || found.sequence > last) break;
       events.push(found);

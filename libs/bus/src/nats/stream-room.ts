@@ -11,7 +11,7 @@ export interface Room {
 
 /** Calls `change` with as many bytes as the broker has room for, and with a replica less while one of its servers is away. */
 export async function withRoom(wanted: Room, change: (room: Room) => Promise<void>): Promise<void> {
-  for (let room: Room | undefined = wanted; ; ) {
+  for (let room: Room | undefined = wanted; ;) {
     try {
       return await change(room);
     } catch (error) {

@@ -35,7 +35,7 @@ export function blockChecksum(stream: string, block: number): Checksum {
 export function readBlock(data: Buffer, checksum: Checksum, verifiedBytes = 0): BlockContents {
   const records: BlockRecord[] = [];
   let damagedAt: number | undefined;
-  for (let offset = 0; offset < data.length; ) {
+  for (let offset = 0; offset < data.length;) {
     const bytes = recordAt(data, offset);
     if (bytes && (offset < verifiedBytes || isIntact(bytes, checksum))) {
       const isDeletion = (bytes.readUInt8(11) & (erasedBit | tombstoneBit)) !== 0;

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { natsTestServer } from '../testing/nats-test-server.ts';
 import { ReplicaAudit } from './replica-audit.ts';
 
@@ -43,5 +43,5 @@ it('comes to a verdict on any bytes', async () => {
     const audit = new ReplicaAudit([replicaOf(() => Buffer.concat(records))]);
     expect(await audit.findsDivergence()).toEqual(expect.any(Boolean));
   };
-  await fc.assert(fc.asyncProperty(fc.array(record), judges), { seed: 1 });
+  await fc.assert(fc.property(fc.array(record), judges), { seed: 1 });
 });

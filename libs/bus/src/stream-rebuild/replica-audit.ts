@@ -60,7 +60,7 @@ export class ReplicaAudit {
 /** Up to the first incomplete one. */
 function recordsIn(data: Buffer, block: number, offset: number): BlockRecord[] {
   const records: BlockRecord[] = [];
-  for (let at = 0; at + headerBytes <= data.length; ) {
+  for (let at = 0; at + headerBytes <= data.length;) {
     const length = data.readUInt32LE(at) & 0x7fff_ffff;
     if (length < headerBytes || at + length > data.length) break;
     const sequence = Number(data.readBigInt64LE(at + 4));

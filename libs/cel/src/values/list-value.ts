@@ -48,8 +48,6 @@ export class ListValue implements Iterable<CelValue> {
 
 /** `x-kubernetes-list-type` and the keys of a `map` list, as field names of the values. */
 export type ListSemantics =
-  | { readonly type: 'atomic' }
-  | { readonly type: 'set' }
-  | { readonly type: 'map'; readonly keys: readonly string[] };
+  { readonly type: 'atomic' } | { readonly type: 'set' } | { readonly type: 'map'; readonly keys: readonly string[] };
 
 const atomic: ListSemantics = { type: 'atomic' };

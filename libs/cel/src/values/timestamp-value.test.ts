@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { ipAddressText, parseIpAddress } from '@orrery/api/objects';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DurationValue } from './duration-value.ts';
 import { TimestampValue } from './timestamp-value.ts';
 
 describe('a timestamp', () => {
-  it('is the moment that its text names, in all years', () => {
-    fc.assert(
+  it('is the moment that its text names, in all years', async () => {
+    await fc.assert(
       fc.property(
         fc.bigInt({ min: -62_135_596_800n, max: 253_402_300_799n }),
         fc.nat(999_999_999),
@@ -44,8 +44,8 @@ describe('a duration', () => {
 });
 
 describe('an address', () => {
-  it('is written in its canonical form', () => {
-    fc.assert(
+  it('is written in its canonical form', async () => {
+    await fc.assert(
       fc.property(fc.ipV6(), (text) => {
         const address = parseIpAddress(text);
         if (address === undefined) throw new Error(text);

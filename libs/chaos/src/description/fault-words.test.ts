@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChaosError } from './chaos-error.ts';
 import { checkExperiment } from './experiment.ts';
 import { faultField, faultKinds } from './fault.ts';
@@ -52,7 +52,7 @@ describe('a fault in words', () => {
     expect(() => read(line)).toThrow(message);
   });
 
-  it('is refused with a ChaosError, or reads the same from its own text', () => {
+  it('is refused with a ChaosError, or reads the same from its own text', async () => {
     const name = fc.constantFrom(...Object.keys(faultField.schema.properties as object));
     const value = fc.oneof(
       fc.constantFrom('1', '0.0000001', '5%', '2s', '-1m', 'true', 'in', 'a=b'),
@@ -68,7 +68,7 @@ describe('a fault in words', () => {
       }
       expect(read(faultText(fault))).toEqual(fault);
     });
-    fc.assert(property, { seed: 1, numRuns: 500 });
+    await fc.assert(property, { seed: 1, numRuns: 500 });
   });
 });
 

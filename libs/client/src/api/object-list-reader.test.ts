@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ApiObject, ObjectList } from '@orrery/api/objects';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ObjectListReader } from './object-list-reader.ts';
 
 function readWith(wholeBytesMax: number, text: string, cuts: readonly number[]): ObjectList<ApiObject> {
@@ -25,12 +25,12 @@ describe.each([0, 100, 1e6])('an object list that is read while it comes, beyond
     note: fc.string({ unit: 'binary' }),
   });
 
-  it('is what JSON.parse makes of the whole, wherever it is cut and however it is laid out', () => {
+  it('is what JSON.parse makes of the whole, wherever it is cut and however it is laid out', async () => {
     const property = fc.property(list, fc.array(fc.nat(), { maxLength: 12 }), fc.nat(3), (value, cuts, indent) => {
       const text = JSON.stringify(value, undefined, indent);
       expect(read(text, cuts)).toEqual(JSON.parse(text));
     });
-    fc.assert(property, { seed: 41, numRuns: 100 });
+    await fc.assert(property, { seed: 41, numRuns: 100 });
   });
 
   it('may come byte by byte, with its items before its metadata', () => {

@@ -39,7 +39,7 @@ export class ObjectListReader<T extends ApiObject> {
     if (this.bytes <= this.wholeBytesMax) return;
     for (const { buffer, byteOffset, byteLength } of this.unread.splice(0)) {
       const text = Buffer.from(buffer, byteOffset, byteLength);
-      for (let from = 0; from < text.length; )
+      for (let from = 0; from < text.length;)
         from = this.isInItems ? this.takeItems(text, from) : this.takeFrame(text, from);
     }
   }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import { checkModes } from '../modes/fit-to-mode.ts';
 import { fieldEntries } from '../spec/spec-fields.ts';
@@ -83,7 +83,7 @@ describe('a specification in a file', () => {
   });
 });
 
-it('any value of a field is rejected as a usage error, or survives the way through its flag', () => {
+it('any value of a field is rejected as a usage error, or survives the way through its flag', async () => {
   const words = fc.constantFrom(
     '1',
     '3',
@@ -103,7 +103,7 @@ it('any value of a field is rejected as a usage error, or survives the way throu
   const fields = fieldEntries.filter(([, { kind }]) => !kind.file).map(([field]) => field);
   const saysSomething = ([, value]: [string, unknown]) => !['false', '[]', '{}'].includes(JSON.stringify(value));
   const said = (spec: object) => Object.entries(spec).filter(saysSomething);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...fields), values, (field, value) => {
       let spec: object;
       try {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import { nodeMount, publishedPort } from './host-mappings.ts';
 
@@ -15,8 +15,8 @@ it.each(['80', '0:80', '80:65536', 'localhost:1:2', '1:2/sctp'])('rejects --publ
   expect(() => publishedPort(text)).toThrow(UsageError);
 });
 
-it('keeps any host path of --node-mount as it is', () => {
-  fc.assert(
+it('keeps any host path of --node-mount as it is', async () => {
+  await fc.assert(
     fc.property(fc.string(), (name) => {
       expect(nodeMount(`node-1=/${name}:/srv//site/:ro`)).toEqual({
         node: 'node-1',
@@ -28,9 +28,9 @@ it('keeps any host path of --node-mount as it is', () => {
   );
 });
 
-it('parses any text, or rejects it as a usage error', () => {
+it('parses any text, or rejects it as a usage error', async () => {
   const texts = fc.string({ unit: fc.constantFrom('80', ':', '/', '=', '[', ']', '.', 'udp', 'ro') });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.constantFrom(publishedPort, nodeMount), (text, parse) => {
       try {
         return 'node' in parse(text);

@@ -1,11 +1,7 @@
 import { type CustomResourceDefinition, type CustomResourceDefinitionCondition, deepEqual } from '@orrery/api';
 
 export type ConditionType =
-  | 'Established'
-  | 'NamesAccepted'
-  | 'NonStructuralSchema'
-  | 'Terminating'
-  | 'KubernetesAPIApprovalPolicyConformant';
+  'Established' | 'NamesAccepted' | 'NonStructuralSchema' | 'Terminating' | 'KubernetesAPIApprovalPolicyConformant';
 
 /** A condition without its time. */
 export interface ConditionState {

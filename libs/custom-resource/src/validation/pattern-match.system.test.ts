@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { runAtOnce } from '@orrery/api';
 import { boundedRegex } from '@orrery/cel';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { matchesPattern } from './pattern-match.ts';
 
 const atoms = ['a', 'b', 'K', '😀', '.', '(?s:.)', '(?i:k)', '[ab]', '[^a]', '\\pL', '\\s', '\\n', '[^\\s\\S]', ''];
@@ -23,8 +23,8 @@ const text = fc.string({
   maxLength: 6,
 });
 
-it('matches in slices exactly what re2js matches', () => {
-  fc.assert(
+it('matches in slices exactly what re2js matches', async () => {
+  await fc.assert(
     fc.property(pattern, text, fc.boolean(), (part, text, isWhole) => {
       const pattern = isWhole ? `^(?:${part})$` : part;
       expect(runAtOnce(matchesPattern(text, pattern, 1))).toBe(boundedRegex(pattern).test(text));

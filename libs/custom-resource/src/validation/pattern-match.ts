@@ -64,7 +64,7 @@ class PatternSearch {
   /** Follows about `stepsMax` instructions; `undefined` where the result is still open. */
   advance(stepsMax: number): boolean | undefined {
     const { program, text, followedAt } = this;
-    for (let steps = 0; steps <= stepsMax; ) {
+    for (let steps = 0; steps <= stepsMax;) {
       const { position, pending } = this;
       const codePoint = text.codePointAt(position) ?? -1;
       const holding = conditionsBetween(position === 0 ? -1 : text.charCodeAt(position - 1), codePoint);

@@ -1,10 +1,10 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lazyObjectOf } from './lazy-object.ts';
 
 const parsed = (json: string) => lazyObjectOf({ object: Buffer.from(json) });
 
-it('gives what JSON.parse gives, also where other fields and strings resemble managedFields', () => {
+it('gives what JSON.parse gives, also where other fields and strings resemble managedFields', async () => {
   const text = fc.string({ unit: fc.constantFrom('}]', '"', '\\', ',', '}', 'é', '"managedFields":[{'), maxLength: 3 });
   // Once V8 13 has parsed a key with a backslash, its JSON.parse can take another escaped key for that one.
   const keys = text.map((key) => key.replaceAll('\\', ''));
@@ -12,7 +12,7 @@ it('gives what JSON.parse gives, also where other fields and strings resemble ma
   const managedFields = fc.array(fc.record({ manager: text, fieldsV1 }), { maxLength: 2 });
   const metadata = fc.record({ name: text, managedFields, owners: managedFields }, { requiredKeys: [] });
   const objects = fc.record({ data: metadata, metadata, spec: metadata }, { requiredKeys: ['metadata'] });
-  fc.assert(
+  await fc.assert(
     fc.property(objects, (object) => {
       const json = JSON.stringify(object);
       expect(JSON.stringify(parsed(json))).toBe(json);

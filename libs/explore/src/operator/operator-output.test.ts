@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { OperatorOutput } from './operator-output.ts';
 
 const trace =
@@ -8,7 +8,7 @@ const trace =
 it.each([
   `panic: boom\n\n${trace}`,
   `${JSON.stringify({ msg: 'Observed a panic', panic: 'boom', stacktrace: trace })}\n`,
-])('finds the place of a panic among other output, however that is cut into chunks: %#', (panic) => {
+])('finds the place of a panic among other output, however that is cut into chunks: %#', async (panic) => {
   const property = fc.property(fc.string({ unit: 'binary' }), fc.nat(panic.length), (noise, cut) => {
     const output = new OperatorOutput();
     output.add(`${noise}\n${panic.slice(0, cut)}`);
@@ -17,5 +17,5 @@ it.each([
     expect(output.panicPlace).toBe('sync.go:42');
     expect(output.excerpt).toContain('boom');
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });

@@ -30,7 +30,7 @@ export function decodeBlock(payload: Uint8Array): Buffer[] {
   // An idle cluster writes small blocks, and each would keep a whole chunk in memory.
   const plain = output.length < blockBytes / 2 ? Buffer.from(output) : output;
   const records: Buffer[] = [];
-  for (let at = 0; at < plain.length; ) {
+  for (let at = 0; at < plain.length;) {
     const start = at + lengthBytes;
     at = start + plain.readUInt32LE(at);
     if (at > plain.length) throw new RangeError('a record is longer than its block');

@@ -118,7 +118,7 @@ export class SegmentReader {
 
   /** The bytes of `records`, from the position `first` on, for each block. Reads no block only for one of `others`. */
   private async *batches(index: SegmentIndex, records: readonly number[], others?: OtherObjects) {
-    for (let next = 0; next < records.length; ) {
+    for (let next = 0; next < records.length;) {
       if (others?.includes(records[next] as number)) {
         next++;
         continue;

@@ -56,7 +56,7 @@ export class RemoteHistory implements History {
 
   async changes(query: ChangeQuery): Promise<Change[]> {
     const found: Change[] = [];
-    for (let rest = query; ; ) {
+    for (let rest = query; ;) {
       const { events } = await this.query({ ...rest, method: Method.METHOD_CHANGES, revision: rest.upTo });
       found.push(...events.map(changeOf));
       const last = events[changesPerResponseMax - 1]?.revision;

@@ -61,7 +61,7 @@ async function versionBefore(history: History, change: Change): Promise<ObjectVe
 }
 
 async function* newestFirst(history: History, ref: ObjectRef, from: number): AsyncIterable<Change> {
-  for (let upTo = from; ; ) {
+  for (let upTo = from; ;) {
     const page = await history.changes({ ...refOf(ref), upTo, limit: pageSize, newestFirst: true });
     yield* page;
     const oldest = page[pageSize - 1];

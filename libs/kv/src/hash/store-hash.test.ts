@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { storagev1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { putCommand } from '../command.ts';
 import { keyBytes } from '../key.ts';
 import { CompactedError, FutureRevisionError } from '../kv-errors.ts';
@@ -79,8 +79,8 @@ describe('the hash of a store', () => {
     expect(script.hash()).toBe(37675723);
   });
 
-  it('does not depend on how far memory has been freed, and on nothing but the history', () => {
-    fc.assert(
+  it('does not depend on how far memory has been freed, and on nothing but the history', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const [one, other] = [new KvStore(), new KvStore()];
         const [modelOne, modelOther] = [new ObviousStore(), new ObviousStore()];

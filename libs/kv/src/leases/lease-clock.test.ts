@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LeaseClock } from './lease-clock.ts';
 import type { Lease } from './lease-table.ts';
 
@@ -37,7 +37,7 @@ describe('the lease clock', () => {
     expect(clock.expired(30_000, 2)).toEqual(['2', '3']);
   });
 
-  it('never lets a lease end before its time from the last moment at which somebody may have counted on it', () => {
+  it('never lets a lease end before its time from the last moment at which somebody may have counted on it', async () => {
     const moves = fc.array(
       fc.record({
         wait: fc.nat(8_000),
@@ -45,7 +45,7 @@ describe('the lease clock', () => {
         id: fc.constantFrom('1', '2', '3'),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(moves, (steps) => {
         const clock = new LeaseClock();
         const leases = new Map<string, Lease>();

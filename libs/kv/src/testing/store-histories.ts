@@ -1,5 +1,5 @@
 import { storagev1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { keyBytes } from '../key.ts';
 import { isKvError } from '../kv-errors.ts';
 import type { KvStore } from '../kv-store.ts';

@@ -50,7 +50,7 @@ export class PackedSlab {
   /** A copy, so that the reader does not hold a whole block. */
   read(offset: number, length: number): Buffer {
     const data = Buffer.allocUnsafe(length);
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const packed = this.blocks[Math.floor((offset + done) / blockBytes)] as Uint8Array;
       done += this.unpacked.of(packed).copy(data, done, (offset + done) % blockBytes);
     }

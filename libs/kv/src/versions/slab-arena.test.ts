@@ -84,9 +84,11 @@ describe('the slab arena', () => {
       arena.bytes(arena.reservedSlab).set(bytes, offset);
       return { slab: arena.reservedSlab, offset, bytes };
     });
-    // Two reads of a plain record are the same memory; a compressed one is copied.
-    const isPlain = ({ slab, offset }: Place) =>
-      arena.read(slab, offset, 1).buffer === arena.read(slab, offset, 5_000).buffer;
+    // Two reads of a plain record are the same memory; a compressed one is copied, maybe into one pool.
+    const isPlain = ({ slab, offset }: Place) => {
+      const [short, long] = [arena.read(slab, offset, 1), arena.read(slab, offset, 5_000)];
+      return short.buffer === long.buffer && short.byteOffset === long.byteOffset;
+    };
     const plain = places.filter((place) => place.offset < 50_000 && isPlain(place));
     expect(plain.at(0)).not.toBe(places[0]);
     expect(new Set(plain.map(({ slab }) => slab)).size).toBeLessThanOrEqual(6);

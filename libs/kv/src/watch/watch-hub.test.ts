@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { storagev1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { putCommand } from '../command.ts';
 import type { Change } from '../history/changes.ts';
 import { keyBytes, keyRange, rangeHolds } from '../key.ts';
@@ -254,7 +254,7 @@ describe('the watch hub', () => {
     expect(() => begin(hub)).toThrow(TooManyWatchersError);
   });
 
-  it('shows every watcher each change that it wants once and in order, whatever happens', () => {
+  it('shows every watcher each change that it wants once and in order, whatever happens', async () => {
     const watches = fc.array(
       fc.record({
         beginAfter: fc.nat(50),
@@ -271,7 +271,7 @@ describe('the watch hub', () => {
       { minLength: 3, maxLength: 5 },
     );
     const wakes = fc.array(fc.boolean(), { minLength: 5, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(histories, watches, wakes, (steps, requests, wakeAt) => {
         const [store, model] = [new KvStore(), new ObviousStore()];
         const hub = new WatchHub(store, TINY);
@@ -298,7 +298,7 @@ describe('the watch hub', () => {
           doStep(store, model, step);
           if (wakeAt[n % wakeAt.length]) hub.wake();
         }
-        for (let more = true; more; ) {
+        for (let more = true; more;) {
           for (const { notes, watching } of running) {
             notes.room = 1_000;
             watching?.resume();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { raftv1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ConfigurationChange, changed, encodeConfiguration, votersChanged, votersOnly } from './configuration.ts';
 import { ConfigurationHistory } from './configuration-history.ts';
 
@@ -11,8 +11,8 @@ const changes: fc.Arbitrary<ConfigurationChange[]> = fc.array(
 );
 
 describe('a change of the configuration', () => {
-  it('moves at most one voter, keeps somebody who counts, and nobody is two things', () => {
-    fc.assert(
+  it('moves at most one voter, keeps somebody who counts, and nobody is two things', async () => {
+    await fc.assert(
       fc.property(changes, (list) => {
         let configuration = votersOnly(['a']);
         for (const change of list) {

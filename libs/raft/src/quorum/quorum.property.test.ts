@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { electionOutcome, majority, majorityHolds, majorityValue } from './quorum.ts';
 
 /** The slow and obvious model: a majority is a subset with more members inside than outside. */
@@ -19,8 +19,8 @@ const answers = fc.array(fc.constantFrom(true, false, undefined), { minLength: 7
 const at = <T>(list: readonly T[], name: string): T => list[names.indexOf(name)] as T;
 
 describe('the arithmetic of majorities, compared with all subsets', () => {
-  it('finds the largest value that the members of some majority have all reached', () => {
-    fc.assert(
+  it('finds the largest value that the members of some majority have all reached', async () => {
+    await fc.assert(
       fc.property(configurations, values, (voters, reached) => {
         const floors = majoritiesOf(voters).map((some) => Math.min(...some.map((name) => at(reached, name))));
         expect(majorityValue(voters, (name) => at(reached, name))).toBe(Math.max(0, ...floors));
@@ -29,8 +29,8 @@ describe('the arithmetic of majorities, compared with all subsets', () => {
     );
   });
 
-  it('says that a majority holds where one of the majorities does', () => {
-    fc.assert(
+  it('says that a majority holds where one of the majorities does', async () => {
+    await fc.assert(
       fc.property(configurations, answers, (voters, answer) => {
         const model = majoritiesOf(voters).some((some) => some.every((name) => at(answer, name) === true));
         expect(majorityHolds(voters, (name) => at(answer, name) === true)).toBe(model);
@@ -39,8 +39,8 @@ describe('the arithmetic of majorities, compared with all subsets', () => {
     );
   });
 
-  it('knows an election as won, lost or open, whoever else has answered', () => {
-    fc.assert(
+  it('knows an election as won, lost or open, whoever else has answered', async () => {
+    await fc.assert(
       fc.property(configurations, answers, (voters, answer) => {
         const votes = new Map<string, boolean>();
         for (const name of names) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { raftv1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeMessage, encodedEntry, encodeMessage } from './wire.ts';
 
 const entries = fc.array(
@@ -14,8 +14,8 @@ const entries = fc.array(
 );
 
 describe('messages on the wire', () => {
-  it('are what protobuf makes of them, however often the entries were encoded before', () => {
-    fc.assert(
+  it('are what protobuf makes of them, however often the entries were encoded before', async () => {
+    await fc.assert(
       fc.property(entries, fc.nat(), (list, logIndex) => {
         const message = raftv1.Message.create({
           from: 'a',
@@ -70,8 +70,8 @@ describe('messages on the wire', () => {
     }
   });
 
-  it('hold entries exactly as the generated code encodes them', () => {
-    fc.assert(
+  it('hold entries exactly as the generated code encodes them', async () => {
+    await fc.assert(
       fc.property(entries, (list) => {
         for (const entry of list) {
           const expected = raftv1.Entry.encode(entry).finish();

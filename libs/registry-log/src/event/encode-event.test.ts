@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { spliceResourceVersion } from '@orrery/api/objects';
 import { registryv1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeEvent, type StoredObject } from './encode-event.ts';
 
 const NO_BYTES = new Uint8Array(0);
@@ -34,8 +34,8 @@ const event = fc.record({
 });
 
 describe('encoding an event', () => {
-  it('makes the same bytes as the generated encoder', () => {
-    fc.assert(
+  it('makes the same bytes as the generated encoder', async () => {
+    await fc.assert(
       fc.property(event, (stored) => {
         const served = (one: StoredObject | undefined): Uint8Array =>
           one === undefined ? NO_BYTES : spliceResourceVersion(one.bytes, one.resourceVersion);

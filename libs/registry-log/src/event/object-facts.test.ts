@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readObjectFacts } from './object-facts.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
@@ -53,7 +53,7 @@ describe('the facts of an object', () => {
     expect(readObjectFacts(bytes(text), true)).toEqual({ version: '', uid: '', nodeName: '' });
   });
 
-  it('are the same as those of a full parse, whatever the object', () => {
+  it('are the same as those of a full parse, whatever the object', async () => {
     const name = fc.oneof(fc.constantFrom('apiVersion', 'metadata', 'spec', 'uid', 'nodeName'), fc.string());
     const value = fc.letrec<{ value: unknown }>((tie) => ({
       value: fc.oneof(
@@ -69,7 +69,7 @@ describe('the facts of an object', () => {
       ),
     })).value;
     const anyObject = fc.dictionary(name, value, { maxKeys: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(anyObject, fc.constantFrom(undefined, 2), (object, indent) => {
         const text = JSON.stringify(object, undefined, indent);
         expect(readObjectFacts(bytes(text), true)).toEqual(parsedFacts(text));

@@ -250,7 +250,7 @@ export class EtcdRevisionSource implements RevisionSource {
   /** Events come in order of revision, those of one revision never apart. */
   #take(events: readonly mvccpb.Event[]): void {
     const before = this.#revision;
-    for (let at = 0; at < events.length; ) {
+    for (let at = 0; at < events.length;) {
       const revision = events[at]?.kv?.modRevision ?? 0;
       let end = at;
       while (end < events.length && events[end]?.kv?.modRevision === revision) end++;

@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SmallMap } from './small-map.ts';
 
-it('behaves as a Map, also with keys and values that look alike or are lists', () => {
+it('behaves as a Map, also with keys and values that look alike or are lists', async () => {
   const item = fc.constantFrom<unknown>(0, 1, 2, 'a', undefined, [1, 2], []);
   const steps = fc.array(fc.tuple(fc.constantFrom('set', 'set', 'delete'), item, item));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const [small, map] = [new SmallMap<unknown, unknown>(), new Map<unknown, unknown>()];
       for (const [step, key, value] of all) {

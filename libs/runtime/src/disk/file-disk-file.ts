@@ -171,7 +171,7 @@ export class FileDiskFile implements DiskFile {
 }
 
 function writeAllHere(fd: number, offset: number, data: Uint8Array): void {
-  for (let done = 0; done < data.length; ) done += writeSync(fd, data, done, data.length - done, offset + done);
+  for (let done = 0; done < data.length;) done += writeSync(fd, data, done, data.length - done, offset + done);
 }
 
 /** With callbacks: on the way of every acknowledged write, and a promise for each system call costs more than the call. */

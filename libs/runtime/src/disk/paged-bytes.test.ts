@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PagedBytes } from './paged-bytes.ts';
 
 const size = 1_200_000;
@@ -14,8 +14,8 @@ const steps = fc.record({
   cuts: fc.boolean(),
 });
 
-it('paged bytes read as a plain buffer does, whatever was compressed meanwhile', () => {
-  fc.assert(
+it('paged bytes read as a plain buffer does, whatever was compressed meanwhile', async () => {
+  await fc.assert(
     fc.property(fc.array(steps, { maxLength: 8 }), offsets, (all, from) => {
       const [paged, plain] = [new PagedBytes(), Buffer.alloc(size)];
       for (const { offset, length, byte, cuts } of all) {

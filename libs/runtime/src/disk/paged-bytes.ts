@@ -15,7 +15,7 @@ export class PagedBytes {
   /** A copy. */
   read(offset: number, length: number): Uint8Array {
     const data = new Uint8Array(length);
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const [index, start, count] = placeOf(offset + done, length - done);
       const page = this.pages[index];
       if (page) data.set(bytesOf(page).subarray(start, start + count), done);
@@ -29,7 +29,7 @@ export class PagedBytes {
       this.pages[0] = interned(Buffer.from(data).toString('latin1'));
       return;
     }
-    for (let done = 0; done < data.length; ) {
+    for (let done = 0; done < data.length;) {
       const [index, start, count] = placeOf(offset + done, data.length - done);
       this.writable(index, start + count).set(count === data.length ? data : data.subarray(done, done + count), start);
       done += count;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ProxyError, proxyFromEnvironment } from './proxy-rules.ts';
 
 const proxyOf = (url: string, environment: NodeJS.ProcessEnv) => proxyFromEnvironment(environment)(new URL(url))?.href;
@@ -51,7 +51,7 @@ describe('the proxy of the environment', () => {
     );
   });
 
-  it('takes the valid entries of NO_PROXY whatever the others are', () => {
+  it('takes the valid entries of NO_PROXY whatever the others are', async () => {
     const piece = fc.constantFrom(
       '10.0.0.0',
       '::',
@@ -69,7 +69,7 @@ describe('the proxy of the environment', () => {
       'é',
       'a',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), (pieces) => {
         expect(proxyOf('https://10.0.0.9', { HTTPS_PROXY, NO_PROXY: `${pieces.join('')},10.0.0.9` })).toBeUndefined();
       }),

@@ -44,7 +44,7 @@ export class LogDestination {
   }
 
   private append(line: Uint8Array): void {
-    for (let rest = line; rest.length > 0; ) {
+    for (let rest = line; rest.length > 0;) {
       rest = rest.subarray(this.writeSome(rest));
       this.unfinished = rest.length > 0 ? rest : undefined;
     }

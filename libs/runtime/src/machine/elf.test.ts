@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { needsDynamicLoader } from './elf.ts';
 
 const [load, dynamic, interpreter, headers] = [1, 2, 3, 6];
@@ -23,9 +23,9 @@ it.each([
   expect(needsDynamicLoader(head)).toBe(expected);
 });
 
-it('does not throw on truncated or corrupt headers', () => {
+it('does not throw on truncated or corrupt headers', async () => {
   const start = binary([]).subarray(0, 6);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200, size: 'max' }), (rest) => {
       expect(() => needsDynamicLoader(Buffer.concat([start, rest]))).not.toThrow();
     }),

@@ -24,6 +24,11 @@ export function exitOf(child: NodeChild, event: 'exit' | 'close' = 'close'): Pro
   });
 }
 
+/** What Node needs to run a module of a checkout from its sources. */
+export function sourceFlags(): string[] {
+  return ['--conditions=source', `--import=${new URL('../../../../tools/typescript/register.mjs', import.meta.url)}`];
+}
+
 /**
  * The command that runs a program of ours, a module beside the one with `moduleUrl`, in a Node process of its own. From the sources, as
  * tests run, Node has to read TypeScript.
@@ -31,6 +36,5 @@ export function exitOf(child: NodeChild, event: 'exit' | 'close' = 'close'): Pro
 export function nodeProgram(moduleUrl: string, name: string): { readonly command: string; readonly args: string[] } {
   const isSource = moduleUrl.endsWith('.ts');
   const path = fileURLToPath(new URL(`./${name}.${isSource ? 'ts' : 'js'}`, moduleUrl));
-  const flags = ['--conditions=source', '--experimental-transform-types', '--disable-warning=ExperimentalWarning'];
-  return { command: process.execPath, args: [...(isSource ? flags : []), path] };
+  return { command: process.execPath, args: [...(isSource ? sourceFlags() : []), path] };
 }

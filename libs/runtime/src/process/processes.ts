@@ -2,8 +2,7 @@ import type { Readable, Writable } from 'node:stream';
 
 /** How a process ended: with a code of its own, or by a signal. */
 export type ProcessExit =
-  | { readonly kind: 'exited'; readonly exitCode: number }
-  | { readonly kind: 'signalled'; readonly signal: string };
+  { readonly kind: 'exited'; readonly exitCode: number } | { readonly kind: 'signalled'; readonly signal: string };
 
 /** Where a child's output goes: nowhere, where ours goes, to the end of a file, or line by line to a function. */
 export type OutputTarget = 'ignore' | 'inherit' | { readonly file: string } | ((line: string) => void);

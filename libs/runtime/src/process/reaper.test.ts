@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { expect, it } from '@jest/globals';
+import { sourceFlags } from './node-child.ts';
 import { familyVariable } from './process-family.ts';
 
 const ownerScript = `
@@ -15,7 +16,7 @@ it("kills a killed owner's processes, on Linux with their family, and no others"
   const [watched, relative, stranger] = [start(''), start(`${prefix}/1`), start(randomUUID())];
   const killed = (process.platform === 'linux' ? [watched, relative] : [watched]).map((child) => once(child, 'exit'));
   const spared = once(stranger, 'exit');
-  const flags = ['--experimental-transform-types', '--input-type=module'];
+  const flags = [...sourceFlags(), '--input-type=module'];
   spawn(process.execPath, [
     ...flags,
     '-e',

@@ -38,7 +38,7 @@ export class ByteReader {
   /** `length` bytes; fewer only at the end. */
   async take(length: number): Promise<Uint8Array> {
     const parts: Uint8Array[] = [];
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const part = await this.next(left);
       if (part.length === 0) break;
       parts.push(part);
@@ -48,7 +48,7 @@ export class ByteReader {
   }
 
   async skip(length: number): Promise<void> {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const part = await this.next(left);
       if (part.length === 0) throw new CutOffError();
       left -= part.length;

@@ -170,7 +170,7 @@ async function readSparseMap(
 ): Promise<{ readonly map: SparseMap | undefined; readonly bytes: number }> {
   if (flag === 'S') {
     const parts = oldGnuParts(header, oldGnuMap, readNumber);
-    for (let more = header[oldGnuMap.extendedAt] !== 0; more; ) {
+    for (let more = header[oldGnuMap.extendedAt] !== 0; more;) {
       const block = await input.take(blockBytes);
       parts.push(...oldGnuParts(block, oldGnuExtension, readNumber));
       more = (block[oldGnuExtension.extendedAt] ?? 0) !== 0;
@@ -188,7 +188,7 @@ async function readSparseMap(
 }
 
 function readPax(body: Uint8Array, { texts, attributes }: Extended, encoding: BufferEncoding): void {
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const space = body.indexOf(0x20, at);
     const length = Number(readText(body, at, space - at));
     if (space < 0 || !(length > 0)) throw new TarFormatError('a pax record has no length');

@@ -222,7 +222,7 @@ export class AdjustableTime implements Clock, Timers {
   /** Resolves when all that the last timers have caused is done; with false if `signal` has aborted. */
   private async isQuiet(signal: AbortSignal | undefined): Promise<boolean> {
     // The first turn runs the timers' callbacks, and the second what they have deferred with `soon`.
-    for (let quietTurns = 0; quietTurns < 2 && !signal?.aborted; ) {
+    for (let quietTurns = 0; quietTurns < 2 && !signal?.aborted;) {
       await new Promise<void>((resolve) => eventLoop.setImmediate(resolve));
       const reports = quietTurns === 1 && this.held.size === 0 && this.followers.poll();
       if (reports) this.hold(reports);

@@ -4,7 +4,10 @@ import { fileURLToPath } from 'node:url';
 /** What Node has compiled for the workers before. */
 const compiledFolder = fileURLToPath(new URL('../../../../node_modules/.cache/orrery/compiled', import.meta.url));
 /** Sources run as they are. */
-const EXEC_ARGV = ['--conditions=source', '--experimental-transform-types', '--disable-warning=ExperimentalWarning'];
+const EXEC_ARGV = [
+  '--conditions=source',
+  `--import=${new URL('../../../../tools/typescript/register.mjs', import.meta.url)}`,
+];
 
 export interface WorkerProgram<Order, Report> {
   readonly file: string;

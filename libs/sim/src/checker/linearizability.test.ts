@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type GroupOutput, type Held, keyGroupModel, type RevisedInput } from './key-group-model.ts';
 import { checkLinearizability, type HistoryOperation } from './linearizability.ts';
 
@@ -93,7 +93,7 @@ describe('checkLinearizability', () => {
     expect(checkLinearizability(keyGroupModel, [...writes(5, 5), last])).toMatchObject({ kind: 'illegal' });
   });
 
-  it('accepts whatever a single copy with clients that overlap can show, and agrees with trying all orders', () => {
+  it('accepts whatever a single copy with clients that overlap can show, and agrees with trying all orders', async () => {
     const operation = fc.record({
       isRead: fc.boolean(),
       calledAt: fc.integer({ min: 0, max: 6 }),
@@ -101,7 +101,7 @@ describe('checkLinearizability', () => {
       sees: fc.integer({ min: -1, max: 4 }),
       isKnown: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 5 }), (drafts) => {
         const history = drafts.map(({ isRead, calledAt, takes, sees, isKnown }, at): Operation => {
           const returnedAt = isKnown ? calledAt + takes : NEVER;

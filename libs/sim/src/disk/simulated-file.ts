@@ -128,7 +128,7 @@ export class SimulatedFile {
 
 function* sectorsOf(regions: readonly Region[]): Generator<Region> {
   for (const { offset, end } of regions) {
-    for (let at = offset; at < end; ) {
+    for (let at = offset; at < end;) {
       const next = Math.min(end, (Math.floor(at / SECTOR_BYTES) + 1) * SECTOR_BYTES);
       yield { offset: at, end: next };
       at = next;

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import type { Mutation } from './mutations.ts';
 
@@ -17,11 +18,11 @@ export function applyMutation(mutation: Mutation): { mustHaveMatched(): void } {
   let applied = false;
   registerHooks({
     load(url, context, nextLoad) {
-      const loaded = nextLoad(url, context);
-      if (!url.endsWith(`/${mutation.file}`)) return loaded;
-      const source = Buffer.from((loaded.source ?? '') as string | Uint8Array<ArrayBuffer>).toString();
+      if (!url.endsWith(`/${mutation.file}`)) return nextLoad(url, context);
       applied = true;
-      return { ...loaded, source: mutated(source, mutation) };
+      // The next hook compiles this in place of the file.
+      const withBug = { ...context, source: mutated(readFileSync(new URL(url), 'utf8'), mutation) };
+      return nextLoad(url, withBug);
     },
   });
   return {

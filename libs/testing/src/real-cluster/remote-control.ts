@@ -6,14 +6,7 @@ import type { ControlRequest } from './control-request.driver.ts';
 
 /** Not `ControlResource`, which would bring the whole table of kinds into the package's public types. */
 type Resource =
-  | 'advances'
-  | 'clocks'
-  | 'diagnoses'
-  | 'faults'
-  | 'restores'
-  | 'serviceaddresses'
-  | 'settles'
-  | 'snapshots';
+  'advances' | 'clocks' | 'diagnoses' | 'faults' | 'restores' | 'serviceaddresses' | 'settles' | 'snapshots';
 
 /** Sends a request to one cluster's control API, and resolves with the object's status. */
 export type SendControl = <Status>(resource: Resource, request: ControlRequest) => Promise<Status>;

@@ -13,7 +13,7 @@ export async function shrink<Trial, Part>(
 ): Promise<Trial> {
   let best = first;
   let trialsLeft = trialsMax;
-  for (let size = partsOf(best).length; size > 1; ) {
+  for (let size = partsOf(best).length; size > 1;) {
     size = Math.ceil(size / 2);
     for (let at = 0; Math.max(at, size) < partsOf(best).length && trialsLeft > 0; trialsLeft--) {
       const shorter = await retry(partsOf(best).toSpliced(at, size));

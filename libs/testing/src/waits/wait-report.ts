@@ -97,7 +97,7 @@ function fieldsOf(object: ApiObject): string[] {
 /** The uids of `roots` and of all that they own, directly or not. */
 function withOwned(roots: readonly ApiObject[], all: readonly ApiObject[]): Set<string> {
   const uids = new Set(roots.map(({ metadata }) => metadata.uid));
-  for (let before = -1; before !== uids.size; ) {
+  for (let before = -1; before !== uids.size;) {
     before = uids.size;
     for (const { metadata } of all) if (isOwnedBy(metadata, uids)) uids.add(metadata.uid);
   }

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { Toleration } from '@orrery/api';
 import { deepEqual } from '@orrery/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { covers, mergeTolerations } from './merge-tolerations.ts';
 
 const everything: Toleration = { operator: 'Exists' };
@@ -21,7 +21,7 @@ it.each<[string, Toleration[], Toleration[], Toleration[]]>([
   expect(mergeTolerations(first, second)).toEqual(merged);
 });
 
-it('keeps what comparing each toleration with each keeps', () => {
+it('keeps what comparing each toleration with each keeps', async () => {
   const toleration = fc.record(
     {
       key: fc.constantFrom('a', 'b'),
@@ -40,5 +40,5 @@ it('keeps what comparing each toleration with each keeps', () => {
     }
     expect(mergeTolerations(all, [])).toEqual(kept);
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });

@@ -5,8 +5,7 @@ import type { PresentedCertificate } from './presented-certificate.ts';
 
 /** The client's own certificate, or why it does not hold. */
 export type CertificateVerdict =
-  | { readonly certificate: X509Certificate }
-  | { readonly certificate?: undefined; readonly problem: string };
+  { readonly certificate: X509Certificate } | { readonly certificate?: undefined; readonly problem: string };
 
 interface TrustedPath {
   /** From the client's certificate to one that is trusted. */

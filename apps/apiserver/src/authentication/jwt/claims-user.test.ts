@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { JwtAuthenticatorConfig } from './authentication-configuration.ts';
 import { ExpressionError } from './claim-expressions.ts';
 import { ClaimsError, userOfClaims } from './claims-user.ts';
@@ -129,7 +129,7 @@ describe('the user that claims stand for', () => {
     expect(() => userOf(claims, part)).toThrow(message);
   });
 
-  it('is a user or an error, whatever an issuer signs', () => {
+  it('is a user or an error, whatever an issuer signs', async () => {
     const claimMappings = {
       username: { claim: 'sub', prefix: '' },
       groups: { expression: 'claims.?groups.orValue([])' },
@@ -139,7 +139,7 @@ describe('the user that claims stand for', () => {
       fc.constantFrom('sub', 'groups', 'jti', 'x', 'y', '__proto__'),
       fc.jsonValue({ maxDepth: 2 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(claims, (found) => {
         try {
           expect(typeof userOf(found, { claimMappings }).name).toBe('string');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileConfiguration } from './compile-configuration.ts';
 import {
   AuthenticationConfigurationError,
@@ -74,10 +74,10 @@ describe('an AuthenticationConfiguration', () => {
     expect(findings.length > 0).toBe(text.includes('['));
   });
 
-  it('that somebody has damaged is read or refused, never worse', () => {
+  it('that somebody has damaged is read or refused, never worse', async () => {
     const text = head + body;
     const damage = fc.tuple(fc.nat(text.length), fc.nat(8), fc.string({ unit: fc.constantFrom(...'{}[]:,-"\n &*a1') }));
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([at, length, inserted]) => {
         try {
           const damaged = text.slice(0, at) + inserted + text.slice(at + length);

@@ -2,7 +2,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject,
 import { describe, expect, it } from '@jest/globals';
 import type { Node, Pod, Secret, ServiceAccount } from '@orrery/api';
 import { VirtualTime } from '@orrery/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ServiceAccountTokens } from '../service-account-tokens.driver.ts';
 import { ServiceAccountAuthenticator } from './service-account-authenticator.ts';
 import { tokenLife } from './token-life.ts';
@@ -148,10 +148,10 @@ describe('a service account token', () => {
     });
   });
 
-  it('of another issuer, or none at all, is left to others', () => {
+  it('of another issuer, or none at all, is left to others', async () => {
     const { authenticator, privateKey } = server();
     expect(authenticator.authenticate(signed({ iss: 'https://other' }, privateKey), api)).toBeUndefined();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), fc.string(), fc.string(), (a, b, c) => {
         expect(authenticator.authenticate(`${a}.${Buffer.from(b).toString('base64url')}.${c}`, api)).toBeUndefined();
       }),
@@ -159,10 +159,10 @@ describe('a service account token', () => {
     );
   });
 
-  it('is refused, whatever else somebody has signed in it', () => {
+  it('is refused, whatever else somebody has signed in it', async () => {
     const { authenticator, privateKey } = server();
     const claims = fc.dictionary(fc.constantFrom('aud', 'exp', 'nbf', 'iat', 'jti', 'kubernetes.io'), fc.jsonValue());
-    fc.assert(
+    await fc.assert(
       fc.property(claims, (found) => {
         const verdict = authenticator.authenticate(signed({ ...found, iss: issuer }, privateKey), api);
         expect(verdict?.kind).toBe('refused');

@@ -1,4 +1,4 @@
-import { createHash, createPublicKey, type JsonWebKey, type KeyObject, verify } from 'node:crypto';
+import { createHash, createPublicKey, type KeyObject, verify, type webcrypto } from 'node:crypto';
 import { BoundedMap } from '@orrery/runtime';
 import type { Claims } from '../jwt/claims-value.ts';
 import { claimsOf } from '../jwt/token-claims.ts';
@@ -8,7 +8,7 @@ export class VerificationKeyError extends Error {
   override readonly name = 'VerificationKeyError';
 }
 
-export type PublicJwk = JsonWebKey & { readonly kid: string; readonly alg: string };
+export type PublicJwk = webcrypto.JsonWebKey & { readonly kid: string; readonly alg: string };
 
 /** Tokens whose signatures are remembered: a pod sends the same one with each request. */
 const rememberedMax = 16_384;

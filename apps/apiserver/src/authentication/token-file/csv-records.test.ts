@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CsvError, csvRecords } from './csv-records.ts';
 
 describe('CSV', () => {
@@ -27,11 +27,11 @@ describe('CSV', () => {
     expect(() => csvRecords(text)).toThrow(new CsvError(message));
   });
 
-  it('has each record that was written, whatever is in it', () => {
+  it('has each record that was written, whatever is in it', async () => {
     const field = fc.string({ unit: fc.constantFrom('a', '"', ',', '\n', 'é', ' ') });
     const records = fc.array(fc.array(field, { minLength: 1, maxLength: 4 }), { maxLength: 4 });
     const quoted = (value: string): string => `"${value.replaceAll('"', '""')}"`;
-    fc.assert(
+    await fc.assert(
       fc.property(records, (written) => {
         const text = written.map((record) => record.map(quoted).join(',')).join('\r\n');
         expect(csvRecords(text)).toEqual(written);

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { machineFiles } from '../../config/read-file.driver.ts';
 import { AuthorizationConfigurationError } from './authorization-configuration.ts';
 import { readAuthorizationConfiguration } from './read-authorization-configuration.ts';
@@ -161,10 +161,10 @@ describe('an AuthorizationConfiguration', () => {
     );
   });
 
-  it('that somebody has damaged is read or refused, never worse', () => {
+  it('that somebody has damaged is read or refused, never worse', async () => {
     const text = whole();
     const damage = fc.tuple(fc.nat(text.length), fc.nat(8), fc.string({ unit: fc.constantFrom(...'{}[]:,-"\n &*a1') }));
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([at, length, inserted]) => {
         try {
           read(text.slice(0, at) + inserted + text.slice(at + length));

@@ -2,11 +2,7 @@ import { configMapNamesOf, isRecord, type PersistentVolume, type Pod, secretName
 
 /** Kinds that a node may read where one of its pods refers to them. */
 export type ReferredResource =
-  | 'configmaps'
-  | 'persistentvolumeclaims'
-  | 'resourceclaims'
-  | 'secrets'
-  | 'serviceaccounts';
+  'configmaps' | 'persistentvolumeclaims' | 'resourceclaims' | 'secrets' | 'serviceaccounts';
 
 export interface ObjectReference {
   readonly resource: ReferredResource;

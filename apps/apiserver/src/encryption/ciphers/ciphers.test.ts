@@ -1,7 +1,7 @@
 import { createCipheriv, createHmac, hkdfSync } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { SeededIds } from '@orrery/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ExtendedNonceGcm } from '../kms/extended-nonce-gcm.ts';
 import { AesCbc } from './aes-cbc.ts';
 import { AesGcm } from './aes-gcm.ts';
@@ -71,8 +71,8 @@ describe('what others have written', () => {
 describe.each(ciphers)('%s', (name, cipherOf) => {
   const cipher = cipherOf(key, random);
 
-  it('reads what it has written, whatever it is', () => {
-    fc.assert(
+  it('reads what it has written, whatever it is', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.uint8Array(), (data, context) => {
         const stored = cipher.encrypt(data, context);
         expect(Buffer.from(cipher.decrypt(stored, context))).toEqual(Buffer.from(data));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EncryptionConfigurationError } from './encryption-configuration.ts';
 import { groupResourceText, parseGroupResource } from './group-resource.ts';
 import { readEncryptionConfiguration } from './read-encryption-configuration.ts';
@@ -166,10 +166,10 @@ describe('an encryption configuration file', () => {
     }
   });
 
-  it('a resource is written as it was read', () => {
+  it('a resource is written as it was read', async () => {
     const part = fc.stringMatching(/^[a-z]{1,5}$/);
     const resources = fc.record({ resource: fc.oneof(part, fc.constant('*')), group: fc.oneof(part, fc.constant('')) });
-    fc.assert(
+    await fc.assert(
       fc.property(resources, (resource) => {
         expect(parseGroupResource(groupResourceText(resource))).toEqual(resource);
       }),

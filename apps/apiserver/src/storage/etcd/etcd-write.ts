@@ -2,8 +2,7 @@ import { etcdserverpb } from '@orrery/proto/etcd';
 
 /** What is to be done to a key. `lease`: decimal; `'0'`: none. */
 export type KeyChange =
-  | { readonly kind: 'put'; readonly value: Uint8Array; readonly lease: string }
-  | { readonly kind: 'delete' };
+  { readonly kind: 'put'; readonly value: Uint8Array; readonly lease: string } | { readonly kind: 'delete' };
 
 /** A change of one key, made only where the key was last changed at `modRevision`; 0: where it does not exist. */
 export interface ConditionalWrite {

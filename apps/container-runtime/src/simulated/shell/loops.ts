@@ -44,7 +44,7 @@ async function* repeat(body: CompoundList, shell: Shell, nextRound: NextRound): 
   const { run } = shell;
   run.branched = true;
   let status = 0;
-  for (let isRetry = false; ; ) {
+  for (let isRetry = false; ;) {
     run.spend(commandCost);
     const next = nextRound();
     if (!(typeof next === 'boolean' ? next : yield* next)) return status;
@@ -64,7 +64,7 @@ async function* repeat(body: CompoundList, shell: Shell, nextRound: NextRound): 
 
 /** A round that does not sleep is the last one that is shown: the loop would only burn CPU. */
 async function* repeatForever(body: CompoundList, shell: Shell): Steps {
-  for (let sleeps = -1; shell.run.sleeps > sleeps; ) {
+  for (let sleeps = -1; shell.run.sleeps > sleeps;) {
     sleeps = shell.run.sleeps;
     yield* shell.executor.statements(body.commands, shell);
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { testShell } from './shell.fixture.ts';
 
 const run = (script: string, role: 'server' | 'task' | 'client' = 'task') =>
@@ -151,7 +151,7 @@ it('ends or sleeps on any script, and never throws', async () => {
     );
   const script = fc.array(fc.constantFrom(...words, '\n', ';'), { maxLength: 14 }).map((parts) => parts.join(' '));
   await fc.assert(
-    fc.asyncProperty(script, async (text) => {
+    fc.property(script, async (text) => {
       expect(`${(await run(text)).outcome}`).toMatch(/^(\d+|healthy|forever|waiting)$/);
     }),
     { seed: 28, numRuns: 3000 },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ApiObject } from '@orrery/api/objects';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ownerTree } from '../owners/owner-tree.ts';
 import type { Kind, ListQuery } from '../protocol.ts';
 import { printerOf, storedKinds } from '../sources/kinds.ts';
@@ -72,7 +72,7 @@ describe('a list', () => {
       fresh.replace([...changing.all()]);
       expect(changing.window({ ...all, ...query }, startMs)).toEqual(fresh.window({ ...all, ...query }, startMs));
     });
-    fc.assert(property, { seed: 31 });
+    await fc.assert(property, { seed: 31 });
   });
 });
 

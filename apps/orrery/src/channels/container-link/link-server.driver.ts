@@ -80,6 +80,7 @@ async function listen(server: Server, path: string): Promise<void> {
 /** One session on standard input and output, in a container that only has the volume of a stopped cluster. */
 export async function serveOnce(): Promise<never> {
   const hooks = { accept: (stream: ServerHttp2Stream) => stream.close(), started: () => undefined };
+  // @ts-expect-error Node also accepts a pair of its own streams, but its types list only web streams.
   await new LinkSession(hooks).serve(Duplex.from({ readable: process.stdin, writable: process.stdout }));
   process.exit(0);
 }

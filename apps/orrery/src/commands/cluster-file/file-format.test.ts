@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeFile, FileDecoder } from './file-format.ts';
 
 const someSections = fc.array(fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 3 }), {
@@ -21,7 +21,7 @@ async function decoded(file: Uint8Array, count: number, bytesMax?: number): Prom
 
 /** Checks a property of files and of a position in them. */
 function forAnyFile(holds: (file: Buffer, sections: Uint8Array[][], at: number) => Promise<void>): Promise<void> {
-  const property = fc.asyncProperty(someSections, fc.nat(), async (sections, at) => {
+  const property = fc.property(someSections, fc.nat(), async (sections, at) => {
     const file = await buffer(encodeFile(sections));
     await holds(file, sections, at % file.length);
   });

@@ -37,7 +37,7 @@ export async function* encodeFile(sections: Iterable<Section>, bytesMax = fileBy
   for (const section of sections) {
     let [parts, length] = [[] as Uint8Array[], 0];
     for await (const chunk of section)
-      for (let at = 0; at < chunk.length; ) {
+      for (let at = 0; at < chunk.length;) {
         const part = chunk.subarray(at, at + frameBytesMax - length);
         parts.push(part);
         [at, length] = [at + part.length, length + part.length];

@@ -12,7 +12,7 @@ import {
   type TarMember,
   writeTar,
 } from '@orrery/runtime/tar';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkedTree, type TreeRules, volumeRules } from './tree-check.ts';
 
 const anyContent: TreeRules = { tops: ['a'], isContent: () => true };
@@ -117,7 +117,7 @@ it('passes on only what stays inside, whatever the members', async () => {
   const path = fc.array(name, { minLength: 1, maxLength: 2 }).map((names) => ['a', ...names].join('/'));
   const type = fc.constantFrom<TarMember['type']>('file', 'directory', 'symlink', 'hardlink');
   let accepted = 0;
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.record({ path, type, linkTarget: path }), { maxLength: 3 }),
     async (members) => {
       const passed = await passedOn(entriesOf(writeTar([directory('a'), ...members])), anyContent).catch(rejected);
@@ -136,7 +136,7 @@ it('passes on only what stays inside, whatever the bytes of the extended headers
   // Headers have a checksum, and the blocks between them have none.
   const places = [...tar.keys()].filter((at) => tar[at] !== 0 && tar[at - (at % 512) + 257] === 0);
   const edit = fc.tuple(fc.constantFrom(...places), fc.constantFrom(...Buffer.from('./ab019-= \n\0')));
-  const property = fc.asyncProperty(fc.array(edit, { maxLength: 3 }), async (edits) => {
+  const property = fc.property(fc.array(edit, { maxLength: 3 }), async (edits) => {
     const edited = Buffer.from(tar);
     for (const [at, byte] of edits) edited[at] = byte;
     expectConfined(await passedOn(entriesOf(edited), anyContent).catch(rejected));

@@ -2,7 +2,7 @@ import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from '@jest/globals';
 import { manifestsIn } from '@orrery/manifests';
 import { transformSync } from 'esbuild';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kindsModule } from './kinds-module.ts';
 import { schemaType } from './schema-type.ts';
 import { servedKinds } from './served-kinds.ts';
@@ -65,7 +65,7 @@ it.each([
   expect(() => moduleOf(broken)).toThrow(message);
 });
 
-it('keeps any text of a CRD text', () => {
+it('keeps any text of a CRD text', async () => {
   const pieces = [
     '*/',
     '/*',
@@ -85,7 +85,7 @@ it('keeps any text of a CRD text', () => {
     'a',
   ];
   const texts = fc.array(fc.constantFrom(...pieces), { maxLength: 6 }).map((parts) => `x${parts.join('')}`);
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const field = { type: 'string', enum: [text], description: text };
       const openAPIV3Schema = { type: 'object', description: text, properties: { [text]: field } };

@@ -104,7 +104,7 @@ it("is installed, upgraded, failed over and uninstalled on upstream's control pl
 
 it.each([
   ['11.1.6', '11.1.6'],
-  ['12.5.1', '12.1.1'],
+  ['12.9.0', '12.8.0'],
 ])(
   "works in the user's own Nest %s, as an application and with --service [1 of versions]",
   async (version, ofMicroservices) => {

@@ -2,9 +2,9 @@ import type { ProjectNames } from './project-names.ts';
 
 export const eventDependencies = {
   '@bufbuild/protobuf': '2.17.0',
-  '@nestjs/microservices': '12.1.1',
+  '@nestjs/microservices': '12.8.0',
 };
-export const eventDevDependencies = { '@bufbuild/buf': '1.75.0', 'ts-proto': '2.18.0' };
+export const eventDevDependencies = { '@bufbuild/buf': '1.76.0', 'ts-proto': '2.23.11' };
 
 const nestImports = `import * as core from '@nestjs/core';
 import * as microservices from '@nestjs/microservices';`;

@@ -6,8 +6,8 @@ import type { ProjectNames } from './project-names.ts';
 import { projectSources } from './project-sources.ts';
 
 const nestDependencies = {
-  '@nestjs/common': '12.5.1',
-  '@nestjs/core': '12.5.1',
+  '@nestjs/common': '12.9.0',
+  '@nestjs/core': '12.9.0',
   'reflect-metadata': '0.2.2',
   rxjs: '7.8.2',
 };
@@ -30,8 +30,8 @@ export function projectFiles(names: ProjectNames, archive: string, hasEvents = f
     // Vitest 5 needs Node 22: on Node 20 its reporter crashes at the first failure.
     devDependencies: {
       ...(hasEvents && eventDevDependencies),
-      '@types/node': '24.19.2',
-      typescript: '7.0.2',
+      '@types/node': '26.6.13',
+      typescript: '7.1.2',
       vitest: '4.1.12',
     },
   };
@@ -58,12 +58,12 @@ function undeployScript({ kind }: ProjectNames): string {
   ].join(' && ');
 }
 
-const dockerfile = `FROM node:24-slim AS build
+const dockerfile = `FROM node:26-slim AS build
 WORKDIR /operator
 COPY . .
 RUN npm install && npm run build && npm prune --omit=dev
 
-FROM node:24-slim
+FROM node:26-slim
 WORKDIR /operator
 COPY --from=build /operator/package.json ./
 COPY --from=build /operator/node_modules node_modules

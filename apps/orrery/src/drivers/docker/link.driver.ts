@@ -85,6 +85,7 @@ export function connectionLost(): LinkError {
 
 function sessionOn(child: ChildProcess): ClientHttp2Session {
   const [input, output] = [child.stdin as Writable, child.stdout as Readable];
+  // @ts-expect-error Node also accepts a pair of its own streams, but its types list only web streams.
   const connection = Duplex.from({ readable: output, writable: input });
   const session = connect('http://container', { ...sessionOptions, createConnection: () => connection });
   const end = () => session.destroy();

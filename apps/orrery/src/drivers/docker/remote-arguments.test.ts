@@ -1,13 +1,13 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseCommandLine } from '../../command-line/command-line.ts';
 import { commands } from '../../command-table.ts';
 import { FileNames, remoteArguments } from './remote-arguments.ts';
 
 const text = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('--help', '-n', '--', '--data=/', '$&'));
 
-it("gives the container's command the user's text unchanged, for the cluster that it has there", () => {
-  fc.assert(
+it("gives the container's command the user's text unchanged, for the cluster that it has there", async () => {
+  await fc.assert(
     fc.property(text, text, (search, service) => {
       const args = remoteArguments('logs', 'dev', { search, follow: true, data: '/elsewhere' }, [service]);
       const { command, given, operands } = parseCommandLine(args, commands);
@@ -21,8 +21,8 @@ it("gives the container's command the user's text unchanged, for the cluster tha
   );
 });
 
-it("keeps any file in the session's directory, and gives messages its name back", () => {
-  fc.assert(
+it("keeps any file in the session's directory, and gives messages its name back", async () => {
+  await fc.assert(
     fc.property(fc.array(text, { maxLength: 12 }), (hostNames) => {
       const names = new FileNames('/var/tmp/orrery-AbCdEf');
       const paths = hostNames.map((name) => names.add(name));

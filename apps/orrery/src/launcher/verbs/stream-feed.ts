@@ -27,7 +27,7 @@ export function streamFeed(
     const positions = new Map<string, number>();
     const { clock, timers } = host.real ?? host;
     const read = async (name: string, count: number): Promise<StoredEvent[]> => {
-      for (const deadline = clock.monotonic() + retryTimeout; !sink.signal.aborted; ) {
+      for (const deadline = clock.monotonic() + retryTimeout; !sink.signal.aborted;) {
         try {
           return (await bus.streams?.read({ cluster, name }, positions.get(name) ?? 0, count)) ?? [];
         } catch (error) {

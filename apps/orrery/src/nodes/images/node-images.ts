@@ -12,9 +12,7 @@ type NodeChange = { readonly kind: 'unpack' | 'remove'; readonly node: string; r
 
 /** The launcher's verb `images`. */
 export type NodeImageRequest =
-  | { readonly kind: 'nodes' }
-  | { readonly kind: 'list'; readonly node: string }
-  | NodeChange;
+  { readonly kind: 'nodes' } | { readonly kind: 'list'; readonly node: string } | NodeChange;
 
 export interface NodeImage {
   readonly id: string;

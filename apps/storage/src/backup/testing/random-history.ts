@@ -1,6 +1,6 @@
 import { type Command, isKvError, KvStore, keyBytes, putCommand } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const keys = fc.integer({ min: 0, max: 30 }).map((n) => `key-${n}`);
 const leases = fc.integer({ min: 1, max: 4 }).map((n) => String(7_587_848_943_239_472_640n + BigInt(n)));

@@ -20,7 +20,7 @@ export function readDer(bytes: Buffer): DerValue | undefined {
 function readAll(bytes: Buffer, depth: number): DerValue[] | undefined {
   if (depth > depthMax) return undefined;
   const values: DerValue[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const value = readOne(bytes.subarray(at), depth);
     if (!value) return undefined;
     values.push(value);

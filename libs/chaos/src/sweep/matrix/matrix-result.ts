@@ -13,14 +13,7 @@ export const probeTitles: Readonly<Record<ProbeName, string>> = {
 
 /** The first that applies to a cell. */
 export type CellOutcome =
-  | 'lost'
-  | 'unrecovered'
-  | 'blames'
-  | 'unnamed'
-  | 'unstruck'
-  | 'missesAim'
-  | 'noticed'
-  | 'unnoticed';
+  'lost' | 'unrecovered' | 'blames' | 'unnamed' | 'unstruck' | 'missesAim' | 'noticed' | 'unnoticed';
 
 /** What `orrery why` said of the struck instance. `after` counts from the beginning of the fault. */
 export type Naming =

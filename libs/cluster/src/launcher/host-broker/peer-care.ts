@@ -81,7 +81,7 @@ export class PeerCare implements BrokerCare {
     await this.copy.prepare();
     // nats-server cuts the damage off a log that it has run on.
     if (!earlier?.isTorn) this.copy.damagedClusterFile ??= earlier;
-    for (const since = clock.monotonic(); this.copy.damagedClusterFile; ) {
+    for (const since = clock.monotonic(); this.copy.damagedClusterFile;) {
       const step = await this.planRejoin(clock.monotonic() - since);
       if (!unit.isWanted || signal.aborted) return;
       if (step === 'keep') break;
