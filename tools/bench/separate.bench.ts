@@ -5,8 +5,8 @@ import { SequentialClient } from './http/sequential-requests.ts';
 import { startWholeCluster } from './planes/whole-cluster.ts';
 import type { Benchmark } from './report/figure.ts';
 
-/** By then, V8 has collected the garbage of the start, and the launcher's probes have slowed down. */
-const settleMs = 25_000;
+/** By then, V8 has collected the garbage of the start, for which Node 26 waits 30 s, and the launcher's probes have slowed down. */
+const settleMs = 45_000;
 /** Two renewals of a node's Lease. */
 const idleMs = 20_000;
 const requests = 1_500;

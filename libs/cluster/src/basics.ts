@@ -9,7 +9,7 @@ export { containerPrivileges } from './container-privileges.ts';
 export { beginsWith, topicOf, topics } from './events/topics.ts';
 export { absoluteNatsUrl, type NatsUrl, natsAccessOf, parseNatsUrl, withNatsFiles } from './external-nats/nats-url.ts';
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
-export { heapEnvironment } from './launcher/heap-environment.ts';
+export { heapEnvironment, withFixedMmapThreshold } from './launcher/heap-environment.ts';
 export { type SharedProcessFile, sharedProcessName } from './launcher/shared-process-messages.ts';
 export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
 export { withLeaderCheck } from './launcher/unit-progress.ts';

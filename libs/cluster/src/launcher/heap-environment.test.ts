@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
-import { heapEnvironment } from './heap-environment.ts';
+import { heapEnvironment, withFixedMmapThreshold } from './heap-environment.ts';
 
 const script = `
 const kept = [];
@@ -31,4 +31,12 @@ it.each<Record<string, string>>([
   { NODE_OPTIONS: '--min_semi_space_size=32', GLIBC_TUNABLES: 'glibc.malloc.arena_max=8' },
 ])("does not override the user's settings %j", (own) => {
   expect(heapEnvironment('kubelet', own)).toEqual(own);
+});
+
+it.each<[Record<string, string>, string | undefined]>([
+  [{}, '131072'],
+  [{ MALLOC_MMAP_THRESHOLD_: '4096' }, '4096'],
+  [{ GLIBC_TUNABLES: 'glibc.malloc.mmap_threshold=4096' }, undefined],
+])('gives a service that inherits %j the mmap threshold %s', (own, expected) => {
+  expect(heapEnvironment('storage', withFixedMmapThreshold(own)).MALLOC_MMAP_THRESHOLD_).toBe(expected);
 });

@@ -39,3 +39,12 @@ export function heapEnvironment(service: string, inherited: Environment): Enviro
     ...(!/semi[-_]space[-_]size/.test(options) && { NODE_OPTIONS: `${NODE_OPTIONS} ${resetFlag} ${options}`.trim() }),
   };
 }
+
+/**
+ * For a launcher of separate processes, which inherit it. Each frees a code cache of several megabytes at its start. glibc would then raise its mmap
+ * threshold to that size, and keep all smaller blocks once they are freed. This pins the threshold at its initial value, unless the user has set it.
+ */
+export function withFixedMmapThreshold(inherited: Environment): Environment {
+  if (inherited.GLIBC_TUNABLES?.includes('mmap_threshold')) return inherited;
+  return { MALLOC_MMAP_THRESHOLD_: String(128 * 1024), ...inherited };
+}

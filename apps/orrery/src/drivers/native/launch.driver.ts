@@ -8,6 +8,7 @@ import {
   fieldEntries,
   heapEnvironment,
   withAbsolutePaths,
+  withFixedMmapThreshold,
 } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
@@ -111,7 +112,8 @@ function environmentOf({
   const profile = isWorker ? 'modules' : `${processes ? 'processes' : bus}-${containers}`;
   const env = { ...(process.env as Record<string, string>), ORRERY_LAUNCHER_PROFILE: profile };
   if (isWorker) return heapEnvironment('kubelet', env);
-  return nodeIps && !processes && !topology ? heapEnvironment('apiserver', env) : env;
+  if (processes) return withFixedMmapThreshold(env);
+  return nodeIps && !topology ? heapEnvironment('apiserver', env) : env;
 }
 
 /** Prints each thing that a launcher reports, once. */
