@@ -47,8 +47,7 @@ export async function importArguments(): Promise<string[]> {
  * It has the real entrypoint and the release bundles.
  */
 async function driverImageFiles(): Promise<string> {
-  // Node needs libatomic only on some architectures, where ldd finds it.
-  const packages = [...basePackages.split(' '), ...dockerfile.packages.filter((name) => name !== 'libatomic1')];
+  const packages = [...basePackages.split(' '), ...dockerfile.packages];
   const settings = [process.execPath, repository, dockerfile.cniPlugins.join(' '), ...packages];
   const inputs = [...productInputs, 'tools/pack/command-files.ts'];
   const directory = await builtOnce({ kind: 'driver-image', inputs, settings: [build, ...settings] }, (draft) =>

@@ -2,6 +2,7 @@ export * from './http/bounded-request.ts';
 export { ConnectionLimit } from './http/connection-limit.ts';
 export * from './http/header-limits.ts';
 export * from './http/http-connections.ts';
+export * from './http/new-connection.ts';
 export * from './http/proxy-rules.ts';
 export { retryAfterDelay } from './http/retry-after.ts';
 export { serverCloser } from './http/server-closer.ts';

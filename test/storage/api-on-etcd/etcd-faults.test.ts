@@ -108,9 +108,9 @@ describe('storage on etcd', () => {
 });
 
 describe('storage on etcd by TLS', () => {
-  async function certificates() {
+  async function certificates(address = '127.0.0.1') {
     const authority = await CertificateAuthority.create('etcd-ca');
-    const server = await authority.issue({ commonName: 'etcd', names: ['127.0.0.1'] });
+    const server = await authority.issue({ commonName: 'etcd', names: [address] });
     const client = await authority.issue({ commonName: 'apiserver' });
     const folder = mkdtempSync(join(tmpdir(), 'orrery-test-tls-'));
     cleanUps.push(() => rmSync(folder, { recursive: true }));
@@ -131,6 +131,13 @@ describe('storage on etcd by TLS', () => {
     const etcd = await startEtcd({ tls });
     const { store } = open({ endpoints: etcd.endpoints, prefix: '', tls: { certificateAuthority, ...client } });
     expect(await store.create('/registry/a', bytes('x'))).toMatchObject({ succeeded: true });
+  });
+
+  it('rejects a certificate for another IP address', async () => {
+    const { tls, client, certificateAuthority } = await certificates('127.0.0.2');
+    const etcd = await startEtcd({ tls });
+    const { store } = open({ endpoints: etcd.endpoints, prefix: '', tls: { certificateAuthority, ...client } });
+    await expect(store.create('/registry/a', bytes('x'))).rejects.toThrow(/127\.0\.0\.1 is not in the cert's list/);
   });
 
   it('says at once that it does not know who signed etcd’s certificate', async () => {

@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { connectIn } from '@orrery/runtime';
-import { responseHeaderBytesMax } from '@orrery/runtime/http';
+import { asNewConnection, responseHeaderBytesMax } from '@orrery/runtime/http';
 import { decodeHealthResponse, encodeHealthRequest } from './grpc-health.ts';
 import type { GrpcProbe, HttpProbe, ProbeNetwork, TcpProbe } from './probe-network.ts';
 
@@ -128,7 +128,7 @@ function get(
     const fail = (error: Error) =>
       reject(new Error(signal.aborted ? late : `${place}: ${dialText(error, url.hostname, port)}`));
     const createConnection = () =>
-      url.protocol === 'https:' ? connectTls({ socket, rejectUnauthorized: false }) : socket;
+      url.protocol === 'https:' ? asNewConnection(connectTls({ socket, rejectUnauthorized: false })) : socket;
     const options = {
       method: 'GET',
       headers,

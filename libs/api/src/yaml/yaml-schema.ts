@@ -1,4 +1,5 @@
 import {
+  type Alias,
   type DocumentOptions,
   isAlias,
   isMap,
@@ -56,13 +57,23 @@ const unspeakable: ScalarTag = {
 
 type MergeInto = NonNullable<Scalar['addToJSMap']>;
 
-/** The library's count of aliases does not see merges, which may double at each step: each map is converted once, and each document has a limit. */
+/** Merges may double at each step. They are kept out of the library's count of aliases, which rejects ordinary ones: each map is converted once, and each document has a limit. */
 const mergedFields = new WeakMap<object, unknown>();
 const mergedSizes = new WeakMap<object, JsonTally>();
 
+function resolveUncounted(alias: Alias, context: NonNullable<Parameters<MergeInto>[0]>) {
+  const { maxAliasCount } = context;
+  context.maxAliasCount = -1;
+  try {
+    return alias.resolve(context.doc, context);
+  } finally {
+    context.maxAliasCount = maxAliasCount;
+  }
+}
+
 /** Sets all fields of the maps behind `<<`, also those that stand before it; of several maps the first wins. */
 const mergeInto: MergeInto = (context, map, value) => {
-  const resolved = (node: unknown) => (context && isAlias(node) ? node.resolve(context.doc, context) : node);
+  const resolved = (node: unknown) => (context && isAlias(node) ? resolveUncounted(node, context) : node);
   const source = resolved(value);
   const maps = isSeq(source) ? source.items.map(resolved).reverse() : [source];
   for (const merged of maps) {

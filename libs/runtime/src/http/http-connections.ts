@@ -7,6 +7,7 @@ import tls from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
 import type { Milliseconds } from '../time/clock.ts';
 import { loopbackDial } from './host-loopback.ts';
+import { asNewConnection } from './new-connection.ts';
 import { ProxyError, type ProxyRules, proxyFromEnvironment } from './proxy-rules.ts';
 import { openTunnel, proxyAuthorization } from './proxy-tunnel.ts';
 import { systemCas } from './system-cas.ts';
@@ -166,7 +167,7 @@ function connectBy(agent: http.Agent, connect: (options: ConnectOptions) => Dupl
     createConnection(options: ConnectOptions, done: Connected): Duplex | undefined {
       if (!options.dial) return connect(options);
       dialing(options).then(
-        (socket) => done(null, (socket as Socket).setTimeout(options.timeout ?? 0)),
+        (socket) => done(null, asNewConnection(socket as Socket).setTimeout(options.timeout ?? 0)),
         done as (error: Error) => void,
       );
       return undefined;

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
 import { unescape as percentDecoded } from 'node:querystring';
+import { asNewConnection } from './new-connection.ts';
 import { ProxyError } from './proxy-rules.ts';
 import { hostOf, isSocks, portOf } from './url-address.ts';
 
@@ -20,7 +21,8 @@ export function proxyAuthorization({ username, password }: URL): Record<string, 
 async function connectTunnel(socket: Socket, proxy: URL, target: URL): Promise<void> {
   const authority = `${target.hostname}:${portOf(target)}`;
   const headers = { host: authority, connection: 'keep-alive', ...proxyAuthorization(proxy) };
-  const connect = request({ method: 'CONNECT', path: authority, headers, createConnection: () => socket }).end();
+  const createConnection = () => asNewConnection(socket);
+  const connect = request({ method: 'CONNECT', path: authority, headers, createConnection }).end();
   const [{ statusCode, statusMessage }] = (await once(connect, 'connect')) as [IncomingMessage];
   if (statusCode !== 200) throw new ProxyError(`CONNECT ${authority}: ${statusCode} ${statusMessage}`);
 }

@@ -1,7 +1,9 @@
+import { isIP } from 'node:net';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { type ChannelCredentials, Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { etcdserverpb } from '@orrery/proto/etcd';
 import { holdTime, type Timers } from '@orrery/runtime';
-import { proxyFromEnvironment } from '@orrery/runtime/http';
+import { hostOf, proxyFromEnvironment } from '@orrery/runtime/http';
 import type { EtcdConfig } from './etcd-config.ts';
 import { type FailedCall, GrpcCode } from './etcd-failure.ts';
 import type { LocalEtcd } from './local-etcd.ts';
@@ -150,17 +152,24 @@ export class EtcdClient {
     // By itself grpc-js sends loopback through the proxy too, and knows only a part of the forms of NO_PROXY.
     const url = URL.parse(`https://${this.endpoint}`);
     const isProxied = url !== null && proxyFromEnvironment(process.env)(url) !== undefined;
-    return new Client(this.endpoint, this.credentials(), {
+    const ip = url && isIP(hostOf(url)) !== 0 ? hostOf(url) : undefined;
+    return new Client(this.endpoint, this.credentials(ip), {
       ...channelOptions,
+      // grpc-js always sends a server name, and Node 26 rejects an IP address as one.
+      ...(ip && { 'grpc.ssl_target_name_override': 'ip-address.invalid' }),
       'grpc.enable_http_proxy': Number(isProxied),
     });
   }
 
-  private credentials(): ChannelCredentials {
+  /** With `ip`, the certificate must be for that address, whatever server name is sent. */
+  private credentials(ip: string | undefined): ChannelCredentials {
     const { tls } = this.config;
     if (tls === undefined) return credentials.createInsecure();
     const { certificateAuthority, certificate, key } = tls;
-    return credentials.createSsl(bytesOf(certificateAuthority), bytesOf(key), bytesOf(certificate));
+    const verify = ip
+      ? { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(ip, peer) }
+      : {};
+    return credentials.createSsl(bytesOf(certificateAuthority), bytesOf(key), bytesOf(certificate), verify);
   }
 }
 

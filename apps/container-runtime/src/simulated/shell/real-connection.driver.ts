@@ -4,6 +4,7 @@ import { isIP, type Socket } from 'node:net';
 import { addAbortSignal, type Duplex, Readable } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import type { Milliseconds } from '@orrery/runtime';
+import { asNewConnection } from '@orrery/runtime/http';
 import { bodyBytesMax, type Exchange, type Phase, type RealRequest, type ResponseHead } from './http-exchange.ts';
 
 type Dial = (signal: AbortSignal) => Promise<Duplex>;
@@ -34,7 +35,7 @@ export async function exchange(dial: Dial, request: RealRequest, killed: AbortSi
       await once(secure, 'secureConnect', { signal });
       phase = 'verify';
       if (!insecure && !secure.authorized) throw new Error(`${secure.authorizationError}`);
-      socket = secure;
+      socket = asNewConnection(secure);
     }
     clearTimeout(connectTimer);
     phase = 'response';

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import type { KeyPair } from '@orrery/certificates';
 import { errorMessage, plain } from '@orrery/runtime';
-import { readBody } from '@orrery/runtime/http';
+import { asNewConnection, readBody } from '@orrery/runtime/http';
 import { AdminTimeoutError, linesOf, NotRunningError, type RemoteLauncher } from '../admin/admin-socket.driver.ts';
 import {
   AdminError,
@@ -141,7 +141,7 @@ export function remoteLauncher(
       const signal = AbortSignal.timeout(connectTimeoutMs);
       try {
         await once(socket, 'secureConnect', { signal });
-        return socket;
+        return asNewConnection(socket);
       } catch (cause) {
         socket.destroy();
         const reason = signal.aborted ? 'timeout' : reasonOf(cause);
