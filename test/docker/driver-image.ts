@@ -26,7 +26,8 @@ done
     grep -Ev '^/\.$|^/(dev|proc|run|sys|tmp|var)(/|$)|^/usr/share/(doc|info|locale|man)|/gconv/|/cni/'
   for name in $plugins; do echo /usr/lib/cni/$name; done
 } | sort -u > listed
-# The libraries that the binaries load, instead of all that their packages depend on.
+# The libraries that the binaries load, instead of all that their packages depend on. The image has no ld.so.conf.
+export LD_LIBRARY_PATH=/usr/lib/$(uname -m)-linux-gnu
 grep -E '/(s?bin|cni|xtables)/' listed | { xargs ldd "$node" 2>/dev/null || :; } | grep -oP '(?<=\s)/\S+(?= \(0x)' | sort -u |
   sed -E 's#^/lib(64)?/#/usr&#' > libraries
 { cat listed libraries; xargs realpath < libraries; echo /etc/protocols; } | sort -u |
