@@ -3,7 +3,6 @@ package com.example;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -11,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.File;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class WebsiteControllerTest {
   /** Starts a cluster that ends with this JVM. */
@@ -18,7 +18,7 @@ class WebsiteControllerTest {
     var command = "npx --no-install orrery up --detach --ephemeral --port 0 --json";
     var up = new ProcessBuilder(command.split(" ")).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     assertEquals(0, up.waitFor());
-    var kubeconfig = new ObjectMapper().readTree(up.getInputStream()).get("kubeconfig").asText();
+    var kubeconfig = new ObjectMapper().readTree(up.getInputStream()).get("kubeconfig").asString();
     return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(new File(kubeconfig))).build();
   }
 
