@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Session, until } from '../session.ts';
 
-/** The first release with events between services. Its programs have the two services that are used here. */
+/** The first release with events between services. */
 export const eventsRelease = 'a5dd8dab';
 
 /** The sample's cluster on NATS, in which `quay` emits events and `customs` consumes them. */
@@ -13,10 +13,10 @@ export class EventCluster {
     this.session = session;
   }
 
-  /** `programs` is the directory of the installed programs. Without it, the services are dropped. */
-  async up(programs?: string): Promise<void> {
-    const services = programs
-      ? ['quay', 'customs'].map((name) => `--service=${join(programs, `services/${name}.mjs`)}`)
+  /** `directory` has the installed services. Without it, they are dropped. */
+  async up(directory?: string): Promise<void> {
+    const services = directory
+      ? ['quay', 'customs'].map((name) => `--service=${join(directory, `${name}.mjs`)}`)
       : ['--reset=service'];
     const flags = `--bus nats --containers simulated --without dashboard,recorder,log-collector --owner ${process.pid}`;
     await this.orrery(`up ${flags}`, ...services);

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { UserProject } from '../../../tools/pack/user-project.ts';
-import { installPrograms } from '../released-programs.ts';
+import { installServices } from '../released-programs.ts';
 import { isSince, releases } from '../releases.ts';
 import { type Session, until } from '../session.ts';
 import { EventCluster, eventsRelease } from './event-cluster.ts';
@@ -29,7 +29,7 @@ it.each(releases.filter((release) => isSince(release, eventsRelease)))(
       JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), version: versions[release] }),
     );
     const cluster = new EventCluster(session);
-    await cluster.up(installPrograms(project, eventsRelease));
+    await cluster.up(installServices(project));
     expect(await cluster.tonsIn('cargo')).toEqual([11, 99, 12]);
     expect(await cluster.tonsIn('customs-dead')).toEqual([99]);
     if (release !== eventsRelease) {

@@ -2,7 +2,7 @@ import { rejects } from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UserProject } from '../../../tools/pack/user-project.ts';
-import { installPrograms } from '../released-programs.ts';
+import { installServices } from '../released-programs.ts';
 import { isSince, keptOf } from '../releases.ts';
 import { freePort, type Session, until } from '../session.ts';
 import { EventCluster, eventsRelease } from './event-cluster.ts';
@@ -142,7 +142,7 @@ async function leaveEvents(session: Session, project: UserProject): Promise<void
   // faketime does not reach nats-server, which would reject the certificates. This cluster keeps none, and nothing else of it expires.
   delete process.env.LD_PRELOAD;
   const cluster = new EventCluster(session);
-  await cluster.up(installPrograms(project, eventsRelease));
+  await cluster.up(installServices(project));
   for (const tons of [11, 99]) await cluster.emit(tons);
   await until(async () => (await cluster.tonsIn('customs-dead')).length > 0);
   await cluster.orrery('stop customs-1');

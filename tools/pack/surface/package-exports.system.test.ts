@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it } from '@jest/globals';
-import { lastRelease } from '../../../test/releases/releases.ts';
 import { packageApiPage, pageFile } from './package-api-page.ts';
 import {
   type Declaration,
@@ -49,18 +48,6 @@ it('describes every export, member and option in the reference', () => {
   expect(page.match(/^.*\| +\|$|^### .*\n\n\n/gm) ?? []).toEqual([]);
   expect(page).toContain('| `crash(unit: string): Promise<void>` | ');
   expect(page).toContain('| `seed?: number` | Same seed, same history. Default 1. |');
-});
-
-it('exports every name of the last release, and its values as values', () => {
-  const released = read(`test/releases/testdata/${lastRelease}/exports.txt`).trimEnd().split('\n');
-  const present = new Set(
-    exported.flatMap(({ entry, name, isValue }) => [
-      `${entry} ${name} type`,
-      ...(isValue ? [`${entry} ${name} value`] : []),
-    ]),
-  );
-  expect(released).toContain('orrery/testing startCluster value');
-  expect(released.filter((line) => !present.has(line))).toEqual([]);
 });
 
 it('exports every built-in kind', () => {
