@@ -1,4 +1,3 @@
-import { runInThisContext } from 'node:vm';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { storagev1 } from '@orrery/proto';
 import { SeededRandom } from '@orrery/runtime';
@@ -305,46 +304,7 @@ describe('members that come and go', () => {
     for (let n = 0; n < 9; n++) expect(await cluster.put('/k', 'v', 'once')).toMatchObject({ $case: 'txn' });
     expect(await cluster.read('/k')).toEqual({ '/k': 'v' });
   });
-
-  it('do not start on a log that rotted with ORRERY_COMPAT=0.4.0, and come back as the message says: removed, emptied, added as learner', async () => {
-    cluster = new StorageCluster(members, 1, { log });
-    await cluster.start();
-    const leader = await cluster.untilLed();
-    const rotten = members.find((name) => name !== leader) as string;
-    await write(0, 60);
-    await cluster.kill(rotten);
-    const [segment] = await cluster.disk(rotten).list('log');
-    const offset = await offsetOfBatch(rotten, `log/${segment}`);
-    cluster.disk(rotten).damage(`log/${segment}`, offset + 24);
-    // Other packages run outside of Jest's sandbox, which has a copy of the environment.
-    const env = runInThisContext('process.env');
-    env.ORRERY_COMPAT = '0.4.0';
-    const refusal = await cluster.start(rotten).catch((error: unknown) => error);
-    delete env.ORRERY_COMPAT;
-    expect(refusal).toMatchObject({
-      message: expect.stringContaining('etcdctl member add --learner'),
-      cause: { name: 'WalCorruptedError', segment: `log/${segment}`, offset },
-    });
-
-    expect(await change(Action.ACTION_REMOVE, rotten)).toMatchObject({ $case: 'memberChange' });
-    await cluster.disk(rotten).remove('/');
-    expect(await change(Action.ACTION_ADD_LEARNER, rotten)).toMatchObject({ $case: 'memberChange' });
-    await cluster.join(rotten);
-    await cluster.time.advance('5s');
-    expect(await change(Action.ACTION_PROMOTE, rotten)).toMatchObject({ $case: 'memberChange' });
-    const other = members.find((name) => name !== leader && name !== rotten) as string;
-    await cluster.kill(other);
-    await write(60, 80);
-    // What is committed is applied with the leader's next message.
-    await cluster.time.advance('1s');
-    expect(values(await cluster.read('/k', rotten))).toEqual(newest(80));
-  });
 });
-
-/** Where the first batch of a log segment begins. */
-async function offsetOfBatch(member: string, path: string): Promise<number> {
-  return Buffer.from((await cluster.disk(member).readFile(path)) ?? []).indexOf('BCH1');
-}
 
 /** Bytes of the newest snapshot. */
 async function sizeOfNewest(member: string): Promise<number> {

@@ -1,7 +1,7 @@
 import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api/objects';
 import { CoalescedSync, withCause } from '@orrery/client';
 import type { controlv1 } from '@orrery/proto';
-import { holdTime, keepsEarlier } from '@orrery/runtime';
+import { holdTime } from '@orrery/runtime';
 import { type Manager, type SaveFollower, SavePause, whenRestored } from '@orrery/service';
 import { install, keepClasslessPreference, keepDefaultClass } from './classes/default-class.ts';
 import { adoptVolumes } from './driver/adopt-volumes.ts';
@@ -34,8 +34,7 @@ export class VolumeProvisioner implements SaveFollower {
       const keeping = new CoalescedSync(
         async (triggers) => {
           const caused = withCause(api, { controller: 'volume-provisioner', triggers });
-          const prefersClassless =
-            config.simulated && !config.ignoresClasslessVolumes && !keepsEarlier('defaultClassWins');
+          const prefersClassless = config.simulated && !config.ignoresClasslessVolumes;
           await install(caused, classes.lister.list(), prefersClassless);
           await keepClasslessPreference(caused, classes.lister.list(), prefersClassless);
           await keepDefaultClass(caused, classes.lister.list());

@@ -1,6 +1,6 @@
 import { badRequest, chosenVersion, isBefore, timeout as timedOut } from '@orrery/api/objects';
 import { recordOperation } from '@orrery/history';
-import { formatDuration, keepsEarlier, type Milliseconds } from '@orrery/runtime';
+import { formatDuration, type Milliseconds } from '@orrery/runtime';
 import { advanceClock } from './cluster/advance-clock.ts';
 import { checkedDuration, type Duration, hour } from './cluster/checked-duration.ts';
 import type { ClusterClock } from './cluster/cluster-clock.ts';
@@ -90,8 +90,7 @@ export class ClusterControl {
   /** Fires the timers that `advance` would, but a clock that follows the real time stays on it, unless a process follows that clock. */
   async runTimers(duration: Duration, signal: AbortSignal = new AbortController().signal): Promise<void> {
     const [by, clock] = [checkedDuration('duration', duration, advanceMax), this.adjustableClock()];
-    if (!clock.followsRealTime || clock.followers?.size || keepsEarlier('movesRealTimeClock'))
-      return void (await this.advance(duration, signal));
+    if (!clock.followsRealTime || clock.followers?.size) return void (await this.advance(duration, signal));
     await this.operate('the timers', { signal }, async (operation) => {
       await clock.runTimers(by, operation.signal);
       operation.signal.throwIfAborted();
@@ -252,7 +251,7 @@ export class ClusterControl {
   /** Decides whether the cluster goes to the real time or to the snapshot's. One that does not say leaves a cluster on real time, unless it is ahead. */
   private withClock(snapshot: Snapshot): Snapshot {
     const isReal = snapshot.followsRealTime ?? (this.clock?.followsRealTime === true && snapshot.timeMs <= this.now);
-    return { ...snapshot, followsRealTime: isReal && !this.isPaused && !keepsEarlier('movesRealTimeClock') };
+    return { ...snapshot, followsRealTime: isReal && !this.isPaused };
   }
 
   private letWindowPass(signal: AbortSignal, timeout: Milliseconds): Promise<void> {

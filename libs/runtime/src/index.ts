@@ -17,7 +17,6 @@ export * from './async/work-loop.ts';
 export * from './collections/bounded-map.ts';
 export * from './collections/packed-bytes.ts';
 export * from './collections/small-map.ts';
-export * from './compat.ts';
 export * from './disk/damage-file.ts';
 export * from './disk/disk.ts';
 export * from './disk/file-disk.ts';

@@ -14,7 +14,6 @@ import {
   didYouMean,
   forEachBounded,
   type Host,
-  keepsEarlier,
   Life,
   type Logger,
   MemoryDisk,
@@ -99,7 +98,7 @@ export class TestLauncher {
   }
 
   async stop(unit: string): Promise<void> {
-    if (!keepsEarlier('ignoresUnknownInstances')) this.plan(unit);
+    this.plan(unit);
     this.supervisor.release(unit);
     const running = this.running.get(unit);
     this.running.delete(unit);
@@ -110,7 +109,7 @@ export class TestLauncher {
   }
 
   async crash(unit: string): Promise<void> {
-    if (!keepsEarlier('ignoresUnknownInstances')) this.plan(unit);
+    this.plan(unit);
     this.supervisor.release(unit);
     this.lives.get(unit)?.end();
     this.running.delete(unit);

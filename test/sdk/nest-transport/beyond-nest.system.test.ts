@@ -1,7 +1,6 @@
 /** What Nest's transport cannot judge: acknowledgements, our timeout, checks at startup, and peers of Orrery 0.3. */
 import { isNativeError } from 'node:util/types';
-import { runInThisContext } from 'node:vm';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { Controller, type NestInterceptor, type Type, UseInterceptors } from '@nestjs/common';
 import {
   type ClientProxy,
@@ -76,10 +75,6 @@ async function start(ofOffice: OperatorServiceOptions, ofCaller: OperatorService
 }
 
 describe('a request', () => {
-  // Libraries are loaded outside Jest's sandbox, which has a copy of the environment.
-  const env: NodeJS.ProcessEnv = runInThisContext('process.env');
-  afterEach(() => void delete env.ORRERY_COMPAT);
-
   it.each([
     [undefined, 5_000],
     [20_000, 20_000],
@@ -101,15 +96,11 @@ describe('a request', () => {
     }
   });
 
-  it.each([
-    ['0.3.0', ['last'], true],
-    ['0.4.0', ['first', 'last'], false],
-  ])('with ORRERY_COMPAT=%s emits %j, and an RpcException is an Error: %s', async (release, texts, isError) => {
-    env.ORRERY_COMPAT = release;
+  it('emits every response, and fails with the object of an RpcException', async () => {
     const { send } = await start(office);
-    expect(await send('last')).toEqual(texts.map((text) => ({ text })));
+    expect(await send('last')).toEqual([{ text: 'first' }, { text: 'last' }]);
     const error = await send('rpc').catch((thrown) => thrown);
-    expect([isNativeError(error), error.message]).toEqual([isError, expect.stringContaining('nope')]);
+    expect([isNativeError(error), error.message]).toEqual([false, expect.stringContaining('nope')]);
   });
 
   it('fails when its caller is too far behind', async () => {

@@ -9,7 +9,7 @@ import {
 } from '@orrery/api/simulation';
 import { runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import { type Host, holdTime, type InterfaceCounters, keepsEarlier, type Milliseconds } from '@orrery/runtime';
+import { type Host, holdTime, type InterfaceCounters, type Milliseconds } from '@orrery/runtime';
 import type { LocalProcess } from '@orrery/service';
 import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit } from '../cri-service/records.ts';
@@ -207,7 +207,7 @@ export class LocalContainer implements LocalProcess {
   private get replacedProgram(): string | undefined {
     const { config, replaces, names } = this.parts;
     const check = readRunCheck(config.annotations);
-    if (!check || replaces === undefined || keepsEarlier('noVerificationEvents')) return undefined;
+    if (!check || replaces === undefined) return undefined;
     return replacedProgramMessage(replaces, names[0] ?? '');
   }
 

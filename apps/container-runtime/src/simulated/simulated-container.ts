@@ -15,7 +15,7 @@ import {
 } from '@orrery/api/simulation';
 import { CriError, namespaceModes, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import { type Host, keepsEarlier, type Milliseconds, noteChange, type Timer } from '@orrery/runtime';
+import { type Host, type Milliseconds, noteChange, type Timer } from '@orrery/runtime';
 import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
@@ -295,7 +295,7 @@ export class SimulatedContainer {
     const check = exitCode === 0 ? readRunCheck(this.record.config.annotations) : undefined;
     const gap = check && !check.operator && (this.entrypointGap ?? this.gap);
     if (gap) this.endNotRun(check, skippedTaskMessage(check, gap));
-    else if (check && !check.operator && this.assumption && !keepsEarlier('noVerificationEvents'))
+    else if (check && !check.operator && this.assumption)
       this.end(0, false, { reason: notVerifiedReason, message: notVerifiedMessage(this.assumption) });
     else this.end(exitCode);
   }

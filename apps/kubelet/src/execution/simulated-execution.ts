@@ -11,7 +11,7 @@ import {
   strictExecKey,
 } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
-import { keepsEarlier, type Milliseconds, type Task } from '@orrery/runtime';
+import type { Milliseconds, Task } from '@orrery/runtime';
 import type { RunChecks } from '@orrery/service';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import { plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
@@ -66,7 +66,7 @@ export class SimulatedExecution extends PodExecution {
   override annotate(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const check = this.runCheck(pod, container);
     if (check) annotations[runCheckKey] = JSON.stringify(check);
-    if (this.node.runChecks === 'strict' && !isExempt(pod, container) && !keepsEarlier('unrunExecPasses'))
+    if (this.node.runChecks === 'strict' && !isExempt(pod, container))
       annotations[strictExecKey] = container.image ?? '';
     const access = fileAccessOf(pod, container);
     if (access) annotations[fileAccessKey] = JSON.stringify(access);
@@ -74,7 +74,7 @@ export class SimulatedExecution extends PodExecution {
 
   override started(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const { name } = container;
-    const hasNotices = this.node.runChecks !== 'off' && !keepsEarlier('noVerificationEvents');
+    const hasNotices = this.node.runChecks !== 'off';
     if (hasNotices && this.isSimulated(container) && !isExempt(pod, container))
       this.node.notices.report(this.context.events, pod, container);
     const check = readRunCheck(annotations);

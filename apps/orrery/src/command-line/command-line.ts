@@ -1,6 +1,5 @@
 import { parseArgs } from 'node:util';
 import { UsageError } from '@orrery/cluster/basics';
-import { keepsEarlier } from '@orrery/runtime';
 import { type Call, type Command, commonFlags, type Flags, type Values } from './command.ts';
 import { refuseForeignFlags } from './foreign-flags.ts';
 import { dashProblem, flagAdvice, operandAdvice, unknownCommand } from './usage-advice.ts';
@@ -21,7 +20,7 @@ export function parseCommandLine(args: readonly string[], commands: readonly Com
   const command: Command = isSwitched ? { ...entry, cluster: 'running' } : entry;
   const own = { ...commonFlags, ...command.flags };
   const wrongDash = dashProblem(args, own);
-  if (wrongDash && !keepsEarlier('ignoresForeignFlags')) throw new UsageError(wrongDash);
+  if (wrongDash) throw new UsageError(wrongDash);
   // A letter stands for the first flag that has it, which is to be the command's own.
   const known = { ...own, ...all, ...own };
   const typed = parse(args, known, command);

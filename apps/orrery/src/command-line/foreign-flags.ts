@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import { cellOf, fieldOfFlag, UsageError } from '@orrery/cluster/basics';
-import { keepsEarlier } from '@orrery/runtime';
 import { type Command, dataFolderDefault, type Flags } from './command.ts';
 
 /** A command line with flags of other commands. */
@@ -68,7 +67,7 @@ export function isInheritedByForks(flag: string): boolean {
 export function refuseForeignFlags(line: Line, upFlags: Flags): void {
   const { command, ignored, client, given } = line;
   const { name, internal, refuses = [] } = command;
-  if (internal || refuses === 'nothing' || keepsEarlier('ignoresForeignFlags')) return;
+  if (internal || refuses === 'nothing') return;
   const asksFor = (request: UnmetRequest, flag: string): boolean =>
     request === 'newCluster' || request === 'otherThanOriginal'
       ? flag in upFlags && shapesNewCluster(given, flag, request === 'otherThanOriginal')

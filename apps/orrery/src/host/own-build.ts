@@ -1,4 +1,3 @@
-import { keepsEarlier } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
 
 /** The bundler replaces it; it is not defined in code that runs from its sources. */
@@ -16,5 +15,5 @@ export const ownBuild: Build = {
 };
 
 export function buildText({ version, commit }: Build): string {
-  return commit === 'unknown' || keepsEarlier('printsNoCommit') ? version : `${version} (${commit})`;
+  return commit === 'unknown' ? version : `${version} (${commit})`;
 }

@@ -1,10 +1,6 @@
-import { runInThisContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { etcdserverpb } from '@orrery/proto/etcd';
 import { startEtcdCluster } from '../testing/etcd-client.ts';
-
-// Jest gives a test its own copy of `process.env`, which other packages do not see.
-const env = runInThisContext('process.env');
 
 describe('a compaction that is ahead of the registry log', () => {
   let etcd: Awaited<ReturnType<typeof startEtcdCluster>>;
@@ -20,10 +16,7 @@ describe('a compaction that is ahead of the registry log', () => {
     await etcd.atLeader.put('/registry/pods/a', '{}');
     last = await etcd.atLeader.put('/registry/pods/a', '{}');
   });
-  afterEach(() => {
-    delete env.ORRERY_COMPAT;
-    return etcd.cluster.stop();
-  });
+  afterEach(() => etcd.cluster.stop());
 
   it('fails and changes nothing while NATS is down, and succeeds afterwards', async () => {
     const { cluster } = etcd;
@@ -33,11 +26,5 @@ describe('a compaction that is ahead of the registry log', () => {
     await cluster.time.advance('10s');
     await cluster.settled(compact());
     await expect(readFirst()).rejects.toThrow('has been compacted');
-  });
-
-  it('reports success and stops short with ORRERY_COMPAT=0.4.0', async () => {
-    env.ORRERY_COMPAT = '0.4.0';
-    await etcd.cluster.settled(compact());
-    expect((await readFirst()).kvs).toHaveLength(1);
   });
 });

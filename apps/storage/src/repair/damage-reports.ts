@@ -19,10 +19,6 @@ export function cureOfSoleMember(damage: WalDamageError, folder: string): string
   return `${restore}; or, to continue without the lost writes, copy the data folder ${folder} elsewhere, and then delete its file ${LOG_END_FILE}`;
 }
 
-export const cureByHand =
-  'this member must be rebuilt from the others: remove it from the cluster (etcdctl member remove), delete its data folder, ' +
-  'add it again as a learner (etcdctl member add --learner) and start it with "join"; a cluster of one is restored from a backup';
-
 const needsQuorum = 'a quorum of the other members: start them, or see "Damaged disks" in the storage guide';
 
 export function waitingReport(damage: Error): string {

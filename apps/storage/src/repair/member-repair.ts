@@ -1,13 +1,12 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { raftv1 } from '@orrery/proto';
 import { DivergedError, decodeMessage, LostEntriesError } from '@orrery/raft';
-import { AbortedError, DiskFullError, type Host, keepsEarlier, type Logger, sleepOrStop } from '@orrery/runtime';
+import { AbortedError, DiskFullError, type Host, type Logger, sleepOrStop } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import type { FolderOwner, Repair } from '../data-folder/data-format.ts';
 import { joins, type StorageConfig } from '../storage-config.ts';
 import { WalDamageError } from '../wal/wal-errors.ts';
 import {
-  cureByHand,
   cureOfSoleMember,
   divergenceReport,
   repairReport,
@@ -115,7 +114,7 @@ export class MemberRepair {
 
   /** Raft has stopped for good. */
   failed(error: Error): void {
-    if (error instanceof LostEntriesError && !keepsEarlier('damagedMemberStops')) {
+    if (error instanceof LostEntriesError) {
       this.begin(error);
       return;
     }
@@ -130,7 +129,6 @@ export class MemberRepair {
     const { config, owner } = this.parts;
     const hasPeers = (await this.records.hadPeers(this.logger)) ?? (config.members.length > 1 || joins(config));
     if (!hasPeers) throw new UnrepairableError(damage, cureOfSoleMember(damage, owner.folder));
-    if (keepsEarlier('damagedMemberStops')) throw new UnrepairableError(damage, cureByHand);
   }
 
   private async awaitLeader(damage: WalDamageError): Promise<void> {

@@ -1,6 +1,6 @@
 import { checkRequest, isKvError, mayChange, NoSpaceError, type Quota } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
-import { awaited, type Ids, keepsEarlier, sleepOrStop, type Task, taskPromise } from '@orrery/runtime';
+import { awaited, type Ids, sleepOrStop, type Task, taskPromise } from '@orrery/runtime';
 import { ReadUnavailableError, TooManyReadsError } from '../consensus/raft-node-errors.ts';
 import { AnsweredRequests } from '../state-machine/answered-requests.ts';
 import { encodeRequest } from '../state-machine/log-command.ts';
@@ -263,11 +263,6 @@ export class RequestExecutor {
     const { signal } = this.#stopping;
     const isUnpublished = (): boolean =>
       revision > Math.max(1, state.compactRevision, publishedRevision()) && revision <= state.revision;
-    if (isUnpublished() && keepsEarlier('compactionsStopShort')) {
-      const value = { revision: Math.max(1, publishedRevision()) };
-      if (value.revision <= state.compactRevision) return { $case: 'compact', value: {} };
-      return this.#propose({ ...request, operation: { $case: 'compact', value } });
-    }
     for (let waitedMs = 0; isUnpublished(); waitedMs += publishPollMs) {
       if (waitedMs >= publishWaitMsMax || signal.aborted || !node.isLeader)
         return unavailable('etcdserver: request timed out');

@@ -1,4 +1,3 @@
-import { keepsEarlier } from '@orrery/runtime';
 import { CST, Lexer } from 'yaml';
 
 const noBreakSpace = /[\u00A0\u2007\u202F]/;
@@ -13,7 +12,6 @@ const misplacedSpace = new RegExp(`^ *(?:-|[\\w./-]+:)?${noBreakSpace.source}`);
  */
 export function pasteProblem(text: string, { isInvalid = false } = {}): string | undefined {
   if (!noBreakSpace.test(text) && !(isInvalid && /```|~~~|\/[/*]/.test(text))) return undefined;
-  if (!isInvalid && keepsEarlier('acceptsNoBreakSpaces')) return undefined;
   for (const { scalar, line, before } of plainScalars(text)) {
     if (isInvalid && foreignComment.test(scalar))
       return `line ${line} has a comment as in JavaScript; remove it, or begin it with #`;

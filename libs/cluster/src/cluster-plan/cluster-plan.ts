@@ -1,7 +1,6 @@
 import type { ApiServerConfig, EtcdConfig } from '@orrery/apiserver';
 import { simulatedRuntimeApiRights, simulatedRuntimeUser } from '@orrery/container-runtime';
 import { certManagerAccount } from '@orrery/controller-manager';
-import { keepsEarlier } from '@orrery/runtime';
 import type { SchedulerSettings } from '@orrery/scheduler';
 import type {
   ApiRights,
@@ -326,7 +325,7 @@ function choicesFor(service: string, shape: ClusterShape): object {
 /** With simulated pods, the API server does the work of metrics-server. */
 function hasSimulatedMetrics({ containers, nodes, without = [] }: ClusterShape): boolean {
   const isLeftOut = without.includes('metrics-server') || without.includes('kubelet');
-  return containers === 'simulated' && nodes.length > 0 && !isLeftOut && !keepsEarlier('noSimulatedMetrics');
+  return containers === 'simulated' && nodes.length > 0 && !isLeftOut;
 }
 
 /** With simulated pods, `*` includes the controllers that stand in for them: both with `addOns`, and that of certificates with local binaries. */

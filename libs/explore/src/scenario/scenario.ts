@@ -55,8 +55,6 @@ export interface Scenario {
   readonly operands: readonly ImageMapping[];
   /** Pods run their real images. Left out: they are simulated. */
   readonly containers?: 'runc' | undefined;
-  /** Only the trials and checks of release 0.2.0 run: none whose finding `needsStrict`. */
-  readonly hasFewerChecks?: boolean;
   /** What was chosen or left out, for the user. */
   readonly notes: readonly string[];
   /** What exists before the operator starts. */

@@ -1,4 +1,4 @@
-import { keepsEarlier, type Milliseconds, SystemClock, SystemTimers } from '@orrery/runtime';
+import { type Milliseconds, SystemClock, SystemTimers } from '@orrery/runtime';
 import { Findings, type FindingsOptions } from '../findings/findings.ts';
 import { failsRun } from '../findings/saved-finding.ts';
 import { type GeneratedUpdate, stepsWith, type TrialPlan } from '../plans/trial-plan.ts';
@@ -96,7 +96,7 @@ export class Exploration {
       this.clock.monotonic() + (this.options.failFast ? 0 : Math.max((budget * 2) / 3, budget - lateDuration));
     const timer = new SystemTimers().after(budget, () => {
       this.isOverBudget = true;
-      if (!keepsEarlier('budgetEndsNoTrial')) void this.end('budget');
+      void this.end('budget');
     });
     try {
       files.prepare();

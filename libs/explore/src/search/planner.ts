@@ -40,11 +40,10 @@ export class Planner {
   plan(course: Course): void {
     const samples = observedSamples(course.scenario, course.calm);
     this.planFaults(course, samples);
-    if (course.scenario.hasFewerChecks) this.gaps.push('ORRERY_COMPAT leaves out the checks that came after 0.2.0');
     if (!this.options.kinds.includes('field')) return;
     if (samples.length === 0) this.options.onNote('There are no field trials: no sample is a custom resource.');
     for (const sample of samples) {
-      if (!course.scenario.hasFewerChecks) this.planScreenings(course, sample, samples.length);
+      this.planScreenings(course, sample, samples.length);
       this.queue.add('field', fieldTrials(sample));
     }
   }
@@ -67,8 +66,7 @@ export class Planner {
     // Skipping a generated state need not end the same: it may have left a PVC.
     const faults = kinds.filter((kind) => !update || kind !== 'missed-states');
     const { plans, mixes, prunedCount } = planTrials(scenario, calm, faults, seed, update ? update.after + 1 : 0);
-    const situations =
-      kinds.includes('situation') && !scenario.hasFewerChecks ? situationTrials(samples, calm, !update) : [];
+    const situations = kinds.includes('situation') ? situationTrials(samples, calm, !update) : [];
     const suffix = `"${update?.steps[0]?.name}"`;
     const inCourse = (some: readonly TrialPlan[]) =>
       some.map((plan) =>

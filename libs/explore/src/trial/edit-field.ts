@@ -40,7 +40,6 @@ interface EditedField {
 export async function editField(parts: TrialParts, { object, field, edits }: FieldEdits): Promise<Judgement> {
   const { context, rest, verdict } = parts;
   const { objects, record, expectations } = context;
-  const { hasFewerChecks } = context.scenario;
   const live = liveObjectOf(objects, object);
   const baseline = expectations?.[record.step]?.baseline;
   if (live === undefined || baseline === undefined) return skipped;
@@ -54,7 +53,6 @@ export async function editField(parts: TrialParts, { object, field, edits }: Fie
     if (!(await sample.set(edit.text, content))) continue;
     await rest.untilQuiet();
     accepted.set(edit, objects.state);
-    if (hasFewerChecks) continue;
     if (context.operator.writes.invalid.some(({ isOfImmutable }) => isOfImmutable)) refused.add(edit);
     if (!changesSelector(field, sample.originalContent, content)) await checkServices(parts, sample, baseline.state);
   }
@@ -80,11 +78,10 @@ async function firstFinding(
   { field, accepted, refused, isReverted, differences }: EditedField,
 ): Promise<TrialFinding | undefined> {
   const { context, rest, verdict } = parts;
-  const { hasFewerChecks } = context.scenario;
   const recovery = new RecoveryCheck(parts, sample, baseline);
   const updates = new UpdateCheck(context, rest, sample, baseline, field, verdict);
   const [first] = differences;
-  const stale = isReverted && !first && !hasFewerChecks ? await recovery.checkConditions() : undefined;
+  const stale = isReverted && !first ? await recovery.checkConditions() : undefined;
   if (stale) return stale;
   for (const edit of refused) await updates.checkRefusal(edit);
   if (first && !(await updates.areBookkeeping(differences, [...accepted.keys()]))) {
@@ -95,7 +92,7 @@ async function firstFinding(
     const missed = await updates.check(edit, state);
     if (missed) return missed;
   }
-  return updates.barren[0] && !hasFewerChecks ? recovery.checkCorrection(updates.barren[0]) : undefined;
+  return updates.barren[0] ? recovery.checkCorrection(updates.barren[0]) : undefined;
 }
 
 /** The trial goes on afterwards, so that this hides no finding which fails a run without `--strict`. */

@@ -123,7 +123,7 @@ export class Trial {
     await this.judge();
     if (context.expectations === undefined)
       this.observed.push(await observeStep(context, this.changes, { ...verdict.ending, timing: rest.timing }));
-    if (context.plan.isCalm && !context.scenario.hasFewerChecks) await this.loops.check();
+    if (context.plan.isCalm) await this.loops.check();
     this.enter(await new FaultsAtRest(context, rest, verdict, () => this.judge()).strike());
   }
 

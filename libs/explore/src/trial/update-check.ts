@@ -137,9 +137,7 @@ export class UpdateCheck {
   private missed(states: UpdateStates): Difference[] {
     const { masked, renamed } = this.baseline;
     const varying = [...masked, ...[...renamed.keys()].map((kind) => `${kind} *`)];
-    const missed = missedUpdates(states, [...this.verdict.ignore, ...varying, this.sample.original.key]);
-    // Without being told that a Secret is repeatable, `followsSpec` excuses every leftover one.
-    return this.context.scenario.hasFewerChecks ? missed.filter((one) => followsSpec(one, new Map())) : missed;
+    return missedUpdates(states, [...this.verdict.ignore, ...varying, this.sample.original.key]);
   }
 
   /** The operator is done with a creation only when its status is as in the baseline. */

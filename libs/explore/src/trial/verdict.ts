@@ -77,7 +77,7 @@ export class Verdict {
     if (!change.isByOperator) return;
     this.hasCreated ||= change.effect === 'creates';
     if (change.effect !== 'updates') this.count(change);
-    if (this.context.plan.isCalm && !scenario.hasFewerChecks) this.checkVariables(change);
+    if (this.context.plan.isCalm) this.checkVariables(change);
     for (const [index, expression] of this.checksInvariants ? scenario.always.entries() : []) {
       const failure = checkFailure(expression, objects.byName);
       if (failure) record.find(`always[${index}] does not hold`, failure);
@@ -95,8 +95,7 @@ export class Verdict {
     const { expectations, scenario, record } = this.context;
     if (expectations ? this.isComparable : scenario.steps[record.step]?.check || !this.isDisconnected)
       return failed(problem);
-    if (!scenario.hasFewerChecks && this.isBehindStuckBaseline(problem))
-      return failed({ ...problem, needsStrict: true });
+    if (this.isBehindStuckBaseline(problem)) return failed({ ...problem, needsStrict: true });
     return { kind: 'unjudged', finding: this.failedCheck() };
   }
 

@@ -1,7 +1,7 @@
 import type { ClientProxy, ReadPacket, WritePacket } from '@nestjs/microservices';
 import { packedHeaders, StreamProducer } from '@orrery/bus';
 import { DeclarationError } from '@orrery/controller';
-import { invariant, keepsEarlier } from '@orrery/runtime';
+import { invariant } from '@orrery/runtime';
 import type { OwnNest, ServiceContext } from '@orrery/service';
 import { aliasesOf, eventsOf, type Messages, requestsOf, routeOf } from './define-messages.ts';
 import { type MessageRoles, requestSubject, streamAccess } from './message-roles.ts';
@@ -103,12 +103,7 @@ export function messageClient({ microservices }: OwnNest, roles: MessageRoles, c
     publish(packet: Packet, respond: (packet: WritePacket) => void): () => void {
       const unsubscribed = new AbortController();
       const { signal } = unsubscribed;
-      if (keepsEarlier('sendsAsPromise'))
-        this.sendAsync(packet.pattern, packet.data, signal).then(
-          (response) => respond({ response, isDisposed: true }),
-          (err: unknown) => respond({ err }),
-        );
-      else observe(packet, signal, respond).catch((error: unknown) => respond({ err: observableError(error) }));
+      observe(packet, signal, respond).catch((error: unknown) => respond({ err: observableError(error) }));
       return () => unsubscribed.abort();
     }
 

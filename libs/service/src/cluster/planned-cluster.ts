@@ -1,6 +1,5 @@
 import type { ReleaseChoice } from '@orrery/api/objects';
 import type { NodeRootSettings } from '@orrery/runtime';
-import { keepsEarlier } from '@orrery/runtime';
 import type { PortRange } from '../servers/server-ports.ts';
 import type { TracingConfig } from '../tracing/tracing-config.ts';
 import type { ClusterCertificates } from './cluster-certificates.ts';
@@ -162,7 +161,7 @@ export type RunChecks = 'off' | 'warn' | 'strict';
 export function plannedRunChecks({ containers, addOns, runsLocalBinaries, runStrict }: PlannedCluster): RunChecks {
   if (containers !== 'simulated') return 'off';
   if (runStrict) return 'strict';
-  return (addOns || runsLocalBinaries) && !keepsEarlier('noRunChecks') ? 'warn' : 'off';
+  return addOns || runsLocalBinaries ? 'warn' : 'off';
 }
 
 /** A path of the host as a node has it. */

@@ -1,7 +1,7 @@
 import { faultName, faultSpellings } from '@orrery/chaos';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import type { Operator, ReconcilerSource } from '@orrery/operator';
-import { checkOptions, errorMessage, keepsEarlier, type OptionRule, type OptionRules, rule } from '@orrery/runtime';
+import { checkOptions, errorMessage, type OptionRule, type OptionRules, rule } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
 import { attachRecording, recordingDirectory } from '../failure-recordings.driver.ts';
 import type { TestCluster } from '../test-cluster.ts';
@@ -54,7 +54,6 @@ class BugSearch {
     const plans = this.plansAfter(await this.mustPass(calm));
     const onlyWarns = ({ name }: FaultPlan) =>
       replay === undefined &&
-      !keepsEarlier('everyFaultFails') &&
       namesIn([name]).some((one) => namesIn(optInFaults).includes(one) && !namesIn(failOn).includes(one));
     for (const plan of plans) if (!onlyWarns(plan)) await this.mustPass(plan);
     // Last, so that neither their time nor what they leave outside of the cluster affects a trial that can fail the test.

@@ -5,7 +5,7 @@ import { selfContained } from '@orrery/cluster/user-files';
 import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
 import { objectOf, refText } from '@orrery/history';
 import { VolumeDirectory } from '@orrery/kubelet';
-import { FileDisk, formatTime, keepsEarlier, systemIds } from '@orrery/runtime';
+import { FileDisk, formatTime, systemIds } from '@orrery/runtime';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { isInheritedByForks } from '../../command-line/foreign-flags.ts';
@@ -92,7 +92,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
 /** A script may repeat the flags of the original's `up`. Throws `UsageError` for one with another value. */
 function refuseOtherOptions(given: object, { root }: Cluster, options: UpOptions): void {
   const repeated = Object.entries(given).filter(([flag]) => isInheritedByForks(flag));
-  if (repeated.length === 0 || keepsEarlier('ignoresForeignFlags')) return;
+  if (repeated.length === 0) return;
   const original: Record<string, unknown> = {
     ...flagsOfSpec(askedSpec(options)),
     ...rememberedFlags(root),

@@ -1,4 +1,3 @@
-import { keepsEarlier } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import type { CommandLine } from '../../command-line/command-line.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
@@ -14,7 +13,6 @@ export async function currentCluster(
   kubeconfig: string | undefined,
   terminal: Terminal,
 ): Promise<{ name: string } | { data: string } | undefined> {
-  if (keepsEarlier('ignoresKubeconfig')) return undefined;
   const hasOperand = command.operands?.[0] === '[CLUSTER]' && operands.length > 0;
   if (!kubeconfig || hasOperand || choosingFlags.some((flag) => flag in given)) return undefined;
   const local = chosenCluster({});

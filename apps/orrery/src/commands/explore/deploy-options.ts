@@ -1,7 +1,6 @@
 import { defaultKubernetesVersion } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
 import type { DeployOptions } from '@orrery/explore';
-import { keepsEarlier } from '@orrery/runtime';
 import type { Values } from '../../command-line/command.ts';
 import { releaseOptions } from '../../options/up-options.ts';
 import { type exploreFlags, imageFlagNames } from './explore-flags.ts';
@@ -21,7 +20,6 @@ export async function deployOptionsOf(values: Values<typeof exploreFlags>): Prom
     return undefined;
   }
   const isRequired = given.length > 0;
-  if (!isRequired && keepsEarlier('exploresOnHost')) return undefined;
   const choice = isRequired ? (await import('../image/run-choice.driver.ts')).runnableChoiceOf(values) : undefined;
   const kubernetesVersion = releaseOptions(values).kubernetesVersion ?? defaultKubernetesVersion;
   return {

@@ -22,7 +22,7 @@ import {
   trialKinds,
 } from '@orrery/explore';
 import { ManifestError } from '@orrery/manifests';
-import { formatDuration, keepsEarlier, type Milliseconds, parseDurationWithDays, plainLines } from '@orrery/runtime';
+import { formatDuration, type Milliseconds, parseDurationWithDays, plainLines } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../../command-line/option-values.ts';
 import { releaseOptions } from '../../options/up-options.ts';
@@ -107,10 +107,8 @@ async function scenarioOf({ values, operands }: ExploreCall, deploy: DeployOptio
 function explorationOf(call: ExploreCall, given: Scenario, mayUseHost: boolean): Exploration {
   const { values, terminal } = call;
   const replay = values.replay === undefined ? undefined : readPlan(values.replay, given.steps);
-  const asksForAllChecks = values['require-core'] || listed(values.only ?? '').includes('situation');
   const scenario = {
     ...given,
-    hasFewerChecks: keepsEarlier('fewerExploreChecks') && !asksForAllChecks,
     kubernetesVersion: releaseOptions(values).kubernetesVersion ?? replay?.kubernetesVersion,
   };
   let loggedAt = 0;

@@ -12,7 +12,7 @@ import {
   UnusableImageError,
 } from '@orrery/container-runtime';
 import { normalizeImageReference } from '@orrery/cri';
-import { findProgram, keepsEarlier, plain } from '@orrery/runtime';
+import { findProgram, plain } from '@orrery/runtime';
 import { archiveInput, isArchive } from '../../nodes/images/archive-input.driver.ts';
 import { chosenEngines, withSavedImage } from '../../nodes/images/local-engines.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -45,7 +45,7 @@ export async function imageLoad(
 ): Promise<string[]> {
   const engines = chosenEngines(from);
   const check: ImageCheck = (reference, config) => {
-    if (!config && !keepsEarlier('unusableImagesLoad')) throw new UnusableImageError(plain(reference));
+    if (!config) throw new UnusableImageError(plain(reference));
     const warning = platformWarning(reference, config ?? {});
     if (warning) terminal.warn(warning);
   };

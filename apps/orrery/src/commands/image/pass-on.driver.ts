@@ -1,6 +1,6 @@
 import { clusterLayout } from '@orrery/cluster/basics';
 import { storeWholeArchive } from '@orrery/container-runtime';
-import { errorMessage, keepsEarlier, plain } from '@orrery/runtime';
+import { errorMessage, plain } from '@orrery/runtime';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { fullDiskIn } from '../../data-directory/free-space.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
@@ -15,9 +15,7 @@ export async function passOn(root: string, references: readonly string[], termin
   handOver(root);
   const failures = await passToOwnNodes(root, references, terminal);
   failures.push(...(await shareChanges(root, references, terminal)));
-  if (failures.length > 0 && !keepsEarlier('unusableImagesLoad'))
-    throw new CommandError(failures.concat(fullDiskIn(root) ?? []).join('\n'));
-  for (const failure of failures) terminal.warn(failure);
+  if (failures.length > 0) throw new CommandError(failures.concat(fullDiskIn(root) ?? []).join('\n'));
 }
 
 async function passToOwnNodes(root: string, references: readonly string[], terminal: Terminal): Promise<string[]> {

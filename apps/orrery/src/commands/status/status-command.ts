@@ -1,4 +1,4 @@
-import { keepsEarlier, plain } from '@orrery/runtime';
+import { plain } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { consumerStatus } from '../../channels/admin/consumer-status.ts';
 import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
@@ -75,7 +75,6 @@ export const statusCommand = onRunningCluster({
     // Without NATS servers of our own, the account may merely lack a permission.
     const hasOwnNats = units.some(({ service }) => service === 'nats');
     const isUnreadable = unreadable.length > 0;
-    if (values.check && isUnreadable && (values.all || (hasOwnNats && !keepsEarlier('unreadableStreamsPass'))))
-      throw new UnhealthyError(['the event streams']);
+    if (values.check && isUnreadable && (values.all || hasOwnNats)) throw new UnhealthyError(['the event streams']);
   },
 });

@@ -2,7 +2,6 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { checkModes, machineCniFolder, modesOf, specOfFlags } from '@orrery/cluster/basics';
-import { keepsEarlier } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
 import type { NextStart } from '../../data-directory/cluster-record.ts';
@@ -105,7 +104,7 @@ async function checkedDirectory(cluster: Cluster, call: UpCall, file?: ClusterIm
 async function fittedTo(cluster: Cluster, call: UpCall, file?: ClusterImport): Promise<AskedOptions> {
   const { root, name } = cluster;
   const { values, terminal } = call;
-  const remembered = keepsEarlier('forgetsFlags') ? {} : rememberedFlags(root);
+  const remembered = rememberedFlags(root);
   const isServer = (readRecord(root).server?.list.servers.length ?? 1) > 1;
   const asked = await askedOptions(call, remembered ?? {}, name !== undefined, file?.spec, isServer);
   checkFixedOptions(root, asked);

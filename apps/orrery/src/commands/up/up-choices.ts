@@ -7,7 +7,6 @@ import {
   UsageError,
   withV1Defaults,
 } from '@orrery/cluster/basics';
-import { keepsEarlier } from '@orrery/runtime';
 import { containerApiPort } from '../../channels/container-link/container-layout.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import { commonFlags } from '../../command-line/command.ts';
@@ -33,8 +32,7 @@ export function optionsOf(spec: ClusterSpec, ephemeral: boolean, isNamed: boolea
 /** Resolves `--port 0`, which also gives up the fixed ports of metrics and the dashboard. */
 export async function withPort(options: UpOptions, cluster: Cluster): Promise<UpOptions> {
   if (options.port !== 0) return options;
-  const dashboard = keepsEarlier('fixedDashboardPort') && { dashboardPort: undefined };
-  return { ...withoutFixedPorts, ...dashboard, ...options, port: await freeApiPort(lastOptions(cluster)?.port) };
+  return { ...withoutFixedPorts, ...options, port: await freeApiPort(lastOptions(cluster)?.port) };
 }
 
 /** The process with which the cluster ends, if any. Throws `UsageError`. */

@@ -1,7 +1,6 @@
 import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
 import { flagsOfSpec, ProcessRecords, processFacts } from '@orrery/cluster/basics';
 import { withoutAbsentApis } from '@orrery/cluster/runtime-config';
-import { keepsEarlier } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { ifUnknown } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
@@ -26,10 +25,7 @@ import { guardQuorum } from './upgrade-hosts.ts';
 export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {
   const { seconds, ...result } = await relaunch(cluster, {}, timeoutMs, terminal);
   const { from, to } = result.builds;
-  const step = keepsEarlier('printsNoCommit')
-    ? `protocol version ${result.from} to ${result.to}`
-    : `${buildText(from)} to ${buildText(to)}`;
-  terminal.result(result, `upgraded from ${step} in ${seconds} s`);
+  terminal.result(result, `upgraded from ${buildText(from)} to ${buildText(to)} in ${seconds} s`);
 }
 
 /** Replaces the launcher of a running cluster, and then its services. */

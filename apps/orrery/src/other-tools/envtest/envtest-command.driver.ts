@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { flagsOfSpec, flagWords, UsageError } from '@orrery/cluster/basics';
-import { findProgram, keepsEarlier } from '@orrery/runtime';
+import { findProgram } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { runnableChoiceOf } from '../../commands/image/run-choice.driver.ts';
 import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
@@ -50,9 +50,7 @@ export async function envtest(call: Call<typeof envtestCommandFlags>): Promise<v
 /** `--` may also precede DIR. Any other word is a command, so that a missing one fails instead of becoming a directory. */
 function namesDirectory(word = ''): boolean {
   return (
-    keepsEarlier('envtestTakesNoCommand') ||
-    word.startsWith('-') ||
-    (!findProgram(word) && statSync(word, { throwIfNoEntry: false })?.isDirectory() === true)
+    word.startsWith('-') || (!findProgram(word) && statSync(word, { throwIfNoEntry: false })?.isDirectory() === true)
   );
 }
 
