@@ -46,7 +46,7 @@ spec:
                     app.kubernetes.io/part-of: orrery
       containers:
         - name: apiserver
-          image: orrery.local/apiserver:0.5.0
+          image: orrery.local/apiserver:0.6.0
           args:
             - /etc/orrery/apiserver.json
           startupProbe:

@@ -38,7 +38,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: cloud-controller-manager
-          image: orrery.local/cloud-controller-manager:0.5.0
+          image: orrery.local/cloud-controller-manager:0.6.0
           args:
             - /etc/orrery/cloud-controller-manager.json
           startupProbe:

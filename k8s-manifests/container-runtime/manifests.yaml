@@ -49,7 +49,7 @@ spec:
                 - apps.kubernetes.io/pod-index
       containers:
         - name: container-runtime
-          image: orrery.local/container-runtime:0.5.0
+          image: orrery.local/container-runtime:0.6.0
           command:
             - on-node
             - node-$(INDEX)

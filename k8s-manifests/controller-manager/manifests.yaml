@@ -46,7 +46,7 @@ spec:
                     app.kubernetes.io/part-of: orrery
       containers:
         - name: controller-manager
-          image: orrery.local/controller-manager:0.5.0
+          image: orrery.local/controller-manager:0.6.0
           args:
             - /etc/orrery/controller-manager.json
           startupProbe:

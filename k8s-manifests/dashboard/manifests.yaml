@@ -38,7 +38,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: dashboard
-          image: orrery.local/dashboard:0.5.0
+          image: orrery.local/dashboard:0.6.0
           args:
             - /etc/orrery/dashboard.json
           startupProbe:

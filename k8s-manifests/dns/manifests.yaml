@@ -38,7 +38,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: dns
-          image: orrery.local/dns:0.5.0
+          image: orrery.local/dns:0.6.0
           args:
             - /etc/orrery/dns.json
           startupProbe:

@@ -46,7 +46,7 @@ spec:
                   apps.kubernetes.io/pod-index: "1"
       containers:
         - name: ingress-controller
-          image: orrery.local/ingress-controller:0.5.0
+          image: orrery.local/ingress-controller:0.6.0
           command:
             - on-node
             - node-1

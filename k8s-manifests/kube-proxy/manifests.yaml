@@ -49,7 +49,7 @@ spec:
                 - apps.kubernetes.io/pod-index
       containers:
         - name: kube-proxy
-          image: orrery.local/kube-proxy:0.5.0
+          image: orrery.local/kube-proxy:0.6.0
           command:
             - on-node
             - node-$(INDEX)

@@ -49,7 +49,7 @@ spec:
                 - apps.kubernetes.io/pod-index
       containers:
         - name: kubelet
-          image: orrery.local/kubelet:0.5.0
+          image: orrery.local/kubelet:0.6.0
           command:
             - on-node
             - node-$(INDEX)

@@ -38,7 +38,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: metrics-server
-          image: orrery.local/metrics-server:0.5.0
+          image: orrery.local/metrics-server:0.6.0
           args:
             - /etc/orrery/metrics-server.json
           startupProbe:

@@ -50,7 +50,7 @@ spec:
                     app.kubernetes.io/part-of: orrery
       containers:
         - name: nats
-          image: orrery.local/nats:0.5.0
+          image: orrery.local/nats:0.6.0
           args:
             - /etc/orrery/nats.conf
           startupProbe:

@@ -38,7 +38,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: nats
-          image: orrery.local/nats:0.5.0
+          image: orrery.local/nats:0.6.0
           args:
             - /etc/orrery/nats.conf
           startupProbe:

@@ -39,7 +39,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node-host
-          image: orrery.local/node-host:0.5.0
+          image: orrery.local/node-host:0.6.0
           args:
             - node-$(INDEX)
           env:

@@ -40,7 +40,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: kubelet
-          image: orrery.local/kubelet:0.5.0
+          image: orrery.local/kubelet:0.6.0
           args:
             - /etc/orrery/kubelet-node-$(INDEX).json
           env:
@@ -86,7 +86,7 @@ spec:
             - name: tmp
               mountPath: /tmp
         - name: container-runtime
-          image: orrery.local/container-runtime:0.5.0
+          image: orrery.local/container-runtime:0.6.0
           args:
             - /etc/orrery/container-runtime-node-$(INDEX).json
           env:
@@ -132,7 +132,7 @@ spec:
             - name: tmp
               mountPath: /tmp
         - name: log-collector
-          image: orrery.local/log-collector:0.5.0
+          image: orrery.local/log-collector:0.6.0
           args:
             - /etc/orrery/log-collector-node-$(INDEX).json
           env:

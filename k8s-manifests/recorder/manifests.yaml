@@ -40,7 +40,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: recorder
-          image: orrery.local/recorder:0.5.0
+          image: orrery.local/recorder:0.6.0
           args:
             - /etc/orrery/recorder.json
           startupProbe:

@@ -46,7 +46,7 @@ spec:
                     app.kubernetes.io/part-of: orrery
       containers:
         - name: scheduler
-          image: orrery.local/scheduler:0.5.0
+          image: orrery.local/scheduler:0.6.0
           args:
             - /etc/orrery/scheduler.json
           startupProbe:

@@ -50,7 +50,7 @@ spec:
                     app.kubernetes.io/part-of: orrery
       containers:
         - name: storage
-          image: orrery.local/storage:0.5.0
+          image: orrery.local/storage:0.6.0
           args:
             - /etc/orrery/storage.json
           startupProbe:

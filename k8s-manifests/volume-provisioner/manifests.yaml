@@ -49,7 +49,7 @@ spec:
                 - apps.kubernetes.io/pod-index
       containers:
         - name: volume-provisioner
-          image: orrery.local/volume-provisioner:0.5.0
+          image: orrery.local/volume-provisioner:0.6.0
           command:
             - on-node
             - node-$(INDEX)

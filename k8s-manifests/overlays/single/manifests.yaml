@@ -40,7 +40,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: orrery
-          image: orrery.local/orrery:0.5.0
+          image: orrery.local/orrery:0.6.0
           args:
             - --data=/var/lib/orrery/cluster
             - run

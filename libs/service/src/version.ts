@@ -1,7 +1,7 @@
 import type { KubernetesVersion } from '@orrery/api/objects';
 
 /** Version of Orrery as a whole; the same as in the root `package.json` (a test compares them). */
-export const ORRERY_VERSION = '0.5.0';
+export const ORRERY_VERSION = '0.6.0';
 
 /** What `/version` answers: the API level of Kubernetes that is served, and our own version behind the plus. */
 export function versionInfo(version: KubernetesVersion) {

@@ -52,7 +52,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: exporter
-          image: orrery.local/orrery:0.5.0
+          image: orrery.local/orrery:0.6.0
           command:
             - node
             - /opt/orrery/apps/orrery/dist/programs/orrery.js

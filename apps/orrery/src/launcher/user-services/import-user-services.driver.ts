@@ -5,7 +5,7 @@ import { textOf } from '@orrery/cluster/user-files';
 import { ORRERY_VERSION, runService } from '@orrery/service';
 
 /** A service gets this process's bus and host, whose interfaces have only grown since the first of these. */
-const compatibleVersions = ['0.2.0', '0.3.0', '0.4.0', ORRERY_VERSION];
+const compatibleVersions = ['0.5.0', ORRERY_VERSION];
 
 /** Imports the files of `--service` into this process. Throws `UsageError`. */
 export function importUserServices(files: readonly string[] = []): Promise<UserService[]> {
