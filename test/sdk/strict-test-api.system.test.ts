@@ -1,5 +1,4 @@
-import { runInThisContext } from 'node:vm';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { ConfigMap, Deployment } from '@orrery/api/objects';
 import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
@@ -16,16 +15,8 @@ it('rejects an unknown instance, and lists the candidates', async () => {
   }
 });
 
-describe('options', () => {
-  let warnings: string[];
-  beforeEach(() => {
-    warnings = [];
-    // The packages run outside of Jest's sandbox, which has a copy of `process`.
-    jest
-      .spyOn(runInThisContext('process') as NodeJS.Process, 'emitWarning')
-      .mockImplementation((warning) => void warnings.push(String(warning)));
-  });
-  afterEach(() => void jest.restoreAllMocks());
+describe('wrong options', () => {
+  const typeError = (message: RegExp) => ({ name: 'TypeError', message: expect.stringMatching(message) });
 
   it.each([
     [{ time: 'vitual' }, /time must be one of virtual, real, not "vitual"; did you mean "virtual"\?/],
@@ -34,16 +25,27 @@ describe('options', () => {
     [{ settings: { apiserver: { serviceCIDR: '' } } }, /no setting "serviceCIDR".*did you mean "serviceCidr"\?/],
     [{ settings: { scheduler: {} } }, /settings.scheduler has no effect/],
     [{ featureGates: [] }, /featureGates must be like/],
-  ])('warn of %j, and the cluster starts', async (options: object, warning) => {
-    await (await startCluster({ ...small, ...options })).close();
-    expect(warnings).toEqual([expect.stringMatching(warning)]);
+    [{ seed: '7' }, /seed must be a number/],
+  ])('such as %j are a TypeError', async (options: object, message) => {
+    await expect(startCluster({ ...small, ...options })).rejects.toMatchObject(typeError(message));
   });
 
-  it('do not warn where they are right, but do for a method', async () => {
+  it('of a method are a TypeError too', async () => {
     await using cluster = await startCluster({ ...small, settings: { apiserver: { recordsCauses: true } } });
-    expect(warnings).toEqual([]);
-    await cluster.raw.get('/api', { usr: 'ada' } as object);
-    expect(warnings).toEqual([expect.stringContaining('did you mean "user"?')]);
+    const wrong = { as: 'jane' } as object;
+    for (const call of [
+      () => cluster.raw.get('/api/v1/secrets', wrong),
+      () => cluster.crashBroker(wrong),
+      () => cluster.clock.advance('1s', wrong),
+      () => cluster.waitFor(ConfigMap, key, Boolean, wrong),
+      () => cluster.diff('now', 'now', wrong),
+      () => cluster.problems(wrong),
+      () => cluster.why(ConfigMap, key, undefined, wrong),
+      () => cluster.dashboard(wrong),
+      () => cluster.chaos.run('', wrong),
+    ])
+      await expect(call()).rejects.toMatchObject(typeError(/has no option "as"/));
+    await expect(cluster.waitFor(ConfigMap, key, Boolean, 5 as never)).rejects.toThrow('must be an object of options');
   });
 
   it('with an unknown name are an error', async () => {

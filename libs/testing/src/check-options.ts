@@ -1,8 +1,8 @@
 import { featureGateWarnings } from '@orrery/api/basics';
 import type { GroupVersionResource, ObjectKey } from '@orrery/api/objects';
 import { kindFactsOf } from '@orrery/client';
-import { builtInNamed, builtInServices } from '@orrery/cluster';
-import { checkOptionNames, checkResourceType } from '@orrery/controller';
+import { builtInServices } from '@orrery/cluster';
+import { checkResourceType } from '@orrery/controller';
 import {
   checkOptions,
   inMilliseconds,
@@ -12,17 +12,14 @@ import {
   parseStartTime,
   reportProblems,
   rule,
-  warnOfOptions,
 } from '@orrery/runtime';
 import { tracingTo } from '@orrery/service';
 import { ClusterSnapshot } from './cluster-snapshot.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
-const { warn } = rule;
-
-/** Throws `TypeError`, or warns where a release has accepted the value. */
+/** Throws `TypeError`. */
 export function checkClusterOptions(options: TestClusterOptions): void {
-  checkOptions('startCluster', options, clusterRules(options));
+  checkOptions('startCluster', options, clusterRules());
   if (options.otlpEndpoint !== undefined) tracingTo(options.otlpEndpoint);
   const { from, version = from?.options.version, featureGates = {} } = options;
   const beside = (['nodes', 'disks', 'startTime'] as const).find((name) => options[name] !== undefined);
@@ -31,46 +28,38 @@ export function checkClusterOptions(options: TestClusterOptions): void {
     process.emitWarning(warning, 'FeatureGateWarning');
 }
 
-function clusterRules({
-  from,
-  moreServices = from?.options?.moreServices,
-}: TestClusterOptions): OptionRules<TestClusterOptions> {
-  const own = Array.from(moreServices ?? [], (service) => service?.name);
-  const settings = builtInServices.map(({ name, settingNames }) => [
-    name,
-    rule.object(anyValues(Object.keys(settingNames)), { noun: 'setting' }),
-  ]);
+function clusterRules(): OptionRules<TestClusterOptions> {
   const port = rule.object({ apiPort: rule.integer(0, 65_535) }, { required: ['apiPort'] });
   return {
     config: rule.that(
       'a path or an object',
       (config) => typeof config === 'string' || config?.constructor?.name === 'Object',
     ),
-    seed: warn(rule.that('a number', Number.isFinite)),
-    time: warn(rule.oneOf(['virtual', 'real'])),
+    seed: rule.that('a number', Number.isFinite),
+    time: rule.oneOf(['virtual', 'real']),
     skipIdle: rule.boolean,
-    bus: warn(rule.oneOf(['memory', 'nats'])),
+    bus: rule.oneOf(['memory', 'nats']),
     nodes: rule.that('an integer, 0 or more', (nodes) => Number.isInteger(nodes) && Number(nodes) >= 0),
-    storageReplicas: warn(rule.oneOf([1, 3, 5])),
-    storage: warn(rule.oneOf(['orrery', 'etcd'])),
-    apiServers: warn(rule.integer(1)),
-    services: warn(rule.array(rule.oneOf([...builtInServices.map(({ name }) => name), ...own]))),
-    moreServices: warn(rule.array(rule.any)),
-    addOns: warn(rule.boolean),
-    volumeProvisioner: warn(rule.boolean),
+    storageReplicas: rule.oneOf([1, 3, 5]),
+    storage: rule.oneOf(['orrery', 'etcd']),
+    apiServers: rule.integer(1),
+    services: rule.any,
+    moreServices: rule.array(rule.any),
+    addOns: rule.boolean,
+    volumeProvisioner: rule.boolean,
     simulatedBackends: rule.oneOf(['healthy', 'unreachable']),
     run: rule.record("like { 'controller:latest': 'bin/manager' }", aCommand),
     runEnv: rule.record("like { GOCOVERDIR: 'coverage' }", rule.string),
     runStrict: rule.boolean,
     runMode: rule.oneOf(['auto', 'namespaces', 'plain']),
-    recorder: warn(rule.boolean),
-    logCollector: warn(rule.boolean),
+    recorder: rule.boolean,
+    logCollector: rule.boolean,
     recordingDirectory: stringOrNull('a path'),
     otlpEndpoint: rule.any,
-    controllers: warn(rule.array(rule.string)),
+    controllers: rule.array(rule.string),
     patience: rule.duration(),
-    settings: warn(rule.object({ ...Object.fromEntries(settings), ...anyValues(own) }, { noun: 'service' })),
-    https: warn((value, path) => (typeof value === 'object' ? port : rule.boolean)(value, path)),
+    settings: rule.any,
+    https: (value, path) => (typeof value === 'object' ? port : rule.boolean)(value, path),
     disks: rule.any,
     from: aSnapshot,
     startTime: rule.that(
@@ -78,12 +67,10 @@ function clusterRules({
       (time) => parseStartTime(time as string) !== undefined,
     ),
     version: stringOrNull('a string such as "1.35"'),
-    featureGates: (gates, path) =>
-      (Array.isArray(gates) && gates.length === 0 ? warn(gateValues) : gateValues)(gates, path),
+    featureGates: rule.record('like { ImageVolume: true }', rule.boolean),
   };
 }
 
-const gateValues = rule.record('like { ImageVolume: true }', rule.boolean);
 const aCommand = rule.that('a string or an array of strings', (value) =>
   [value].flat().every((word) => typeof word === 'string'),
 );
@@ -97,13 +84,36 @@ function anyValues(names: readonly string[]): OptionRules {
   return Object.fromEntries(names.map((name) => [name, rule.any]));
 }
 
-/** Warns of settings for a service that the cluster does not run. The recorder starts on first use. */
-export function warnOfUnusedSettings({ settings }: TestClusterOptions, planned: readonly string[]): void {
-  const isUnused = (name: string) => builtInNamed(name) !== undefined && name !== 'recorder' && !planned.includes(name);
-  const message = (name: string) =>
-    `startCluster: settings.${name} has no effect, because this cluster runs no ${name}`;
-  const unused = Object.keys(settings ?? {}).filter(isUnused);
-  reportProblems(unused.map((name) => ({ message: message(name), isWarning: true })));
+/** Checks `services` and `settings`, whose names are known only when the option `config` has been read. */
+export function checkServiceNames(
+  { services, settings }: TestClusterOptions,
+  { moreServices = [] }: TestClusterOptions,
+): void {
+  const own = moreServices.map((service) => service?.name);
+  const builtIn = builtInServices.map(({ name, settingNames }) => [
+    name,
+    rule.object(anyValues(Object.keys(settingNames)), { noun: 'setting' }),
+  ]);
+  const rules = {
+    services: rule.array(rule.oneOf([...builtInServices.map(({ name }) => name), ...own])),
+    settings: rule.object({ ...Object.fromEntries(builtIn), ...anyValues(own) }, { noun: 'service' }),
+  };
+  checkOptions('startCluster', { services, settings }, rules);
+}
+
+/**
+ * The error for settings of a service that the cluster does not run. The recorder starts on first use, and `ORRERY_TEST_STORAGE` may put etcd in the place
+ * of storage.
+ */
+export function unusedSettingsError(
+  { settings = {}, storage }: TestClusterOptions,
+  planned: readonly string[],
+): TypeError | undefined {
+  const used = [...planned, 'recorder', ...(storage === 'etcd' ? [] : ['storage'])];
+  const [name] = Object.entries(settings).find(([service, given]) => given && !used.includes(service)) ?? [];
+  return name === undefined
+    ? undefined
+    : new TypeError(`startCluster: settings.${name} has no effect, because this cluster runs no ${name}`);
 }
 
 /** The value of an option that is a duration such as `30s`, or milliseconds. */
@@ -116,9 +126,7 @@ export function durationOf(option: string, value: string | Milliseconds): Millis
 export function checkWait(method: string, type: unknown, condition: unknown, options: object): void {
   checkResourceType(`cluster.${method}`, type);
   if (typeof condition !== 'function') throw new TypeError(`the condition of cluster.${method} must be a function`);
-  checkOptionNames(`cluster.${method}`, Object(options), ['timeout']);
-  // Such as a bare number in the place of `{ timeout }`.
-  warnOfOptions(`cluster.${method}`, options, { timeout: rule.any });
+  checkOptions(`cluster.${method}`, options, { timeout: rule.any });
 }
 
 /** Plain JavaScript may leave out the namespace: that is `default`, as for kubectl, unless the kind is known to have none. */

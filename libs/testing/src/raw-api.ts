@@ -1,6 +1,6 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { apiv1 } from '@orrery/proto';
-import { rule, warnOfOptions } from '@orrery/runtime';
+import { checkOptions, rule } from '@orrery/runtime';
 
 /** As a client reads it. */
 export interface RawAnswer {
@@ -52,8 +52,8 @@ export class RawApi {
   }
 
   /** A body that is neither text nor bytes is sent as JSON. */
-  request(method: string, path: string, body?: unknown, options: RawRequestOptions = {}): Promise<RawAnswer> {
-    warnOfOptions('cluster.raw', options, { user: rule.string, contentType: rule.string, accept: rule.string });
+  async request(method: string, path: string, body?: unknown, options: RawRequestOptions = {}): Promise<RawAnswer> {
+    checkOptions('cluster.raw', options, { user: rule.string, contentType: rule.string, accept: rule.string });
     return this.settle(this.send(method, path, body, options));
   }
 

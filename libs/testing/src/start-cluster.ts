@@ -20,7 +20,7 @@ import {
   VirtualTime,
   virtualHost,
 } from '@orrery/runtime';
-import { checkClusterOptions, warnOfUnusedSettings } from './check-options.ts';
+import { checkClusterOptions, checkServiceNames, unusedSettingsError } from './check-options.ts';
 import { type KeepMode, keepMode } from './cluster-keeper.driver.ts';
 import { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdDataOn } from './etcd-disk.ts';
@@ -71,6 +71,7 @@ export async function assembleCluster(
   checkClusterOptions(given);
   checkRealTimers();
   const options = { ...given.from?.options, ...(given.config === undefined ? given : await withConfigRead(given)) };
+  checkServiceNames(given, options);
   const snapshot = options.from?.content;
   const start = snapshot?.timeMs ?? parseStartTime(options.startTime ?? '');
   const { seed = 1, time = 'virtual', bus = 'memory', disks = new Map() } = options;
@@ -95,10 +96,14 @@ export async function assembleCluster(
     root: realNodes?.root,
     ...(etcd && { etcd: { endpoints: etcd.endpoints, prefix: '' } }),
   });
-  warnOfUnusedSettings(
+  const unused = unusedSettingsError(
     given,
     plans.map(({ service }) => service),
   );
+  if (unused) {
+    await etcd?.close();
+    throw unused;
+  }
   const broker =
     bus === 'memory'
       ? memoryBroker(timers)

@@ -1,6 +1,6 @@
 import type * as chaos from '@orrery/chaos';
 import type { Experiment } from '@orrery/chaos';
-import { errorMessage, rule, warnOfOptions } from '@orrery/runtime';
+import { checkOptions, errorMessage, rule } from '@orrery/runtime';
 import { type WithMilliseconds, withDurationTexts } from './duration-texts.ts';
 import { newRecordingFile } from './failure-recordings.driver.ts';
 import type { TestCluster } from './test-cluster.ts';
@@ -104,7 +104,7 @@ export class TestChaos {
     given: TestExperiment | string,
     options: { readonly recording?: string } = {},
   ): Promise<chaos.ExperimentResult & { readonly recording?: string }> {
-    warnOfOptions('cluster.chaos.run', options, { recording: rule.string });
+    checkOptions('cluster.chaos.run', options, { recording: rule.string });
     const { chaos } = await this.loaded();
     const experiment = typeof given === 'string' ? given : experimentOf(given);
     const result = await this.cluster.settle(this.track(chaos.run(experiment, { signal: this.closing.signal })));

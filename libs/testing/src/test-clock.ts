@@ -1,5 +1,5 @@
 import type { ClusterControl } from '@orrery/control';
-import type { FollowerStatus, Milliseconds, VirtualTime } from '@orrery/runtime';
+import { checkOptions, type FollowerStatus, type Milliseconds, rule, type VirtualTime } from '@orrery/runtime';
 import { driveFakeTimers, type FakeTimers } from './other-clients/fake-timers.driver.ts';
 
 /** A test cluster's clock, in virtual or real time, with the operations of `orrery time`. */
@@ -18,6 +18,7 @@ export class TestClock {
 
   /** Lets a duration such as `6h`, or milliseconds, pass, with timers firing in order. `waitForJobs` skips no time while a Job runs a local binary. */
   async advance(duration: string | Milliseconds, options: { readonly waitForJobs?: boolean } = {}): Promise<void> {
+    checkOptions('cluster.clock.advance', options, { waitForJobs: rule.boolean });
     for (const warning of await this.control.advance(duration, new AbortController().signal, options))
       process.emitWarning(warning, 'ClockWarning');
   }

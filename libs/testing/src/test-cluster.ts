@@ -24,6 +24,7 @@ import type { LogLine, LogPage } from '@orrery/log-search';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
   AdjustableTime,
+  checkOptions,
   type Disk,
   type Host,
   invariant,
@@ -31,7 +32,6 @@ import {
   MemoryLogger,
   rule,
   type VirtualTime,
-  warnOfOptions,
 } from '@orrery/runtime';
 import { type ApplyOptions, applyManifests, type Manifests } from './apply-manifests.ts';
 import { checkedKey, checkSnapshot, checkWait, durationOf } from './check-options.ts';
@@ -282,8 +282,8 @@ export class TestCluster {
    * Cuts everybody off from the broker, as its crash does, until `startBroker`. Of the registry log up to `lostEntriesMax` of the last entries are
    * gone, as with a broker that had not synced them; of a NATS server's log all that came since its last start.
    */
-  crashBroker(options: { readonly lostEntriesMax?: number } = {}): Promise<void> {
-    warnOfOptions('cluster.crashBroker', options, { lostEntriesMax: rule.integer(0) });
+  async crashBroker(options: { readonly lostEntriesMax?: number } = {}): Promise<void> {
+    checkOptions('cluster.crashBroker', options, { lostEntriesMax: rule.integer(0) });
     return this.parts.broker.crash(options.lostEntriesMax ?? 0);
   }
 
@@ -460,7 +460,7 @@ export class TestCluster {
 
   /** Waits until a stored line matches, moving virtual time as needed, and returns the newest. Needs `logCollector`. Rejects with `ConditionNotMetError`. */
   async waitForLog(query: TestLogQuery, options: WaitOptions = {}): Promise<LogLine> {
-    warnOfOptions('cluster.waitForLog', options, { timeout: rule.any });
+    checkOptions('cluster.waitForLog', options, { timeout: rule.any });
     return this.logSearch.waitFor(query, this.timeoutOf(options));
   }
 
@@ -492,25 +492,25 @@ export class TestCluster {
   }
 
   /** The objects and fields that changed between two moments, with Secret values masked. Rejects with `HistoryError`. */
-  diff(from: When, to: When = 'now', options: ClusterDiffOptions = {}): Promise<Printable<Diff>> {
-    warnOfOptions('cluster.diff', options, { type: rule.any, namespace: rule.string, all: rule.boolean });
+  async diff(from: When, to: When = 'now', options: ClusterDiffOptions = {}): Promise<Printable<Diff>> {
+    checkOptions('cluster.diff', options, { type: rule.any, namespace: rule.string, all: rule.boolean });
     return this.recorded.diff(from, to, options);
   }
 
   /** What is wrong in the cluster or one namespace, grouped by root cause, as `orrery why` lists it. No virtual time passes. */
-  problems(options: { readonly namespace?: string } = {}): Promise<ProblemReport> {
-    warnOfOptions('cluster.problems', options, { namespace: rule.string });
+  async problems(options: { readonly namespace?: string } = {}): Promise<ProblemReport> {
+    checkOptions('cluster.problems', options, { namespace: rule.string });
     return this.diagnosis.problems(options.namespace);
   }
 
   /** An object's diagnosis, and the chain of writes from a user's request to its last change or deletion, or to that of one field. Rejects with `HistoryError`. */
-  why<T extends ApiObject>(
+  async why<T extends ApiObject>(
     type: ResourceType<T>,
     key: LookupKey,
     field?: string,
     options: ClusterWhyOptions = {},
   ): Promise<Printable<ObjectReport>> {
-    warnOfOptions('cluster.why', options, { at: rule.any });
+    checkOptions('cluster.why', options, { at: rule.any });
     return this.recorded.why(type, key, field, options);
   }
 
@@ -520,8 +520,8 @@ export class TestCluster {
   }
 
   /** Serves the dashboard on a free loopback port until the cluster is closed. Each call returns a new one-time address. */
-  dashboard(options: DashboardOptions = {}): Promise<Dashboard> {
-    warnOfOptions('cluster.dashboard', options, { user: rule.string, path: rule.any });
+  async dashboard(options: DashboardOptions = {}): Promise<Dashboard> {
+    checkOptions('cluster.dashboard', options, { user: rule.string, path: rule.any });
     return this.dashboards.open(options);
   }
 

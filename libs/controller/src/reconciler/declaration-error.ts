@@ -1,7 +1,7 @@
 import { reportProblems, unknownNames } from '@orrery/runtime';
 
 /** A kind, reconciler, webhook or operator is declared in a way that cannot work. The message tells what to change. */
-export class DeclarationError extends Error {
+export class DeclarationError extends TypeError {
   override readonly name = 'DeclarationError';
 }
 

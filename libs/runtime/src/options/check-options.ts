@@ -7,16 +7,9 @@ export function checkOptions(subject: string, options: unknown, rules: OptionRul
   reportProblems(problemsOf(subject, options, rules), error);
 }
 
-/** As `checkOptions`, for a function that was released without a check: every problem is a warning. */
-export function warnOfOptions<Options>(subject: string, options: Options, rules: OptionRules<NoInfer<Options>>): void {
-  reportProblems(problemsOf(subject, options, rules).map((problem) => ({ ...problem, isWarning: true })));
-}
-
-/** Throws the first problem that is not a warning. Without one, it emits each as a process warning named `OptionWarning`. */
-export function reportProblems(problems: readonly OptionProblem[], error: ErrorClass = TypeError): void {
-  const fatal = problems.find(({ isWarning }) => !isWarning);
-  if (fatal) throw new error(fatal.message);
-  for (const { message } of problems) process.emitWarning(message, 'OptionWarning');
+/** Throws the first problem. */
+export function reportProblems([first]: readonly OptionProblem[], error: ErrorClass = TypeError): void {
+  if (first) throw new error(first.message);
 }
 
 function problemsOf(subject: string, options: unknown, rules: OptionRules): OptionProblem[] {

@@ -6,7 +6,6 @@ import { formatDuration, parseDurationWithDays } from '../time/duration.ts';
 /** What is wrong with an option, as a sentence that names it. */
 export interface OptionProblem {
   readonly message: string;
-  readonly isWarning?: boolean;
 }
 
 /** Returns the problems of a value. `path` names the value: `settings.apiserver`. */
@@ -72,11 +71,6 @@ export const rule = {
     }),
 
   inTurn,
-
-  /** For what a release has accepted: a test that passed keeps passing. */
-  warn(strict: OptionRule): OptionRule {
-    return (value, path) => strict(value, path).map((problem) => ({ ...problem, isWarning: true }));
-  },
 };
 
 /** `expected` completes "… must be". */
