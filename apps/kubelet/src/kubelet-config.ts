@@ -51,7 +51,7 @@ export interface KubeletConfig extends ReleaseChoice {
   readonly machine?: Machine;
   /** How probes and hooks reach pods. Default: the machine's network. */
   readonly probeNetwork?: ProbeNetwork;
-  /** A simulated Job, hook or operator that does not really run gets a warning (`warn`), or fails (`strict`). Default `off`. */
+  /** A simulated Job, hook or operator that does not really run gets a warning (`warn`), or fails (`strict`). Default `strict`. */
   readonly runChecks?: RunChecks;
   /** Simulated pods continue after a restart of their runtime, as real containers do. Default: only those with `restartPolicy: Never`. */
   readonly podsOutliveRuntime?: boolean;

@@ -58,7 +58,7 @@ export const volumeProvisionerService: BuiltInService<VolumeProvisionerConfig, V
   ],
   follows,
   settings: (
-    { containers, layout, addOns, likeKind, classlessVolumes, volumeProvisioner = containers === 'runc' || addOns },
+    { containers, layout, addOns, likeKind, volumeProvisioner = containers === 'runc' || addOns },
     { node, index },
   ) =>
     volumeProvisioner
@@ -68,7 +68,6 @@ export const volumeProvisionerService: BuiltInService<VolumeProvisionerConfig, V
           simulated: containers === 'simulated',
           installs: index === 0,
           ...(likeKind && { servesLocalPath: true }),
-          ...(classlessVolumes === 'ignored' && { ignoresClasslessVolumes: true }),
           // Charts request production sizes, and simulated volumes use no disk.
           ...(containers === 'simulated' && addOns && { capacity: '1Pi' }),
         }
@@ -87,7 +86,6 @@ export const volumeProvisionerService: BuiltInService<VolumeProvisionerConfig, V
     simulated: true,
     installs: true,
     servesLocalPath: true,
-    ignoresClasslessVolumes: true,
     capacity: true,
     kubeconfig: true,
   },

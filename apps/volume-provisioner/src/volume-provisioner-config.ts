@@ -22,8 +22,6 @@ export interface VolumeProvisionerSettings {
   readonly installs: boolean;
   /** It also serves the classes of `rancher.io/local-path`, within the limits of that provisioner. */
   readonly servesLocalPath?: boolean;
-  /** Also where simulated, a PVC without a class gets the default class, and no PV without one. */
-  readonly ignoresClasslessVolumes?: boolean;
   /** What the sizes of volumes and snapshots may add up to, as a quantity. Default: the size of the file system; `100Gi` where simulated. */
   readonly capacity?: string;
   /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */

@@ -3,7 +3,7 @@ import { CoalescedSync, withCause } from '@orrery/client';
 import type { controlv1 } from '@orrery/proto';
 import { holdTime } from '@orrery/runtime';
 import { type Manager, type SaveFollower, SavePause, whenRestored } from '@orrery/service';
-import { install, keepClasslessPreference, keepDefaultClass } from './classes/default-class.ts';
+import { install, keepDefaultClass } from './classes/default-class.ts';
 import { adoptVolumes } from './driver/adopt-volumes.ts';
 import { startWhen } from './start-when.ts';
 import { provisionerNames, recordsFolder, type VolumeProvisionerConfig } from './volume-provisioner-config.ts';
@@ -34,9 +34,7 @@ export class VolumeProvisioner implements SaveFollower {
       const keeping = new CoalescedSync(
         async (triggers) => {
           const caused = withCause(api, { controller: 'volume-provisioner', triggers });
-          const prefersClassless = config.simulated && !config.ignoresClasslessVolumes;
-          await install(caused, classes.lister.list(), prefersClassless);
-          await keepClasslessPreference(caused, classes.lister.list(), prefersClassless);
+          await install(caused, classes.lister.list());
           await keepDefaultClass(caused, classes.lister.list());
         },
         host.timers,

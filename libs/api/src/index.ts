@@ -43,7 +43,7 @@ export { semanticEqual } from './object/semantic-equal.ts';
 export * from './object/written-objects.ts';
 export { loadDescriptions, type TypeDescription, type TypeDescriptions } from './openapi/descriptions.ts';
 export type { JsonSchema } from './openapi/json-schema.ts';
-export { openApiV2ProtobufContentType, openApiV2ProtobufMediaTypes } from './openapi/media-types.ts';
+export { openApiV2ProtobufContentType } from './openapi/media-types.ts';
 export * from './openapi/open-api.ts';
 export { patchText } from './patch/go-text.ts';
 export * from './patch/json-patch.ts';
@@ -64,7 +64,6 @@ export * from './quota/quota-evaluator.ts';
 export { isInScopes } from './quota/quota-scopes.ts';
 export * from './release/current-release.ts';
 export * from './release/kubernetes-release.ts';
-export { leniencyWarning, unservedWarning } from './release/leniency-warnings.ts';
 export * from './release/release-choice.ts';
 export * from './request/boolean-parameter.ts';
 export * from './resource/custom-kind.ts';
@@ -122,10 +121,4 @@ export { type Column, columnPrinter, definitionOf, nameColumn, type Printer } fr
 export * from './table/table.ts';
 export * from './table/table-document.ts';
 export * from './version/versioned-fact.ts';
-export {
-  classlessBindingWarning,
-  findClasslessVolume,
-  prefersClasslessVolumes,
-  withDefaultClass,
-} from './volumes/classless-volumes.ts';
 export { claimClass, defaultStorageClass } from './volumes/storage-class.ts';

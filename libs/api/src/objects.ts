@@ -33,6 +33,7 @@ export { keptFields } from './release/kept-fields.ts';
 export * from './release/kubernetes-release.ts';
 export { missingGateWarnings } from './release/missing-gates.ts';
 export * from './release/release-choice.ts';
+export { storedReleaseChoice } from './release/versionless-data.ts';
 export * from './request/boolean-parameter.ts';
 export * from './resource/custom-kind.ts';
 export * from './resource/group-version.ts';
@@ -65,7 +66,6 @@ export { standardCidr, standardIp } from './strategy/service/legacy-ip-fields.ts
 export { allocatesNodePorts } from './strategy/service/service-needs.ts';
 export * from './version/versioned-fact.ts';
 export * from './volumes/claims-of-pod.ts';
-export * from './volumes/classless-volumes.ts';
 export * from './volumes/csi-successors.ts';
 export * from './volumes/matching-volume.ts';
 export * from './volumes/storage-class.ts';

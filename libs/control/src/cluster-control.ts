@@ -230,7 +230,7 @@ export class ClusterControl {
   }
 
   private async take(operation: RunningOperation): Promise<Snapshot> {
-    const { kubernetesVersion } = this.cluster;
+    const kubernetesVersion = chosenVersion(this.cluster);
     const nodes = this.cluster.units().flatMap(({ service, instance }) => (service === 'kubelet' ? instance : []));
     const objects = await this.state.read(operation);
     return {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { storedReleaseChoice } from '@orrery/api/basics';
 import { decodeSnapshot, encodeSnapshot, type Snapshot } from '@orrery/control';
 import { type ImportOptions, planImport } from '@orrery/control/import';
 import { readUnpackedDump } from '@orrery/manifests';
@@ -17,7 +18,8 @@ export class ClusterSnapshot {
   /** Reads `toBytes()`, or a file that `orrery snapshot save` wrote. Clusters from it have `addOns`, like `orrery up`. Throws `SnapshotError`. */
   static fromBytes(bytes: Uint8Array): ClusterSnapshot {
     const content = decodeSnapshot(bytes, 'the data');
-    return new ClusterSnapshot(content, { addOns: true, version: content.kubernetesVersion });
+    const { kubernetesVersion: version, featureGates } = storedReleaseChoice(content);
+    return new ClusterSnapshot(content, { addOns: true, version, featureGates });
   }
 
   /** A simulated copy of the cluster in a file or directory that `orrery import` takes, other than an archive. Throws `ManifestError` and `ImportError`. */

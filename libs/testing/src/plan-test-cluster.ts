@@ -26,6 +26,7 @@ export function planTestCluster(
   const shape = {
     ...specified,
     nodes,
+    ...(!isWanted('kubelet', options) && { runStrict: false }),
     apiPort: apiPorts[0] ?? 0,
     etcd,
     addOns,

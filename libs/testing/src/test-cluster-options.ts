@@ -15,7 +15,7 @@ export type TestSettings = {
 export interface TestClusterOptions {
   /** The file of `orrery up --config`, or its fields. The other options override it, and `addOns` is on by default. Default: none. */
   readonly config?: string | ClusterSpec;
-  /** The Kubernetes version, from `1.33` to `1.38`. Default: 1.36, with the fields of all its feature gates. */
+  /** The Kubernetes version, from `1.33` to `1.38`. Default `1.36`. */
   readonly version?: string;
   /** As upstream's `--feature-gates`: `{ HPAScaleToZero: true }`. A gate without effect gets a process warning. */
   readonly featureGates?: Readonly<Record<string, boolean>>;
@@ -69,7 +69,8 @@ export interface TestClusterOptions {
   readonly runEnv?: Readonly<Record<string, string>>;
   /** `namespaces`: pods with a local binary have their own mounts and IP. `plain`: they share the host's. Default `auto`: the first where the host allows it. */
   readonly runMode?: RunMode | 'auto';
-  /** A simulated Job, Helm test or operator fails where it would pass without running. Default: with `addOns` or `run`, it gets a warning. */
+  /** A simulated Job, Helm test, operator or exec fails if its program did not run. With `false` they pass, with a Warning event in a cluster
+   * that has `addOns` or `run`. Default `true`. */
   readonly runStrict?: boolean;
   /** The recorder runs from the start, as `recorder-1`. Default: from the first use of the cluster's recording, or if `services` names it. */
   readonly recorder?: boolean;

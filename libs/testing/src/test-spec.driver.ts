@@ -7,7 +7,6 @@ import {
   logFields,
   mapFields,
   readSpec,
-  withV1Defaults,
   writtenSpec,
 } from '@orrery/cluster';
 import { selfContained } from '@orrery/cluster/user-files';
@@ -24,8 +23,7 @@ export async function withConfigRead(options: TestClusterOptions): Promise<TestC
     typeof config === 'string' ? readSpec(config) : writtenSpec(config, '.', () => 'startCluster: config');
   const { spec, warnings } = written.locating({}, () => {
     checkReferences({ ...written.spec, nodes: options.nodes ?? from?.content.nodes.length ?? written.spec.nodes });
-    const asked = { kubernetesVersion: from?.options.version, ...written.spec };
-    return fitToMode('test', written.isV1 ? withV1Defaults(asked, asked, ['test']) : written.spec);
+    return fitToMode('test', written.spec);
   });
   for (const warning of warnings) process.emitWarning(`startCluster: ${warning}`, 'ClusterConfigWarning');
   const { nodes, startTime, userServices, kubernetesVersion: version, featureGates, ...others } = spec;

@@ -26,11 +26,8 @@ export class Impersonation {
       groups,
     }));
     const unconstrained = { checks: checksOf(wanted), groups: wanted.groups };
-    const ordered = this.release.has('impersonationTriesConstraintsFirst')
-      ? [...ways, unconstrained]
-      : [unconstrained, ...ways];
     let first: ApiError | undefined;
-    for (const { checks, groups } of ordered) {
+    for (const { checks, groups } of [...ways, unconstrained]) {
       const refusal = await this.refusal(user, checks);
       if (refusal === undefined) return impersonated({ ...wanted, groups });
       first ??= refusal;

@@ -34,7 +34,7 @@ export interface ApiServerConfig extends ReleaseChoice {
   readonly simulatedMetrics?: boolean;
   /** With simulated pods: creates the CRD of SimulatedPodRules. Default: rules apply once somebody else has. */
   readonly installsPodRules?: boolean;
-  /** Annotates new pods that look like operators, for the kubelets' `runChecks`. Default false. */
+  /** Annotates new pods that look like operators, for the kubelets' `runChecks`. Default: where pods are simulated. */
   readonly marksOperators?: boolean;
   /** Serves `control.orrery.dev`, to which the cluster's launcher responds. Default false. */
   readonly controlApi?: boolean;

@@ -128,7 +128,9 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
           ...selectPlugins(plugins, config.admission, release),
           // Last: webhooks may have changed images and labels.
           ...(podRules ? [new PodRuleAdmission(podRules, cache, host.clock)] : []),
-          ...(config.marksOperators ? [new OperatorAdmission(rbac, ResourceTable.ofAnyVersion(release))] : []),
+          ...((config.marksOperators ?? config.simulatedPodCidr !== undefined)
+            ? [new OperatorAdmission(rbac, ResourceTable.ofAnyVersion(release))]
+            : []),
         ]);
       },
     ),

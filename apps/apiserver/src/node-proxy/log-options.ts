@@ -1,18 +1,9 @@
-import {
-  badRequest,
-  decodeTime,
-  type FieldError,
-  forbiddenField,
-  invalid,
-  invalidValue,
-  leniencyWarning,
-  releaseOf,
-} from '@orrery/api';
+import { badRequest, decodeTime, type FieldError, forbiddenField, invalid, invalidValue, releaseOf } from '@orrery/api';
 import { integerParameter } from '../http/query-parameters.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 
 /** Throws `BadRequest` for an option of `pods/log` that cannot be parsed, and `Invalid` for one out of range. */
-export function checkLogOptions({ request: { query }, target, info, notes }: ResourceContext): void {
+export function checkLogOptions({ request: { query }, target, info }: ResourceContext): void {
   const integer = (name: string) => integerParameter(query, name, { bits: 64 });
   const sinceSeconds = integer('sinceSeconds');
   const sinceTime = query.get('sinceTime');
@@ -27,8 +18,5 @@ export function checkLogOptions({ request: { query }, target, info, notes }: Res
   else if ((sinceSeconds ?? 1) < 1) errors.push(invalidValue('sinceSeconds', sinceSeconds, 'must be greater than 0'));
   if (query.has('stream') && !releaseOf(info).has('PodLogsQuerySplitStreams'))
     errors.push(forbiddenField('stream', 'may not be specified'));
-  const { reported } = releaseOf(info);
-  if (query.has('stream') && reported?.has('PodLogsQuerySplitStreams') === false)
-    notes.warn(leniencyWarning(reported, 'reject the option stream'));
   if (errors.length > 0) throw invalid({ group: '', kind: 'PodLogOptions' }, target.name, errors);
 }

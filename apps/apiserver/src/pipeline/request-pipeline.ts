@@ -1,4 +1,4 @@
-import { forbidden, type ResourceCatalog, type ResourceInfo, storedRowOf, unservedWarning } from '@orrery/api';
+import { forbidden, type ResourceCatalog, type ResourceInfo, storedRowOf } from '@orrery/api';
 import { awaited, type Eventually, type Host, runTask, type Task, taskPromise, type Work } from '@orrery/runtime';
 import type { AuditRecord, AuditTrail } from '../audit/audit-trail.ts';
 import type { Impersonation } from '../authentication/impersonation.ts';
@@ -225,7 +225,6 @@ export class RequestPipeline {
     if (info === undefined) throw unknownPath(request.path);
     checkRoute(info, target, request);
     if (info.deprecationWarning !== undefined) notes.warn(info.deprecationWarning);
-    if (info.gate) notes.warn(unservedWarning(info) ?? '');
     for (const warning of info.custom?.warnings ?? []) notes.warn(warning);
     const stored = this.storedForm(info);
     const onSent = this.steps.causes?.watcher(request, target, user);

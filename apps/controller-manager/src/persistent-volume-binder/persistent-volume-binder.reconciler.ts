@@ -3,7 +3,6 @@ import {
   claimClass,
   claimsOfPod,
   defaultStorageClass,
-  findClasslessVolume,
   findVolume,
   keyOf,
   keyText,
@@ -11,13 +10,11 @@ import {
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
-  prefersClasslessVolumes,
   StorageClass,
   semanticEqual,
   volumeClass,
   volumeOfClaim,
   waitsForConsumer,
-  withDefaultClass,
 } from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import {
@@ -39,7 +36,6 @@ import {
   hasBeenBound,
   type Notice,
   planBoundClaim,
-  planClasslessClaim,
   planNamingClaim,
   planNewClaim,
 } from './plan-claim.ts';
@@ -109,13 +105,16 @@ export class PersistentVolumeBinderReconciler {
     const plan = this.planClaim(claim);
     switch (plan.step) {
       case 'bind':
-        return this.bind(claim, plan, context);
+        return this.bind(claim, plan.volume, context);
       case 'wait':
         if (plan.notice) this.tell(claim, plan.notice);
         await writeClaimStatus(claim, unboundStatus(claim, 'Pending'), context);
         return;
       case 'assign-class':
-        await context.api.update(PersistentVolumeClaim, withDefaultClass(claim, plan.storageClass));
+        await context.api.update(PersistentVolumeClaim, {
+          ...claim,
+          spec: { ...claim.spec, storageClassName: plan.storageClass.metadata.name },
+        });
         return;
       case 'provision':
         return this.provisioning.provision(claim, this.classOf(claim), context);
@@ -141,16 +140,13 @@ export class PersistentVolumeBinderReconciler {
     const { volumeName } = claim.spec;
     const named = volumeName ? this.volumes.get({ namespace: '', name: volumeName }) : undefined;
     if (hasBeenBound(claim)) return planBoundClaim(claim, named);
-    const around = this.surroundingsOf(claim);
-    return (
-      planClasslessClaim(claim, around) ?? (volumeName ? planNamingClaim(claim, named) : planNewClaim(claim, around))
-    );
+    return volumeName ? planNamingClaim(claim, named) : planNewClaim(claim, this.surroundingsOf(claim));
   }
 
   private surroundingsOf(claim: PersistentVolumeClaim): ClaimSurroundings {
     const reserved = this.volumes.byIndex(volumeIndex, claimValue(keyOf(claim)));
     const waitingPods = this.pods.of(keyOf(claim)).filter((pod) => !pod.spec.nodeName && !isPodTerminal(pod));
-    const ofClass = classValuesOf(claim).flatMap((value) => this.volumes.byIndex(volumeIndex, value));
+    const ofClass = this.volumes.byIndex(volumeIndex, classValue(claimClass(claim)));
     return {
       volumes: [...reserved, ...ofClass].filter((volume) => !this.givenVolumes.has(volume)),
       storageClass: this.classOf(claim),
@@ -192,24 +188,18 @@ export class PersistentVolumeBinderReconciler {
     if (volume.spec.claimRef || waitsForConsumer(this.classes.get({ namespace: '', name }))) return;
     const waiting = this.claims
       .byIndex(pendingIndex, classValue(name))
-      .filter((claim) => findVolume(claim, [volume]) ?? findClasslessVolume(claim, this.classOf(claim), [volume]))
+      .filter((claim) => findVolume(claim, [volume]))
       .sort((a, b) => (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1));
     for (const claim of waiting) {
       if (this.givenVolumes.has(volume) || context.signal.aborted) return;
       if (this.servedClaims.has(claim)) continue;
       const plan = this.planClaim(claim);
-      if (plan.step === 'bind') await this.bind(claim, plan, context);
+      if (plan.step === 'bind') await this.bind(claim, plan.volume, context);
     }
   }
 
   /** Meanwhile no other run gives away the volume, or serves the claim. What was written holds from then on; the rest is free again. */
-  private async bind(
-    claim: PersistentVolumeClaim,
-    { volume, notice }: Extract<ClaimPlan, { step: 'bind' }>,
-    context: ReconcileContext,
-  ): Promise<void> {
-    // First, because a binding that is interrupted resumes as an ordinary one.
-    if (notice) this.tell(claim, notice);
+  private async bind(claim: PersistentVolumeClaim, volume: PersistentVolume, context: ReconcileContext): Promise<void> {
     this.givenVolumes.add(volume);
     this.servedClaims.add(claim);
     const bound = await bind(claim, volume, context).catch((error: unknown) => {
@@ -312,12 +302,7 @@ function valuesOfVolume(volume: PersistentVolume): string[] {
 function valuesOfPendingClaim(claim: PersistentVolumeClaim): string[] {
   if (hasBeenBound(claim)) return [];
   const { volumeName } = claim.spec;
-  return volumeName ? [volumeValue(volumeName)] : classValuesOf(claim);
-}
-
-/** The classes whose volumes the claim may get. */
-function classValuesOf(claim: PersistentVolumeClaim): string[] {
-  return [classValue(claimClass(claim)), ...(prefersClasslessVolumes(claim) ? [classValue()] : [])];
+  return [volumeName ? volumeValue(volumeName) : classValue(claimClass(claim))];
 }
 
 function classValue(name = ''): string {

@@ -1,7 +1,5 @@
 import {
   claimClass,
-  classlessBindingWarning,
-  findClasslessVolume,
   findVolume,
   isReservedFor,
   type PersistentVolume,
@@ -22,7 +20,7 @@ export interface Notice {
 
 /** The next step for a claim. */
 export type ClaimPlan =
-  | { readonly step: 'bind'; readonly volume: PersistentVolume; readonly notice?: Notice }
+  | { readonly step: 'bind'; readonly volume: PersistentVolume }
   /** It stays pending until something changes. */
   | { readonly step: 'wait'; readonly notice?: Notice }
   | { readonly step: 'assign-class'; readonly storageClass: StorageClass }
@@ -56,15 +54,6 @@ export function planBoundClaim(claim: PersistentVolumeClaim, volume: PersistentV
   const { claimRef } = volume.spec;
   if (claimRef === undefined || claimRef.uid === claim.metadata.uid) return { step: 'bind', volume };
   return lose('ClaimMisbound', 'Two claims are bound to the same volume, this one is bound incorrectly');
-}
-
-/** For a new claim that gets a volume without a class in spite of Orrery's default class; `undefined` for all others. */
-export function planClasslessClaim(claim: PersistentVolumeClaim, around: ClaimSurroundings): ClaimPlan | undefined {
-  const storageClass = claimClass(claim) === undefined ? around.defaultClass : around.storageClass;
-  const volume = findClasslessVolume(claim, storageClass, around.volumes);
-  if (volume === undefined) return undefined;
-  const message = classlessBindingWarning(claim, volume);
-  return { step: 'bind', volume, notice: { type: 'Warning', reason: 'DefaultStorageClassIgnored', message } };
 }
 
 /** For a new claim that asks for one volume by its name. */

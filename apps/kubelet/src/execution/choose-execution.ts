@@ -14,7 +14,7 @@ export function chooseExecution(
   runtimeName: string,
   {
     localPods,
-    runChecks = 'off',
+    runChecks = 'strict',
     podsOutliveRuntime = false,
   }: Pick<KubeletConfig, 'localPods' | 'runChecks' | 'podsOutliveRuntime'>,
   probeNetwork: ProbeNetwork,

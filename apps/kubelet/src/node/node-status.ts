@@ -90,7 +90,7 @@ export function nodeStatus(input: NodeStatusInput): NodeStatus {
       kubeProxyVersion: '',
       operatingSystem: facts.operatingSystem,
       architecture: facts.architecture,
-      ...(release.has('nodesReportUserNamespace') && { runningInUserNamespace: facts.isInUserNamespace === true }),
+      runningInUserNamespace: facts.isInUserNamespace === true,
     },
   });
 }

@@ -22,7 +22,7 @@ export function reportStatus(worker: WorkerState, runtime: RuntimePod, ended: bo
       ...worker.context.claimedDevices.deviceHealth(worker.pod, name),
     ],
     hasRecursiveReadOnly: state.hasRecursiveReadOnly,
-    reportsStopSignal: worker.context.release.has('containersReportStopSignal'),
+    reportsStopSignal: worker.context.release.has('ContainerStopSignals'),
     resize: { pending: worker.pendingResize, progress: worker.resizer.progress },
     ended,
     failure: worker.failure,

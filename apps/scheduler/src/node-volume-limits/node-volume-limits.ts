@@ -46,7 +46,7 @@ export class NodeVolumeLimits implements Plugin {
     this.volumes = informers.for(PersistentVolume).lister;
     this.classes = informers.for(StorageClass).lister;
     this.attachments = informers.for(VolumeAttachment, { indexes }).lister;
-    if (!release.has('missingCsiDriversPreventScheduling') || !release.has('VolumeLimitScaling')) return;
+    if (!release.has('VolumeLimitScaling')) return;
     this.drivers = informers.for(CSIDriver).lister;
     this.wakeOn.push(wakeUp(CSIDriver));
   }

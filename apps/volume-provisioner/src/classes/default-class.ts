@@ -1,4 +1,4 @@
-import { CSIDriver, defaultStorageClass, keyOf, prefersClasslessAnnotation, StorageClass } from '@orrery/api/objects';
+import { CSIDriver, defaultStorageClass, keyOf, StorageClass } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import { driverName } from '../volume-provisioner-config.ts';
 
@@ -8,13 +8,10 @@ const isDefault = 'storageclass.kubernetes.io/is-default-class';
 const steppedAside = `${driverName}/stepped-aside`;
 
 /** Makes class and CSIDriver in a cluster that lacks the latter, so a class that a person has deleted stays away. */
-export async function install(api: ApiClient, classes: readonly StorageClass[], simulated: boolean): Promise<void> {
+export async function install(api: ApiClient, classes: readonly StorageClass[]): Promise<void> {
   if (await api.get(CSIDriver, { namespace: '', name: driverName })) return;
   if (!classes.some(({ metadata }) => metadata.name === className)) {
-    const annotations = {
-      [defaultStorageClass(classes) ? steppedAside : isDefault]: 'true',
-      ...(simulated && { [prefersClasslessAnnotation]: 'true' }),
-    };
+    const annotations = { [defaultStorageClass(classes) ? steppedAside : isDefault]: 'true' };
     await api.create(StorageClass, {
       metadata: { name: className, annotations },
       provisioner: driverName,
@@ -37,21 +34,6 @@ export async function keepDefaultClass(api: ApiClient, classes: readonly Storage
   await api.patch(StorageClass, keyOf(own), {
     type: 'merge',
     body: { metadata: { annotations: { [from]: null, [to]: 'true' } } },
-  });
-}
-
-/** For a class that was stored without the annotation, or with another kind of containers. A user's `"false"` stays. */
-export async function keepClasslessPreference(
-  api: ApiClient,
-  classes: readonly StorageClass[],
-  simulated: boolean,
-): Promise<void> {
-  const own = classes.find(isOwn);
-  const [from, to] = simulated ? [undefined, 'true'] : ['true', null];
-  if (own === undefined || own.metadata.annotations?.[prefersClasslessAnnotation] !== from) return;
-  await api.patch(StorageClass, keyOf(own), {
-    type: 'merge',
-    body: { metadata: { annotations: { [prefersClasslessAnnotation]: to } } },
   });
 }
 

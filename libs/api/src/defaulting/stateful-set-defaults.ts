@@ -14,8 +14,7 @@ export function defaultStatefulSet({ spec }: StatefulSet): void {
   const { type, rollingUpdate } = spec.updateStrategy;
   if (type === 'RollingUpdate' && rollingUpdate) {
     rollingUpdate.partition ??= 0;
-    if (isEnabled('statefulSetsDefaultMaxUnavailable') && isEnabled('MaxUnavailableStatefulSet'))
-      rollingUpdate.maxUnavailable ??= 1;
+    if (isEnabled('MaxUnavailableStatefulSet')) rollingUpdate.maxUnavailable ??= 1;
   }
   const retention = spec.persistentVolumeClaimRetentionPolicy ?? {};
   retention.whenDeleted ||= 'Retain';

@@ -16,15 +16,6 @@ export const customPatchMediaTypes: readonly string[] = patchMediaTypes.filter((
 /** Content type of the protobuf form of the version 2 document. */
 export const openApiV2ProtobufContentType = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
-/**
- * What clients accept for it; kubectl before 1.30 asks for nothing else, and with the name that is no valid media type.
- * @deprecated Orrery does not use this list. Responses have `openApiV2ProtobufContentType`.
- */
-export const openApiV2ProtobufMediaTypes: readonly string[] = [
-  openApiV2ProtobufContentType,
-  'application/com.github.proto-openapi.spec.v2@v1.0+protobuf',
-];
-
 export function openApiInfoOf({ version }: { readonly version: string }): { title: string; version: string } {
   return { title: 'Kubernetes', version: `v${version}.0` };
 }

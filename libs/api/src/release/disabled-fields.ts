@@ -1,6 +1,6 @@
 import { isRecord } from '../schema/json-object.ts';
 import type { FieldSchema, FieldType } from '../schema/type-schemas.ts';
-import { defaultRelease, type KubernetesRelease } from './kubernetes-release.ts';
+import type { KubernetesRelease } from './kubernetes-release.ts';
 
 /** A field that is set although its feature gate is off. */
 export interface DisabledField {
@@ -22,7 +22,7 @@ export function dropDisabledFields(release: KubernetesRelease, typeName: string,
 }
 
 export function disabledFields(release: KubernetesRelease, typeName: string, object: unknown): DisabledField[] {
-  if (release === defaultRelease || typeName === '') return [];
+  if (typeName === '') return [];
   const finder = finders.get(release) ?? new DisabledFieldFinder(release);
   finders.set(release, finder);
   const found: DisabledField[] = [];

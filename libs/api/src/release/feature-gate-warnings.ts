@@ -2,11 +2,12 @@ import { existsIn, hasReached, type KubernetesVersion } from '../version/version
 import { type FeatureGate, featureGates } from './feature-gates.ts';
 import { missingGates } from './missing-gates.ts';
 import { chosenVersion, type ReleaseChoice } from './release-choice.ts';
+import { gatesSetByUser } from './versionless-data.ts';
 
 /** One for each chosen gate that does not have its full effect. Throws `ReleaseChoiceError`. */
 export function featureGateWarnings(choice: ReleaseChoice): string[] {
   const version = chosenVersion(choice);
-  return Object.entries(choice.featureGates ?? {}).flatMap(([name, isOn]) => warningOf(name, isOn, version) ?? []);
+  return gatesSetByUser(choice).flatMap(([name, isOn]) => warningOf(name, isOn, version) ?? []);
 }
 
 function warningOf(name: string, isOn: boolean, version: KubernetesVersion): string | undefined {

@@ -1,13 +1,13 @@
 import { isRecord } from '../schema/json-object.ts';
 import type { FieldType } from '../schema/type-schemas.ts';
-import { defaultRelease, type KubernetesRelease } from './kubernetes-release.ts';
+import type { KubernetesRelease } from './kubernetes-release.ts';
 
 /**
  * `value` without the fields that `release` lacks or has disabled. A component that sent them would get warnings, and would never find its status
  * up to date.
  */
 export function keptFields<T>(release: KubernetesRelease, typeName: string, value: T): T {
-  return release === defaultRelease ? value : (kept(release, { kind: 'object', typeName }, value) as T);
+  return kept(release, { kind: 'object', typeName }, value) as T;
 }
 
 function kept(release: KubernetesRelease, type: FieldType, value: unknown): unknown {

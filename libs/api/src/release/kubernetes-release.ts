@@ -1,8 +1,8 @@
 import { TypeSchemas } from '../schema/type-schemas.ts';
-import { defaultKubernetesVersion, existsIn, hasReached, type KubernetesVersion } from '../version/versioned-fact.ts';
+import { existsIn, hasReached, type KubernetesVersion, type VersionRange } from '../version/versioned-fact.ts';
 import { type FeatureGate, featureGates } from './feature-gates.ts';
-import { type ReleaseChange, releaseChanges } from './release-changes.ts';
-import { parseKubernetesVersion, type ReleaseChoice } from './release-choice.ts';
+import { releaseChanges } from './release-changes.ts';
+import { chosenVersion, type ReleaseChoice } from './release-choice.ts';
 
 /** A feature gate, or an entry of `releaseChanges`. */
 export type Feature = keyof typeof featureGates | keyof typeof releaseChanges;
@@ -12,31 +12,26 @@ const gates: ReadonlyMap<string, FeatureGate> = new Map(Object.entries(featureGa
 /** A Kubernetes version with its feature gates: everything in which clusters of different versions differ. */
 export class KubernetesRelease {
   /** Those without gates of their own, so that clusters share what is derived from them. */
-  private static readonly plain = new Map<KubernetesVersion | undefined, KubernetesRelease>();
+  private static readonly plain = new Map<KubernetesVersion, KubernetesRelease>();
   readonly version: KubernetesVersion;
   readonly types: TypeSchemas;
-  /** For a cluster that names no version: the release that it reports, which is stricter. */
-  readonly reported: KubernetesRelease | undefined;
   private readonly features = new Set<string>();
 
-  private constructor(chosen: KubernetesVersion | undefined, settings: ReadonlyMap<string, boolean>) {
-    const version = chosen ?? defaultKubernetesVersion;
+  private constructor(version: KubernetesVersion, settings: ReadonlyMap<string, boolean>) {
     this.version = version;
-    this.reported = chosen === undefined ? new KubernetesRelease(version, settings) : undefined;
     this.types = TypeSchemas.ofVersion(version);
     for (const [name, gate] of gates) {
-      const byDefault = hasReached(version, gate.on) || (chosen === undefined && gate.onUnlessChosen);
-      const isOn = hasReached(version, gate.locked) || (settings.get(name) ?? byDefault);
+      const isOn = hasReached(version, gate.locked) || (settings.get(name) ?? hasReached(version, gate.on));
       if (isOn && existsIn(gate, version)) this.features.add(name);
     }
-    for (const [name, change] of Object.entries<ReleaseChange>(releaseChanges)) {
-      if (existsIn(change, version) && (chosen !== undefined || !change.onlyIfChosen)) this.features.add(name);
+    for (const [name, change] of Object.entries<VersionRange>(releaseChanges)) {
+      if (existsIn(change, version)) this.features.add(name);
     }
   }
 
   /** Throws `ReleaseChoiceError`. */
-  static of({ kubernetesVersion, featureGates: settings = {} }: ReleaseChoice = {}): KubernetesRelease {
-    const chosen = kubernetesVersion === undefined ? undefined : parseKubernetesVersion(kubernetesVersion);
+  static of(choice: ReleaseChoice = {}): KubernetesRelease {
+    const [chosen, settings] = [chosenVersion(choice), choice.featureGates ?? {}];
     if (Object.keys(settings).length > 0) return new KubernetesRelease(chosen, new Map(Object.entries(settings)));
     const release = KubernetesRelease.plain.get(chosen) ?? new KubernetesRelease(chosen, new Map());
     KubernetesRelease.plain.set(chosen, release);

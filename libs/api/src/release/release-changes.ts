@@ -1,10 +1,5 @@
 import type { VersionRange } from '../version/versioned-fact.ts';
 
-export interface ReleaseChange extends VersionRange {
-  /** Absent from a cluster that names no version: it would take a feature away, or act on a gate that is on only to keep fields. */
-  readonly onlyIfChosen?: true;
-}
-
 /** Behaviour that differs between versions without a feature gate, and the versions that have it. */
 export const releaseChanges = {
   appArmorFieldsSetAnnotations: { until: '1.33' },
@@ -22,7 +17,6 @@ export const releaseChanges = {
   claimStatusErrorsNameTheirField: { since: '1.36' },
   claimStatusWritersOwnNoMetadata: { since: '1.35' },
   containerRestartPolicyIsDroppedWhenDisabled: { since: '1.34' },
-  containersReportStopSignal: { onlyIfChosen: true },
   counterSetsHaveOwnSlices: { since: '1.35' },
   crdColumnsShowGroupScopeAndVersions: { since: '1.37' },
   crdErrorsSayTooFew: { since: '1.38' },
@@ -31,22 +25,19 @@ export const releaseChanges = {
   crdUnknownFormatsGetWarnings: { since: '1.34' },
   cronJobsDefaultPodConditionStatus: { since: '1.34' },
   csiDriverErrorsNameAttachRequired: { since: '1.38' },
-  csiDriversDefaultPodScheduling: { since: '1.36', onlyIfChosen: true },
+  csiDriversDefaultPodScheduling: { since: '1.36' },
   csiDriversValidateTokenInSecrets: { since: '1.35' },
   deviceErrorsAreDeclarative: { since: '1.35' },
   deviceKeyErrorsNameTheMap: { since: '1.36' },
-  deviceListAttributesAreValidated: { onlyIfChosen: true },
   deviceTaintRulesAreStable: { since: '1.37' },
   deviceTaintsCanHaveNoEffect: { since: '1.35' },
   disabledShareIdsDeallocateDevices: { until: '1.34' },
   emptyDeviceSelectorsGetAWarning: { since: '1.38' },
-  emptyPodResourcesDecideQosClass: { onlyIfChosen: true },
   emptySpreadSelectorMatchesAll: { since: '1.38' },
   errorsQuoteNull: { until: '1.33' },
   externalIpsAreDeprecated: { since: '1.36' },
   headlessServicesWarnOfIgnoredFields: { since: '1.34' },
   hostUsersErrorsUseFieldName: { since: '1.34' },
-  impersonationTriesConstraintsFirst: { onlyIfChosen: true },
   incompletePoolFailsOnlyItsNodes: { since: '1.38' },
   initContainersCannotRestartOnResize: { since: '1.36' },
   jobStartTimeErrorsSayImmutable: { since: '1.36' },
@@ -54,10 +45,8 @@ export const releaseChanges = {
   listKeysAreOptional: { since: '1.34' },
   memoryLimitsShrinkInPlace: { since: '1.34' },
   metricsApiIsStable: { since: '1.37' },
-  missingCsiDriversPreventScheduling: { onlyIfChosen: true },
   mutatingPoliciesMergeDuplicates: { since: '1.35' },
   nodeSetOnceErrorsAreDeclarative: { since: '1.38' },
-  nodesReportUserNamespace: { onlyIfChosen: true },
   podCertificateRequestsAreStable: { since: '1.37' },
   podResizesAreCheckedAgainstNodes: { since: '1.36' },
   podResourcesAreForbiddenOnWindows: { since: '1.34' },
@@ -71,10 +60,8 @@ export const releaseChanges = {
   runtimeClassErrorsAreDeclarative: { since: '1.36' },
   runtimeClassTolerationPathsAreShort: { since: '1.35' },
   selectorSetsTakeRepeatedCommas: { since: '1.35' },
-  sourceRangesMustBeNetworks: { onlyIfChosen: true },
   spreadLabelKeysAreValidatedLikeAffinity: { since: '1.34' },
   statefulSetEventsAreCapitalized: { since: '1.35' },
-  statefulSetsDefaultMaxUnavailable: { onlyIfChosen: true },
   statefulSetTemplatesAreValidated: { since: '1.34' },
   staticAdmissionNamesAreReserved: { since: '1.36' },
   statusResetFieldsAreRevised: { since: '1.36' },
@@ -86,4 +73,4 @@ export const releaseChanges = {
   tolerationErrorsListComparisons: { since: '1.35' },
   userNamespacesForbidVolumeDevices: { since: '1.34' },
   volumeAttributesClassCanBeUnset: { since: '1.34' },
-} as const satisfies Record<string, ReleaseChange>;
+} as const satisfies Record<string, VersionRange>;

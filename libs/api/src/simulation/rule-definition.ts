@@ -118,9 +118,7 @@ const spec = object<SimulatedPodRuleSpec>(
     requireProgram: flag(
       'true: a container of a mapped image exits with 127 if its command has another name than the binary.',
     ),
-    allowSimulated: flag(
-      'true: a Job, hook or operator that does not really run gets no warning, and passes --run-strict.',
-    ),
+    allowSimulated: flag('true: a Job, hook or operator that does not really run neither fails nor gets a warning.'),
   },
   'match',
 );

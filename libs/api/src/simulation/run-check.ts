@@ -35,7 +35,7 @@ export function notVerifiedMessage(assumption: string): string {
 }
 
 export function skippedExecMessage(image: string, gap: string): string {
-  return `--run-strict fails this command: ${gap}. ${advice({ image })}`;
+  return `This command fails because its container is simulated: ${gap}. ${advice({ image, isStrict: true })}`;
 }
 
 /** For a mapped image whose binary has another name than the container's command. */
@@ -62,17 +62,18 @@ export function readRunCheck(annotations: Annotations): RunCheck | undefined {
 }
 
 export function idleOperatorMessage(check: RunCheck): string {
-  return `This container looks like an operator (${check.operator}), but it is simulated and reconciles nothing${check.isStrict ? ', so --run-strict fails it' : ''}. ${advice(check)}`;
+  return `This container looks like an operator (${check.operator}), but it is simulated and reconciles nothing${check.isStrict ? ', so it fails' : ''}. ${advice(check)}`;
 }
 
 /** `gap` is a clause: `"kubectl" was not run`. */
 export function skippedTaskMessage(check: RunCheck, gap: string): string {
   const verdict = check.isStrict
-    ? '--run-strict fails this simulated container'
+    ? 'This simulated container fails because it did not do its work'
     : 'This simulated container succeeded without doing its work';
   return `${verdict}: ${gap}. ${advice(check)}`;
 }
 
-function advice({ image }: Pick<RunCheck, 'image'>): string {
-  return `Run it with --run ${image}=COMMAND, or exempt it with allowSimulated: true in a SimulatedPodRule.`;
+function advice({ image, isStrict }: Pick<RunCheck, 'image' | 'isStrict'>): string {
+  const exempt = `Run it with --run ${image}=COMMAND, or exempt it with allowSimulated: true in a SimulatedPodRule.`;
+  return isStrict ? `${exempt} To exempt all pods, set runStrict: false (--run-strict=false).` : exempt;
 }

@@ -4,8 +4,8 @@ import { canonicalJson } from '../object/canonical-json.ts';
 import { deepEqual } from '../object/deep-equal.ts';
 import { inRelease } from '../release/current-release.ts';
 import { dropDisabledFields } from '../release/disabled-fields.ts';
+import { idleFieldWarnings } from '../release/idle-field-warnings.ts';
 import { releaseOf } from '../release/kubernetes-release.ts';
-import { keptFieldWarnings } from '../release/leniency-warnings.ts';
 import type { GroupVersion } from '../resource/group-version.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
@@ -127,12 +127,12 @@ export class GenericStrategy implements Strategy {
   warnings(object: ApiObject, old: ApiObject | undefined): string[] {
     return [
       ...(this.rules.warnings?.(object, old) ?? []),
-      ...keptFieldWarnings(this.info, { ...object, status: undefined }),
+      ...idleFieldWarnings(this.info, { ...object, status: undefined }),
     ];
   }
 
   statusWarnings(object: SpecAndStatus): string[] {
-    return [...(this.rules.statusWarnings?.(object) ?? []), ...keptFieldWarnings(this.info, { status: object.status })];
+    return [...(this.rules.statusWarnings?.(object) ?? []), ...idleFieldWarnings(this.info, { status: object.status })];
   }
 
   prepareForDelete(object: ApiObject, context: StrategyContext): void {

@@ -15,9 +15,8 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly addOns?: boolean;
   /** Images are mapped from the start. Like `addOns`, it turns on the simulated cert-manager and the warnings about containers that did not run. */
   readonly runsLocalBinaries?: boolean;
-  /** A simulated Job, Helm test or operator fails where it would pass without running. */
+  /** A simulated Job, Helm test or operator fails where it would pass without running. Default true. */
   readonly runStrict?: boolean;
-  /** `ignored`: also with simulated pods, a PVC without a class gets the default class, and no PV without one. */
   readonly classlessVolumes?: 'preferred' | 'ignored';
   /** Nodes make volumes for claims. Left out: they do with real containers or `addOns`. */
   readonly volumeProvisioner?: boolean;
@@ -157,10 +156,10 @@ export interface PlannedInstance {
 /** What becomes of a simulated Job, hook or operator that does not really run: nothing, a warning, or a failure. */
 export type RunChecks = 'off' | 'warn' | 'strict';
 
-/** Clusters for testing a controller, without add-ons or local binaries, simulate their pods on purpose. */
+/** With `runStrict: false`, only clusters for whole applications get warnings: the others simulate their pods on purpose. */
 export function plannedRunChecks({ containers, addOns, runsLocalBinaries, runStrict }: PlannedCluster): RunChecks {
   if (containers !== 'simulated') return 'off';
-  if (runStrict) return 'strict';
+  if (runStrict !== false) return 'strict';
   return addOns || runsLocalBinaries ? 'warn' : 'off';
 }
 

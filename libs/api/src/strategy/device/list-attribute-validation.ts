@@ -1,7 +1,6 @@
 import { type FieldError, invalidValue, tooMany } from '../../errors/field-error.ts';
 import type { Device, DeviceAttribute, ResourceSliceSpec } from '../../generated/resource-v1.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
-import { isEnabled } from '../../release/current-release.ts';
 
 type ValidateScalar = (attribute: DeviceAttribute, at: string) => FieldError[];
 
@@ -9,14 +8,14 @@ const deviceCountMax = 64;
 const valueCountMax = 48;
 const types = ['bool', 'int', 'string', 'version'] as const;
 
-/** Unchanged attributes pass: a cluster that named no version may have stored them. */
+/** Unchanged attributes pass: data of earlier releases has them unchecked. */
 export function validateListAttributes(
   spec: ResourceSliceSpec,
   old: ResourceSliceSpec | undefined,
   validateScalar: ValidateScalar,
 ): FieldError[] {
   const devices = spec.devices ?? [];
-  if (!isEnabled('deviceListAttributesAreValidated') || !devices.some(hasList)) return [];
+  if (!devices.some(hasList)) return [];
   if (deepEqual(devices.map(attributesOf), old?.devices?.map(attributesOf))) return [];
   if (devices.length > deviceCountMax) return [tooMany('spec.devices', devices.length, deviceCountMax)];
   return devices.flatMap((device, i) => validateDevice(device, `spec.devices[${i}]`, validateScalar));

@@ -106,7 +106,7 @@ export type QosClass = 'Guaranteed' | 'Burstable' | 'BestEffort';
 export function qosClassOf({ spec }: { readonly spec: PodSpec }): QosClass {
   const containers = [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
   const podLevel = spec.resources;
-  const countsEmpty = isEnabled('emptyPodResourcesDecideQosClass') && !isEnabled('PodLevelResourcesFixKubeletQOSClass');
+  const countsEmpty = !isEnabled('PodLevelResourcesFixKubeletQOSClass');
   const parts =
     podLevel && (countsEmpty || podLevel.requests || podLevel.limits) ? [{ resources: podLevel }] : containers;
   if (!parts.some(({ resources }) => asksForAny(resources?.requests) || asksForAny(resources?.limits)))

@@ -8,11 +8,9 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { Ingress, Service, ServiceSpec } from '../../generated/kinds.ts';
-import { currentRelease, inRelease, isEnabled } from '../../release/current-release.ts';
-import { leniencyWarning } from '../../release/leniency-warnings.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { ratcheting } from '../ratcheting.ts';
-import { validateCidr, validateNetwork } from './ip-validation.ts';
+import { validateNetwork } from './ip-validation.ts';
 import { ipWarnings, standardIp, validateLegacyCidr, validateLegacyIp } from './legacy-ip-fields.ts';
 
 const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
@@ -49,21 +47,12 @@ function validateSourceRanges({ metadata, spec }: Service): FieldError[] {
   const findings = spec.type === 'LoadBalancer' ? [] : [forbiddenField(field, onlyLoadBalancerText)];
   const texts = isField || !annotation?.trim() ? ranges : annotation.split(',');
   // For the annotation's sake, blanks around a range are put up with.
-  const validate = isEnabled('sourceRangesMustBeNetworks') ? validateNetwork : validateCidr;
   return [
     ...findings,
     ...ratcheting(
-      texts.flatMap((text, i) => validateLegacyCidr(text.trim(), isField ? `${field}[${i}]` : field, validate)),
+      texts.flatMap((text, i) => validateLegacyCidr(text.trim(), isField ? `${field}[${i}]` : field, validateNetwork)),
     ),
   ];
-}
-
-export function lenientRangeWarnings(service: Service): string[] {
-  const { reported } = currentRelease();
-  if (!reported) return [];
-  return inRelease(reported, () => validateSourceRanges(service)).map(({ field, detail }) =>
-    leniencyWarning(reported, `reject ${field}: ${detail}`),
-  );
 }
 
 /** What a load balancer reports of itself. */

@@ -5,12 +5,7 @@ import { isEnabled } from '../../release/current-release.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateClusterIpsUpdate } from './cluster-ips-validation.ts';
 import { cidrWarnings, ipWarnings } from './legacy-ip-fields.ts';
-import {
-  lenientRangeWarnings,
-  loadBalancerWarnings,
-  validateLoadBalancerClass,
-  validateServiceStatus,
-} from './load-balancer-validation.ts';
+import { loadBalancerWarnings, validateLoadBalancerClass, validateServiceStatus } from './load-balancer-validation.ts';
 import { serviceNameErrors } from './service-name.ts';
 import {
   allocatesNodePorts,
@@ -44,7 +39,7 @@ export const serviceRules: KindRules<Service> = {
     ...validateService(service, old),
   ],
   validateStatusUpdate: validateServiceStatus,
-  warnings: (service) => [...warningsOfService(service), ...lenientRangeWarnings(service)],
+  warnings: warningsOfService,
   statusWarnings: loadBalancerWarnings,
 };
 
