@@ -70,6 +70,18 @@ describe('two nodes with real containers', () => {
     const forward = `"$1" port-forward host 7000:8080 >&2 & trap "kill $!" EXIT; ${retried('curl -fs 127.0.0.1:7000')}`;
     expect(await machine.shell(forward, kubectlPath())).toBe('node-2');
   });
+
+  it('deliver all output of exec and attach to a reader that pauses for longer than kubectl waits between pings', async () => {
+    const output = 'seq 300000';
+    const image = await machine.kubectl('get', 'pod', 'one', '-o', 'jsonpath={.spec.containers[0].image}');
+    const script = `set -o pipefail; slowly() { dd bs=1 count=1 status=none; sleep 6; cat; }
+      for webSocket in true false; do export KUBECTL_REMOTE_COMMAND_WEBSOCKETS=$webSocket
+        "$1" exec one -- ${output} | slowly | md5sum &
+        echo | "$1" run dump-$webSocket -qi --rm --restart=Never --image="$2" --command -- sh -c 'read x; ${output}' | slowly | md5sum &
+      done; wait`;
+    const sum = await machine.shell(`${output} | md5sum`);
+    expect((await machine.shell(script, kubectlPath(), image)).split('\n')).toEqual([sum, sum, sum, sum]);
+  });
 });
 
 describe('orrery doctor --cluster', () => {

@@ -43,6 +43,7 @@ export * from './machine/heap-growth.ts';
 export { containerHostSocket, containerHostVariable } from './machine/host-socket.ts';
 export * from './machine/idle-memory.ts';
 export * from './machine/interface-counters.ts';
+export * from './machine/join-lingering.ts';
 export * from './machine/mount-table.ts';
 export * from './machine/network-namespace.ts';
 export * from './machine/node-root.ts';

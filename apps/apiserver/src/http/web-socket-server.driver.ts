@@ -1,6 +1,9 @@
+import { lingerMax } from '@orrery/runtime';
 import { WebSocketServer } from 'ws';
 
 /** A watching client has nothing to say. */
 const receivedBytesMax = 4 * 1024;
 
-export const webSocketServer = new WebSocketServer({ noServer: true, maxPayload: receivedBytesMax });
+const options = { noServer: true, maxPayload: receivedBytesMax, closeTimeout: lingerMax };
+
+export const webSocketServer = new WebSocketServer(options);

@@ -1,6 +1,7 @@
 import type { RequestOptions as HttpOptions, IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
+import { joinLingering } from '@orrery/runtime';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import { tokenProtocolPrefix } from '../http/web-socket-stream.driver.ts';
@@ -83,7 +84,7 @@ export async function tunnel(request: ApiRequest, target: ForwardTarget): Promis
       client.socket.write(rawHead(response));
       if (head.length > 0) client.socket.write(head);
       if (client.head.length > 0) socket.write(client.head);
-      join(client.socket, socket);
+      joinLingering(client.socket, socket);
       resolve({ status: 101, contentType: '', body: new Uint8Array(0), hijacked: true });
     });
     outgoing.once('response', (response) => resolve(answerOf(response, signal, () => undefined)));
@@ -164,17 +165,4 @@ function rawHead(response: IncomingMessage): string {
     lines.push(`${response.rawHeaders[at]}: ${response.rawHeaders[at + 1]}`);
   }
   return `${lines.join('\r\n')}\r\n\r\n`;
-}
-
-function join(a: Duplex, b: Duplex): void {
-  a.pipe(b);
-  b.pipe(a);
-  const end = (): void => {
-    a.destroy();
-    b.destroy();
-  };
-  a.once('close', end);
-  b.once('close', end);
-  a.on('error', end);
-  b.on('error', end);
 }

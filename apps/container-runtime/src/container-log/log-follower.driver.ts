@@ -1,9 +1,9 @@
 import { type FileHandle, mkdir, open, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Clock, Logger, Processes } from '@orrery/runtime';
+import type { ProcessIo } from '../cri-service/runtime-driver.ts';
+import { AttachedReader, type StreamName } from './attached-reader.driver.ts';
 import { formatLogLines, logLineBytesMax } from './log-line.ts';
-
-type StreamName = 'stdout' | 'stderr';
 
 /** Consumed output beyond this is given back to the file system. */
 const keptBytesMax = 16 * 1024 * 1024;
@@ -14,7 +14,9 @@ const readBytesMax = 256 * 1024;
  * loses nothing; a crash between the two may repeat the last lines.
  */
 export class LogFollower {
-  private readonly watchers = new Set<(stream: StreamName, bytes: Uint8Array) => void>();
+  private readonly readers = new Set<AttachedReader>();
+  /** Readers that get no further output, and still send. */
+  private readonly finishing = new Set<AttachedReader>();
   private readonly offsets: Record<StreamName, number> = { stdout: 0, stderr: 0 };
   private readonly punched: Record<StreamName, number> = { stdout: 0, stderr: 0 };
   private readonly seen: Record<StreamName, number> = { stdout: 0, stderr: 0 };
@@ -66,10 +68,15 @@ export class LogFollower {
     });
   }
 
-  /** Passes on raw output from now on. */
-  watch(watcher: (stream: StreamName, bytes: Uint8Array) => void): () => void {
-    this.watchers.add(watcher);
-    return () => this.watchers.delete(watcher);
+  /** Passes on raw output from now on. The returned function ends that, and resolves when the client has been sent all output until then. */
+  attach(io: ProcessIo): () => Promise<void> {
+    const reader = new AttachedReader(this.folder, io);
+    this.readers.add(reader);
+    return () => {
+      this.readers.delete(reader);
+      this.finishing.add(reader);
+      return reader.finish().finally(() => this.finishing.delete(reader));
+    };
   }
 
   async close(): Promise<void> {
@@ -81,9 +88,9 @@ export class LogFollower {
     if (this.closed) return false;
     const bytes = await this.readRaw(stream);
     const offset = this.offsets[stream];
-    const fresh = bytes.subarray(Math.max(0, this.seen[stream] - offset));
-    if (fresh.length > 0) for (const watch of this.watchers) watch(stream, fresh);
-    this.seen[stream] = Math.max(this.seen[stream], offset + bytes.length);
+    const end = offset + bytes.length;
+    if (end > this.seen[stream]) for (const reader of this.readers) reader.add(stream, this.seen[stream], end);
+    this.seen[stream] = Math.max(this.seen[stream], end);
     const lastNewline = bytes.lastIndexOf(0x0a);
     let taken = lastNewline + 1;
     if (taken === 0 && bytes.length >= logLineBytesMax)
@@ -125,9 +132,11 @@ export class LogFollower {
 
   /** Makes a hole where the consumed bytes were: the container goes on appending to the same file. A failure does not stop the log. */
   private async giveBack(stream: StreamName): Promise<void> {
-    if (this.offsets[stream] - this.punched[stream] < keptBytesMax) return;
-    this.punched[stream] = this.offsets[stream];
-    const length = String(this.offsets[stream]);
+    const needed = [...this.readers, ...this.finishing].map((reader) => reader.neededFrom(stream));
+    const consumed = Math.min(this.offsets[stream], ...needed);
+    if (consumed - this.punched[stream] < keptBytesMax) return;
+    this.punched[stream] = consumed;
+    const length = String(consumed);
     const args = ['-p', '-o', '0', '-l', length, join(this.folder, stream)];
     const problem = await this.processes.run('fallocate', args).then(
       ({ exitCode, stderr }) => exitCode !== 0 && { stderr },

@@ -2,17 +2,17 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { CommandNotFoundError, type Processes, virtualHost } from '@orrery/runtime';
+import { CommandNotFoundError, type Processes, systemProcesses, virtualHost } from '@orrery/runtime';
 import { LogFollower } from './log-follower.driver.ts';
 
-describe('a log follower on a machine without fallocate', () => {
+describe('a log follower', () => {
   let folder: string;
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'orrery-log-'));
   });
   afterEach(() => rm(folder, { recursive: true }));
 
-  it('writes the whole log, though it gives no room back', async () => {
+  it('writes the whole log on a host without fallocate', async () => {
     const missing = async (command: string): Promise<never> => {
       throw new CommandNotFoundError(command);
     };
@@ -24,5 +24,20 @@ describe('a log follower on a machine without fallocate', () => {
     await follower.follow(true);
     await follower.close();
     expect((await readFile(join(folder, 'log'), 'utf8')).slice(-14)).toBe('out F the end\n');
+  });
+
+  it('keeps the output for an attached client that pauses, and writes the log meanwhile', async () => {
+    const { clock, logger } = virtualHost({ seed: 1 });
+    const follower = new LogFollower(folder, join(folder, 'log'), clock, logger, systemProcesses);
+    const [chunks, pause] = [[] as Uint8Array[], Promise.withResolvers<void>()];
+    const leave = follower.attach({ stdout: (chunk) => pause.promise.then(() => void chunks.push(chunk)) });
+    const output = Buffer.from(`${'x'.repeat(9999)}\n`.repeat(1800));
+    await writeFile(join(folder, 'stdout'), output);
+    await follower.follow(true);
+    await follower.close();
+    const sent = leave();
+    pause.resolve();
+    await sent;
+    expect(Buffer.concat(chunks).equals(output)).toBe(true);
   });
 });

@@ -148,9 +148,7 @@ export class ContainerProcess {
 
   async attach(io: ProcessIo, signal: AbortSignal): Promise<void> {
     const ended = Promise.withResolvers<void>();
-    const leave = this.follower.watch((stream, bytes) => {
-      void (stream === 'stdout' ? io.stdout?.(bytes) : io.stderr?.(bytes));
-    });
+    const leave = this.follower.attach(io);
     const left = () => ended.resolve();
     signal.addEventListener('abort', left, { once: true });
     void this.over.promise.then(left);
@@ -163,7 +161,7 @@ export class ContainerProcess {
       await ended.promise;
     } finally {
       signal.removeEventListener('abort', left);
-      leave();
+      await leave();
     }
   }
 

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type Host, invariant, type Timer } from '@orrery/runtime';
+import { type Host, invariant, lingerMax, type Timer } from '@orrery/runtime';
 import { proxiedHeaderBytesMax, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { RuntimeDriver } from '../cri-service/runtime-driver.ts';
@@ -18,13 +18,14 @@ const tokensMax = 1000;
 
 /** Bytes of one WebSocket message: upstream's limit. */
 const messageBytesMax = 32 * 1024 * 1024;
+const webSocketOptions = { noServer: true, maxPayload: messageBytesMax, closeTimeout: lingerMax };
 
 /** Interactive connections over HTTP: WebSocket and SPDY/3.1, in each version that clients of any age speak. */
 export class HttpStreamingServer implements StreamingServer {
   private readonly tokens = new Map<string, { request: StreamingRequest; timer: Timer }>();
   private readonly sockets = new Set<Duplex>();
   private server: Server | undefined;
-  private readonly webSockets = new WebSocketServer({ noServer: true, maxPayload: messageBytesMax });
+  private readonly webSockets = new WebSocketServer(webSocketOptions);
 
   constructor(
     private readonly config: { readonly bindAddress: string; readonly port: number },
@@ -77,6 +78,10 @@ export class HttpStreamingServer implements StreamingServer {
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));
     socket.on('error', () => socket.destroy());
+    socket.once('finish', () => {
+      const timer = this.host.timers.after(lingerMax, () => socket.destroy());
+      socket.once('close', () => timer.cancel());
+    });
     const request = this.take((http.url ?? '').split('?')[0]?.split('/').at(-1) ?? '');
     if (!request) {
       socket.end('HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n');

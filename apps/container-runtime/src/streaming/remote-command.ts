@@ -34,13 +34,21 @@ export async function runRemoteCommand(
   signal: AbortSignal,
 ): Promise<void> {
   const { stdin, stdout, stderr, tty } = request.streams;
+  // One write at a time, and all before the ending: an attached container does not wait for its client.
+  let written = Promise.resolve();
+  const inTurn = (stream: 'stdout' | 'stderr') => (chunk: Uint8Array) => {
+    written = written.then(() => streams[stream](chunk));
+    return written;
+  };
   const io = {
     ...(stdin && streams.stdin && { stdin: streams.stdin }),
-    ...(stdout && { stdout: (chunk: Uint8Array) => streams.stdout(chunk) }),
-    ...(stderr && { stderr: (chunk: Uint8Array) => streams.stderr(chunk) }),
+    ...(stdout && { stdout: inTurn('stdout') }),
+    ...(stderr && { stderr: inTurn('stderr') }),
     ...(tty && streams.resize && { resize: terminalSizes(streams.resize) }),
   };
-  await streams.finish(encodeEnding(await run(driver, request, io, signal), protocol));
+  const status = await run(driver, request, io, signal);
+  await written;
+  await streams.finish(encodeEnding(status, protocol));
 }
 
 async function run(

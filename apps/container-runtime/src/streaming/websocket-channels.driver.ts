@@ -8,6 +8,8 @@ import { isBase64 } from './stream-protocols.ts';
 const closeChannel = 255;
 const closeProtocol = 'v5.channel.k8s.io';
 const digitZero = 0x30;
+/** kubectl gives up when it reads no pong for a minute, so pongs are spread through the output that waits for a slow reader. */
+const bytesBetweenPongs = 64 * 1024;
 
 /** Several streams of bytes over one WebSocket: each message names its channel, in the way of the sub-protocol that was agreed on. */
 export class WebSocketChannels {
@@ -15,6 +17,7 @@ export class WebSocketChannels {
   private readonly incoming = new Map<number, ByteQueue>();
   private readonly gone = new AbortController();
   private readonly base64: boolean;
+  private bytesSincePong = 0;
 
   constructor(
     private readonly socket: WebSocket,
@@ -56,6 +59,11 @@ export class WebSocketChannels {
     const message = this.base64
       ? `${String.fromCharCode(digitZero + channel)}${Buffer.from(bytes).toString('base64')}`
       : Buffer.concat([Buffer.from([channel]), bytes]);
+    this.bytesSincePong += bytes.length;
+    if (this.bytesSincePong >= bytesBetweenPongs && this.socket.readyState === this.socket.OPEN) {
+      this.bytesSincePong = 0;
+      this.socket.pong();
+    }
     return new Promise((resolve) => {
       this.socket.send(message, () => resolve());
     });

@@ -1,6 +1,7 @@
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { joinLingering } from '@orrery/runtime';
 
 /** The URL in a runtime's response to `Exec`, `Attach` or `PortForward`. cri-dockerd leaves out the scheme. */
 export function streamingUrl(text: string): URL {
@@ -15,20 +16,11 @@ export function passThrough(request: IncomingMessage, socket: Duplex, head: Buff
     const name = request.rawHeaders[i] ?? '';
     if (name.toLowerCase() !== 'host') lines.push(`${name}: ${request.rawHeaders[i + 1] ?? ''}`);
   }
-  runtime.once('connect', () => {
-    runtime.write(`${lines.join('\r\n')}\r\n\r\n`);
+  const failed = (error: Error) => refuse(socket, 500, `error dialing runtime: ${error.message}`);
+  runtime.once('error', failed).once('connect', () => {
+    runtime.off('error', failed).write(`${lines.join('\r\n')}\r\n\r\n`);
     if (head.length > 0) runtime.write(head);
-    runtime.pipe(socket);
-    socket.pipe(runtime);
-  });
-  runtime.once('error', (error) => {
-    if (runtime.bytesRead > 0) socket.destroy();
-    else refuse(socket, 500, `error dialing runtime: ${error.message}`);
-  });
-  runtime.once('close', () => {
-    socket.end();
-    // A client that still sends sees the end only after that.
-    socket.resume();
+    joinLingering(socket, runtime);
   });
   socket.once('close', () => runtime.destroy());
 }
@@ -38,5 +30,5 @@ export function refuse(socket: Duplex, statusCode: number, message: string): voi
   const reason = STATUS_CODES[statusCode] ?? 'Error';
   const body = Buffer.from(message, 'utf8');
   const headers = `Content-Type: text/plain\r\nContent-Length: ${body.length}\r\nConnection: close`;
-  socket.end(`HTTP/1.1 ${statusCode} ${reason}\r\n${headers}\r\n\r\n${message}`);
+  socket.resume().end(`HTTP/1.1 ${statusCode} ${reason}\r\n${headers}\r\n\r\n${message}`);
 }

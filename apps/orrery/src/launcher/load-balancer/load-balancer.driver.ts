@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { isDeepStrictEqual } from 'node:util';
 import { PortTakenError } from '@orrery/bus';
 import { CannotKillError, type Unit, type UnitStatus } from '@orrery/cluster/basics';
-import type { Milliseconds, Timer } from '@orrery/runtime';
+import { joinLingering, type Milliseconds, type Timer } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
 import { Backend, type BackendAddress, type BackendOptions } from './backend.driver.ts';
 import { ClusterChoice } from './cluster-choice.ts';
@@ -208,9 +208,9 @@ export class LoadBalancer implements Unit {
     upstream.on('error', () => undefined).once('close', tryNext);
     upstream.once('data', (chunk) => {
       timer.cancel();
-      upstream.off('close', tryNext).once('error', () => client.destroy());
+      upstream.off('close', tryNext);
       client.off('data', keep).write(chunk);
-      client.pipe(upstream).pipe(client);
+      joinLingering(client, upstream);
     });
   }
 }
