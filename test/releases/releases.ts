@@ -1,11 +1,10 @@
 import { join } from 'node:path';
 
-/** The only release with protocol version 1. */
 export const firstRelease = '3923541';
-/** The baseline of `buf breaking`, the upgrade test and the exported names. */
-export const lastRelease = '320aacd4';
+/** Its programs still run, and its running clusters are upgraded. It is also the baseline of `buf breaking`. */
+export const lastRelease = '9e1c4cb3';
 /** Their commits, oldest first. */
-export const releases = [firstRelease, '602328a0', 'fef783f5', 'f18ee052', 'a5dd8dab', lastRelease];
+export const releases = [firstRelease, '602328a0', 'fef783f5', 'f18ee052', 'a5dd8dab', '320aacd4', lastRelease];
 
 /** Whether `release` is `first` or a later one. */
 export function isSince(release: string, first: string): boolean {

@@ -27,14 +27,14 @@ function signingKeysIn(directory: string): string[] {
 // The backups of later releases contain such a file.
 it('restores a storage backup of the first release', async () => {
   await restore(firstRelease, 'storage restore storage.db');
-  await expectWholeCluster(session);
+  await expectWholeCluster(session, firstRelease);
 });
 
 it.each(releases.slice(1))(
   'restores a backup of release %s, with its signing keys [1 of releases]',
   async (release) => {
     await restore(release, 'restore backup');
-    await expectWholeCluster(session);
+    await expectWholeCluster(session, release);
     expect(signingKeysIn('.orrery')).toEqual(signingKeysIn('backup'));
   },
 );

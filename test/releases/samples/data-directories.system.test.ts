@@ -4,6 +4,7 @@ import { afterEach, expect, it, jest } from '@jest/globals';
 import { share } from '../../../tools/test/rotation.ts';
 import { isSince, lastRelease, releases } from '../releases.ts';
 import { type Session, until } from '../session.ts';
+import { assertLenientObjects, lenientRelease } from './lenient-objects.ts';
 import { expectWholeCluster, openSample, up } from './open-sample.ts';
 import { core, deployments } from './stored-objects.ts';
 
@@ -21,7 +22,7 @@ it.each([...share(releases.slice(0, -1), 1, 'directories'), lastRelease])(
   async (release) => {
     session = openSample(release);
     await session.orrery(up);
-    await expectWholeCluster(session);
+    await expectWholeCluster(session, release);
     if (!isSince(release, 'fef783f5')) return;
     await expectPastStates();
     expect(await session.orrery('logs -n harbor --pod pilot')).toContain('pilot aboard');
@@ -33,6 +34,7 @@ it.each([...share(releases.slice(0, -1), 1, 'directories'), lastRelease])(
       await expectClocks();
     }
     await expectRestorableSnapshot();
+    if (release === lenientRelease) await assertLenientObjects(session);
   },
 );
 

@@ -4,6 +4,7 @@ import { expect } from '@jest/globals';
 import { orreryScript } from '../../support/command-user.ts';
 import { keptOf } from '../releases.ts';
 import { Session, until } from '../session.ts';
+import { assertLenientObjects, lenientRelease } from './lenient-objects.ts';
 import { extractArchive } from './sample-archive.ts';
 import { deployments, storedObjects } from './stored-objects.ts';
 
@@ -18,11 +19,12 @@ export function openSample(release: string): Session {
 }
 
 /** The running cluster has every object of the sample, and its controllers work on them. */
-export async function expectWholeCluster(session: Session): Promise<void> {
+export async function expectWholeCluster(session: Session, release: string): Promise<void> {
   const stored = JSON.parse(readFileSync(join(session.directory, 'objects.json'), 'utf8'));
   const crane = `${deployments}/crane`;
   expect(Object.keys(stored)).toContain(crane);
   expect(await storedObjects(session)).toMatchObject(stored);
+  if (release === lenientRelease) await assertLenientObjects(session);
   await session.send('PATCH', crane, { spec: { replicas: 2 } });
   await until(
     async () => (await session.get<{ status: { readyReplicas?: number } }>(crane)).status.readyReplicas === 2,

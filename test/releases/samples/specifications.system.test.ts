@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { isSince, releases } from '../releases.ts';
 import { type Session, until } from '../session.ts';
+import { lenientRelease } from './lenient-objects.ts';
 import { openSample } from './open-sample.ts';
 import { specificationRelease } from './write-specified-cluster.ts';
 
@@ -52,5 +53,28 @@ describe.each(releases.filter((release) => isSince(release, specificationRelease
       expect(await session.get(hull)).toMatchObject({ data: { wood: 'oak' } });
       await session.orrery('down copy');
     });
+  },
+);
+
+it.each(releases.filter((release) => isSince(release, lenientRelease)))(
+  'resumes the cluster that release %s started from an orrery.dev/v1 file, with the defaults of that file [1 of releases]',
+  async (release) => {
+    const session = openSample(release);
+    try {
+      await session.orrery(`up wharf --owner ${process.pid}`);
+      session.kubeconfig = join(session.directory, 'state/orrery/wharf/kubeconfig');
+      expect(await session.get(`${inDefault}/configmaps/bollard`)).toHaveProperty('metadata.uid');
+      const labels = { app: 'tugs' };
+      const spec = {
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: { containers: [{ name: 'main', image: 'tug' }] } },
+        updateStrategy: { rollingUpdate: { maxUnavailable: 2 } },
+      };
+      const path = '/apis/apps/v1/namespaces/default/statefulsets?dryRun=All';
+      const created = await session.send('POST', path, { metadata: { name: 'tugs' }, spec });
+      expect(created).toHaveProperty('spec.updateStrategy.rollingUpdate', { partition: 0 });
+    } finally {
+      await session.orrery('down wharf').finally(() => session.close());
+    }
   },
 );

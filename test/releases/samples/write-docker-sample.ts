@@ -6,7 +6,7 @@ import type { Session } from '../session.ts';
 import { archiveOf, filesIn } from './sample-archive.ts';
 
 /** Without keys, so that no date expires it. */
-const keptFiles = ['{host,volume/dev}/{orrery,cluster,up-flags,docker}.json', 'volume/dev/services/**'];
+const keptFiles = ['{host,volume/dev}/{orrery,cluster,cluster-record,up-flags,docker}.json', 'volume/dev/services/**'];
 
 /** Archives both halves of a cluster in Docker. The engine, the command and the image come from the release's built `checkout`. */
 export async function writeDockerSample(session: Session, release: string, checkout: string): Promise<void> {

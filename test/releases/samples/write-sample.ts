@@ -6,18 +6,19 @@ import { installServices } from '../released-programs.ts';
 import { isSince, keptOf } from '../releases.ts';
 import { freePort, type Session, until } from '../session.ts';
 import { EventCluster, eventsRelease } from './event-cluster.ts';
+import { createLenientObjects, lenientRelease } from './lenient-objects.ts';
 import { archiveOf, filesIn } from './sample-archive.ts';
 import { core, deployments, storedObjects } from './stored-objects.ts';
-import { specificationRelease, writeSpecifiedCluster } from './write-specified-cluster.ts';
+import { specificationRelease, writeSpecifiedCluster, writeV1Cluster } from './write-specified-cluster.ts';
 
 /** Not the process records, kubeconfig, log files and pods' directories, which name paths of this host. */
 const keptFiles = [
-  '{.orrery,state/orrery/*}/{orrery,cluster,certificates,clock,up-flags,local-binaries,kind}.json',
+  '{.orrery,state/orrery/*}/{orrery,cluster,cluster-record,certificates,clock,up-flags,local-binaries,kind}.json',
   '{.orrery,state/orrery/*}/services/{storage,recorder,log-collector}-*/**',
   '{.orrery,state/orrery/*}/{snapshots,loaded-images,config-files}/*',
   'state/orrery/*/nats/{jetstream/**,event-streams.json}',
   '{backup,yard-backup}/*',
-  '{objects.json,revision.txt,storage.db,run.orrery,yard.orrery,yard.yaml,admission.yaml}',
+  '{objects.json,revision.txt,storage.db,run.orrery,yard.orrery,yard.yaml,wharf.yaml,admission.yaml}',
 ];
 
 /** Tests do not repeat it, so only a cluster that remembers it has its effect. */
@@ -32,6 +33,7 @@ export async function writeSample(session: Session, release: string, project: Us
   const flags = [...(has('dashboard') ? ['--without=dashboard'] : []), ...(hasKind ? [rememberedFlag] : [])];
   await session.orrery(`up --bus memory --containers simulated --port ${await freePort()}`, ...flags);
   await createObjects(session);
+  if (release === lenientRelease) await createLenientObjects(session);
   await rolledOut(session, 1);
   if (hasKind) {
     await mapImage(session);
@@ -46,6 +48,7 @@ export async function writeSample(session: Session, release: string, project: Us
   await session.orrery('down');
   if (hasKind) await leaveKindCluster(session);
   if (isSince(release, specificationRelease)) await writeSpecifiedCluster(session);
+  if (isSince(release, lenientRelease)) await writeV1Cluster(session);
   if (isSince(release, eventsRelease)) await leaveEvents(session, project);
   writeFileSync(keptOf(release, 'sample.br'), archiveOf(filesIn(session.directory, keptFiles)));
 }

@@ -8,7 +8,7 @@ import { archiveOf, filesIn } from './sample-archive.ts';
 
 /** Without keys, so that no date expires it. */
 const keptFiles = [
-  'server/{orrery,cluster,up-flags,servers,node-addresses}.json',
+  'server/{orrery,cluster,cluster-record,up-flags,servers,node-addresses}.json',
   'server/{cluster.yaml,join-id}',
   'server/services/**',
 ];

@@ -41,3 +41,14 @@ export async function writeSpecifiedCluster(session: Session): Promise<void> {
   await session.orrery('backup yard-backup --name yard');
   await session.orrery('down yard');
 }
+
+/** The cluster `wharf`, from an `orrery.dev/v1` file, which leaves its version and its checks to the defaults. */
+export async function writeV1Cluster(session: Session): Promise<void> {
+  const { kind, bus, containers, without } = files['yard.yaml'];
+  const spec = { apiVersion: 'orrery.dev/v1', kind, bus, containers, without };
+  writeFileSync(join(session.directory, 'wharf.yaml'), JSON.stringify(spec));
+  await session.orrery(`up wharf --config wharf.yaml --owner ${process.pid}`);
+  session.kubeconfig = join(session.directory, 'state/orrery/wharf/kubeconfig');
+  await session.send('POST', '/api/v1/namespaces/default/configmaps', { metadata: { name: 'bollard' } });
+  await session.orrery('down wharf');
+}
