@@ -115,7 +115,7 @@ describe('the control commands [ordered]', () => {
       await user.orrery('import', 'copy', '--kubeconfig=reader.json', '--json'),
     );
     expect(report).toMatchObject({ nodes: 1, pods: 2, changes: { 'Secrets with placeholder values': 1 } });
-    expect(report.changes['Secrets with blank values']).toBe(1);
+    expect(report.changes['Secrets with placeholder values']).toBe(1);
     await user.orrery('settle', '--name=copy');
     expect(await kubectl(`--kubeconfig=${kubeconfig}`, ...pods)).toBe(savedPods);
     await user.orrery('down', 'copy', '--remove');

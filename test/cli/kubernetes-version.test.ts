@@ -55,10 +55,7 @@ describe('a data directory [ordered]', () => {
   });
 
   it('passes its version on to forks and backups', async () => {
-    expect(await attempt('fork copy --name old --kubernetes-version 1.37')).toMatchObject(
-      rejected('keeps the value of its original'),
-    );
-    await orrery('fork copy --name old --kubernetes-version 1.38 --nodes 1 --containers simulated');
+    await orrery('fork copy --name old');
     expect(await minorOf('copy')).toBe('38');
     await orrery('down copy --remove');
     await orrery('backup saved --name old');

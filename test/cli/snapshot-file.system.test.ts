@@ -97,14 +97,6 @@ it('gives a fork the snapshot that it came from, until a save takes its name', a
   await untilRemoved(dataOf('worker'));
 });
 
-it("ignores up's --owner on a fork, as earlier releases did", async () => {
-  const { stdout, stderr } = await outcome('fork', 'kept', `--owner=${process.pid}`, '--name=dev', '--json');
-  await user.orrery('down', 'kept', '--remove');
-
-  expect(stderr).toContain('--owner means nothing to orrery fork');
-  expect(JSON.parse(stdout)).not.toHaveProperty('owner');
-});
-
 it("makes an existing directory private before it writes, and keeps the user's files when it is repeated", async () => {
   const data = inHome('open');
   mkdirSync(data);

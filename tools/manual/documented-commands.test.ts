@@ -18,8 +18,8 @@ function problemOf(args: readonly string[]): string | undefined {
   const lastFlag = /^--(.+)/.exec(args.at(-1) ?? '')?.[1] ?? '';
   const value = flags[lastFlag]?.value === undefined ? [] : ['VALUE'];
   try {
-    const { ignored } = parseCommandLine([...args, ...value], commands);
-    return ignored.length > 0 ? `--${ignored[0]} belongs to another command` : undefined;
+    parseCommandLine([...args, ...value], commands);
+    return undefined;
   } catch (error) {
     const isMention = args.filter((arg) => !arg.startsWith('-')).join(' ') === command?.name;
     const lacksOperand = /^orrery [\w -]+ takes one /.test((error as Error).message);

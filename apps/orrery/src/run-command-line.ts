@@ -12,9 +12,8 @@ export async function runCommandLine(commands: readonly Command[]): Promise<void
   hideCredentials();
   try {
     const line = parseCommandLine(process.argv.slice(2), commands);
-    const { command, values, given, operands, afterDashes, ignored } = line;
+    const { values, given, operands, afterDashes } = line;
     const terminal = systemTerminal(values.json);
-    for (const flag of ignored) terminal.warn(`--${flag} means nothing to orrery ${command.name}`);
     const cluster = await currentCluster(line, process.env.KUBECONFIG, terminal);
     await runInPlace(line, { values: { ...values, ...cluster }, given, operands, afterDashes, terminal });
   } catch (error) {

@@ -104,7 +104,6 @@ describe('the command line', () => {
     [['help'], 'help'],
     [['--version'], 'version'],
     [['--data', 'up', 'down'], 'down'],
-    [['down', '--bus', 'memory'], 'down'],
     [['up', '--help'], 'help'],
     [['down', '--data', '/tmp/x'], 'down'],
     [['kill', 'storage-1'], 'kill'],
@@ -225,7 +224,7 @@ describe('the help', () => {
     for (const { name, examples = [] } of commands) {
       for (const example of examples) {
         const words = /orrery ([^)|]+)/.exec(example)?.[1]?.trim().split(' ') ?? [];
-        expect(parseCommandLine(words, commands)).toMatchObject({ command: { name }, ignored: [] });
+        expect(parseCommandLine(words, commands)).toMatchObject({ command: { name } });
       }
     }
   });
@@ -251,35 +250,19 @@ describe('completion', () => {
 describe('a flag of another command', () => {
   it.each([
     ['at 10m kubectl get pods -n shop', 'put -- before kubectl'],
-    ['fork copy --containers runc', 'has no --containers'],
-    ['fork copy --volumes --containers simulated', 'has no --containers'],
-    ['down --kubeconfig elsewhere', 'has no --kubeconfig'],
     ['explore bin/manager --port 0', 'put -- before bin/manager'],
-    ['events replay billing --since 1h', 'has no --since'],
-    ['events -n shop', 'orrery events has no --namespace'],
-    ['snapshot restore saved -n shop', 'has no --namespace'],
-    ['check chart --enable-admission-plugins AlwaysDeny', 'has no --enable-admission-plugins'],
-  ])('is refused in %s', (line, message) => {
+    ['explore --port 0 bin/manager', 'orrery explore has no --port, which is an option of orrery up'],
+    ['up --remove', 'orrery up has no --remove, which is an option of orrery down; leave it out'],
+    ['down --nodes 3', 'has no --nodes'],
+    ['down -n default', 'has no --namespace'],
+    ['fork copy --bus memory', 'has no --bus'],
+    ['time advance 1h --kubeconfig elsewhere', 'has no --kubeconfig'],
+  ])('is rejected in %s', (line, message) => {
     expect(() => understood(line.split(' '))).toThrow(message);
   });
 
-  it.each([
-    'down --nodes 3',
-    'up --remove',
-    'status --processes',
-    'fork copy --bus memory',
-    'down -n default',
-    'snapshot save a -n default',
-    'fork copy --containers simulated',
-    'fork copy --volumes --containers runc',
-    'envtest bin --containers simulated',
-    'envtest bin --without dashboard',
-    'down --kubeconfig .orrery/kubeconfig',
-    'down dev --kubeconfig elsewhere',
-    'explore --port 0 bin/manager',
-    'chaos run a -n default',
-  ])('only warns in %s', (line) => {
-    expect(parseCommandLine(line.split(' '), commands).ignored).toHaveLength(1);
+  it('does not keep the help from showing', () => {
+    expect(understood(['down', '--nodes', '3', '--help']).name).toBe('help');
   });
 
   it('does not take a letter from the command', () => {

@@ -1,12 +1,10 @@
 import { parseArgs } from 'node:util';
 import { UsageError } from '@orrery/cluster/basics';
 import { type Call, type Command, commonFlags, type Flags, type Values } from './command.ts';
-import { refuseForeignFlags } from './foreign-flags.ts';
-import { dashProblem, flagAdvice, operandAdvice, unknownCommand } from './usage-advice.ts';
+import { dashProblem, flagAdvice, foreignFlagAdvice, operandAdvice, unknownCommand } from './usage-advice.ts';
 
 export interface CommandLine extends Omit<Call, 'terminal'> {
   readonly command: Command;
-  /** Flags of other commands that would not change this one's result. */
   readonly ignored: readonly string[];
 }
 
@@ -25,24 +23,29 @@ export function parseCommandLine(args: readonly string[], commands: readonly Com
   const known = { ...own, ...all, ...own };
   const typed = parse(args, known, command);
   const operands = wordsOf(args, known).slice(command.name.split(' ').length);
-  checkOperands(command, operands);
-  const ignored = command.name === 'help' ? [] : Object.keys(typed).filter((name) => !(name in own));
-  const mistyped = ignored.find((name) => `${name}s` in own && !(`${name}s` in typed));
-  if (mistyped) throw new UsageError(`orrery ${command.name} has no --${mistyped}; did you mean --${mistyped}s?`);
   const afterDashes = args.includes('--') ? args.slice(args.indexOf('--') + 1) : undefined;
-  const name = afterDashes ? undefined : operands[command.operands?.findIndex((one) => /^\[?COMMAND/.test(one)) ?? -1];
-  const client = name ? { name, flags: Object.keys(skim(args.slice(args.indexOf(name)), known).values) } : undefined;
-  refuseForeignFlags(
-    { command, operands, given: { ...typed }, ignored, client },
-    findCommand(['up'], commands)?.flags ?? {},
-  );
-  return { command, operands, afterDashes, values: { ...defaultValues(own), ...typed }, given: typed, ignored };
+  const foreign = command.name === 'help' ? undefined : Object.keys(typed).find((name) => !(name in own));
+  if (foreign !== undefined) {
+    const client = afterDashes
+      ? undefined
+      : operands[command.operands?.findIndex((one) => /^\[?COMMAND/.test(one)) ?? -1];
+    const isClients = client !== undefined && foreign in skim(args.slice(args.indexOf(client)), known).values;
+    const advice = isClients
+      ? `; to pass it on, put -- before ${client}`
+      : foreignFlagAdvice(foreign, command, commands);
+    throw new UsageError(`orrery ${command.name} has no --${foreign}${advice}`);
+  }
+  checkOperands(command, operands);
+  return { command, operands, afterDashes, values: { ...defaultValues(own), ...typed }, given: typed, ignored: [] };
 }
 
 /** The values of a command line that gives none of the flags. */
 export function defaultValues<F extends Flags>(flags: F): Values<F> {
   return Object.fromEntries(
-    Object.entries(flags).map(([name, flag]) => [name, flag.value === undefined ? false : flag.default]),
+    Object.entries(flags).map(([name, flag]) => [
+      name,
+      flag.value === undefined && !flag.isOnByDefault ? false : flag.default,
+    ]),
   ) as Values<F>;
 }
 
@@ -57,7 +60,7 @@ export function flagsOfAll(commands: readonly Command[]): Flags {
 
 /** Tells flags from words, and finds fault with nothing. */
 export function skim(args: readonly string[], flags: Flags) {
-  return parseArgs({ args: [...args], options: optionsOf(flags), strict: false });
+  return parseArgs({ args: [...args], options: optionsOf(flags), strict: false, tokens: true });
 }
 
 /** The command's name and its operands; `--help` and `--version` stand for commands. */
@@ -79,7 +82,13 @@ function optionsOf(flags: Flags) {
 
 function parse(args: readonly string[], flags: Flags, { name, flags: own }: Command): object {
   try {
-    return parseArgs({ args: [...args], options: optionsOf(flags), allowPositionals: true }).values;
+    // `parseArgs` takes no value for a switch.
+    const stated = skim(args, flags)
+      .tokens.filter((token) => token.kind === 'option')
+      .filter(({ name, value }) => flags[name]?.isOnByDefault && (value === 'true' || value === 'false'));
+    const rest = args.filter((_, at) => !stated.some(({ index }) => index === at));
+    const { values } = parseArgs({ args: rest, options: optionsOf(flags), allowPositionals: true });
+    return { ...values, ...Object.fromEntries(stated.map(({ name, value }) => [name, value === 'true'])) };
   } catch (cause) {
     const reason = (cause as Error).message.replace(/\. To specify a positional.*|\.$/s, '');
     const unknown = Object.keys(skim(args, flags).values).find((flag) => flag.length > 1 && !(flag in flags));

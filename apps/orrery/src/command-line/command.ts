@@ -1,5 +1,4 @@
 import type { Terminal } from '../terminal/terminal.ts';
-import type { UnmetRequest } from './foreign-flags.ts';
 
 /** An option of a command. */
 export interface Flag {
@@ -9,6 +8,8 @@ export interface Flag {
   readonly default?: string;
   readonly short?: string;
   readonly multiple?: true;
+  /** A switch that `--NAME=false` turns off. Without the flag, it has no value. */
+  readonly isOnByDefault?: true;
 }
 
 export type Flags = Readonly<Record<string, Flag>>;
@@ -77,8 +78,7 @@ export interface Command<F extends Flags = Record<never, Flag>> {
   readonly runningClusterWith?: string;
   /** Default: in the container for a `stored` or `running` cluster, and otherwise on the host. */
   readonly inDocker?: DockerPlace | ((operands: readonly string[]) => DockerPlace);
-  /** What flags of other commands may ask for, and it would not do. It only warns of all other such flags. */
-  readonly refuses?: readonly UnmetRequest[] | 'nothing';
+  readonly refuses?: unknown;
   /** Only programs call it: lists of commands leave it out. */
   readonly internal?: true;
   run(call: Call<F>): Promise<void> | void;

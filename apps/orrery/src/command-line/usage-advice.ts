@@ -1,6 +1,8 @@
 import { didYouMean, isNear } from '@orrery/runtime';
 import type { Command, Flags } from './command.ts';
 
+const ownersNamedMax = 3;
+
 /** Commands of kubectl, Helm, kind, minikube and Docker, and what to type instead. */
 const habits: readonly (readonly [typed: RegExp, advice: string])[] = [
   [/^(start|(create cluster|cluster create)\b.*)$/, 'to start a cluster, run orrery up'],
@@ -40,6 +42,15 @@ export function flagAdvice(typed: string, own: Flags): string {
   const names = Object.keys(own);
   const near = names.find((name) => isNear(typed, name)) ?? names.find((name) => typed.startsWith(`${name}-`));
   return near === undefined ? '' : `; did you mean --${near}?`;
+}
+
+/** The end of a message about a flag that only other commands have. */
+export function foreignFlagAdvice(typed: string, { name, flags = {} }: Command, commands: readonly Command[]): string {
+  if (`${typed}s` in flags) return `; did you mean --${typed}s?`;
+  const owners = commands.filter((one) => !one.internal && typed in (one.flags ?? {})).map((one) => one.name);
+  const named = owners.length > ownersNamedMax ? [...owners.slice(0, ownersNamedMax), 'others'] : owners;
+  const origin = named.length > 0 ? `, which is an option of orrery ${new Intl.ListFormat('en-GB').format(named)}` : '';
+  return `${origin}; leave it out, or see orrery ${name} --help`;
 }
 
 /** Names a long flag with one hyphen, as Go's tools take it, or with the dash that an editor makes of two. `-nodes` would be read as `-n odes`. */

@@ -27,7 +27,6 @@ function order(
     operands: ['INSTANCE', ...more],
     summary,
     flags: timeoutFlag('2m'),
-    refuses: ['stop', 'start', 'kill'].includes(name) ? ['allTargets'] : [],
     run: async ({ values, operands, terminal }) => {
       const cluster = chosenCluster(values);
       const { adminSocket } = cluster;

@@ -16,7 +16,6 @@ export const chaosCommands: readonly Command[] = [
       'orrery chaos inject kill podLabels=app=web count=1 every=10s times=6',
     ],
     flags: seedFlags,
-    refuses: ['someObjectsInDefault', 'faultDuration'],
     run: async (call) => (await faults()).inject(call),
   }),
   onRunningCluster({
@@ -44,7 +43,6 @@ export const chaosCommands: readonly Command[] = [
     examples: ['orrery chaos run scheduler-gone --report report.html', 'orrery chaos run ./mine.yaml --seed 7'],
     flags: experimentFlags,
     inDocker: ([name = '']) => ({ inputs: /[./\\]/.test(name) ? [0] : [], outputs: ['report', 'recording'] }),
-    refuses: ['someObjectsInDefault', 'stricterVerdict', 'outputFile', 'someTrials', 'faultDuration'],
     run: async (call) => (await experiments()).run(call),
   }),
   onRunningCluster({
@@ -59,14 +57,12 @@ export const chaosCommands: readonly Command[] = [
     ],
     flags: sweepFlags,
     inDocker: { outputs: ['report', 'recording'] },
-    refuses: ['someObjectsInDefault', 'stricterVerdict', 'outputFile', 'someTrials'],
     run: async (call) => (await import('./sweep-command.driver.ts')).sweepCommand(call),
   }),
   onRunningCluster({
     name: 'chaos controller',
     summary: 'install the Experiment CRD and run its objects until Ctrl-C',
     flags: controllerFlags,
-    refuses: ['someObjectsInDefault'],
     run: async (call) => (await experiments()).controller(call),
   }),
   onRunningCluster({

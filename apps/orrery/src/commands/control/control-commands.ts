@@ -15,7 +15,6 @@ export const controlCommands: readonly Command[] = [
   onRunningCluster({
     name: 'time now',
     summary: "print the cluster's time",
-    refuses: 'nothing',
     run: async (call) => (await requests()).now(call),
   }),
   onRunningCluster({
@@ -24,26 +23,22 @@ export const controlCommands: readonly Command[] = [
     summary: "advance the cluster's clock; timers fire in order",
     examples: ['orrery time advance 6h'],
     flags: advanceFlags,
-    refuses: 'nothing',
     run: async (call) => (await requests()).advance(call),
   }),
   onRunningCluster({
     name: 'time pause',
     summary: "stop the cluster's clock",
-    refuses: 'nothing',
     run: async (call) => (await requests()).setPaused(call, true),
   }),
   onRunningCluster({
     name: 'time resume',
     summary: "let the cluster's clock run again",
-    refuses: 'nothing',
     run: async (call) => (await requests()).setPaused(call, false),
   }),
   onRunningCluster({
     name: 'settle',
     summary: 'wait until no controller has work left',
     flags: settleFlags,
-    refuses: 'nothing',
     run: async (call) => (await requests()).settle(call),
   }),
   onRunningCluster({
@@ -51,7 +46,6 @@ export const controlCommands: readonly Command[] = [
     operands: ['NAME'],
     summary: 'save all objects and the time of a running cluster',
     flags: saveFlags,
-    refuses: ['anotherState'],
     run: async (call) => (await requests()).save(call),
   }),
   onRunningCluster({
@@ -59,7 +53,6 @@ export const controlCommands: readonly Command[] = [
     operands: ['NAME'],
     summary: 'reset a running cluster to a snapshot',
     flags: operationFlags,
-    refuses: ['someObjects', 'anotherState'],
     run: async (call) => (await requests()).restore(call),
   }),
   onRunningCluster({
@@ -83,7 +76,6 @@ export const controlCommands: readonly Command[] = [
     name: 'snapshot delete',
     operands: ['NAME'],
     summary: 'delete a snapshot',
-    refuses: ['allTargets'],
     run: async (call) => (await requests()).remove(call),
   }),
   onRunningCluster({
@@ -93,7 +85,6 @@ export const controlCommands: readonly Command[] = [
     examples: ['orrery fork what-if', 'orrery fork before --name dev --at 10m'],
     flags: forkFlags,
     inDocker: 'host',
-    refuses: ['anotherState', 'currentContext', 'otherThanOriginal'],
     run: async (call) => (await import('./fork-command.driver.ts')).fork(call),
   }),
   onChosenCluster({
@@ -106,7 +97,6 @@ export const controlCommands: readonly Command[] = [
       'kubectl get nodes,ns,all,pdb,pv,pvc,sc,csinodes,quota,limits,events -A -o json | orrery import staging -',
     ],
     flags: importFlags,
-    refuses: ['someObjects', 'anotherState', 'volumeData', 'currentContext', 'newCluster'],
     run: async (call) => (await import('./import-command.ts')).importCluster(call),
   }),
 ];

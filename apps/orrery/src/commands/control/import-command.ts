@@ -44,15 +44,8 @@ export async function importCluster({ values, operands, terminal }: Call<typeof 
   const subject = kubeconfig === undefined ? files.join(', ') : `the cluster of ${context ?? kubeconfig}`;
   const origin = { kind: 'import', user: 'kubernetes-admin', subject };
   const { value, lines } = await startCopy(target, { ...snapshot, origin }, options, timeoutMs, terminal);
-  // Released programs read these counts under their former names.
-  const changes = {
-    ...report.changes,
-    'Secrets with blank values': report.changes['Secrets with placeholder values'],
-    'Events, Leases and bootstrap objects left out':
-      report.changes['Normal Events, Leases and bootstrap objects left out'],
-  };
   terminal.result(
-    { ...value, report: { ...report, changes, skipped } },
+    { ...value, report: { ...report, skipped } },
     ...importReportLines(report, dump.otherFiles),
     ...lines,
   );

@@ -13,6 +13,5 @@ export const dashboardCommand = onRunningCluster({
   examples: ['orrery dashboard', 'orrery dashboard --kubeconfig jane.yaml --no-open', 'orrery dashboard run.orrery'],
   flags: dashboardFlags,
   inDocker: ([file]) => (file ? 'host' : 'relay'),
-  refuses: ['anotherState'],
   run: async (call) => (await import('./open-dashboard.driver.ts')).openDashboard(call),
 });

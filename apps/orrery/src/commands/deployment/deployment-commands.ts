@@ -11,7 +11,6 @@ export const deploymentCommands: readonly Command[] = [
     examples: ['orrery deployment write inner --topology ha --registry registry.example/team'],
     flags: deploymentFlags,
     flagGroups: deploymentFlagGroups,
-    refuses: ['newCluster'],
     run: async (call) => (await deployment()).write(call),
   }),
   standalone({
@@ -19,7 +18,6 @@ export const deploymentCommands: readonly Command[] = [
     operands: ['DIR'],
     summary: "build a deployment's images into DIR/images.tar, from the package and this host's binaries",
     flags: { push: { about: "also push them to the deployment's --registry, with skopeo" } },
-    refuses: ['otherImages'],
     run: async ({ operands: [directory = ''], values, terminal }) =>
       (await deployment()).images(directory, values.push, terminal),
   }),
@@ -28,7 +26,6 @@ export const deploymentCommands: readonly Command[] = [
     operands: ['DIR', 'N'],
     summary: "add or remove storage members in kubectl's cluster, with their PVCs",
     examples: ['orrery deployment scale-storage inner 3'],
-    refuses: ['anotherNamespace'],
     run: async ({ operands: [directory = '', count = ''], terminal }) =>
       (await import('./scale-storage.driver.ts')).scaleStorage(directory, count, terminal),
   }),

@@ -20,7 +20,6 @@ export const consumerCommands: readonly Command[] = [
       sequence: { value: 'N', about: 'replay only the dead letter that orrery events shows as #N' },
       timeout: { ...timeoutFlag('1m').timeout, about: 'how long to wait for each dead letter' },
     },
-    refuses: ['someObjects', 'someLines'],
     run: ({ values, operands: [service = ''], terminal }) => {
       const sequence =
         values.sequence === undefined

@@ -13,7 +13,6 @@ export const exploreCommands: readonly Command[] = [
     ],
     flags: exploreFlags,
     flagGroups: exploreFlagGroups,
-    refuses: ['anotherThanDefault', 'moreInput', 'stricterVerdict', 'outputFile', 'newCluster'],
     run: async (call) => (await import('./run-exploration.driver.ts')).runExploration(call),
   }),
   internalCommand({

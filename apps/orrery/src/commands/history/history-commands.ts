@@ -42,7 +42,6 @@ export const historyCommands: readonly Command[] = [
     ],
     flags: readFlags,
     inDocker: 'relay',
-    refuses: ['someObjectsInDefault'],
     run: async (call) => (await import('./at-command.driver.ts')).runAt(call),
   }),
   onRunningCluster({
@@ -52,7 +51,6 @@ export const historyCommands: readonly Command[] = [
     examples: ['orrery diff 10m', 'orrery diff 400 412 -n shop --kind deployment'],
     flags: diffFlags,
     inDocker: { inputs: ['encryption-provider-config'] },
-    refuses: ['someObjects', 'someLines', 'anotherState', 'stricterVerdict', 'outputFile'],
     run: async (call) => (await import('./history-queries.driver.ts')).printDiff(call),
   }),
   onRunningCluster({
@@ -67,7 +65,6 @@ export const historyCommands: readonly Command[] = [
     ],
     flags: whyFlags,
     inDocker: { inputs: ['encryption-provider-config'] },
-    refuses: ['someObjects', 'someLines', 'anotherState', 'stricterVerdict', 'outputFile'],
     run: async (call) => (await import('./why-command.ts')).printWhy(call),
   }),
   onRunningCluster({
@@ -77,7 +74,6 @@ export const historyCommands: readonly Command[] = [
     examples: ['orrery recording save run.orrery'],
     flags: sourceFlags,
     inDocker: { outputs: [0] },
-    refuses: ['anotherState'],
     run: async (call) => (await import('./history-queries.driver.ts')).save(call),
   }),
 ];

@@ -24,7 +24,6 @@ export const mappingCommands = [
     operands: ['IMAGE'],
     summary: 'simulate the containers of an image again; running ones restart',
     inDocker: notInContainer,
-    refuses: ['allTargets'],
     run: async ({ values, operands: [unmap = ''], terminal }) =>
       terminal.result(await requestMappings(chosenCluster(values).adminSocket, { unmap }), `unmapped ${unmap}`),
   }),

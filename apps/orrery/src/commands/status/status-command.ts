@@ -28,7 +28,6 @@ export const statusCommand = onRunningCluster({
     check: { about: 'exit with 1 unless everything is running and healthy' },
     all: { about: "--check and --json also cover a single server's workers, and --check all that status warns of" },
   },
-  refuses: ['anotherState', 'stricterVerdict'],
   run: async ({ values, operands, terminal }) => {
     const cluster = chosenCluster(values, operands[0]);
     const { adminSocket, root } = cluster;

@@ -23,7 +23,6 @@ export const kindCommands: readonly Command[] = [
         'driver-capabilities',
       ],
     },
-    refuses: ['newCluster'],
     run: async (call) => (await import('./write-kind.driver.ts')).writeKind(call),
   }),
   internalCommand({
