@@ -3,6 +3,7 @@ import { createServer, request as httpsRequest, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../support/https-cluster.ts';
@@ -134,6 +135,39 @@ describe('pods on a node', () => {
     expect(text).toBe('hello world');
     expect(kubelet.seen).toEqual(['/exec/default/p/web?command=sh&command=-c&input=1&output=1', 'undefined']);
   });
+
+  it.each(['exec?command=id&stdout=true', 'attach?stdout=true', 'portforward?ports=80'])(
+    'take a GET of %s only from a user who may also create it',
+    async (connection) => {
+      const [user = ''] = connection.split('?');
+      const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/default';
+      const grant = async (verb: string) => {
+        const metadata = { name: `${user}-${verb}` };
+        await send('POST', `${rbac}/roles`, {
+          metadata,
+          rules: [{ apiGroups: [''], resources: ['*'], verbs: [verb] }],
+        });
+        const roleRef = { kind: 'Role', ...metadata };
+        await send('POST', `${rbac}/rolebindings`, { metadata, roleRef, subjects: [{ kind: 'User', name: user }] });
+      };
+      const connect = () =>
+        new Promise<string>((resolve, reject) => {
+          const headers = { connection: 'Upgrade', upgrade: 'websocket', 'impersonate-user': user };
+          httpsRequest({ ...options('GET', `/api/v1/namespaces/default/pods/p/${connection}`), headers })
+            .on('response', (response) => resolve(text(response)))
+            .on('upgrade', (_, socket: Duplex) => resolve(socket.destroy() && 'upgraded'))
+            .on('error', reject)
+            .end();
+        });
+      await grant('get');
+      expect(JSON.parse(await connect())).toMatchObject({
+        code: 403,
+        message: expect.stringContaining(`cannot create resource "pods/${user}"`),
+      });
+      await grant('create');
+      expect(await connect()).toBe('upgraded');
+    },
+  );
 
   describe('that serve HTTP', () => {
     const page = '<a href="/next">é</a>';

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { connect } from 'node:http2';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { exchange } from '../../support/https-exchange.ts';
@@ -31,6 +34,24 @@ describe('a client', () => {
     });
     expect(await userOf('other')).toBe(401);
   });
+
+  it.each([
+    ['no credentials', {}, 'ok', true],
+    ['an invalid token', { authorization: 'Bearer other' }, expect.stringContaining('Unauthorized'), true],
+    ['a valid token', { authorization: 'Bearer file-token' }, 'ok', false],
+  ])(
+    'with %s gets its response over HTTP/2, and keeps the connection only if it is known',
+    async (_, headers, body, isClosed) => {
+      const session = connect(`https://127.0.0.1:${cluster.port}`, { ca: cluster.certificates.authority.certificate });
+      const closed = once(session, 'close');
+      expect(await text(session.request({ ':path': '/livez', ...headers }))).toEqual(body);
+      if (!isClosed) {
+        expect(await text(session.request({ ':path': '/livez', ...headers }))).toEqual(body);
+        session.close();
+      }
+      await closed;
+    },
+  );
 
   it('is known by its certificate, and by which one', async () => {
     const { body } = await exchange(cluster, whoAmI, { method: 'POST', body: review });

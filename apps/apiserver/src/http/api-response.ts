@@ -27,6 +27,8 @@ export interface ApiResponse {
   readonly isCompressibleStream?: boolean;
   /** An injected fault: the client gets a reset stream instead. */
   readonly isLost?: boolean;
+  /** The client is anonymous, or its credentials are invalid. */
+  readonly isUnauthenticated?: boolean;
   /** The connection was taken over (exec, port-forward): nothing is left to send. */
   readonly hijacked?: boolean;
 }

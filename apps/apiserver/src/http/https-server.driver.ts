@@ -172,6 +172,8 @@ export class HttpsServer {
       const response = body
         ? await this.handler(requestOf(incoming, body, gone.signal))
         : refusal(problem ?? tooLarge(`limit is ${bodyBytesMax}`));
+      // HTTP/2 lets one connection start and reset requests without limit (CVE-2023-44487).
+      if (response.isUnauthenticated) exchange.goAway?.();
       if (response.isLost) return void output.destroy(new Error('injected fault: api-lost'));
       await send(compressed(response, incoming.headers['accept-encoding']?.toString()), exchange, gone.signal);
       isSent = true;

@@ -22,6 +22,8 @@ export interface ServedExchange {
   readonly output: Writable;
   /** Sends the head of the response. A `body` ends it; without one, `output` takes the rest. */
   respond(status: number, headers: ResponseHeaders, body?: Uint8Array): void;
+  /** Of HTTP/2: the connection takes no further requests, and closes after those that it has. */
+  goAway?(): void;
 }
 
 export function http1Exchange(request: IncomingMessage, response: ServerResponse): ServedExchange {
@@ -50,8 +52,9 @@ export function http2Exchange(
   rawHeaders: readonly string[],
 ): ServedExchange | undefined {
   const { ':method': method, ':path': url, expect } = headers as Record<string, string | undefined>;
-  const socket = stream.session?.socket;
-  if (socket === undefined || stream.closed) return undefined;
+  const { session } = stream;
+  const socket = session?.socket;
+  if (session === undefined || socket === undefined || stream.closed) return undefined;
   if (method === 'CONNECT' || (expect !== undefined && expect !== '100-continue')) {
     stream.respond({ ':status': method === 'CONNECT' ? 405 : 417 }, { endStream: true });
     return undefined;
@@ -61,6 +64,7 @@ export function http2Exchange(
     incoming: { method, url, headers, rawHeaders, socket },
     input: stream.endAfterHeaders ? undefined : stream,
     output: stream,
+    goAway: () => session.close(),
     respond(status, given, body) {
       const sent: Record<string, string | string[] | number> = { ':status': status };
       for (const name in given) {

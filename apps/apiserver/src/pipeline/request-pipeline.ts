@@ -4,7 +4,7 @@ import type { AuditRecord, AuditTrail } from '../audit/audit-trail.ts';
 import type { Impersonation } from '../authentication/impersonation.ts';
 import { headerPairs } from '../authentication/request/header-pairs.ts';
 import type { RequestAuthenticator } from '../authentication/request/request-authenticator.ts';
-import { nobody, type UserInfo } from '../authentication/user-info.ts';
+import { anonymous, nobody, type UserInfo } from '../authentication/user-info.ts';
 import type { Decision } from '../authorization/authorization-mode.ts';
 import { type Authorizer, refusalOf } from '../authorization/authorizer.ts';
 import { intercepted } from '../client-faults/intercepted.ts';
@@ -140,6 +140,7 @@ export class RequestPipeline {
     response = exchange.record?.answered(response) ?? response;
     if (mayBeEncoded) response = yield* this.encoded(response, request, auditId);
     if (notes.span) endRequestSpan(notes.span, response.status);
+    if (user === undefined || user.name === anonymous.name) response = { ...response, isUnauthenticated: true };
     return finish({ ...withWarnings(response, notes), headers: { ...response.headers, ...headers } });
   }
 

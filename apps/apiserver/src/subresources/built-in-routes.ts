@@ -62,7 +62,7 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
   const pods = table.mustFind(Pod);
   const budgets = table.mustFind(PodDisruptionBudget);
   const binding = new BindingHandler(pods, objects, decoder, admission, host);
-  const connections = new ConnectAdmission(admission);
+  const connections = new ConnectAdmission(admission, authorizer, table.release);
   const connect = new PodConnectHandler(table, lookup, kubelets, connections, simulatedAddresses);
   const proxy = new HttpProxyHandler(reader, services, simulatedAddresses, connections);
   const review = new AdmittedCreation(

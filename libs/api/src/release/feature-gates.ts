@@ -18,6 +18,7 @@ export const featureGates = {
   AllowUnsafeMalformedObjectDeletion: { on: '1.37' },
   APIServerWebhookAuthenticationToken: { since: '1.37', isStoredOnly: true },
   AtomicWriteVolumeUserFields: { since: '1.37', on: '1.38' },
+  AuthorizePodWebsocketUpgradeCreatePermission: { since: '1.35', on: '1.35', locked: '1.38' },
   CgroupNamespacesSupport: { since: '1.38', isStoredOnly: true },
   CgroupOptions: { since: '1.38', isStoredOnly: true },
   ClearingNominatedNodeNameAfterBinding: { since: '1.34', on: '1.35' },

@@ -2,7 +2,6 @@
 export const missingGates: Readonly<Record<string, string>> = {
   APIServerIdentity: 'API servers have no identity Leases',
   AggregatedDiscoveryRemoveBetaType: 'discovery is still served as v2beta1',
-  AuthorizePodWebsocketUpgradeCreatePermission: 'exec, attach and port-forward over WebSocket need only the verb get',
   CPUManagerPolicyBetaOptions: 'cpuManagerPolicyOptions has no effect',
   CPUManagerPolicyOptions: 'cpuManagerPolicyOptions has no effect',
   CRIListStreaming: 'the CRI has no streaming lists',
@@ -18,8 +17,6 @@ export const missingGates: Readonly<Record<string, string>> = {
   HugepageAwareEviction: 'eviction counts huge pages as available memory',
   InPlacePodVerticalScalingMemoryBackedVolumes: 'the size of an emptyDir cannot change',
   KubeProxyNFTablesLocalhostNodePorts: 'with nftables, NodePorts are not served on localhost',
-  KubeletEnsureSecretPulledImages:
-    'imagePullCredentialsVerificationPolicy has no effect: any pod may use a pulled image',
   KubeletPSI: 'statistics lack pressure stall information',
   KubeletPodResourcesDynamicResources: 'there is no PodResources API',
   KubeletPodResourcesGet: 'there is no PodResources API',
@@ -43,7 +40,6 @@ export const missingGates: Readonly<Record<string, string>> = {
   SystemdWatchdog: "the kubelet does not notify systemd's watchdog",
   TopologyManagerPolicyBetaOptions: 'topologyManagerPolicyOptions has no effect',
   TopologyManagerPolicyOptions: 'topologyManagerPolicyOptions has no effect',
-  UnauthenticatedHTTP2DOSMitigation: 'the HTTP/2 connections of unauthenticated clients are not closed early',
   UnknownVersionInteroperabilityProxy: 'an API server does not forward requests to a peer of another version',
   WinDSR: 'there are no Windows nodes',
   WinOverlay: 'there are no Windows nodes',

@@ -12,7 +12,7 @@ const alwaysOn = `
   DisableNodeKubeProxyVersion ExecProbeTimeout GracefulNodeShutdown GracefulNodeShutdownBasedOnPodPriority
   HonorPVReclaimPolicy ImageMaximumGCAge JobBackoffLimitPerIndex JobSuccessPolicy KubeProxyIPVS
   KubeletCgroupDriverFromCRI KubeletCrashLoopBackOffMax KubeletFineGrainedAuthz KubeletTracing LogarithmicScaleDown
-  MatchLabelKeysInPodAffinity MemoryManager MultiCIDRServiceAllocator NFTablesProxyMode
+  KubeletEnsureSecretPulledImages MatchLabelKeysInPodAffinity MemoryManager MultiCIDRServiceAllocator NFTablesProxyMode
   NodeInclusionPolicyInPodTopologySpread OrderedNamespaceDeletion PodDeletionCost PodLifecycleSleepActionAllowZero
   PodReadyToStartContainersCondition PodSchedulingReadiness PortForwardWebsockets PreventStaticPodAPIReferences
   ProcMountType RelaxedDNSSearchValidation RelaxedEnvironmentVariableValidation RemoteRequestHeaderUID
@@ -20,7 +20,7 @@ const alwaysOn = `
   ServiceAccountNodeAudienceRestriction ServiceAccountTokenJTI ServiceAccountTokenNodeBinding
   ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo StatefulSetSemanticRevisionComparison
   StorageVersionHash StructuredAuthenticationConfiguration StructuredAuthorizationConfiguration TopologyAwareHints
-  TranslateStreamCloseWebsocketRequests WebhookRoundTripLoadBalancing`;
+  TranslateStreamCloseWebsocketRequests UnauthenticatedHTTP2DOSMitigation WebhookRoundTripLoadBalancing`;
 /** They choose between two ways in which upstream's own code gets the same result. */
 const internal = `
   AllocatorPoolBufferCap AtomicFIFO BtreeWatchCache ClientsAllowCARotation ClientsAllowConnectionPool
