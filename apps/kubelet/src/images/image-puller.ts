@@ -178,7 +178,7 @@ export class ImagePuller {
       return found;
     };
     const isFallback = (found: cri.Image) => fallbackReason(found, image) !== undefined;
-    return this.access ? this.access.pull(pod, image, () => this.find(image), pullWith, isFallback) : pullWith();
+    return this.access ? this.access.pull(pod, image, pullWith, isFallback) : pullWith();
   }
 
   private async find(image: string): Promise<cri.Image | undefined> {

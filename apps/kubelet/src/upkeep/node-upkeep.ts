@@ -1,11 +1,13 @@
 import type { Cri } from '@orrery/cri';
 import type { Host } from '@orrery/runtime';
 import type { Startup } from '@orrery/service';
+import { imageSpec } from '../cri/cri-values.ts';
 import type { ObjectSource } from '../environment/object-source.ts';
 import type { PodEvents } from '../events/pod-events.ts';
 import { ImageAccess } from '../images/image-access.ts';
 import { ImageCollector } from '../images/image-collector.ts';
 import { ImagePuller } from '../images/image-puller.ts';
+import { PullRecords } from '../images/pull-records.ts';
 import type { KubeletConfig } from '../kubelet-config.ts';
 import { readUpkeepPolicy } from './upkeep-policy.ts';
 
@@ -34,8 +36,10 @@ export async function startUpkeep({
     (await (
       await import('../images/credential-providers.driver.ts')
     ).loadCredentialProviders(named.file, named.binFolder, host));
-  const access = new ImageAccess(objects, events, host.disk, providers);
-  const collector = new ImageCollector(cri, host.clock, policy.images, (id) => access.forget(id));
+  const find = async (image: string) => (await cri.imageStatus({ image: imageSpec(image), verbose: false })).image;
+  const records = new PullRecords(host.disk, find);
+  const access = new ImageAccess(objects, events, records, policy.verification, providers);
+  const collector = new ImageCollector(cri, host.clock, policy.images, (id) => records.forget(id));
   if (!config.machine) {
     const { diskRounds } = await import('./disk-rounds.driver.ts');
     for (const part of diskRounds(cri, collector, policy, host)) await startup.run(part);

@@ -1,12 +1,14 @@
 import type { Milliseconds } from '@orrery/runtime';
 import { ConfigurationFields } from '../configuration/configuration-fields.ts';
 import type { ImagePolicy } from '../images/image-collector.ts';
+import { readVerificationPolicy, type VerificationPolicy } from '../images/verification-policy.ts';
 import type { LogPolicy } from '../logs/log-rotation.driver.ts';
 
 /** What the kubelet's configuration says of images and logs. */
 export interface UpkeepPolicy {
   readonly images: ImagePolicy;
   readonly pullsAtOnceMax: number;
+  readonly verification: VerificationPolicy;
   /** Upstream has these two as flags. */
   readonly credentialProviders: { readonly file: string; readonly binFolder: string } | undefined;
   readonly logs: LogPolicy;
@@ -30,6 +32,7 @@ export function readUpkeepPolicy(document: Readonly<Record<string, unknown>> = {
       unusedMax: fields.duration('imageMaximumGCAge') ?? 0,
     },
     pullsAtOnceMax: fields.flag('serializeImagePulls') ? 1 : (fields.integer('maxParallelImagePulls', 1) ?? 5),
+    verification: readVerificationPolicy(fields),
     credentialProviders: file
       ? { file, binFolder: fields.text(binField) ?? fields.refuse(binField, 'is required') }
       : undefined,
