@@ -70,6 +70,10 @@ export class HostMounter implements Mounter {
     await this.run('chgrp', [`+${group}`, root], signal);
   }
 
+  async groupOf(folder: string): Promise<number> {
+    return Number(await this.run('stat', ['-c', '%g', `${folder}/`]));
+  }
+
   async usage(path: string, of: 'folder' | 'fileSystem'): Promise<VolumeUsage> {
     const figures = await this.run('stat', ['-f', '-c', '%S %b %f %a %c %d', '--', path]);
     const [size = 0, blocks = 0, free = 0, available = 0, inodes = 0, inodesFree = 0] = figures.split(' ').map(Number);

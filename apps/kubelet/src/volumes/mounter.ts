@@ -31,6 +31,7 @@ export interface Mounter {
   pin(volume: string, path: string, target: string): Promise<void>;
   /** Lets the group read and write all in the folder. With `OnRootMismatch` nothing happens where the folder itself is right. */
   giveToGroup(folder: string, group: number, policy: string | undefined, signal: AbortSignal): Promise<void>;
+  groupOf(folder: string): Promise<number>;
   /** `folder` counts only the files below the path as used. */
   usage(path: string, of: 'folder' | 'fileSystem'): Promise<VolumeUsage>;
 }

@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+
 /** Where a pod's files are on the node; upstream's layout below the kubelet's folder. */
 export class PodFolders {
   constructor(readonly root: string) {}
@@ -32,6 +34,11 @@ export class PodFolders {
   /** The files of an emptyDir in memory. */
   savedMemory(uid: string, volume: string): string {
     return `${this.saved(uid)}/memory/${volume}`;
+  }
+
+  /** Exists while the pod has the local volume at this path. */
+  localVolumeUse(uid: string, path: string): string {
+    return `${this.pod(uid)}/local-volumes/${hash('sha256', path)}`;
   }
 
   /** What the pods of the node share of CSI volumes. */

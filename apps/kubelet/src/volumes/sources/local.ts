@@ -1,4 +1,5 @@
 import { isReachable } from '@orrery/api/objects';
+import { Turns } from '@orrery/runtime';
 import type { PathKind } from '../volume-driver.ts';
 import { inStep, VolumeStepError } from '../volume-error.ts';
 import {
@@ -11,7 +12,25 @@ import {
 } from '../volume-plugin.ts';
 
 /** A folder or a disk of one node, behind a claim. */
-export function localPlugin({ driver, folders, node }: VolumeTools): VolumePlugin {
+export function localPlugin({ driver, folders, node, events }: VolumeTools): VolumePlugin {
+  const turns = new Turns();
+
+  /** Only the first pod's `fsGroup` is applied: a later one would lock out the pods that run. Uses are files, so that they outlast the kubelet. */
+  async function join(order: VolumeOrder, source: string, path: string, readOnly: boolean): Promise<void> {
+    const { pod } = order;
+    const uses = async (uid: string) => (await driver.kindOf(folders.localVolumeUse(uid, source))) !== 'missing';
+    if (await uses(pod.metadata.uid)) return;
+    const { fsGroup } = pod.spec.securityContext ?? {};
+    const others = fsGroup === undefined ? [] : await Promise.all((await driver.list(folders.pods())).map(uses));
+    const group = others.includes(true) ? await driver.mounter?.groupOf(path) : undefined;
+    if (group === undefined && !readOnly) await applyFsGroup(driver, order, path);
+    if (group !== undefined && group !== fsGroup) {
+      const message = `The requested fsGroup is ${fsGroup}, but the volume ${nameOf(order)} has GID ${group}. The volume may not be shareable.`;
+      events.event(pod, 'Warning', 'AlreadyMountedVolume', message);
+    }
+    await driver.writeFile(folders.localVolumeUse(pod.metadata.uid, source), new Uint8Array(), 0o600);
+  }
+
   /** A folder is used where it is, unless it is to have options. */
   async function mounted(order: VolumeOrder, source: string, isDisk: boolean): Promise<string> {
     const { local, mountOptions = [] } = order.claimed?.volume.spec ?? {};
@@ -48,7 +67,7 @@ export function localPlugin({ driver, folders, node }: VolumeTools): VolumePlugi
         throw new VolumeStepError('MountVolume.NewMounter initialization', cause);
       }
       const path = await inStep('MountVolume.MountDevice', mounted(order, source, kind === 'blockDevice'));
-      if (!readOnly) await applyFsGroup(driver, order, path);
+      if (driver.mounter) await turns.take(source, () => join(order, source, path, readOnly));
       return { kind: 'folder', path, readOnly };
     },
     usage: (order, path) => (isBlock(order) ? undefined : driver.mounter?.usage(path, 'fileSystem')),

@@ -1,4 +1,4 @@
-import { mkdtempSync, statSync } from 'node:fs';
+import { mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
@@ -8,6 +8,7 @@ import type { VolumeOrder, VolumeTools } from '../volume-plugin.ts';
 import { configMapPlugin } from './config-map.ts';
 import { downwardApiPlugin } from './downward-api.ts';
 import { emptyDirPlugin } from './empty-dir.ts';
+import { localPlugin } from './local.ts';
 import { projectedPlugin } from './projected.ts';
 import { secretPlugin } from './secret.ts';
 
@@ -75,4 +76,35 @@ it("a token's user overrides defaultUser, which overrides runAsUser", async () =
     '7:0 600',
     '8:0 600',
   ]);
+});
+
+it("a local volume keeps its first pod's group and modes until that pod is gone, also when the kubelet restarts", async () => {
+  const [path, folders] = [mkdtempSync(join(root, 'disk-')), new PodFolders(mkdtempSync(join(root, 'node-')))];
+  const warnings: string[] = [];
+  const events = { event: (_: object, type: string, reason: string) => warnings.push(`${type} ${reason}`) };
+  const tools = { driver, folders, events, node: { lister: { list: () => [] } } } as unknown as VolumeTools;
+  const claimed = { volume: { metadata: { name: 'disk' }, spec: { local: { path } } } };
+  const setUp = (uid: string, fsGroup: number) =>
+    localPlugin(tools).setUp({
+      pod: { metadata: { uid }, spec: { securityContext: { fsGroup } } },
+      claimed,
+      signal: new AbortController().signal,
+    } as VolumeOrder);
+  const access = () =>
+    [path, join(path, 'rows')]
+      .map((one) => statSync(one))
+      .map(({ gid, mode }) => `${gid} ${(mode & 0o7777).toString(8)}`);
+  await setUp('db', 70);
+  writeFileSync(join(path, 'rows'), '', { mode: 0o600 });
+  for (const [uid, group] of [
+    ['db', 70],
+    ['replica', 70],
+    ['backup', 34],
+  ] as const)
+    await setUp(uid, group);
+  expect(access()).toEqual(['70 2770', '70 600']);
+  expect(warnings).toEqual(['Warning AlreadyMountedVolume']);
+  await driver.remove(folders.pods());
+  await setUp('next', 34);
+  expect(access()).toEqual(['34 2770', '34 660']);
 });
