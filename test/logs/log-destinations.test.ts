@@ -88,6 +88,35 @@ describe('Elasticsearch', () => {
     ]);
   });
 
+  it('keeps the records while their index refuses all, also beside an index that works', async () => {
+    const index = new BulkIndex();
+    index.failureOf = (document) => (document['@timestamp'] === time ? [400, 'illegal_argument_exception'] : undefined);
+    const destination = new Elasticsearch((await serve(index.respond)).endpoint);
+    const records = recordsOf('a', '{"b":1}');
+    const yesterday = recordsOf('c').map((record) => ({ ...record, time: '2026-01-01T23:59:59Z' }));
+    expect(await destination.send([...yesterday, ...records], signal)).toMatchObject({ retry: records, rejected: 0 });
+    index.failureOf = () => undefined;
+    await destination.send(records, signal);
+    expect([...index.documents.values()]).toMatchObject([{ message: 'c' }, { message: 'a' }, { json: { b: 1 } }]);
+  });
+
+  it('drops a single bad record, and leaves a notice in its place', async () => {
+    const index = new BulkIndex();
+    index.failureOf = ({ message }) => (message === 'never' ? [400, 'illegal_argument_exception'] : undefined);
+    const delivery = await new Elasticsearch((await serve(index.respond)).endpoint).send(recordsOf('never'), signal);
+    expect(delivery).toMatchObject({ retry: [], rejected: 1 });
+    expect([...index.documents.values()]).toMatchObject([{ message: expect.stringContaining('refused a log line') }]);
+  });
+
+  it('simplifies a record that went into the failure store of a data stream', async () => {
+    const index = new BulkIndex();
+    index.failureOf = ({ json }) => json && [201, ''];
+    const { endpoint, requests } = await serve(index.respond);
+    await new Elasticsearch(endpoint, 'logs-orrery-default').send(recordsOf('{"a":1}'), signal);
+    expect([...index.documents.values()]).toMatchObject([{ message: '{"a":1}' }]);
+    expect(requests[0]?.path).toContain('items.*.failure_store');
+  });
+
   it('stores a line where the index can add no field to those of the template', async () => {
     const index = new BulkIndex();
     const { endpoint, requests } = await serve(index.respond);

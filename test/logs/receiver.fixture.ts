@@ -71,7 +71,7 @@ export class BulkIndex {
   /** By `INDEX/ID`. */
   readonly documents = new Map<string, BulkDocument>();
   conflicts = 0;
-  /** The status and error type with which a document fails. */
+  /** The status and error type with which a document fails. 201 puts it into the failure store. */
   failureOf: (document: BulkDocument) => [number, string] | undefined = () => undefined;
 
   readonly respond = ({ path, body }: Received): Reply => {
@@ -85,10 +85,14 @@ export class BulkIndex {
     return { body: JSON.stringify({ errors: items.some(({ create }) => create.error), items }) };
   };
 
-  private create(key: string, document: BulkDocument): { status: number; error?: { type: string } } {
+  private create(
+    key: string,
+    document: BulkDocument,
+  ): { status: number; error?: { type: string }; failure_store?: string } {
     const isKnown = this.documents.has(key);
     if (isKnown) this.conflicts += 1;
     const failure = isKnown ? ([409, 'version_conflict_engine_exception'] as const) : this.failureOf(document);
+    if (failure?.[0] === 201) return { status: 201, failure_store: 'used' };
     if (failure) return { status: failure[0], error: { type: failure[1] } };
     this.documents.set(key, document);
     return { status: 201 };

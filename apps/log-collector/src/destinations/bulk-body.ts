@@ -73,6 +73,10 @@ export class BulkBody {
     return this.buffer.subarray(0, this.length);
   }
 
+  indexOfRecord({ realTime, time }: LogRecord): string {
+    return this.indexOf((realTime ?? time).slice(0, 10));
+  }
+
   private indexOf(day: string): string {
     const [year = '', month = '', date = ''] = day.split('-');
     return this.index.replaceAll('%Y', year).replaceAll('%m', month).replaceAll('%d', date);
