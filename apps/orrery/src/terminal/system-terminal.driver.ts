@@ -19,16 +19,23 @@ export function terminalAbilities(): Record<string, string> {
   return { [terminalVariable]: JSON.stringify({ ...abilities, columns: process.stderr.columns }) };
 }
 
+/** For a command that only prints, and never ends by itself. */
+export function exitWithReader(): void {
+  process.stdout.on('error', () => process.exit());
+}
+
 /** Standard output and standard error of this process. */
 export function systemTerminal(json: boolean): Terminal {
   const { stdout, stderr } = process;
   const { hasColours, isInteractive, columns } = abilities;
   stdout.on('error', (error: NodeJS.ErrnoException) => {
-    // A reader such as `head` has seen enough.
-    if (error.code === 'EPIPE') process.exit(0);
+    // A reader such as `head` has seen enough. The command still has to finish, clean up, and give its exit code.
+    if (error.code === 'EPIPE') return;
     stderr.write(`${messageLine(`cannot write to standard output: ${error.message}`)}\n`);
     process.exit(1);
   });
+  // With `2>&1`, that reader has this too. No other error has a place to be reported.
+  stderr.on('error', () => undefined);
   let shown = '';
   const progress = (text: string): void => {
     const line = () => `\r\u001b[K${plain(text).slice(0, (columns || stderr.columns || 80) - 1)}`;

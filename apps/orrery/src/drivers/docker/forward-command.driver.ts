@@ -37,10 +37,12 @@ export async function forwardCommand(cluster: Cluster, command: ForwardedCommand
     };
     // The result says that the file is written.
     const held: Buffer[] | undefined = command.outputs?.includes(1) || command.outputs?.includes(0) ? [] : undefined;
-    const write = (descriptor: 1 | 2, data: Buffer) =>
-      descriptor === 1 && held && !names.isEmpty
-        ? void held.push(data)
-        : writeOut(descriptor, translated(descriptor, data));
+    const write = async (descriptor: 1 | 2, data: Buffer): Promise<void> => {
+      if (descriptor === 1 && held && !names.isEmpty) return void held.push(data);
+      const error = await writeOut(descriptor, translated(descriptor, data));
+      // Only here the output is the job itself.
+      if (error && descriptor === 1 && command.name === 'snapshot export') throw error;
+    };
     const exit = await runRemotely(link, args, { readsInput, write });
     // A failed experiment has a report too.
     if (exit === 0 || !held) await fetch();

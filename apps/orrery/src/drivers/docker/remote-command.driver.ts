@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { StringDecoder } from 'node:string_decoder';
 import { UsageError } from '@orrery/cluster/basics';
 import { decodeFrames } from '../../channels/container-link/frames.driver.ts';
@@ -42,9 +41,10 @@ export async function runRemotely(link: Link, args: readonly string[], io: Remot
   }
 }
 
-export async function writeOut(descriptor: 1 | 2, data: Buffer): Promise<void> {
+/** Resolves with the error, if nobody reads it. */
+export function writeOut(descriptor: 1 | 2, data: Buffer): Promise<Error | null | undefined> {
   const stream = descriptor === 1 ? process.stdout : process.stderr;
-  if (!stream.write(data)) await once(stream, 'drain');
+  return new Promise((resolve) => stream.write(data, resolve));
 }
 
 /** The same for a step of one of this host's commands. Resolves with the result of `--json`, and reports the rest on `terminal`. */
