@@ -1,5 +1,6 @@
 import { draftSuffix } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';
+import { isOwnGitIgnore } from '../host/git-ignore.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 
 /** A directory with one of these is a data directory. They are deleted in this order. */
@@ -30,6 +31,11 @@ export const configFileOf = (flag: string): string => `config-files/${flag}`;
 /** The user's settings for the cluster, and the directory that a new file system has. */
 const otherEntries: ReadonlySet<string> = new Set(['container-runtime.json', 'encryption.yaml', 'lost+found']);
 
+/** For git. A data directory may also have the user's files, so this names each entry. The user's settings have credentials too. */
+export const clusterPatterns: readonly string[] = [...clusterEntries, ...otherEntries, `*${draftSuffix}`].map(
+  (name) => `/${name}`,
+);
+
 /** Of a file whose writer was killed before it renamed it. */
 const draftEnding = /\.[\d-]+\.tmp~$|(?<=\.json)\.(\d+|new)$/;
 
@@ -38,9 +44,11 @@ export function isClusterEntry(name: string): boolean {
   return clusterEntries.has(name.replace(draftEnding, ''));
 }
 
-/** The entries of a directory, without what a new file system, the lock and an interrupted write leave. */
+/** The entries of a directory, without our `.gitignore`, and what a new file system, the lock and an interrupted write leave. */
 export function contentsOf(root: string): string[] {
-  return entriesOf(root).filter((name) => !['lost+found', 'run'].includes(name) && !name.endsWith(draftSuffix));
+  return entriesOf(root).filter(
+    (name) => !['lost+found', 'run'].includes(name) && !name.endsWith(draftSuffix) && !isOwnGitIgnore(root, name),
+  );
 }
 
 /** Whether an entry of this name is of no use without the cluster. */

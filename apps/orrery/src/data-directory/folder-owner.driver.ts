@@ -1,7 +1,9 @@
 import { chownSync, lchownSync, lstatSync, mkdirSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
-import { chmod, mkdir, readdir } from 'node:fs/promises';
+import { chmod, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { ignoreInGit } from '../host/git-ignore.driver.ts';
 import { asCaller, sudoCaller } from '../host/sudo.driver.ts';
+import { clusterPatterns } from './cluster-entries.ts';
 
 /** Containers read what is in here with the rights that images and volumes give; the data folder above keeps others out. */
 const foldersOfContainers: ReadonlySet<string> = new Set(['images', 'nodes', 'local-pods']);
@@ -25,7 +27,7 @@ export function explainingDenial(root: string): (error: NodeJS.ErrnoException) =
   };
 }
 
-/** Makes the data folder. Under sudo a new one is the caller's, and so are new folders above it where the caller may make them. */
+/** Makes the data folder, and keeps its contents out of git. Under sudo a new one is the caller's, and so are new folders above it where the caller may make them. */
 export function makeDataFolder(root: string): void {
   const make = () => mkdirSync(root, { recursive: true, mode: 0o700 });
   try {
@@ -36,6 +38,12 @@ export function makeDataFolder(root: string): void {
     const parent = dirname(root);
     mkdirSync(parent, { recursive: true, mode: 0o755 });
     if (make() !== undefined) chownSync(root, caller.uid, caller.gid);
+  }
+  try {
+    ignoreInGit(root, clusterPatterns);
+  } catch (error) {
+    // The writes that follow explain a full disk or another user's directory, and no key is written before them.
+    if (!['ENOSPC', 'EDQUOT', 'EACCES', 'EROFS'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
 }
 
@@ -77,7 +85,7 @@ export function handOver(root: string): void {
  * others could read.
  */
 export async function keepPrivate(dataFolder: string): Promise<void> {
-  await mkdir(dataFolder, { recursive: true, mode: 0o700 });
+  makeDataFolder(dataFolder);
   await restrict(dataFolder, foldersOfContainers);
 }
 

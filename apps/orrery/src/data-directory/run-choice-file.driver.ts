@@ -5,6 +5,7 @@ import { UsageError } from '@orrery/cluster/basics';
 import { replaceFile } from '@orrery/runtime';
 import type { ImageMapping, RunMode } from '@orrery/service';
 import { oneOf } from '../command-line/option-values.ts';
+import { ignoreInGit } from '../host/git-ignore.driver.ts';
 
 /** The `--run` flags, resolved. */
 export interface RunChoice {
@@ -36,6 +37,12 @@ export function writeRunChoice(directory: string, choice: RunChoice): Promise<vo
   const path = join(directory, file);
   const isEmpty = choice.mappings.length === 0 && choice.mode === undefined;
   return isEmpty ? rm(path, { force: true }) : replaceFile(path, `${JSON.stringify(choice)}\n`);
+}
+
+/** The same beside the scripts of `envtest` or `kind`, which are often in a project. */
+export function writeScriptsRunChoice(directory: string, choice: RunChoice): Promise<void> {
+  ignoreInGit(directory, choice.mappings.length > 0 ? [`/${file}`] : []);
+  return writeRunChoice(directory, choice);
 }
 
 function isMapping({ image, command, directory, env }: ImageMapping): boolean {

@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster/basics';
 import { AdminTimeoutError, askAdmin, NotRunningError } from '../channels/admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../channels/admin/wait-timeout.ts';
-import { clusterMarks, isClusterEntry } from '../data-directory/cluster-entries.ts';
+import { clusterMarks, contentsOf, isClusterEntry, isKnownEntry } from '../data-directory/cluster-entries.ts';
 import { otherLaunchers } from '../data-directory/folder-lock.driver.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
 import { checkUnmounted, removeDataFolder, removeEntries } from '../data-directory/remove-data.driver.ts';
 import { entriesOf } from '../host/entries-of.driver.ts';
+import { ignoreInGit } from '../host/git-ignore.driver.ts';
 import { removeNodes } from '../launcher/remove-nodes.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
@@ -48,6 +49,7 @@ export async function removeCluster(root: string, terminal: Terminal, kept?: rea
   await removeEntries(root, unmarked.filter(isOwn));
   await removeEntries(root, clusterMarks.filter(isOwn));
   if (!kept) await removeDataFolder(root);
+  else if (!contentsOf(root).some(isKnownEntry)) ignoreInGit(root, []);
 }
 
 export function removeIfEmpty(root: string): void {

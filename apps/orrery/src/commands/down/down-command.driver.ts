@@ -7,6 +7,7 @@ import { lifetimeWith, readRecord, updateRecord } from '../../data-directory/rec
 import { checkUnmounted, removeEntries } from '../../data-directory/remove-data.driver.ts';
 import { removeCluster, removeIfEmpty, stopCluster } from '../../drivers/stop-cluster.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
+import { isOwnGitIgnore } from '../../host/git-ignore.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
@@ -75,7 +76,7 @@ function checkOnlyCluster(root: string, hasNodes: boolean): void {
   const needs = '--remove needs the name of a cluster, or its data directory';
   if (!hasNodes && !clusterMarks.some((name) => entries.includes(name)))
     throw new UsageError(`${needs}; ${root} contains no cluster`);
-  const others = entries.filter((name) => !isKnownEntry(name));
+  const others = entries.filter((name) => !isKnownEntry(name) && !isOwnGitIgnore(root, name));
   if (others.length > 0)
     throw new UsageError(
       `${needs} without other files; move your own out of ${root}, such as ${others.slice(0, 3).join(', ')}`,

@@ -7,6 +7,7 @@ import type { Call } from '../../command-line/command.ts';
 import { wholeNumber } from '../../command-line/option-values.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
+import { ignoreInGit, isOwnGitIgnore } from '../../host/git-ignore.driver.ts';
 import { asCaller, sudoCaller } from '../../host/sudo.driver.ts';
 import { quoted, quotedForPowerShell } from '../../terminal/quoted.ts';
 import type { monitoringFlags } from './monitoring-commands.ts';
@@ -33,9 +34,9 @@ export async function writeMonitoring({ values, operands, terminal }: Call<typeo
   const setup = { folder, cluster, scrapePort: access.port, prometheusPort, intervalSeconds };
   const files = {
     ...monitoringFiles(setup),
-    '.gitignore': '/token\n/prometheus-data\n/grafana/data\n',
     token: access.token,
   };
+  asCaller(() => ignoreInGit(folder, ['/token', '/prometheus-data', '/grafana/data']));
   // A running Prometheus reads the token at each scrape, and Grafana polls the boards.
   for (const [name, text] of Object.entries(files)) {
     asCaller(() => mkdirSync(dirname(join(folder, name)), { recursive: true }));
@@ -58,7 +59,7 @@ function claimFolder(folder: string): void {
   mkdirSync(folder, { recursive: true });
   const file = join(folder, 'rules.yml');
   const isOurs = existsSync(file) && readFileSync(file, 'utf8').startsWith(notice);
-  if (!isOurs && entriesOf(folder).length > 0)
+  if (!isOurs && entriesOf(folder).some((name) => !isOwnGitIgnore(folder, name)))
     throw new UsageError(`${folder} is not empty, and orrery monitoring has not written it; choose another directory`);
 }
 

@@ -4,7 +4,7 @@ import { flagsOfSpec, flagWords, UsageError } from '@orrery/cluster/basics';
 import type { Call } from '../../command-line/command.ts';
 import { defaultValues } from '../../command-line/command-line.ts';
 import { runChoiceOf } from '../../commands/image/run-choice.driver.ts';
-import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { writeScriptsRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { ownCommand } from '../../host/own-package.ts';
 import { refuseLocalBinaries } from '../../options/local-binary-flags.ts';
 import { runObstacle } from '../../options/pod-api.ts';
@@ -43,6 +43,6 @@ export async function writeKind({
   const script = head('kind') + run([process.execPath, ownCommand, 'as-kind', choiceFolder, ...words, '--']);
   await writeScripts('kind', folder, { [`kind${extension}`]: script });
   mkdirSync(choiceFolder, { recursive: true });
-  await writeRunChoice(choiceFolder, choice);
+  await writeScriptsRunChoice(choiceFolder, choice);
   terminal.result({ folder }, folder);
 }
