@@ -11,13 +11,21 @@ import { create, Explorer, note } from './explorer.ts';
 
 jest.setTimeout(300_000);
 
-const user = new Explorer();
+const user = new Explorer(['GOOGLE_APPLICATION_CREDENTIALS=made-up', 'GOFLAGS=-mod=mod']);
 afterEach(() => expect(user.leftovers).toEqual([]));
 afterAll(() => user.leave());
 
 /** Ignores signals, and has a child and a daemon that do too. */
 const stubborn = `trap '' TERM INT HUP; sleep 600 & (setsid sleep 600 &);`;
 const watching = 'kubectl get --raw "/apis/example.com/v1/notes?watch=1"';
+
+it.each([
+  [[], '-mod=mod, none'],
+  [['--inherit-env', 'GOOGLE_APPLICATION_CREDENTIALS'], '-mod=mod, made-up'],
+])("with %j, the operator gets these of the shell's variables: %s", async (flags, seen) => {
+  const operator = ['sh', '-c', 'echo "$GOFLAGS, $(printenv GOOGLE_APPLICATION_CREDENTIALS || echo none)"; exit 3'];
+  expect((await user.explore({}, ...flags, '--', ...operator).ended).stderr).toContain(`  ${seen}\n`);
+});
 
 it.each([
   [['./missing'], './missing was not found'],

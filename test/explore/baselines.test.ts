@@ -6,7 +6,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { failsRun } from '@orrery/explore';
 import { create, Explorer, note, operatorsDirectory } from './explorer.ts';
 
 jest.setTimeout(1_200_000);
@@ -50,17 +49,9 @@ it.each([
 ])('judges an operator that %s an update', async (_, bug, status, headlines) => {
   const edits = [{ text: 'set spec.text', spec: { text: 'second' } }];
   const flags = replaying({ field: { object: note, field: 'spec.text', edits } });
-  const { trials, findings, exitCode, stderr } = await user.report(
-    {},
-    ...flags,
-    '--',
-    './notes',
-    ...bug,
-    'create-only',
-  );
-  expect(exitCode).toBe(0);
-  expect(stderr.includes('with --strict a missed update')).toBe(status === 'failed');
-  expect(findings.filter((finding) => failsRun(finding, true))).toHaveLength(headlines.length);
+  const { trials, findings, exitCode } = await user.report({}, ...flags, '--', './notes', ...bug, 'create-only');
+  expect(exitCode).toBe(status === 'failed' ? 1 : 0);
+  expect(findings).toHaveLength(headlines.length);
   expect(trials.at(-1)).toMatchObject({ name: 'one', status, headlines });
 });
 
@@ -73,7 +64,7 @@ it('says that pods never ran', async () => {
 it('warns of an idle baseline, and does not blame a fault for work that becomes due later', async () => {
   const env = { STARTS: join(user.home, 'scheduled') };
   const flags = replaying({ chances: [{ fault: 'downtime', step: 0, target: '', occurrence: 0 }] });
-  const report = await user.report({ env }, ...flags, '--strict', '--', './notes', 'scheduled');
+  const report = await user.report({ env }, ...flags, '--', './notes', 'scheduled');
   expect(report).toMatchObject({ findings: [], unconfirmed: [], faults: { downtime: 1 }, exitCode: 3 });
   expect(report.inconclusive[0]).toContain('the baseline looks idle');
 });

@@ -37,20 +37,19 @@ it('generates an update from a sample without a schema, strikes it, and replays 
     'ConfigMap default/hello has the wrong data.text, after api-error in a generated update',
   ]);
   expect(report).toMatchObject({
-    exitCode: 0,
+    exitCode: 1,
     core: { gaps: [], updates: { Note: expect.arrayContaining(['spec.text']) } },
   });
   expect(report.trials.filter(({ isReused }) => isReused).map(({ status }) => status)).toContain('passed');
   expect(report.trials.filter(({ isReused, status }) => isReused && status === 'failed')).toEqual([]);
 
-  const replay = ['--strict', '--replay', report.findings.find(({ faults }) => faults.length > 0)?.plan ?? ''];
+  const replay = ['--replay', report.findings.find(({ faults }) => faults.length > 0)?.plan ?? ''];
   expect(await user.report(loose, ...replay, ...publisher)).toMatchObject({ exitCode: 0, faults: { error: 1 } });
 });
 
 it('finds what goes wrong in each situation', async () => {
   const report = await user.report(
     { steps },
-    '--strict',
     '--only',
     'situation',
     ...publisher,
@@ -84,7 +83,7 @@ it('reports writes that trigger each other slowly, and a hidden variable, as con
       { headline: 'the operator defines WORKER more than once in a PodTemplate', retries: 0 },
       { headline: 'the operator writes Note default/hello in an endless loop', retries: 0 },
     ],
-    exitCode: 0,
+    exitCode: 1,
   });
 });
 

@@ -30,7 +30,18 @@ const memos = stepsOf(
 );
 
 it('restarts the operator of a chart in parallel trials, and does not compare its own pod and certificate', async () => {
-  const flags = ['--deploy', 'chart', '--run-mode', 'namespaces', '--jobs', '3', '--only', 'restart'];
+  const flags = [
+    '--deploy',
+    'chart',
+    '--run-mode',
+    'namespaces',
+    '--jobs',
+    '3',
+    '--only',
+    'restart',
+    '--inherit-env',
+    'TEMPLATES',
+  ];
   const report = await user.report(memos, ...flags, '--', './manager.mjs');
   expect(report).toMatchObject({ findings: [], unconfirmed: [], faults: { restart: 2 }, exitCode: 0 });
   expect(report.stderr).toContain('runs as the container manager of Deployment memos-system/memos, from chart');
@@ -46,6 +57,7 @@ it("reports a crash in plain mode, where the user's flag replaces the pod's [1 i
     'my values.yaml',
     '--run-mode',
     'plain',
+    '--inherit-env=TEMPLATES',
     '--only',
     'kill-after-write',
   ];

@@ -104,7 +104,7 @@ it('runs one trial at a time for an operator with a fixed port', async () => {
     'two-writes',
   );
   expect(stderr).toContain('trials run one at a time');
-  expect([exitCode, trials.length]).toEqual([0, 3]);
+  expect([exitCode, trials.length]).toEqual([3, 3]);
 });
 
 it("takes a kubebuilder project with webhooks to the guide's first finding", async () => {

@@ -97,8 +97,8 @@ it('keeps a finding whose confirmation is abandoned, with the files of the run t
 });
 
 it.each([
-  [['--budget', '1ms'], 0, 'failures="0" skipped="1"'],
-  [['--budget', '3s', '--strict'], 3, 'failures="1" skipped="0"'],
+  [['--budget', '1ms', '--strict=false'], 0, 'failures="0" skipped="1"'],
+  [['--budget', '3s'], 3, 'failures="1" skipped="0"'],
 ])('abandons the baseline with %j, and exits with %i', async (flags, code, counts) => {
   const hanging = [
     '--timeout',

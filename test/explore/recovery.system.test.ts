@@ -1,5 +1,5 @@
-/** @needs linux */
-import { writeFileSync } from 'node:fs';
+/** @needs linux, git */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, jest } from '@jest/globals';
 import { Explorer, note, operatorsDirectory } from './explorer.ts';
@@ -17,14 +17,23 @@ const landlord = ['--', process.execPath, join(operatorsDirectory, 'landlord.mjs
 const explore = (...args: string[]) =>
   user.report({ steps, nodes: 1 }, '--only', 'field,situation,missed-states', ...landlord, ...args);
 
-it('finds an operator that does not recover from one reverted change', async () => {
+it('finds an operator that does not recover from one reverted change, fails for it, and keeps its log out of git', async () => {
   const field = { object: note, field: 'spec.draft', edits: [{ text: 'draft', patch: { spec: { draft: true } } }] };
   writeFileSync(join(user.home, 'plan.json'), JSON.stringify({ name: 'one', steps: ['create'], chances: [], field }));
-  const { findings } = await user.report({ steps, nodes: 1 }, '--replay', 'plan.json', ...landlord);
+  const flags = ['--replay', 'plan.json', '--junit', 'junit.xml'];
+  const { findings, exitCode } = await user.report({ steps, nodes: 1 }, ...flags, ...landlord);
   expect(findings).toMatchObject([{ headline: 'Note default/hello keeps phase=Degraded after a revert' }]);
+  expect([exitCode, readFileSync(join(user.home, 'junit.xml'), 'utf8')]).toEqual([
+    1,
+    expect.stringContaining('failures="1"'),
+  ]);
+  writeFileSync(join(user.home, 'orrery-findings/notes.txt'), '');
+  await user.run('git', 'init', '--quiet');
+  const untracked = await user.run('git', 'ls-files', '--others', '--exclude-standard', 'orrery-findings');
+  expect(untracked.trim()).toBe('orrery-findings/notes.txt');
 });
 
-it('finds an operator that does not recover, or breaks what worked, and fails only a strict run for that [1 in 8]', async () => {
+it('finds an operator that does not recover, or breaks what worked [1 in 8]', async () => {
   const { findings, exitCode } = await explore();
   expect(findings.map(({ title }) => title).sort()).toEqual([
     'Namespace hello is still missing when the spec is corrected, after a change of spec.text',
@@ -33,7 +42,7 @@ it('finds an operator that does not recover, or breaks what worked, and fails on
     'Service hello/hello selects no pod, after a change of spec.title',
     "the operator's cleanup deletes ConfigMap hello/unrelated, after a deletion beside unrelated objects",
   ]);
-  expect(exitCode).toBe(0);
+  expect(exitCode).toBe(1);
 });
 
 it('finds none of that once the operator is fixed [1 in 8]', async () => {

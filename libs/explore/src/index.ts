@@ -1,6 +1,5 @@
 export { HostNeededError } from './baseline/host-needed.ts';
-export { FindingFiles, readAcceptedFindings, readPlan } from './findings/finding-files.driver.ts';
-export { failsRun } from './findings/saved-finding.ts';
+export { FindingFiles, findingPatterns, readAcceptedFindings, readPlan } from './findings/finding-files.driver.ts';
 export { type TrialKind, trialKinds } from './plans/trial-plan.ts';
 export { junitOf } from './report/junit.ts';
 export type { ExploreReport } from './report/report.ts';

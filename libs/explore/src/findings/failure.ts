@@ -47,8 +47,3 @@ export function titleOf({ plan, finding: { headline } }: Sighting): string {
   if (plan.situation) return `${headline}, after ${situationTexts[plan.situation.kind]}`;
   return `${headline}, ${faults.length > 0 ? `after ${faults.join(' and ')}` : 'without any fault'}${plan.update ? ' in a generated update' : ''}`;
 }
-
-/** Whether its check, or the change that has led to it, fails only a strict run. */
-export function needsStrict({ plan: { update, situation, field }, finding }: Sighting): boolean {
-  return !!(finding.needsStrict || update || situation || field?.edits.some(({ patch }) => patch));
-}

@@ -10,7 +10,7 @@ import { storyText } from '@orrery/testing/trials';
 import { situationTexts, stepsWith, type TrialPlan } from '../plans/trial-plan.ts';
 import { ExploreError, type Scenario, type Step } from '../scenario/scenario.ts';
 import { AcceptedFindings } from './accepted-findings.ts';
-import { type Failure, faultsOf, needsStrict, titleOf } from './failure.ts';
+import { type Failure, faultsOf, titleOf } from './failure.ts';
 import { identitiesOf } from './identity.ts';
 import type { SavedFailure } from './saved-finding.ts';
 
@@ -42,6 +42,13 @@ const planField = field.object({
   update: field.object({ after: field.integer({ minimum: 0 }), steps: field.array(stepField) }).optional(),
   situation: field.object({ kind: field.enum(Object.keys(situationTexts)), object: objectField }).optional(),
 });
+
+const digestLength = 6;
+
+/** For git: the files of findings, but not the user's beside them. The operator's log is not redacted, and a report quotes it. */
+export const findingPatterns = ['txt', 'json', 'orrery', 'log'].map(
+  (type) => `/*-${'[0-9a-f]'.repeat(digestLength)}.${type}`,
+);
 
 /** The directory of `--output`: a report, a plan, a recording and the operator's log for each finding. */
 export class FindingFiles {
@@ -84,7 +91,6 @@ export class FindingFiles {
       headline: finding.headline,
       title,
       faults: faultsOf(failure.plan),
-      needsStrict: needsStrict(failure),
       story,
       report,
       plan,
@@ -101,9 +107,9 @@ export class FindingFiles {
         .replace(/^the /, '')
         .match(/[a-z0-9]+/g) ?? [];
     const digest = createHash('sha256')
-      .update([headline, ...identitiesOf(failure), ...(needsStrict(failure) ? ['strict'] : [])].join('\n'))
+      .update([headline, ...identitiesOf(failure)].join('\n'))
       .digest('hex')
-      .slice(0, 6);
+      .slice(0, digestLength);
     return join(this.directory, `${words.slice(0, 4).join('-').slice(0, 60)}-${digest}`);
   }
 }

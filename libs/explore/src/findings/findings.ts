@@ -3,7 +3,7 @@ import type { TrialPlan } from '../plans/trial-plan.ts';
 import type { TrialOutcome } from '../trial/trial-order.ts';
 import type { AcceptedFindings } from './accepted-findings.ts';
 import { Confirmation } from './confirmation.ts';
-import { type Failure, failureOf, needsStrict, withDenialsJoined } from './failure.ts';
+import { type Failure, failureOf, withDenialsJoined } from './failure.ts';
 import type { FindingFiles } from './finding-files.driver.ts';
 import { type Entry, findingOf, type Group, groupsOf } from './finding-groups.ts';
 import { identitiesOf, repeats, shapeOf } from './identity.ts';
@@ -84,7 +84,7 @@ export class Findings {
   private enter(failure: Failure, status: Entry['status']): Entry {
     const { outcome: _, ...sighting } = failure;
     const identities = identitiesOf(sighting);
-    const key = [sighting.finding.headline, needsStrict(sighting), ...identities].join('\n');
+    const key = [sighting.finding.headline, ...identities].join('\n');
     const entry = this.entries.get(key) ?? {
       status,
       sighting,

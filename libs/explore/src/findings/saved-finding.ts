@@ -1,5 +1,4 @@
 import type { Fault } from '../plans/trial-plan.ts';
-import { missedUpdateText } from '../state/missed-updates.ts';
 
 /** What one run has shown, as it is saved. */
 export interface SavedFailure {
@@ -7,8 +6,6 @@ export interface SavedFailure {
   /** The headline with its faults. */
   readonly title: string;
   readonly faults: readonly Fault[];
-  /** It comes from a generated update, a situation or a check that fails only a strict run. */
-  readonly needsStrict?: boolean;
   /** The whole report, for people. */
   readonly story: string;
   /** Paths. */
@@ -30,14 +27,4 @@ export interface SavedFinding extends SavedFailure {
   readonly retries: number;
   /** In one of them it has outlasted a longer wait. */
   readonly hasRepeated: boolean;
-}
-
-/** Some findings only warn unless the run is strict, so that a run which passed on an earlier release still does. */
-export function failsRun(finding: SavedFinding, isStrict: boolean): boolean {
-  return (
-    isStrict ||
-    [finding, ...finding.related].some(
-      ({ headline, needsStrict }) => !needsStrict && !headline.endsWith(missedUpdateText),
-    )
-  );
 }

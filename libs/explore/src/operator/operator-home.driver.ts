@@ -5,7 +5,7 @@ import { familyVariable } from '@orrery/runtime';
 import { freePort, type TestCluster } from '@orrery/testing';
 import type { Scenario } from '../scenario/scenario.ts';
 import { withClusterDns } from './cluster-dns.driver.ts';
-import { toolchainEnv } from './toolchain-env.ts';
+import { isToolchainVariable, toolchainEnv } from './toolchain-env.ts';
 
 export interface Launch {
   readonly command: readonly string[];
@@ -40,7 +40,7 @@ export async function prepareLaunch(scenario: Scenario, cluster: TestCluster, di
       name === 'port' ? String(unused.shift()) : { kubeconfig, certDir }[name],
     );
   const env = {
-    ...hostEnv(),
+    ...hostEnv(scenario),
     ...Object.fromEntries(['HOME', 'USERPROFILE', 'TMPDIR', 'TMP'].map((name) => [name, directory])),
     ...Object.fromEntries(Object.entries(scenario.env).map(([name, value]) => [name, expand(value)])),
     KUBECONFIG: kubeconfig,
@@ -50,10 +50,12 @@ export async function prepareLaunch(scenario: Scenario, cluster: TestCluster, di
   return { command: scenario.command.map(expand), wrapper, env, directory };
 }
 
-/** The user's variables, without the address of a cluster in which this process may run. */
-export function hostEnv(): NodeJS.ProcessEnv {
-  const { KUBERNETES_SERVICE_HOST: _, KUBERNETES_SERVICE_PORT: __, KUBERNETES_MASTER: ___, ...inherited } = process.env;
-  return { ...toolchainEnv(process.platform, homedir(), process.env), ...inherited };
+/** The user's variables that the operator gets. The others may be credentials, with which a trial would reach real systems. */
+export function hostEnv({ inheritedVariables = [] }: Pick<Scenario, 'inheritedVariables'>): NodeJS.ProcessEnv {
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => isToolchainVariable(name) || inheritedVariables.includes(name),
+  );
+  return { ...toolchainEnv(process.platform, homedir(), process.env), ...Object.fromEntries(inherited) };
 }
 
 async function kubeconfigOf({ serviceAccount: { namespace, name } }: Scenario, cluster: TestCluster): Promise<string> {

@@ -8,8 +8,6 @@ export interface TrialFinding extends Finding {
   readonly differences?: readonly Difference[] | undefined;
   /** It is a request that RBAC has denied. */
   readonly isDenial?: boolean;
-  /** It fails only a strict run. */
-  readonly needsStrict?: boolean;
   /** A longer wait might end it. */
   readonly mayBeSlowness?: boolean;
 }

@@ -1,6 +1,5 @@
 import { html } from '@orrery/chaos';
 import { plain } from '@orrery/runtime';
-import { failsRun } from '../findings/saved-finding.ts';
 import type { ExploreReport, TrialResult } from './report.ts';
 import { notTriedOf, whyUnconfirmed } from './report-text.ts';
 
@@ -14,7 +13,7 @@ interface TestCase {
 
 /** A test case for each trial that has run, one for all that have not, and one for an inconclusive run, which fails if `isStrict`. */
 export function junitOf(report: ExploreReport, isStrict: boolean): string {
-  const cases = report.trials.map((trial) => caseOf(trial, report, isStrict));
+  const cases = report.trials.map((trial) => caseOf(trial, report));
   const notTried = notTriedOf(report);
   if (notTried) cases.push({ name: 'not tried', element: 'skipped', message: notTried });
   if (report.verdict === 'inconclusive') {
@@ -26,7 +25,7 @@ export function junitOf(report: ExploreReport, isStrict: boolean): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${suite.text.replace(/[\ufffe\uffff]/g, '\ufffd')}\n</testsuites>\n`;
 }
 
-function caseOf({ name, seconds, status, headlines }: TrialResult, report: ExploreReport, isStrict: boolean): TestCase {
+function caseOf({ name, seconds, status, headlines }: TrialResult, report: ExploreReport): TestCase {
   if (status === 'passed') return { name, seconds };
   if (status === 'skipped')
     return { name, seconds, element: 'skipped', message: 'no fault struck, and no change was accepted' };
@@ -38,8 +37,7 @@ function caseOf({ name, seconds, status, headlines }: TrialResult, report: Explo
     .map(({ story }) => story)
     .join('\n\n');
   const message = headlines.join('; ');
-  const element = findings.some((finding) => failsRun(finding, isStrict)) ? 'failure' : 'skipped';
-  if (status === 'failed') return { name, seconds, element, message, text };
+  if (status === 'failed') return { name, seconds, element: 'failure', message, text };
   const label = status === 'accepted' ? status : `unconfirmed, ${findings.map(whyUnconfirmed).join('; ')}`;
   return { name, seconds, element: 'skipped', message: `${label}: ${message}`, text };
 }

@@ -13,6 +13,7 @@ export interface ScenarioInput extends Pick<Scenario, 'command' | 'timing' | 'co
   readonly replayFile: string | undefined;
   /** Left out: the operator runs on the host. */
   readonly deploy?: DeployOptions | undefined;
+  readonly inheritedVariables?: readonly string[] | undefined;
 }
 
 const kubebuilderCrds = 'config/crd/bases';
@@ -62,7 +63,7 @@ async function defaultDeployment(
     return 'the steps file sets env, serviceAccount or webhookPort';
   try {
     const deployment = await deploymentOf(input, file, deploy);
-    const variable = deployment.variables.find((name) => name in process.env);
+    const variable = deployment.variables.find((name) => input.inheritedVariables?.includes(name));
     if (variable) return `the Deployment would override your ${variable}`;
     if (deployment.namespace !== 'default' && namesDefaultNamespace(input, file))
       return 'the Deployment does not watch the namespace default, which the steps or the plan name';
@@ -96,7 +97,7 @@ async function deploymentOf(
 }
 
 function scenarioOf(
-  { command, timing, deploy, containers }: ScenarioInput,
+  { command, timing, deploy, containers, inheritedVariables }: ScenarioInput,
   file: StepsFile,
   deployment?: ReadDeployment,
 ): Scenario {
@@ -124,6 +125,7 @@ function scenarioOf(
   return {
     ...{ command, timing, env, always, ignore, nodes, webhookPort, ...planned },
     containers,
+    inheritedVariables,
     deployed: deployment?.deployed,
     operands: deploy?.operands ?? [],
     notes: [...(deployment?.notes ?? []), ...planned.notes],

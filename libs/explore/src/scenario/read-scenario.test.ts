@@ -85,7 +85,7 @@ function read(input: Partial<ScenarioInput> = {}, options: Partial<DeployOptions
 it.each<[string, Partial<ScenarioInput>, () => void]>([
   ['its command has arguments', { command: ['go', 'run', './cmd'] }, () => {}],
   ['the steps file sets env', { stepsFile: 'steps.yaml' }, () => write('steps.yaml', { env: { A: '{port}' } })],
-  ['would override your PATH', {}, () => deploy(deployment({ env: [{ name: 'PATH' }] }))],
+  ['would override your PATH', { inheritedVariables: ['PATH'] }, () => deploy(deployment({ env: [{ name: 'PATH' }] }))],
   ['no Deployment', {}, () => deploy()],
   ['is malformed', {}, () => deploy(deployment({ env: { A: 'b' } }))],
   [

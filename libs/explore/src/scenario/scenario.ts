@@ -49,6 +49,8 @@ export interface Scenario {
   /** `orrery go-clock` could build it. */
   readonly isGoBinary?: boolean;
   readonly env: Readonly<Record<string, string>>;
+  /** The names of the user's variables that the operator gets besides those of toolchains. */
+  readonly inheritedVariables?: readonly string[] | undefined;
   /** Left out: the operator is a process of the host. */
   readonly deployed?: DeployedOperator | undefined;
   /** Other images that run a local binary. No snapshot has their state. */

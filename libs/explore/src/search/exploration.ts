@@ -1,6 +1,5 @@
 import { type Milliseconds, SystemClock, SystemTimers } from '@orrery/runtime';
 import { Findings, type FindingsOptions } from '../findings/findings.ts';
-import { failsRun } from '../findings/saved-finding.ts';
 import { type GeneratedUpdate, stepsWith, type TrialPlan } from '../plans/trial-plan.ts';
 import { type ExploreReport, reportOf } from '../report/report.ts';
 import { ExploreError, type Scenario } from '../scenario/scenario.ts';
@@ -21,7 +20,6 @@ export interface ExploreOptions extends BaselineOptions, PlannerOptions, Finding
   /** From the call of `run`. Whatever runs then is abandoned. */
   readonly budget: Milliseconds;
   readonly failFast: boolean;
-  readonly isStrict: boolean;
   readonly requiresCore: boolean;
   readonly shard: Shard;
   /** The arguments with which Node calls `serveTrials`. */
@@ -150,9 +148,7 @@ export class Exploration {
   }
 
   private async failFast(): Promise<void> {
-    const { failFast, isStrict } = this.options;
-    if (failFast && this.findings.with('confirmed').some((finding) => failsRun(finding, isStrict)))
-      await this.end('completion');
+    if (this.options.failFast && this.findings.with('confirmed').length > 0) await this.end('completion');
   }
 
   /** Plans nothing if the operator fails without any fault. */

@@ -95,7 +95,7 @@ async function firstFinding(
   return updates.barren[0] ? recovery.checkCorrection(updates.barren[0]) : undefined;
 }
 
-/** The trial goes on afterwards, so that this hides no finding which fails a run without `--strict`. */
+/** The trial goes on afterwards, so that this hides no graver finding. */
 async function checkServices(
   { context, rest, verdict }: TrialParts,
   sample: EditedSample,
@@ -110,6 +110,5 @@ async function checkServices(
   context.record.remark({
     headline: `${key} selects no pod`,
     detail: 'It did before the change. Now no pod has the labels of its selector.',
-    needsStrict: true,
   });
 }

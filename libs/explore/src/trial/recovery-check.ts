@@ -29,7 +29,6 @@ export class RecoveryCheck {
     return {
       headline: `${this.sample.original.key} keeps ${stale()[0]} after a revert`,
       detail: 'Its spec, its pods and all other objects are as they were before the change.',
-      needsStrict: true,
     };
   }
 
@@ -55,7 +54,6 @@ export class RecoveryCheck {
       headline: `${differences[0].key} is still missing when the spec is corrected`,
       detail: `Created correctly → corrected later:\n${differencesText(differences)}`,
       differences,
-      needsStrict: true,
     };
   }
 

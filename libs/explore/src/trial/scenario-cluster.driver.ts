@@ -57,7 +57,7 @@ async function startOn(
   const { deployed, operands, kubernetesVersion: version } = scenario;
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const pod = deployed && new OperatorPod(deployed, directory, hostEnv());
+  const pod = deployed && new OperatorPod(deployed, directory, hostEnv(scenario));
   // Pods are simulated on purpose.
   const ofNodes = scenario.nodes === 0 && !deployed ? {} : ({ kubelet: { runChecks: 'off' } } as const);
   // Samples request production sizes.

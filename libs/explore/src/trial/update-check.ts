@@ -64,7 +64,6 @@ export class UpdateCheck {
     record.remark({
       headline: `the operator tries to change an immutable field of ${refused.key}`,
       detail: `${refused.message}\nReplace the object, or reject the update: by validation, a condition or a Warning Event.`,
-      needsStrict: true,
     });
   }
 

@@ -95,7 +95,7 @@ export class Verdict {
     const { expectations, scenario, record } = this.context;
     if (expectations ? this.isComparable : scenario.steps[record.step]?.check || !this.isDisconnected)
       return failed(problem);
-    if (this.isBehindStuckBaseline(problem)) return failed({ ...problem, needsStrict: true });
+    if (this.isBehindStuckBaseline(problem)) return failed(problem);
     return { kind: 'unjudged', finding: this.failedCheck() };
   }
 
@@ -128,7 +128,6 @@ export class Verdict {
     record.remark({
       headline: `the operator defines ${names.join(', ')} more than once in a ${object.kind}`,
       detail: `A container of ${key} has different values for one environment variable. Only the last counts, and a patch or apply may drop it.`,
-      needsStrict: true,
     });
   }
 

@@ -46,7 +46,6 @@ export class WriteLoops {
       record.remark({
         headline: `the operator writes ${key} in an endless loop`,
         detail: `It sends "${write}" about every ${formatDuration(Math.round(interval))}, and stops while it gets no watch events: each write triggers the next.\nWrite only what differs, and keep the fields that others have set.`,
-        needsStrict: true,
       });
       for (const other of this.times.keys()) this.examined.add(other);
       return;

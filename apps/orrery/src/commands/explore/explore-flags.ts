@@ -28,6 +28,11 @@ export const exploreFlags = {
   deployment: { value: 'NAME[/CONTAINER]', about: "the operator's, if there are several" },
   values: { value: 'FILE', multiple: true, about: 'values for the chart; repeatable' },
   set: { value: 'KEY=VALUE', multiple: true, about: 'a value for the chart; repeatable' },
+  'inherit-env': {
+    value: 'LIST',
+    multiple: true,
+    about: "variables that the operator gets from this shell, besides the toolchains'; repeatable",
+  },
   ...localBinaryFlags,
   ...containerFlags,
   manifests: {
@@ -48,9 +53,12 @@ export const exploreFlags = {
   only: { value: 'LIST', about: 'only these kinds of trials: kill-after-write,field' },
   without: { value: 'LIST', about: 'all kinds of trials but these' },
   shard: { value: 'I/N', about: 'run only part I of N of the trials, such as 2/4' },
-  strict: { about: 'fail for every kind of finding, and with 3 if the run is inconclusive' },
-  'require-core': { about: 'the run is inconclusive unless its core plan completes; implies --strict' },
-  accepted: { value: 'FILE', about: 'known findings that do not fail the run; implies --strict' },
+  strict: {
+    isOnByDefault: true,
+    about: 'exit with 3 if the run is inconclusive (default; with --strict=false it only warns)',
+  },
+  'require-core': { about: 'the run is inconclusive unless its core plan completes' },
+  accepted: { value: 'FILE', about: 'known findings that do not fail the run' },
   'fail-fast': { about: 'stop after the first finding' },
   seed: { value: 'NUMBER', default: '1', about: 'decides the mixes of faults' },
   'quiet-period': {
@@ -67,7 +75,17 @@ export const exploreFlags = {
 
 export const exploreFlagGroups: FlagGroups<typeof exploreFlags> = {
   'Common options': ['steps', 'budget', 'replay', 'output', 'kubernetes-version'],
-  'Run the operator': ['deploy', 'deployment', 'manifests', 'values', 'set', 'run', 'run-env', 'run-mode'],
+  'Run the operator': [
+    'deploy',
+    'deployment',
+    'manifests',
+    'values',
+    'set',
+    'inherit-env',
+    'run',
+    'run-env',
+    'run-mode',
+  ],
   'Real containers': ['containers', 'image-archive', 'runtime-config'],
   CI: ['require-core', 'strict', 'accepted', 'junit', 'shard', 'fail-fast'],
   Trials: ['only', 'without', 'seed', 'jobs', 'quiet-period', 'requeue-wait', 'timeout'],

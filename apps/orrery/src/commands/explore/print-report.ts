@@ -1,17 +1,17 @@
-import { closingLinesOf, type ExploreReport, failsRun, summaryOf } from '@orrery/explore';
+import { closingLinesOf, type ExploreReport, summaryOf } from '@orrery/explore';
 import { plain } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import type { exploreFlags } from './explore-flags.ts';
 
 type ExploreCall = Call<typeof exploreFlags>;
 
-/** Without one of these flags, an inconclusive run only warns. An accepted finding can keep all trials from running. */
+/** Whether an inconclusive run fails. `--require-core` has no other way to fail one. */
 export function isStrict({ values }: ExploreCall): boolean {
-  return values.strict || values['require-core'] || values.accepted !== undefined;
+  return values.strict !== false || values['require-core'];
 }
 
 export function exitCodeOf(call: ExploreCall, { verdict, findings }: ExploreReport): number {
-  if (findings.some((finding) => failsRun(finding, isStrict(call)))) return 1;
+  if (findings.length > 0) return 1;
   return verdict === 'inconclusive' && isStrict(call) ? 3 : 0;
 }
 
@@ -31,10 +31,6 @@ export function warnIfInconclusive(call: ExploreCall, report: ExploreReport): vo
   const { verdict, inconclusive } = report;
   const { terminal } = call;
   for (const reason of inconclusive) terminal.warn(plain(reason));
-  if (verdict === 'inconclusive' && !isStrict(call))
-    terminal.warn('this run is not a pass; with --strict it exits with 3');
-  if (verdict === 'failed' && exitCodeOf(call, report) === 0)
-    terminal.warn(
-      'this run is not a pass; with --strict a missed update, like any other finding, makes it exit with 1',
-    );
+  if (verdict !== 'inconclusive' || call.values['require-core']) return;
+  terminal.warn(`this run is not a pass${isStrict(call) ? '; with --strict=false it exits with 0 all the same' : ''}`);
 }

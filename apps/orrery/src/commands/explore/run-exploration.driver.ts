@@ -10,6 +10,7 @@ import {
   type ExploreReport,
   FindingFiles,
   findingLinesOf,
+  findingPatterns,
   HostNeededError,
   junitOf,
   newFindingsText,
@@ -25,6 +26,7 @@ import { ManifestError } from '@orrery/manifests';
 import { formatDuration, type Milliseconds, parseDurationWithDays, plainLines } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../../command-line/option-values.ts';
+import { ignoreInGit } from '../../host/git-ignore.driver.ts';
 import { releaseOptions } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { containersOf, workerProgramOf } from './container-choice.driver.ts';
@@ -41,7 +43,7 @@ const stopDuration: Milliseconds = 500;
 /** Between two lines of progress in a log. */
 const logInterval: Milliseconds = 15_000;
 
-/** Exits with 1 for findings, with 2 if the operator could not be explored, and with 3 if a strict run is inconclusive. */
+/** Exits with 1 for findings, with 2 if the operator could not be explored, and with 3 if the run is inconclusive. */
 export async function runExploration(call: ExploreCall): Promise<void> {
   const { values } = call;
   try {
@@ -79,6 +81,8 @@ async function explore(call: ExploreCall, deploy: DeployOptions | undefined): Pr
 }
 
 async function runUntilSignal(call: ExploreCall, exploration: Exploration): Promise<void> {
+  mkdirSync(call.values.output, { recursive: true });
+  ignoreInGit(call.values.output, findingPatterns);
   writeJunit(call, exploration.report);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
@@ -101,7 +105,17 @@ async function scenarioOf({ values, operands }: ExploreCall, deploy: DeployOptio
   };
   const { manifests = [], steps: stepsFile, replay: replayFile } = values;
   const containers = await containersOf(values);
-  return readScenario({ command: operands, timing, manifests, stepsFile, replayFile, deploy, containers });
+  const inheritedVariables = values['inherit-env']?.flatMap(listed);
+  return readScenario({
+    command: operands,
+    timing,
+    manifests,
+    stepsFile,
+    replayFile,
+    deploy,
+    containers,
+    inheritedVariables,
+  });
 }
 
 function explorationOf(call: ExploreCall, given: Scenario, mayUseHost: boolean): Exploration {
@@ -117,7 +131,6 @@ function explorationOf(call: ExploreCall, given: Scenario, mayUseHost: boolean):
     kinds: kindsOf(values),
     replay,
     mayUseHost,
-    isStrict: isStrict(call),
     requiresCore: values['require-core'],
     spareJobs: values.jobs === undefined ? spareJobs : 0,
     seed: wholeNumber('seed', values.seed, 0, 2 ** 31),
@@ -182,7 +195,7 @@ function replayCommand({ values, operands }: ExploreCall, plan: string): string 
   const changed = (['quiet-period', 'requeue-wait', 'timeout', 'output'] as const).filter(
     (flag) => values[flag] !== exploreFlags[flag].default,
   );
-  const flags = ([...deployFlagNames, 'manifests', 'steps', ...changed] as const).flatMap((flag) =>
+  const flags = ([...deployFlagNames, 'inherit-env', 'manifests', 'steps', ...changed] as const).flatMap((flag) =>
     [values[flag] ?? []].flat().flatMap((value) => [`--${flag}`, value]),
   );
   return ['orrery', 'explore', ...flags, '--replay', plan, '--', ...operands].map(quoted).join(' ');
