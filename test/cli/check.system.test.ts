@@ -20,12 +20,31 @@ it('prints the table that the guide shows, and exits with 1', async () => {
   expect([exitCode, stdout.slice(0, head.length), stdout.slice(-tail.length)]).toEqual([1, head, tail]);
 });
 
-it('reads standard input, prints JSON, and fails only on the chosen verdicts', async () => {
+it('reads standard input, prints JSON, and fails on every verdict unless some are chosen', async () => {
   write('old.json', { apiVersion: 'v1', kind: 'Endpoints', metadata: { name: 'old' } });
-  const { exitCode, stdout } = await check('- --kubernetes-version 1.35,1.37 --json < old.json');
+  const { exitCode, stdout, stderr } = await check('- --kubernetes-version 1.35,1.37 --json < old.json');
   const findings = [{ verdict: 'deprecated', versions: ['1.35', '1.37'] }];
-  expect([exitCode, JSON.parse(stdout)]).toMatchObject([0, { objects: [{ name: 'old', findings }] }]);
-  expect((await check('old.json --kubernetes-version 1.35 --fail-on deprecated')).exitCode).toBe(1);
+  expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { objects: [{ name: 'old', findings }] }]);
+  expect((await check(`old.json --kubernetes-version 1.35 ${/--fail-on \S+/.exec(stderr)}`)).exitCode).toBe(0);
+});
+
+it.each([
+  [
+    'server-side apply rejects',
+    {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'a' },
+      spec: { containers: [{ name: 'a', image: 'a', env: [{ name: 'A' }, { name: 'A' }] }] },
+    },
+  ],
+  ['the input has no CRD', { apiVersion: 'example.com/v1', kind: 'Note', metadata: { name: 'a' } }],
+])('fails where %s, also into a closed pipe', async (message, object) => {
+  write('one.json', object);
+  const line = 'one.json --kubernetes-version 1.35';
+  expect(await check(line)).toMatchObject({ exitCode: 1, stdout: expect.stringContaining(message) });
+  const piped = await user.start('sh', '-c', `{ "$ORRERY" check ${line} 2>&1; echo $? >&2; } | true`).ended;
+  expect(piped.stderr).toBe('1\n');
 });
 
 it('applies --runtime-config to the versions that have the API', async () => {
@@ -53,7 +72,7 @@ it("warns of an object that is defined twice, and names Helm's templates", async
     `---\n# Source: shop/templates/${file}\napiVersion: v1\nkind: Secret\nmetadata: {name: a}\n`;
   writeFileSync(join(user.home, 'twice.yaml'), document('a.yaml') + document('b.yaml'));
   expect(await check('- --kubernetes-version 1.35 < twice.yaml')).toMatchObject({
-    exitCode: 0,
+    exitCode: 1,
     stdout: expect.stringMatching(
       /from shop\/templates\/b.yaml\)\n +warning on 1.35: also defined in .*templates\/a.yaml/,
     ),

@@ -15,7 +15,7 @@ import { checkVersion } from './version-check.ts';
 
 /** Exits with 1 for the findings of `--fail-on`, and with 2 if the input cannot be read. */
 export async function check({ values, operands, terminal }: Call<typeof checkFlags>): Promise<void> {
-  const failing = listed(values['fail-on']).map((verdict) => oneOf('fail-on', verdict, verdicts));
+  const failing = listed(values['fail-on'] ?? verdicts.join()).map((verdict) => oneOf('fail-on', verdict, verdicts));
   const shared = {
     ...releaseOptions({ 'feature-gates': values['feature-gates'] }),
     runtimeConfig: listed(values['runtime-config']),
@@ -58,8 +58,13 @@ export async function check({ values, operands, terminal }: Call<typeof checkFla
   terminal.progress('');
   const report = checkReport(results);
   terminal.result(report, reportText(report, terminal.paint));
-  if (report.objects.some(({ findings }) => findings.some(({ verdict }) => failing.includes(verdict))))
-    process.exitCode = 1;
+  const shown = new Set(report.objects.flatMap(({ findings }) => findings.map(({ verdict }) => verdict)));
+  if (!failing.some((verdict) => shown.has(verdict))) return;
+  process.exitCode = 1;
+  if (values['fail-on'] === undefined && !shown.has('rejected') && !shown.has('dropped'))
+    terminal.warn(
+      `to accept these findings, add --fail-on ${verdicts.filter((verdict) => !shown.has(verdict)).join()}`,
+    );
 }
 
 /** `-f` is Helm's after a chart, and otherwise kubectl's. */

@@ -1,5 +1,6 @@
 import type { Flags } from '../../command-line/command.ts';
 import { clusterFlags, releaseFlags } from '../../options/up-flags.ts';
+import { verdicts } from './finding.ts';
 
 export const checkFlags = {
   ...releaseFlags,
@@ -26,7 +27,6 @@ export const checkFlags = {
   },
   'fail-on': {
     value: 'LIST',
-    default: 'rejected,dropped',
-    about: 'exit with 1 for these: rejected, dropped, deprecated, warning, suspect, skipped',
+    about: `exit with 1 only for some of ${verdicts.join(', ')} (default: all)`,
   },
 } satisfies Flags;
