@@ -1,6 +1,7 @@
 import { UsageError } from '@orrery/cluster/basics';
 import type { Flags, Values } from '../../command-line/command.ts';
 import { listed, wholeNumber } from '../../command-line/option-values.ts';
+import { bumpRevision } from '../../data-directory/revision-bump.ts';
 
 export interface RestoreChoices {
   /** All members of the new cluster. */
@@ -23,7 +24,11 @@ export const snapshotFlags = { 'skip-hash-check': { about: 'accept a database wi
 export const restoreFlags = {
   members: { value: 'LIST', default: 'storage-1', about: 'all members of the new cluster' },
   member: { value: 'NAME', about: 'restore only this member, into the --data directory' },
-  'bump-revision': { value: 'N', default: '0', about: 'skip this many revisions, which the old cluster may have used' },
+  'bump-revision': {
+    value: 'N',
+    default: String(bumpRevision),
+    about: 'skip this many revisions, which the old cluster may have used; 0 continues with the next one',
+  },
   ...snapshotFlags,
 } satisfies Flags;
 
@@ -40,6 +45,11 @@ export function restoreChoices(values: Values<typeof restoreFlags>): RestoreChoi
   if (member !== undefined && !members.includes(member)) {
     throw new UsageError(`--member must be one of --members ${members.join()}, not "${member}"`);
   }
-  const bumpRevision = wholeNumber('bump-revision', values['bump-revision'], 0, BUMP_REVISION_MAX);
-  return { members, ...(member !== undefined && { member }), bumpRevision, skipHashCheck: values['skip-hash-check'] };
+  const bump = wholeNumber('bump-revision', values['bump-revision'], 0, BUMP_REVISION_MAX);
+  return {
+    members,
+    ...(member !== undefined && { member }),
+    bumpRevision: bump,
+    skipHashCheck: values['skip-hash-check'],
+  };
 }
