@@ -67,7 +67,7 @@ it('orrery why lists a service that is not healthy, and its exit code stays', as
   expect(outcome.stdout).not.toContain('No problems found');
 });
 
-it('status and why name a dead webhook with a URL, which fails only the check with --all', async () => {
+it('status and why name a dead webhook with a URL, which fails the check', async () => {
   const api = new HttpApiClient(readKubeconfigFile(join(cluster.data, 'kubeconfig')), new SystemTimers());
   const webhook = {
     name: 'gone.example.org',
@@ -82,13 +82,13 @@ it('status and why name a dead webhook with a URL, which fails only the check wi
     const write = () => api.create(ConfigMap, { metadata: { namespace: 'default', generateName: 'blocked-' } });
     await eventually('a write fails', async () => (await write().catch(() => undefined)) === undefined);
     const named = expect.stringContaining('gone blocks writes of configmaps');
-    expect(await cluster.orrery('status', '--check')).toMatchObject({ exitCode: 0, stderr: named });
-    expect(await cluster.orrery('status', '--check', '--all')).toMatchObject({ exitCode: 1, stderr: named });
+    expect(await cluster.orrery('status', '--check', '--all=false')).toMatchObject({ exitCode: 0, stderr: named });
+    expect(await cluster.orrery('status', '--check')).toMatchObject({ exitCode: 1, stderr: named });
     expect(succeeded(await cluster.orrery('why')).match(/gone blocks writes/g)).toHaveLength(1);
   } finally {
     await api.delete(ValidatingWebhookConfiguration, key).finally(() => api.close());
   }
-  expect(await cluster.orrery('status', '--check', '--all')).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(await cluster.orrery('status', '--check')).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
 describe('a wait that reaches its deadline', () => {
@@ -117,7 +117,7 @@ describe('a wait that reaches its deadline', () => {
   });
 });
 
-it('down and up keep a healthy registry log, by which a restored storage skips the revisions that were used', async () => {
+it('a restored storage skips a billion revisions, or else those in the registry log, which down and up keep', async () => {
   const revision = async () => (await rows()).find(({ instance }) => instance === 'storage-1')?.revision ?? 0;
   const backup = join(cluster.data, 'backup.db');
   succeeded(await cluster.orrery('storage', 'backup', backup));
@@ -127,10 +127,10 @@ it('down and up keep a healthy registry log, by which a restored storage skips t
     succeeded(await cluster.orrery('storage', 'restore', backup, ...options));
     await up();
   };
-  await restore('--bump-revision', '1000000');
-  await eventually('the log is there', async () => ((await broker()).revision ?? 0) > 1_000_000);
   await restore();
-  await eventually('the revisions are skipped', async () => (await revision()) > 1_000_000);
+  await eventually('the log is there', async () => ((await broker()).revision ?? 0) > 1_000_000_000);
+  await restore('--bump-revision', '0');
+  await eventually('the revisions are skipped', async () => (await revision()) > 1_000_000_000);
 });
 
 it('down and up bring back a cluster whose broker cannot start on its data', async () => {

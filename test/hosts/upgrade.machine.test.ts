@@ -30,7 +30,7 @@ function changeSpec(fields: object, flag = ''): Promise<string> {
 
 beforeAll(async () => {
   await network.start();
-  await server.up('--node-ip', server.address);
+  await server.up('--node-ip', server.address, '--pod-traffic=routed');
   await worker.shell(`${await server.shell('orrery token create')} --processes`);
   await worker.shell(`package=$(dirname "$(readlink -f "$(command -v orrery)")")/..
     mkdir -p build/dist/programs; cp "$package/package.json" build; cp "$package"/dist/programs/*.*js build/dist/programs`);
@@ -77,16 +77,19 @@ it('returns to the former build where the new one does not start', async () => {
   await server.shell(retried('orrery status --check --all > /dev/null 2>&1'));
 });
 
-it("shows a single server's lost worker, without failing --check or changing the JSON", async () => {
+it("shows a single server's lost worker, which --all=false leaves out of the check and the JSON", async () => {
   await worker.cutPower();
 
-  const [text, json] = await Promise.all([server.shell('orrery status --check'), server.shell('orrery status --json')]);
+  const [text, json] = await Promise.all([
+    server.shell('orrery status --check --all=false'),
+    server.shell('orrery status --json --all=false'),
+  ]);
   expect(text).toContain(`(${worker.address}) is unreachable`);
   expect(json).not.toContain(worker.nodeName);
 });
 
-it('fails --check --all for that worker, and has it in the JSON', async () => {
-  const { exitCode, stdout, stderr } = await server.orrery('status', '--check', '--all', '--json');
+it('fails --check for that worker, and has it in the JSON', async () => {
+  const { exitCode, stdout, stderr } = await server.orrery('status', '--check', '--json');
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining(`not healthy: ${worker.nodeName}`)]);
   expect(JSON.parse(stdout)).toContainEqual(expect.objectContaining({ host: worker.nodeName, healthy: false }));
 });

@@ -36,7 +36,14 @@ export class ProcessCluster {
   private client: HttpApiClient | undefined;
 
   async up(...options: string[]): Promise<void> {
-    await this.cluster.up('--containers', 'simulated', '--processes', ...options);
+    await this.cluster.up(
+      '--containers',
+      'simulated',
+      '--processes',
+      '--node-processes=separate',
+      '--restart-unresponsive=off',
+      ...options,
+    );
     this.client ??= this.connected();
   }
 
@@ -62,9 +69,9 @@ export class ProcessCluster {
     return JSON.parse(succeeded(await this.cluster.orrery('status', '--json'))) as UnitLine[];
   }
 
-  /** `orrery status --check`: the rows that are not healthy, or `undefined` where it exits with 0. */
+  /** The rows of `orrery status` that are not healthy, or `undefined` where it exits with 0. */
   async check(): Promise<string | undefined> {
-    const { exitCode, stdout, stderr } = await this.cluster.orrery('status', '--check');
+    const { exitCode, stdout, stderr } = await this.cluster.orrery('status', '--check', '--all=false');
     if (exitCode === 0) return undefined;
     return [stderr.trim(), ...stdout.split('\n').filter((row) => row.includes('unhealthy'))].join('\n');
   }

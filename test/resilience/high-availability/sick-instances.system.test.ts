@@ -15,8 +15,7 @@ jest.setTimeout(180_000);
 const cluster = new CommandLineCluster();
 const responses = join(cluster.data, 'responses');
 const orrery = (line: string) => cluster.orrery(...line.split(' '));
-const untilHealthy = () =>
-  eventually('all is healthy', async () => (await orrery('status --check --all')).exitCode === 0);
+const untilHealthy = () => eventually('all is healthy', async () => (await orrery('status --check')).exitCode === 0);
 let processIds: Record<string, number>;
 
 function serviceFlag(name: string, call: string): string {
@@ -48,7 +47,7 @@ beforeAll(async () => {
     serviceFlag('teller', 'teller()'),
     serviceFlag('customer', `customer(${JSON.stringify(responses)})`),
   ];
-  await cluster.up('--topology=ha', '--containers=simulated', ...without, ...services);
+  await cluster.up('--topology=ha', '--containers=simulated', '--restart-unresponsive=off', ...without, ...services);
   const rows: { instance: string; processId: number }[] = JSON.parse(succeeded(await orrery('status --json')));
   processIds = Object.fromEntries(rows.map(({ instance, processId }) => [instance, processId]));
 });
@@ -113,11 +112,14 @@ it('a frozen API server is named, and costs no leader its Lease', async () => {
   ).toHaveLength(20);
 });
 
-it('a skewed clock is named, and fails only the check with --all', async () => {
+it('a skewed clock is named, and fails the check', async () => {
   const injected = orrery('chaos inject clock-skew instance=teller-1 duration=12s');
   await untilNamed('ClockSkew teller-1');
-  expect(await orrery('status --check')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('300 s ahead') });
-  expect(await orrery('status --check --all')).toMatchObject({
+  expect(await orrery('status --check --all=false')).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining('300 s ahead'),
+  });
+  expect(await orrery('status --check')).toMatchObject({
     exitCode: 1,
     stderr: expect.stringContaining('not healthy: teller-1'),
   });

@@ -5,7 +5,7 @@ import { examineHosts, judgeHosts } from '../../channels/hosts/examine-cluster.t
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { serverDifferences } from './server-differences.ts';
 
-/** What `orrery status` warns of, and the names for which `--check --all` fails. `isThorough` checks all webhooks, also if no call has failed. Never rejects. */
+/** What `orrery status` warns of, and the names for which `--check` fails. `isThorough` checks all webhooks, also if no call has failed. Never rejects. */
 export async function checkServices(
   cluster: Cluster,
   isThorough: boolean,

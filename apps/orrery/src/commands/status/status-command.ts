@@ -15,8 +15,9 @@ import { clusterStatus, hostSection, statusTable } from './status-table.ts';
 
 class UnhealthyError extends Error {
   override readonly name = 'UnhealthyError';
-  constructor(names: readonly string[]) {
-    super(`not healthy: ${[...new Set(names)].join(', ') || 'the cluster is still starting'}`);
+  constructor(names: readonly string[], failsAnyway: boolean) {
+    const advice = failsAnyway ? '' : "; --all=false checks only the servers' own services";
+    super(`not healthy: ${[...new Set(names)].join(', ') || 'the cluster is still starting'}${advice}`);
   }
 }
 
@@ -25,15 +26,20 @@ export const statusCommand = onRunningCluster({
   operands: ['[CLUSTER]'],
   summary: "show each service's process, health, version, role and lag, on every host",
   flags: {
-    check: { about: 'exit with 1 unless everything is running and healthy' },
-    all: { about: "--check and --json also cover a single server's workers, and --check all that status warns of" },
+    check: { about: 'exit with 1 unless every host and service is healthy, and nothing blocks writes' },
+    all: {
+      isOnByDefault: true,
+      about:
+        "--check covers all that status warns of (default)\nwith --all=false, only the rows of the table, without a single server's workers",
+    },
   },
   run: async ({ values, operands, terminal }) => {
     const cluster = chosenCluster(values, operands[0]);
     const { adminSocket, root } = cluster;
+    const coversAll = values.all !== false;
     const hosts = new ClusterHosts(root);
     const checked = import('./service-check.ts').then(({ checkServices }) =>
-      checkServices(cluster, values.all === true),
+      checkServices(cluster, coversAll && values.check),
     );
     const warnOfServices = async () => {
       for (const line of (await checked).warnings) terminal.warn(line);
@@ -50,7 +56,7 @@ export const statusCommand = onRunningCluster({
     const units = options?.rootless ? await withHostProcessIds(root, reported) : reported;
     units.push(...fullDisks(root));
     const { all, judged: usual } = clusterStatus(hosts, units, surveyed);
-    const judged = values.all ? all : usual;
+    const judged = coversAll ? all : usual;
     const byService = Map.groupBy(consumers, ({ service }) => service);
     const detailed = judged.map((unit) => ({ ...unit, consumers: byService.get(unit.service) }));
     const sections = [
@@ -68,12 +74,12 @@ export const statusCommand = onRunningCluster({
     for (const warning of mappingWarnings(run)) terminal.warn(warning);
     if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
     const unhealthy = judged.filter(({ healthy }) => !healthy).map(({ instance }) => instance);
-    if (values.all) unhealthy.push(...(await checked).names);
     const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
-    if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
     // Without NATS servers of our own, the account may merely lack a permission.
     const hasOwnNats = units.some(({ service }) => service === 'nats');
-    const isUnreadable = unreadable.length > 0;
-    if (values.check && isUnreadable && (values.all || hasOwnNats)) throw new UnhealthyError(['the event streams']);
+    const failsAnyway = !hasServices || usual.some(({ healthy }) => !healthy) || (hasOwnNats && unreadable.length > 0);
+    if (coversAll) unhealthy.push(...(await checked).names);
+    if (unreadable.length > 0 && (coversAll || hasOwnNats)) unhealthy.push('the event streams');
+    if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy, failsAnyway);
   },
 });

@@ -46,7 +46,7 @@ function healthText({ state, healthy, message }: UnitStatus): string {
   return healthy ? 'healthy' : `unhealthy: ${message}`;
 }
 
-/** The instances of `all` hosts, and those that exit codes and JSON cover: with a single server, only its own. */
+/** The instances of `all` hosts, and those that `--all=false` covers: with a single server, only its own. */
 export function clusterStatus(
   hosts: ClusterHosts,
   reported: readonly UnitStatus[],
