@@ -91,6 +91,21 @@ describe('an imported cluster', () => {
     expect((await create(30081)).spec.ports?.[0]?.nodePort).toBe(30081);
   });
 
+  it('masks the values of environment variables unless asked, and no workload rolls out for that', async () => {
+    const env = '"env":[{"name":"PASSWORD","value":"hunter2"}],';
+    const objects: Json[] = JSON.parse(JSON.stringify(foreignWorkloads()).replace(/(?<="containers":\[\{)/g, env));
+    const [deployment] = objects.filter(({ kind }) => kind === 'Deployment');
+    deployment.metadata.annotations = { ...deployment.metadata.annotations, applied: JSON.stringify(deployment) };
+    expect(textOf(imported(objects, { keepEnv: true }))).toContain('hunter2');
+    expect(textOf(imported(objects))).not.toContain('hunter2');
+
+    cluster = await startQuietCluster({ from: imported(objects) });
+    await cluster.time.advance('1m');
+    const pods = await shopPods();
+    expect(factsOf(pods)).toEqual(factsOf(podsIn(objects)));
+    expect(pods[0].spec.containers[0].env).toEqual([{ name: 'PASSWORD', value: '(masked 1)' }]);
+  });
+
   it('has no values of Secrets and no webhooks, unless asked', async () => {
     const data = { token: btoa('hunter2') };
     const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': '{"stringData":{"token":"former"}}' };

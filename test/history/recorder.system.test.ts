@@ -2,11 +2,11 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
-import { ConfigMap, isEncrypted, Secret } from '@orrery/api/objects';
+import { ConfigMap, isEncrypted, Pod, Secret } from '@orrery/api/objects';
 import { serviceUsers } from '@orrery/bus';
 import { busServices } from '@orrery/cluster';
 import { Reconciler } from '@orrery/controller';
-import { type History, objectOf, openRecording } from '@orrery/history';
+import { type History, objectOf, openRecording, saveRecording } from '@orrery/history';
 import { type TestCluster, type TestClusterOptions, testReconciler } from '@orrery/testing';
 import { startQuietCluster } from '../support/quiet-cluster.ts';
 
@@ -178,6 +178,38 @@ it('exports one private file with the same changes, and masked Secrets', async (
   await expect(cluster.saveRecording(join(file, 'below'))).rejects.toThrow(/cannot write the recording/);
   await expect(openRecording(join(directory, 'none'))).rejects.toThrow(/no such file/);
   await expect(openRecording(directory)).rejects.toThrow(/contains no Orrery recording/);
+});
+
+it('exports which environment variables have changed, but not their values', async () => {
+  await start();
+  const podWith = (name: string, password: string) => {
+    const env = [
+      { name: 'USER', value: 'jane' },
+      { name: 'PASSWORD', value: password },
+    ];
+    return cluster.api.create(Pod, {
+      metadata: { namespace: 'default', name },
+      spec: { containers: [{ name, image: 'a', env }] },
+    });
+  };
+  await podWith('a', 'hunter2');
+  const revision = Number((await podWith('b', 'hunter3')).metadata.resourceVersion);
+  const valuesIn = async (file: string) => {
+    const pods = await (await openRecording(file)).objectsAt(revision, { resource: 'pods' });
+    return pods.map((pod) => (objectOf(pod) as Pod).spec.containers[0]?.env?.map(({ value }) => value));
+  };
+
+  await cluster.saveRecording(join(directory, 'masked'));
+  await saveRecording(await cluster.recording(), join(directory, 'kept'), { keepEnv: true });
+
+  expect(await valuesIn(join(directory, 'masked'))).toEqual([
+    ['(masked 1)', '(masked 2)'],
+    ['(masked 1)', '(masked 3)'],
+  ]);
+  expect(await valuesIn(join(directory, 'kept'))).toEqual([
+    ['jane', 'hunter2'],
+    ['jane', 'hunter3'],
+  ]);
 });
 
 describe('a failure saves the recording', () => {

@@ -1,4 +1,5 @@
 export * from './diff.ts';
+export { EnvMask } from './env-mask.ts';
 export { changeOf } from './events.ts';
 export * from './field-changes.ts';
 export * from './history.ts';

@@ -1,4 +1,5 @@
 import type { CustomResourceDefinition, Secret } from '@orrery/api/objects';
+import { EnvMask } from '@orrery/history';
 import { type ImportedObjects, type Notes, objectsOf } from './imported-object.ts';
 
 /** Validation wants JSON under these keys. */
@@ -27,6 +28,12 @@ export function blankSecrets(objects: ImportedObjects, notes: Notes): void {
     delete secret.stringData;
     notes.add('Secrets with placeholder values');
   }
+}
+
+/** In pods and in all templates alike, so that no workload rolls out. */
+export function blankEnv(objects: ImportedObjects, notes: Notes): void {
+  const mask = new EnvMask();
+  for (const object of objects.values()) if (mask.apply(object)) notes.add('objects with masked environment variables');
 }
 
 /** Removes whatever would make the API server call another server. */

@@ -15,7 +15,7 @@ import {
 import { formatTime, type Milliseconds } from '@orrery/runtime';
 import type { Snapshot } from '../snapshot/snapshot-file.ts';
 import { coverageOf } from './coverage.ts';
-import { blankSecrets, disableWebhooks, webhookKinds } from './disarm.ts';
+import { blankEnv, blankSecrets, disableWebhooks, webhookKinds } from './disarm.ts';
 import { latestTime } from './dump-time.ts';
 import { failureRules, holdUnschedulable } from './failure-rules.ts';
 import { ImportDecoder } from './import-decoder.ts';
@@ -42,8 +42,10 @@ import { dropMissingOwners, separateUids, uidFor } from './uids.ts';
 
 /** How a dump becomes a snapshot. */
 export interface ImportOptions extends ReleaseChoice {
-  /** Copies the values of Secrets. Default: placeholders. */
+  /** Copies the values of Secrets and of environment variables. Default: placeholders. */
   readonly keepSecrets?: boolean | undefined;
+  /** Copies only the values of environment variables. */
+  readonly keepEnv?: boolean | undefined;
   /** Also APIServices and conversion webhooks. */
   readonly keepWebhooks?: boolean | undefined;
   /** Lets `ClusterSnapshot.fromDump` skip invalid objects and unreadable files. The command always does, and reports them. */
@@ -139,6 +141,7 @@ class ImportPlan {
     if (guessed.length > 0) this.incomplete.add('CustomResourceDefinition');
     for (const source of others) this.add(source);
     if (!options.keepSecrets) blankSecrets(objects, notes);
+    if (!options.keepSecrets && !options.keepEnv) blankEnv(objects, notes);
     if (!options.keepWebhooks) disableWebhooks(objects, notes);
     this.throwProblems();
     separateUids(objects, notes);

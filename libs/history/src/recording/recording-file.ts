@@ -1,4 +1,5 @@
 import { registryv1 } from '@orrery/proto';
+import { EnvMask } from '../env-mask.ts';
 import { type Event, eventOf } from '../events.ts';
 import { type Change, type History, HistoryError, type Moment, type ObjectVersion, type Span } from '../history.ts';
 import { isSecret, maskSecrets, objectOf } from '../mask-secrets.ts';
@@ -48,14 +49,23 @@ export async function readRecordingFile(name: string, file: ByteSource & { reado
   return new SegmentHistory(segments.reverse(), source, { list: async () => requestLogs });
 }
 
+export interface RecordingOptions {
+  /** Saves the values of environment variables. Default: they are masked. */
+  readonly keepEnv?: boolean | undefined;
+}
+
 /** Writes all of `history` to an empty file, with Secret values masked, and returns what the file covers. */
-export async function writeRecordingFile(history: History, file: SegmentFile): Promise<Span> {
+export async function writeRecordingFile(
+  history: History,
+  file: SegmentFile,
+  { keepEnv }: RecordingOptions = {},
+): Promise<Span> {
   const recorded = await history.operations();
   const span = await history.span();
   // After the span, so that the request logs cover its end.
   const operations = await encodeOperations(history, recorded);
   await file.append(operations ? Buffer.concat([operationsSignature, operations]) : signature);
-  const output = new Export(history, file);
+  const output = new Export(history, file, keepEnv ? undefined : new EnvMask());
   for (const range of rangesOf(span)) await output.copy(range);
   return output.finish();
 }
@@ -67,10 +77,12 @@ class Export {
   constructor(
     private readonly history: History,
     private readonly file: SegmentFile,
+    private readonly env: EnvMask | undefined,
   ) {}
 
   async copy({ first, last }: Range): Promise<void> {
-    let writer = await this.startSegment(first, [(await this.history.objectsAt(first.revision)).map(masked)]);
+    const objects = await this.history.objectsAt(first.revision);
+    let writer = await this.startSegment(first, [objects.map((version) => masked(version, this.env))]);
     while (writer.last.revision < last.revision) {
       const after = writer.last.revision;
       const changes = await this.history.changes({ after, upTo: last.revision, limit: pageSize });
@@ -78,7 +90,7 @@ class Export {
       const { first: oldest } = await this.history.span();
       if (oldest.revision > last.revision) return;
       if (oldest.revision > after) return this.copy({ first: oldest, last });
-      for (const event of denseEvents(writer.last, changes, changes.length < pageSize ? last : undefined)) {
+      for (const event of denseEvents(writer.last, changes, changes.length < pageSize ? last : undefined, this.env)) {
         if (writer.isFull) writer = await this.startSegment(writer.last, writer);
         writer.add(event);
         if (writer.hasFullBlock) await writer.flush();
@@ -104,19 +116,27 @@ class Export {
 }
 
 /** One event for each revision behind `after`, up to `end` or the last change. Revisions that changed no object get the next known time. */
-function* denseEvents(after: Moment, changes: readonly Change[], end: Moment | undefined): Generator<Event> {
+function* denseEvents(
+  after: Moment,
+  changes: readonly Change[],
+  end: Moment | undefined,
+  env: EnvMask | undefined,
+): Generator<Event> {
   let revision = after.revision + 1;
   const empty = (commitTimeMs: number) => registryv1.Event.fromPartial({ revision, commitTimeMs });
   for (const change of changes) {
     for (; revision < change.revision; revision++) yield empty(change.timeMs);
-    yield masked(change);
+    yield masked(change, env);
     revision++;
   }
   for (; end && revision <= end.revision; revision++) yield empty(end.timeMs);
 }
 
-function masked(version: ObjectVersion): Event {
-  if (!isSecret(version)) return eventOf(version);
+function masked(version: ObjectVersion, env: EnvMask | undefined): Event {
+  if (!isSecret(version)) {
+    const object = env && objectOf(version);
+    return eventOf(env?.apply(object) ? { ...version, object: Buffer.from(JSON.stringify(object)) } : version);
+  }
   const secret = objectOf(version);
   const object = secret ? Buffer.from(JSON.stringify(maskSecrets(version, secret))) : maskedCiphertext;
   return eventOf({ ...version, object });

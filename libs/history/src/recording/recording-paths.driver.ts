@@ -6,7 +6,7 @@ import { OperationFiles } from '../operations/operation-files.ts';
 import { RequestLogFile } from '../requests/request-log-file.ts';
 import { damaged } from './frames.ts';
 import { isSegmentFile, segmentDirectory } from './recording.ts';
-import { readRecordingFile, writeRecordingFile } from './recording-file.ts';
+import { type RecordingOptions, readRecordingFile, writeRecordingFile } from './recording-file.ts';
 import { readSummary, type Segment } from './segment.ts';
 import { SegmentHistory } from './segment-history.ts';
 import { type SegmentFile, SegmentWriter } from './segment-writer.ts';
@@ -20,14 +20,14 @@ export async function openRecording(path: string): Promise<History> {
 }
 
 /** Exports `history` with Secret values masked, readable by its owner only, and returns what the file covers. A failure leaves `path` as it was. */
-export async function saveRecording(history: History, path: string): Promise<Span> {
+export async function saveRecording(history: History, path: string, options?: RecordingOptions): Promise<Span> {
   const disk = new FileDisk(dirname(path));
   const unfinished = `${basename(path)}.${process.pid}.partial`;
   try {
     const file = await disk.open(unfinished);
     try {
       await file.truncate(0);
-      const span = await writeRecordingFile(history, file).finally(() => file.close());
+      const span = await writeRecordingFile(history, file, options).finally(() => file.close());
       await disk.rename(unfinished, basename(path));
       return span;
     } finally {

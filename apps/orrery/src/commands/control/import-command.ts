@@ -31,7 +31,7 @@ export async function importCluster({ values, operands, terminal }: Call<typeof 
   const skipped = [...(live?.skipped.keys() ?? [])];
   const { snapshot, report } = planImport(
     input.sources,
-    { ...release, partial: true, keepSecrets, keepWebhooks },
+    { ...release, partial: true, keepSecrets, keepEnv: values['keep-env'], keepWebhooks },
     input,
   );
   const { kubernetesVersion } = report;

@@ -70,10 +70,10 @@ export const historyCommands: readonly Command[] = [
   onRunningCluster({
     name: 'recording save',
     operands: ['FILE'],
-    summary: "save a cluster's history as one file, with Secret values masked",
+    summary: "save a cluster's history as one file, with Secrets and environment variables masked",
     examples: ['orrery recording save run.orrery'],
-    flags: sourceFlags,
+    flags: { ...sourceFlags, 'keep-env': { about: 'save the values of environment variables' } },
     inDocker: { outputs: [0] },
-    run: async (call) => (await import('./history-queries.driver.ts')).save(call),
+    run: async (call) => (await import('./history-queries.driver.ts')).save(call, call.values['keep-env']),
   }),
 ];

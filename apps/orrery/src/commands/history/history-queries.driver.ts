@@ -28,10 +28,10 @@ export function printDiff(call: Call<typeof diffFlags>): Promise<void> {
 }
 
 /** `orrery recording save`. Nothing is decrypted for it. */
-export async function save(call: Call<typeof sourceFlags>): Promise<void> {
+export async function save(call: Call<typeof sourceFlags>, keepEnv: boolean): Promise<void> {
   const [file = ''] = call.operands;
   if (!existsSync(dirname(file))) throw new UsageError(`cannot write ${file}: there is no directory ${dirname(file)}`);
-  const span = await saveRecording((await openHistory(call)).history, file);
+  const span = await saveRecording((await openHistory(call)).history, file, { keepEnv });
   const { first, last } = span;
   const times = `${formatTime(first.timeMs)} to ${formatTime(last.timeMs)}`;
   call.terminal.result(
