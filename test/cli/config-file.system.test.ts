@@ -1,5 +1,5 @@
 /** @ordered @needs kubectl */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, jest } from '@jest/globals';
 import { parse } from 'yaml';
@@ -46,11 +46,12 @@ const config = {
   },
 };
 
+const kubeconfigOf = (name: string) => `--kubeconfig=.local/state/orrery/${name}/kubeconfig`;
+
 async function admitsPrivilegedPods(name: string): Promise<boolean> {
-  const kubeconfig = `--kubeconfig=.local/state/orrery/${name}/kubeconfig`;
   const { exitCode, stderr } = await user.start(
     kubectlPath(),
-    kubeconfig,
+    kubeconfigOf(name),
     'run',
     'root',
     '--image=app',
@@ -114,17 +115,113 @@ it('the next start reads the file again', async () => {
   await orrery('down first --remove');
 });
 
-it('the copies of a cluster from flags name what they drop, and keep it with --same-config', async () => {
-  await orrery('up flags --bus memory --without dashboard --admission-control-config-file admission.json');
-  await orrery('backup saved --name flags');
-  const dropped = /dropped .*--without, --admission-control-config-file: --same-config keeps them/;
-  expect((await outcome('fork plain --name flags')).stderr).toMatch(dropped);
-  expect(await admitsPrivilegedPods('plain')).toBe(true);
-  for (const name of ['plain', 'flags']) await orrery(`down ${name} --remove`);
-  rmSync(join(user.home, 'admission.json'));
+const password = btoa('made-up-password');
+const storedPassword = (name: string) =>
+  user.run(kubectlPath(), kubeconfigOf(name), 'get', 'secret', 'db', '-o=jsonpath={.data.password}');
 
-  expect((await outcome('restore saved --name bare')).stderr).toMatch(dropped);
-  expect((await outcome('restore saved --name again --same-config')).stderr).toBe('');
+/** The files of the user and of all clusters that have the Secret in plain text. */
+function leaks(): string[] {
+  return readdirSync(user.home, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .filter((path) => existsSync(path) && readFileSync(path).includes(password));
+}
+
+it('the snapshots and forks of a cluster from flags keep its encryption and admission', async () => {
+  write('keys.json', config.encryptionProviderConfig);
+  await orrery(
+    'up flags --bus memory --without dashboard --admission-control-config-file admission.json --encryption-provider-config keys.json',
+  );
+  await user.run(
+    kubectlPath(),
+    kubeconfigOf('flags'),
+    'create',
+    'secret',
+    'generic',
+    'db',
+    `--from-literal=password=${atob(password)}`,
+  );
+  await orrery('snapshot save one --name flags');
+  await user.run(kubectlPath(), kubeconfigOf('flags'), 'delete', 'secret', 'db');
+  await orrery('snapshot restore one --name flags');
+  expect(await outcome('fork twin --snapshot one --name flags')).toMatchObject({ exitCode: 0, stderr: '' });
+  await orrery('snapshot restore one --name twin');
+  expect([await storedPassword('flags'), await storedPassword('twin')]).toEqual([password, password]);
+  expect([await admitsPrivilegedPods('twin'), leaks()]).toEqual([false, []]);
+  await orrery('down twin --remove');
+});
+
+it('its snapshot file needs the keys, unless it is exported with --decrypt', async () => {
+  await orrery('snapshot export one one.orrery --name flags');
+  expect((await outcome('up file --from one.orrery')).stderr).toContain(
+    "add its original's --encryption-provider-config",
+  );
+  write('other.json', JSON.parse(JSON.stringify(config.encryptionProviderConfig).replace('"one"', '"two"')));
+  expect((await outcome('up file --from one.orrery --encryption-provider-config other.json')).stderr).toContain(
+    'cannot be decrypted',
+  );
+  await orrery('up file --from one.orrery --encryption-provider-config keys.json');
+  expect([await storedPassword('file'), leaks()]).toEqual([password, []]);
+  await orrery('down file --remove');
+
+  await orrery('snapshot export one one.orrery --force --decrypt --name flags');
+  expect(leaks()).toEqual([join(user.home, 'one.orrery')]);
+  rmSync(join(user.home, 'one.orrery'));
+});
+
+it('a fork with --same-config=false names what it drops, and encrypts its snapshots once it has keys', async () => {
+  const { stderr } = await outcome('fork plain --snapshot one --same-config=false --name flags');
+  expect(stderr).toMatch(/dropped .*--without, --admission-control-config-file, --encryption-provider-config: /);
+  expect(await admitsPrivilegedPods('plain')).toBe(true);
+  const snapshotLeaks = () => leaks().filter((path) => path.includes('snapshots'));
+  expect(snapshotLeaks()).toHaveLength(1);
+
+  const [{ resources, providers = [] } = {}] = config.encryptionProviderConfig.resources;
+  write('later.json', {
+    ...config.encryptionProviderConfig,
+    resources: [{ resources, providers: [...providers, { identity: {} }] }],
+  });
+  for (const line of [
+    'down plain',
+    'up plain --encryption-provider-config later.json',
+    'snapshot restore one --name plain',
+  ])
+    await orrery(line);
+  expect([await storedPassword('plain'), snapshotLeaks()]).toEqual([password, []]);
+  await orrery('down plain --remove');
+});
+
+it('its restored backup keeps the configuration, whose files are gone', async () => {
+  await orrery('backup saved --name flags');
+  await orrery('down flags --remove');
+  for (const file of ['admission.json', 'keys.json']) rmSync(join(user.home, file));
+
+  expect((await outcome('restore saved --name bare --same-config=false')).stderr).toMatch(
+    /dropped .*--admission-control-config-file: /,
+  );
+  expect((await outcome('restore saved --name again')).stderr).toBe('');
   await orrery('up again');
-  expect(await admitsPrivilegedPods('again')).toBe(false);
+  expect([await admitsPrivilegedPods('again'), await storedPassword('again'), leaks()]).toEqual([false, password, []]);
+});
+
+it("git ignores the keys and objects of all of them, and none of the user's files [needs git]", async () => {
+  await orrery('down again');
+  const again = join(user.home, '.local/state/orrery/again');
+  // An earlier release has written none.
+  writeFileSync(join(again, '.gitignore'), '/draft.txt');
+  for (const name of ['draft.txt', 'notes.txt']) writeFileSync(join(again, name), '');
+  await orrery('up again');
+  await user.run('git', 'init', '--quiet');
+  const untracked = await user.run(
+    'git',
+    'ls-files',
+    '--others',
+    '--exclude-standard',
+    'saved',
+    'inner',
+    '.local/state/orrery',
+  );
+  expect(untracked.trim().split('\n')).toEqual(
+    ['.gitignore', 'notes.txt'].map((name) => `.local/state/orrery/again/${name}`),
+  );
 });

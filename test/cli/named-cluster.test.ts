@@ -38,7 +38,8 @@ describe('a cluster with a name [ordered]', () => {
 
   it('shows what kubectl causes on the bus and in the registry log, but no secret', async () => {
     const events = user.start(orreryScript, 'events', '-f', '--name=dev');
-    await events.prints(/following/);
+    const json = user.start(orreryScript, 'events', '-f', '--json', '--name=dev');
+    await Promise.all([events.prints(/following/), json.prints(/following/)]);
     await user.run('kubectl', 'create', 'secret', 'generic', 'key', '--from-literal=word=sesame');
     await user.run('kubectl', 'create', 'deployment', 'web', '--image=web');
     await events.prints(/#\d+ ADDED +secrets default\/key/);
@@ -46,6 +47,17 @@ describe('a cluster with a name [ordered]', () => {
     await events.prints(/apiserver-1 ← kv(\.storage-1)? .*txn.succeeded=true/);
     await events.prints(/MODIFIED pods default\/web-\S+ .*spec.nodeName/);
     expect((await events.stop()).stdout).not.toContain(btoa('sesame'));
+    await json.prints(/"resource":"pods"/);
+    const { stdout } = await json.stop();
+    expect(stdout).toContain(`"data":{"word":"${btoa('(masked)')}"}`);
+    expect(stdout).not.toContain(btoa('sesame'));
+    const shown = await user.orrery('events', 'registry.core.secrets', '--json', '--show-secrets', '--name=dev');
+    expect(shown).toContain(btoa('sesame'));
+  });
+
+  it('stops following when nobody reads any more', async () => {
+    const printed = await user.start('sh', '-c', '{ "$ORRERY" events -f --name=dev; echo $? >&2; } | true').ended;
+    expect(printed.stderr).toMatch(/^0$/m);
   });
 
   it('gives past events of one subject as JSON', async () => {

@@ -295,8 +295,8 @@ describe('a fork', () => {
     expect((await copy.api.get(ConfigMap, key('kept')))?.metadata.uid).toBe(metadata.uid);
     expect(new Date(copy.clock.now()).toISOString()).toMatch(/^2031-02-03T04:05/);
 
-    const newer = Buffer.concat([Buffer.from('orrery-snapshot 2'), bytes.subarray(17)]);
-    expect(() => ClusterSnapshot.fromBytes(newer)).toThrow('has format 2 of a newer Orrery');
+    const newer = Buffer.concat([Buffer.from('orrery-snapshot 3'), bytes.subarray(17)]);
+    expect(() => ClusterSnapshot.fromBytes(newer)).toThrow('has format 3 of a newer Orrery');
     const damage = fc.tuple(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean());
     await fc.assert(
       fc.property(damage, ([at, bits, isCut]) => {

@@ -12,7 +12,7 @@ const row = (...cells: string[]) => `| ${cells.join(' | ')} |`;
 const table = (head: string[], rows: string[]) => [row(...head), `|${'---|'.repeat(head.length)}`, ...rows].join('\n');
 const keysOf = <T extends object>(record: T) => Object.keys(record) as (keyof T)[];
 
-const outcomes = { kept: 'kept', onRequest: 'on request', own: '–', dropped: 'dropped', rejected: 'rejected' };
+const outcomes = { kept: 'kept', inherited: 'inherited', own: '–', dropped: 'dropped', rejected: 'rejected' };
 
 function cellText(cell: Cell): string {
   const rules = cell.map(({ outcome, when }) => outcomes[outcome] + (when?.text ? ` if ${when.text}` : ''));
@@ -45,7 +45,7 @@ Generated from \`libs/cluster/src/spec/spec-fields.ts\` and \`libs/cluster/src/m
 
 ## Fields
 
-Each field has the meaning and the default of its [flag](command-line.md#up). A file of \`orrery.dev/v1\` [changes six defaults](../guides/configuration.md#the-defaults-of-orrery-init).
+Each field has the meaning and the default of its [flag](command-line.md#up).
 
 ${table(['field', 'flag', 'value'], fields)}
 
@@ -59,7 +59,7 @@ ${table(['mode', 'rejects', 'adjustable clock', '`--run`'], keysOf(runModes).map
 
 - A **dropped** field has no effect, and the command warns of it.
 - A **rejected** field stops the command.
-- A copy keeps a field **on request** if it gets \`--same-config\`, or if its original has a \`--config\`. Otherwise the field is dropped.
+- A copy keeps an **inherited** field, unless it gets \`--same-config=false\`.
 - A dash means that the mode sets the field itself, or has no use for it. \`kind\` sets it from kind's configuration file.
 
 \`envtest\` takes its fields from its own flags and from those of kube-apiserver. The column of \`join\` says which fields of the cluster reach a joined host; that host has its own flags for its address and its logs.

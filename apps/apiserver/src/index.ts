@@ -21,7 +21,7 @@ export type { ApiServerConfig } from './config/api-server-config.ts';
 export { machineFiles } from './config/read-file.driver.ts';
 export { readTracingConfiguration } from './config/read-tracing-configuration.ts';
 export { readEncryptionConfiguration } from './encryption/configuration/read-encryption-configuration.ts';
-export { undecryptableKeys } from './encryption/lazy-key-check.ts';
+export { transformObjects, undecryptableKeys } from './encryption/lazy-key-check.ts';
 export type { ApiResponse } from './http/api-response.ts';
 export { chooseContainer, waitingText } from './node-proxy/container-choice.ts';
 export { decryptHistory, startPastApiServer } from './past/lazy-past.ts';

@@ -44,7 +44,7 @@ export const commands: readonly Command[] = [
   standalone({
     name: 'init',
     operands: ['[DIR]'],
-    summary: 'write an orrery.yaml with the recommended defaults, for orrery up',
+    summary: 'write an orrery.yaml and its schema, for orrery up',
     run: async (call) => (await import('./commands/init/init.driver.ts')).init(call),
   }),
   onChosenCluster({
@@ -61,7 +61,6 @@ export const commands: readonly Command[] = [
     ],
     flags: upFlags,
     flagGroups: upFlagGroups,
-    refuses: 'nothing',
     run: async (call) => (await import('./commands/init/project-config.driver.ts')).upAsTyped(call),
   }),
   onStoredCluster({
@@ -76,7 +75,6 @@ export const commands: readonly Command[] = [
       timeout: { ...timeoutFlag('30s').timeout, about: 'grace period before services are killed' },
     },
     inDocker: 'host',
-    refuses: ['allTargets'],
     run: async ({ values, operands, terminal }) => {
       const { root, name } = chosenCluster(values, operands[0]);
       const { down, downUnnamed } = await import('./commands/down/down-command.driver.ts');
@@ -96,7 +94,6 @@ export const commands: readonly Command[] = [
     ],
     flags: upgradeFlags,
     inDocker: { rejected: 'orrery down and orrery up start it on the image of this version, with its data' },
-    refuses: ['allTargets'],
     run: async (call) => (await import('./commands/upgrade/run-upgrade.ts')).runUpgrade(call),
   }),
   standalone({
@@ -156,7 +153,6 @@ export const commands: readonly Command[] = [
       'orrery logs --pods -f --json',
     ],
     flags: { ...followFlags, ...searchFlags },
-    refuses: ['someObjects', 'anotherState'],
     run: async ({ values, operands: [service], terminal }) => {
       const [cluster, lines] = [chosenCluster(values), following(values)];
       if (!isSearch(values))
@@ -175,13 +171,15 @@ export const commands: readonly Command[] = [
       'orrery events events.billing-dead',
       'orrery events -f api.system:kube-scheduler --json',
     ],
-    flags: followFlags,
-    refuses: ['someObjects', 'someLines', 'anotherState'],
+    flags: {
+      ...followFlags,
+      'show-secrets': { about: 'with --json, print the values of Secrets and the bodies of bus messages' },
+    },
     run: async ({ values, operands, terminal }) =>
       (await import('./commands/events/events-command.ts')).events(
         chosenCluster(values),
         operands[0],
-        following(values),
+        { ...following(values), showsSecrets: values['show-secrets'] },
         terminal,
       ),
   }),
@@ -209,7 +207,6 @@ export const commands: readonly Command[] = [
     summary: 'print TypeScript kinds for the CRDs in files or directories; - is standard input',
     examples: ['orrery types config/crd/bases --out src/kinds.ts', 'kubectl get crds -o yaml | orrery types -'],
     flags: { out: { value: 'FILE', about: 'write them to this file instead' } },
-    refuses: ['moreInput', 'outputFile'],
     run: async ({ values, operands, terminal }) =>
       (await import('./commands/crd-types/write-types.driver.ts')).writeTypes(operands, values.out, terminal),
   }),
@@ -223,7 +220,6 @@ export const commands: readonly Command[] = [
       'orrery check charts/shop -f prod.yaml -n shop --kubernetes-version 1.35..1.38',
     ],
     flags: checkFlags,
-    refuses: ['moreInput', 'stricterVerdict', 'outputFile', 'admission'],
     run: async (call) => (await import('./commands/check/check-command.driver.ts')).check(call),
   }),
   standalone({
@@ -236,7 +232,6 @@ export const commands: readonly Command[] = [
       'orrery envtest bin/k8s --preset full --nodes 3',
     ],
     flags: envtestCommandFlags,
-    refuses: ['moreInput', 'stricterVerdict', 'newCluster'],
     run: async (call) => (await import('./other-tools/envtest/envtest-command.driver.ts')).envtest(call),
   }),
   onChosenCluster({
@@ -299,10 +294,10 @@ export const commands: readonly Command[] = [
     name: 'backup',
     operands: ['DIR'],
     summary: "back up a cluster's state, keys and certificates",
+    flags: { 'allow-incomplete': { about: 'keep a backup that lacks a file, or a key of its objects' } },
     inDocker: { outputs: [0] },
-    refuses: ['anotherState', 'volumeData'],
     run: async ({ values, operands: [folder = ''], terminal }) =>
-      (await wholeCluster()).backUp(chosenCluster(values), folder, terminal),
+      (await wholeCluster()).backUp(chosenCluster(values), folder, values['allow-incomplete'], terminal),
   }),
   standalone({
     name: 'restore',
@@ -314,7 +309,6 @@ export const commands: readonly Command[] = [
       ...sameConfigFlag,
       driver: { ...driverFlags.driver, about: 'the driver of the orrery up command that this prints' },
     },
-    refuses: ['someObjects'],
     run: async ({ values, operands: [folder = ''], terminal }) =>
       (await wholeCluster()).restore(chosenCluster(values), folder, values, terminal),
   }),
@@ -324,7 +318,6 @@ export const commands: readonly Command[] = [
     summary: 'save a snapshot, like etcdctl snapshot save',
     flags: backupFlags,
     inDocker: { outputs: [0] },
-    refuses: ['anotherState', 'volumeData'],
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageBackup(chosenCluster(values), file, terminal, values['from-member']),
   }),
@@ -334,7 +327,6 @@ export const commands: readonly Command[] = [
     summary: 'restore storage from an Orrery or etcd snapshot',
     flags: restoreFlags,
     inDocker: { inputs: [0] },
-    refuses: ['someObjects'],
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageRestore(chosenCluster(values).root, file, restoreChoices(values), terminal),
   }),

@@ -47,7 +47,7 @@ export class ClusterControl {
 
   constructor(readonly cluster: ControlledCluster) {
     this.faults = new FaultTable(cluster);
-    this.snapshots = new SnapshotStore(cluster.disk);
+    this.snapshots = new SnapshotStore(cluster.disk, cluster.vault);
     this.state = new ClusterState(cluster);
     this.queue = new OperationQueue(cluster);
     this.restorer = new Restorer(cluster, this.state, this.queue);
@@ -190,7 +190,7 @@ export class ClusterControl {
   async recover(): Promise<void> {
     await this.snapshots.removeLeftovers();
     await removeUnusedVolumes(this.cluster, this.snapshots);
-    const snapshot = await interruptedRestore(this.cluster.disk);
+    const snapshot = await interruptedRestore(this.cluster.disk, this.cluster.vault);
     if (snapshot) await this.restorer.load(snapshot, false);
   }
 

@@ -7,5 +7,14 @@ export { serveControl } from './control-server.ts';
 export type { RestoreOutcome } from './snapshot/await-restored.ts';
 export { podsOf } from './snapshot/pods-of.ts';
 export { interruptedRestore, restoreIntentFile } from './snapshot/restore-intent.ts';
-export { decodeSnapshot, encodeSnapshot, type Snapshot, SnapshotError } from './snapshot/snapshot-file.ts';
+export {
+  decodeSnapshot,
+  encodeSnapshot,
+  isSealed,
+  openSnapshot,
+  type Snapshot,
+  SnapshotError,
+  type SnapshotVault,
+  sealSnapshot,
+} from './snapshot/snapshot-file.ts';
 export { SnapshotStore, temporarySnapshotSuffix } from './snapshot/snapshot-store.ts';

@@ -39,14 +39,17 @@ describe('orrery backup and orrery restore [ordered]', () => {
     expect(await refusal('up', 'first', '--topology=ha', '--bus=memory')).toContain('needs --bus nats');
   }, 30_000);
 
-  it('say when the saved keys do not decrypt the saved objects', async () => {
+  it('fail when the saved keys do not decrypt the saved objects', async () => {
     const keys = readFileSync(inHome('keys.json'), 'utf8');
     writeFileSync(inHome('keys.json'), keys.replace('"one"', '"two"'));
-    const lacking = await refusal('backup', 'lacking', '--name=first');
+    const backUp = (...args: string[]) => user.start(orreryScript, 'backup', ...args, '--name=first').ended;
+    const outcomes = [await backUp('lacking'), await backUp('lacking', '--allow-incomplete')];
     writeFileSync(inHome('keys.json'), keys);
-    expect([lacking, await refusal('backup', 'whole', '--name=first')]).toEqual([
-      expect.stringMatching(/keys do not decrypt \S+\/secrets\/default\/kept\./),
-      '',
+    const stderr = expect.stringMatching(/keys do not decrypt \S+\/secrets\/default\/kept\./);
+    expect([...outcomes, await backUp('whole')]).toMatchObject([
+      { exitCode: 1, stderr },
+      { exitCode: 0, stderr },
+      { exitCode: 0, stderr: '' },
     ]);
   }, 30_000);
 

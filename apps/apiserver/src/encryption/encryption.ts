@@ -74,6 +74,11 @@ export class Encryption {
     return (await this.vault.reveal(key, stored)).data;
   }
 
+  /** The value as it is stored. Throws `UntransformableObjectError`. */
+  conceal(key: string, data: Uint8Array): Promise<Uint8Array> {
+    return this.vault.conceal(key, data);
+  }
+
   /** A bus whose registry log the API server can read. */
   busBefore(bus: Bus): Bus {
     return withRevealedLog(bus, this.vault);

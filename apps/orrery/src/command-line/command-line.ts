@@ -5,7 +5,6 @@ import { dashProblem, flagAdvice, foreignFlagAdvice, operandAdvice, unknownComma
 
 export interface CommandLine extends Omit<Call, 'terminal'> {
   readonly command: Command;
-  readonly ignored: readonly string[];
 }
 
 /** Reads the arguments after the program's name; flags may stand anywhere. Throws `UsageError`. */
@@ -36,7 +35,7 @@ export function parseCommandLine(args: readonly string[], commands: readonly Com
     throw new UsageError(`orrery ${command.name} has no --${foreign}${advice}`);
   }
   checkOperands(command, operands);
-  return { command, operands, afterDashes, values: { ...defaultValues(own), ...typed }, given: typed, ignored: [] };
+  return { command, operands, afterDashes, values: { ...defaultValues(own), ...typed }, given: typed };
 }
 
 /** The values of a command line that gives none of the flags. */

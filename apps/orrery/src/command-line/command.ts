@@ -78,7 +78,6 @@ export interface Command<F extends Flags = Record<never, Flag>> {
   readonly runningClusterWith?: string;
   /** Default: in the container for a `stored` or `running` cluster, and otherwise on the host. */
   readonly inDocker?: DockerPlace | ((operands: readonly string[]) => DockerPlace);
-  readonly refuses?: unknown;
   /** Only programs call it: lists of commands leave it out. */
   readonly internal?: true;
   run(call: Call<F>): Promise<void> | void;

@@ -1,10 +1,11 @@
-import { type FlagValues, UsageError } from '@orrery/cluster/basics';
+import { UsageError } from '@orrery/cluster/basics';
 import { NotRunningError } from '../channels/admin/admin-socket.driver.ts';
 import type { Call, DockerPlace } from '../command-line/command.ts';
 import type { CommandLine } from '../command-line/command-line.ts';
 import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
 import { exitAs } from '../terminal/foreground.driver.ts';
+import { exitWithReader } from '../terminal/system-terminal.driver.ts';
 
 /** Where a command runs if its cluster is in a container. */
 export function dockerPlaceOf({
@@ -20,8 +21,9 @@ export function dockerPlaceOf({
 
 /** Runs a command here, or in its cluster's container. */
 export async function runInPlace(line: CommandLine, call: Call): Promise<void> {
-  const { command, given = {}, ignored } = line;
+  const { command, given: flags = {} } = line;
   const { name } = command;
+  if ('follow' in call.values && call.values.follow) exitWithReader();
   const place = dockerPlaceOf(line);
   const takesCluster = command.operands?.[0] === '[CLUSTER]';
   const cluster = place !== 'host' && chosenCluster(call.values, takesCluster ? call.operands[0] : undefined);
@@ -34,10 +36,6 @@ export async function runInPlace(line: CommandLine, call: Call): Promise<void> {
   }
   if ('rejected' in place)
     throw new UsageError(`orrery ${name} cannot be used with --driver docker: ${place.rejected}`);
-  // This host has warned of the others.
-  const flags = Object.fromEntries(
-    Object.entries<FlagValues[string]>(given).filter(([flag]) => !ignored.includes(flag)),
-  );
   const forwarded = { ...place, name, flags, operands: call.operands.slice(takesCluster ? 1 : 0) };
   exitAs(
     await (await import('../drivers/docker/forward-command.driver.ts')).forwardCommand(

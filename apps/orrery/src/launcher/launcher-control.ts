@@ -12,8 +12,8 @@ import {
 import {
   adjustableClock,
   ClusterControl,
-  decodeSnapshot,
   interruptedRestore,
+  openSnapshot,
   type RestoreOutcome,
   restoreIntentFile,
   type Snapshot,
@@ -35,6 +35,7 @@ import { ClusterHosts } from '../channels/hosts/cluster-hosts.driver.ts';
 import { initialSnapshotFile } from '../data-directory/initial-snapshot.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
 import { localPodsDirectory } from '../data-directory/run-choice-file.driver.ts';
+import { snapshotVault } from '../data-directory/snapshot-vault.driver.ts';
 import { repeatedContainers } from '../nodes/volume-data/snapshot-pods.ts';
 import type { UpOptions } from '../options/up-options.ts';
 import { readClock, writeClock } from './stored-clock.ts';
@@ -57,10 +58,11 @@ export class LauncherControl {
   /** `disk` is the data directory. Throws `UsageError` and `SnapshotError`. */
   static async open(options: UpOptions, disk: Disk, host: Host): Promise<LauncherControl> {
     const bytes = await disk.readFile(initialSnapshotFile);
-    const initial = bytes && decodeSnapshot(bytes, initialSnapshotFile);
+    const vault = snapshotVault(options);
+    const initial = bytes && (await openSnapshot(bytes, initialSnapshotFile, vault));
     const reason = obstacleTo('clock', options);
     if (reason && options.startTime) throw new UsageError(`--start-time cannot set this cluster's clock: ${reason}`);
-    const [stored, restoring] = [await readClock(disk), await interruptedRestore(disk)];
+    const [stored, restoring] = [await readClock(disk), await interruptedRestore(disk, vault)];
     const start = stored ? host.clock.now() + stored.offsetMs : parseStartTime(options.startTime ?? '');
     const snapshot = initial ?? restoring;
     const time = reason
@@ -109,6 +111,7 @@ export class LauncherControl {
       subjects,
       kubernetesVersion: this.options.kubernetesVersion,
       disk: this.disk,
+      vault: snapshotVault(this.options),
       operations: launcher.operations,
       clock: this.time ? adjustableClock(this.time) : (obstacleTo('clock', this.options) ?? ''),
       saveClock: (ahead) => writeClock(this.disk, this.time, ahead),
@@ -165,6 +168,7 @@ export class LauncherControl {
     this.control = control;
     await control.recover();
     if (this.initial) await this.load(control, this.initial, keys);
+    else if (control.cluster.vault) await this.encryptSnapshots(control);
     await this.saveClock();
     if (this.initial) await this.disk.remove(initialSnapshotFile);
     await volumes?.discardStaged();
@@ -181,6 +185,11 @@ export class LauncherControl {
     const own = { certificateAuthority: keys.authority.certificate, serviceAccountKey: keys.serviceAccountKey };
     await control.snapshots.rewrite((snapshot) => withOwnKeys(snapshot, own));
     await control.load(withOwnKeys(initial, own));
+  }
+
+  /** They may be from before the encryption was turned on, or have a key that is about to be retired. */
+  private async encryptSnapshots({ snapshots }: ClusterControl): Promise<void> {
+    await snapshots.rewrite().catch((error: unknown) => this.logger.warn('snapshots not encrypted again', { error }));
   }
 
   /** Once all services have started: waits for the pods of the snapshot that this cluster began with, as a restore does. */

@@ -177,7 +177,11 @@ export const configFlag = {
 } satisfies Flags;
 
 export const sameConfigFlag = {
-  'same-config': { about: "keep the original's configuration, as the copies of a cluster with --config do" },
+  'same-config': {
+    isOnByDefault: true,
+    about:
+      "keep the original's configuration, such as its admission and encryption\n(default; --same-config=false keeps only what the objects depend on)",
+  },
 } satisfies Flags;
 
 export function flagsOfFields(fields: readonly SpecField[]): Flags {

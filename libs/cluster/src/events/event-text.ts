@@ -25,7 +25,7 @@ const changeNames: Readonly<Record<number, string>> = {
   [registryv1.Event_Type.TYPE_DELETED]: 'DELETED',
 };
 /** Fields that carry whole objects or keys: too long for a line, and perhaps secret. */
-const payloads = new Set(['body', 'value', 'data', 'settings']);
+export const payloads: ReadonlySet<string> = new Set(['body', 'value', 'data', 'settings']);
 const routineFields = new Set([
   'accept',
   'contentType',

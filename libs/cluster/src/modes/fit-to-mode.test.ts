@@ -9,19 +9,18 @@ describe('a fork', () => {
   const original: ClusterSpec = { nodes: 3, port: 7000, processes: true, without: ['scheduler'], logLoki: 'http://a' };
 
   it('names what it drops, by reason', () => {
-    expect(fitToMode('fork', original)).toEqual({
+    expect(fitToMode('fork', original, { sameConfig: false })).toEqual({
       spec: { nodes: 3 },
       warnings: [
         'dropped --processes: a fork runs in one process',
         'dropped --log-loki: a fork reaches nothing outside itself',
-        'dropped --without: --same-config keeps it',
+        'dropped --without: the copy has --same-config=false',
       ],
     });
   });
 
-  it('keeps the configuration on request, but still nothing that reaches outside', () => {
-    const fitted = (cloudProvider: string) =>
-      fitToMode('fork', { ...original, cloudProvider }, { sameConfig: true }).spec;
+  it('keeps the configuration, but nothing that reaches outside', () => {
+    const fitted = (cloudProvider: string) => fitToMode('fork', { ...original, cloudProvider }).spec;
     expect(fitted('none')).toEqual({ nodes: 3, without: ['scheduler'], cloudProvider: 'none' });
     expect(fitted('http://cloud')).toEqual({ nodes: 3, without: ['scheduler'] });
   });

@@ -45,20 +45,20 @@ export function checkModes(spec: ClusterSpec, modes: readonly Mode[] = modesOf(s
   if (first) throw new SpecError(first.field, first.reason);
 }
 
-/** `sameConfig`: a copy keeps all that it can. Throws `SpecError`. */
-export function fitToMode(mode: Mode, spec: ClusterSpec, { sameConfig = false } = {}): Fitted {
+/** Without `sameConfig`, a copy drops what it would inherit. Throws `SpecError`. */
+export function fitToMode(mode: Mode, spec: ClusterSpec, { sameConfig = true } = {}): Fitted {
   checkModes(spec, [mode]);
-  const lost = decisionsOf(mode, spec).filter(({ outcome }) => outcome !== 'onRequest' || !sameConfig);
+  const lost = decisionsOf(mode, spec).filter(({ outcome }) => outcome !== 'inherited' || !sameConfig);
   const reported = lost.filter(({ outcome }) => outcome !== 'own');
   const warnings = [...Map.groupBy(reported, ({ reason }) => reason)].map(([reason, decisions]) => {
     const flags = decisions.map(({ field }) => flagText(field, spec)).join(', ');
-    return `dropped ${flags}: ${reason || `--same-config keeps ${decisions.length > 1 ? 'them' : 'it'}`}`;
+    return `dropped ${flags}: ${reason || 'the copy has --same-config=false'}`;
   });
   const fields = lost.map(({ field }) => field);
   return { spec: withoutFields(mapFields(spec), fields), warnings };
 }
 
-/** The fields of which a mode keeps at least some values without being asked to. */
+/** The fields of which a mode keeps at least some values whatever its flags are. */
 export function fieldsKeptBy(mode: Mode): SpecField[] {
   return fieldEntries.map(([field]) => field).filter((field) => cellOf(field, mode).every(({ when }) => when));
 }

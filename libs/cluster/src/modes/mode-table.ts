@@ -7,7 +7,7 @@ type Row = Readonly<Record<StartMode, Cell> & Partial<Record<RunModeName, Cell>>
 
 const kept: Cell = [];
 const own: Cell = [{ outcome: 'own' }];
-const onRequest: Cell = [{ outcome: 'onRequest' }];
+const inherited: Cell = [{ outcome: 'inherited' }];
 const dropped = (reason: string, when?: Condition): Cell => [{ outcome: 'dropped', reason, when }];
 const rejected = (reason: string, when?: Condition): Cell => [{ outcome: 'rejected', reason, when }];
 
@@ -76,11 +76,11 @@ const besideEtcd = rejected('--storage and {flag} exclude each other: no storage
 
 /** The configuration of a component of the control plane. */
 const configuration: Row = {
-  fork: onRequest,
-  realFork: onRequest,
+  fork: inherited,
+  realFork: inherited,
   // Only what is known to stay inside the cluster is kept: the file may come from anybody.
   file: notFromFile(),
-  restore: onRequest,
+  restore: inherited,
   deployment: kept,
   test: kept,
   kind: noFlag,
@@ -289,7 +289,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     realFork: kept,
     restore: kept,
     kind: kept,
-    join: notOnJoined,
+    join: kept,
     simulated: rejected('{flag} needs --containers runc'),
     docker: notInDocker(noSharedFiles, is('host')),
   },
@@ -350,7 +350,7 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
   cloudProvider: {
     ...configuration,
     file: notFromFile(isNot('none')),
-    ...inNoFork([...dropped('a fork reaches nothing outside itself', isNot('none')), ...onRequest]),
+    ...inNoFork([...dropped('a fork reaches nothing outside itself', isNot('none')), ...inherited]),
     test: rejected('a test cluster cannot have {flag}', isNot('none')),
     join: dropped('the cloud provider does not know other hosts', isNot('none')),
     rootless: noLoopback(),
@@ -393,7 +393,11 @@ export const modeTable: Readonly<Record<SpecField, Row>> = {
     docker: noNamedFiles,
   },
   authorizationPolicyFile: { ...apiServerFlag, file: notFromFile(isPath) },
-  encryptionProviderConfig: { ...apiServerFlag, file: originalKeys, restore: kept },
+  encryptionProviderConfig: {
+    ...apiServerFlag,
+    file: dropped('a snapshot file has no keys; give {flag} to orrery up --from'),
+    restore: kept,
+  },
   tokenAuthFile: { ...apiServerFlag, file: originalKeys },
   tracingConfigFile: { ...destination, envtest: kept, join: kept },
   auditPolicy: { ...apiServerFlag, file: notFromFile(isPath), kind: kept },

@@ -50,12 +50,12 @@ export function modesOf(spec: ClusterSpec): RunModeName[] {
 
 /**
  * - `kept`: it takes effect.
- * - `onRequest`: a copy keeps it with `--same-config`, or if the original has a `--config`. Otherwise it is dropped.
+ * - `inherited`: a copy keeps it, unless it has `--same-config=false`.
  * - `own`: the mode has its own value, or no use for one, which changes nothing that the user chose about the cluster's behaviour.
  * - `dropped`: it has no effect, and the user gets a warning.
  * - `rejected`: the cluster does not start.
  */
-export type Outcome = 'kept' | 'onRequest' | 'own' | 'dropped' | 'rejected';
+export type Outcome = 'kept' | 'inherited' | 'own' | 'dropped' | 'rejected';
 
 export interface Rule {
   readonly outcome: Outcome;

@@ -4,6 +4,7 @@ import type { ProblemReport } from '@orrery/diagnosis';
 import type { OperationLog } from '@orrery/history';
 import type { statev1 } from '@orrery/proto';
 import type { Disk, Host, Milliseconds } from '@orrery/runtime';
+import type { SnapshotVault } from '../snapshot/snapshot-file.ts';
 import type { ClusterClock } from './cluster-clock.ts';
 import type { VolumeData } from './volume-data.ts';
 
@@ -45,6 +46,8 @@ export interface ControlledCluster {
   readonly operations?: OperationLog | undefined;
   /** Holds the saved snapshots, and the one that is being restored. */
   readonly disk: Disk;
+  /** Encrypts the snapshots on `disk`. Absent where storage encrypts nothing, or `disk` is in memory. */
+  readonly vault?: SnapshotVault | undefined;
   /** Stores the clock for the next start, as it will be after an advance by `ahead`. Throws `DiskFullError`. */
   saveClock?(ahead?: Milliseconds): Promise<void>;
   /** Stores the clock if it can. Called after changes that leave it no further ahead than it was stored, or barely. */

@@ -61,7 +61,7 @@ export class Restoration {
         await this.stop([...this.paused.units, ...concerned], operation, pauses ? plan : undefined);
         if (this.unfinished !== snapshot) {
           operation.commit();
-          await beginRestore(cluster.disk, snapshot);
+          await beginRestore(cluster.disk, snapshot, cluster.vault);
           this.unfinished = snapshot;
         }
         // Before the first write, so that no process in a pod sees a part of the objects.

@@ -1,7 +1,7 @@
 import { alreadyExists, badRequest, notFound } from '@orrery/api/objects';
 import { controlGroup } from '@orrery/api/simulation';
 import type { Disk } from '@orrery/runtime';
-import { decodeSnapshot, encodeSnapshot, type Snapshot } from './snapshot-file.ts';
+import { openSnapshot, type Snapshot, SnapshotError, type SnapshotVault, sealSnapshot } from './snapshot-file.ts';
 
 const folder = 'snapshots';
 const suffix = '.snapshot';
@@ -16,7 +16,10 @@ export const temporarySnapshotSuffix = '.orrery-fork';
 
 /** The named snapshots of a cluster, one file each. Throws `ApiError`, and `SnapshotError` for a file that it cannot read. */
 export class SnapshotStore {
-  constructor(private readonly disk: Disk) {}
+  constructor(
+    private readonly disk: Disk,
+    private readonly vault?: SnapshotVault,
+  ) {}
 
   async names(): Promise<string[]> {
     return (await this.allNames()).filter((name) => !name.endsWith(temporarySnapshotSuffix));
@@ -41,7 +44,7 @@ export class SnapshotStore {
   async get(name: string): Promise<Snapshot> {
     const bytes = (await this.disk.readFile(pathOf(name))) ?? (await this.disk.readFile(pathOf(name, inheritedSuffix)));
     if (bytes === undefined) throw notFound(resource, name);
-    return decodeSnapshot(bytes, `the snapshot "${name}"`);
+    return openSnapshot(bytes, `the snapshot "${name}"`, this.vault);
   }
 
   /** `take` is called only if the name is free, or with `replace`. After a failure the old snapshot is still there. */
@@ -52,27 +55,35 @@ export class SnapshotStore {
     if (!exists && names.length >= snapshotsMax)
       throw badRequest(`a cluster keeps at most ${snapshotsMax} snapshots: delete one`);
     const snapshot = await take();
-    await this.disk.writeFile(path, encodeSnapshot(snapshot));
+    await this.write(path, snapshot);
     await this.removeInherited(name);
     return snapshot;
   }
 
   /** Gives a fork the snapshot that it came from. */
   inherit(name: string, snapshot: Snapshot): Promise<void> {
-    return this.disk.writeFile(pathOf(name, inheritedSuffix), encodeSnapshot(snapshot));
+    return this.write(pathOf(name, inheritedSuffix), snapshot);
   }
 
-  /** Replaces each snapshot, also an inherited one, with what `change` returns for it. */
-  async rewrite(change: (snapshot: Snapshot) => Snapshot): Promise<void> {
+  /** Replaces each snapshot, also an inherited one, with what `change` returns for it, under the current keys. One that cannot be read stays. */
+  async rewrite(change: (snapshot: Snapshot) => Snapshot = (same) => same): Promise<void> {
     for (const ending of [suffix, inheritedSuffix])
-      for (const name of await this.allNames(ending))
-        await this.disk.writeFile(pathOf(name, ending), encodeSnapshot(change(await this.get(name))));
+      for (const name of await this.allNames(ending)) {
+        const snapshot = await this.get(name).catch((error: unknown) =>
+          error instanceof SnapshotError ? undefined : Promise.reject(error),
+        );
+        if (snapshot) await this.write(pathOf(name, ending), change(snapshot));
+      }
   }
 
   async delete(name: string): Promise<void> {
     if (!(await this.has(name))) throw notFound(resource, name);
     await this.removeInherited(name);
     await this.disk.remove(pathOf(name));
+  }
+
+  private async write(path: string, snapshot: Snapshot): Promise<void> {
+    await this.disk.writeFile(path, await sealSnapshot(snapshot, this.vault));
   }
 
   private async removeInherited(name: string): Promise<void> {

@@ -10,7 +10,7 @@ import {
   rejectionsOf,
   specHeader,
 } from '@orrery/cluster/basics';
-import { selfContained } from '@orrery/cluster/user-files';
+import { withContents } from '@orrery/cluster/user-files';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { oneOf } from '../../command-line/option-values.ts';
@@ -19,14 +19,9 @@ import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { askedSpec, migratedOptions } from '../../data-directory/released-files.driver.ts';
 import { bumpRevision } from '../../data-directory/revision-bump.ts';
-import {
-  lastSpec,
-  marking,
-  rememberedFlags,
-  remembering,
-  writeOwnConfig,
-} from '../../data-directory/stored-spec.driver.ts';
+import { lastSpec, marking, remembering, writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
+import { ignoreInGit } from '../../host/git-ignore.driver.ts';
 import { specOf } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { CommandError, type Terminal } from '../../terminal/terminal.ts';
@@ -45,14 +40,17 @@ interface Manifest {
   readonly format: number;
   /** As the cluster was started. */
   readonly options: StoredOptions;
-  /** The cluster had a `--config`, so the restored one keeps its configuration. */
-  readonly hasConfig?: boolean;
   /** SHA-256 of each file beside the storage file, which has its own. */
   readonly checksums: Readonly<Record<string, string>>;
 }
 
 /** Saves all that a running cluster cannot make anew into a new folder: its objects, its authorities and keys, and the keys of what it stores encrypted. */
-export async function backUp(cluster: Cluster, target: string, terminal: Terminal): Promise<void> {
+export async function backUp(
+  cluster: Cluster,
+  target: string,
+  allowsIncomplete: boolean,
+  terminal: Terminal,
+): Promise<void> {
   await askAdmin(cluster.adminSocket, ['status']);
   const options = lastOptions(cluster);
   if (!options?.storageReplicas || rejectionsOf('restore', options).length > 0)
@@ -67,25 +65,27 @@ export async function backUp(cluster: Cluster, target: string, terminal: Termina
   mkdirSync(dirname(folder), { recursive: true });
   mkdirSync(folder, { mode: 0o700 });
   try {
+    ignoreInGit(folder, ['*']);
     await askAdmin(cluster.adminSocket, ['backup', join(folder, files.storage)]);
     const { revision } = await statusOf(join(folder, files.storage), false);
     const keys = await keysOf(cluster, options);
     const checksums = Object.fromEntries([...keys].map(([name, content]) => [name, checksumOf(content)]));
     // The encryption configuration has a file of its own.
     const { spec, problems } = await lastSpec(cluster, options, ({ flag }) => flag !== 'encryption-provider-config');
-    for (const problem of problems) terminal.warn(`the backup lacks a file: ${problem}`);
     const saved = { ...options, owner: undefined, spec: { ...specHeader, ...spec } };
     const manifest: Manifest = {
       format: FORMAT,
       options: saved,
-      hasConfig: rememberedFlags(cluster.root)?.config !== undefined,
       checksums,
     };
     await writeAll(folder, [...keys, [files.manifest, Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)]]);
     const { keyProblem } = await import('./key-check.driver.ts');
     const encryption = keys.has(files.encryption) ? join(folder, files.encryption) : undefined;
     const problem = await keyProblem(join(folder, files.storage), encryption);
-    if (problem) terminal.warn(problem);
+    const gaps = [...problems.map((one) => `the backup lacks a file: ${one}`), ...(problem ? [problem] : [])];
+    if (gaps.length > 0 && !allowsIncomplete)
+      throw new CommandError([...gaps, 'nothing was saved; --allow-incomplete keeps such a backup'].join('\n'));
+    for (const gap of gaps) terminal.warn(gap);
     terminal.result(
       { folder, revision, keyProblem: problem },
       `saved revision ${revision} and ${problem ? "this server's" : "the cluster's"} keys in ${target}; keep it secret`,
@@ -104,17 +104,17 @@ export async function restore(
   terminal: Terminal,
 ): Promise<void> {
   const { root, name } = cluster;
-  const { options, checksums, ...manifest } = manifestIn(source);
-  const sameConfig = choices['same-config'] || manifest.hasConfig === true;
+  const { options, checksums } = manifestIn(source);
+  const sameConfig = choices['same-config'] !== false;
   const keys = [files.keys, ...(files.encryption in checksums ? [files.encryption] : [])].map(
     (file) => [file, checked(join(source, file), checksums[file])] as const,
   );
   const encryption = files.encryption in checksums ? files.encryption : undefined;
   const { spec, warnings } = restoredSpec(options, choices.topology, sameConfig);
-  const config = sameConfig && {
-    ...selfContained({ ...spec, encryptionProviderConfig: undefined }, '.'),
-    encryptionProviderConfig: encryption,
-  };
+  const { spec: contained, problems } = withContents({ ...spec, encryptionProviderConfig: undefined }, '.');
+  if (sameConfig && problems.length > 0)
+    throw new CommandError([...problems, 'the backup lacks it; --same-config=false restores without it'].join('\n'));
+  const config = sameConfig && { ...contained, encryptionProviderConfig: encryption };
   const count = spec.topology === 'ha' ? 3 : (spec.storageReplicas ?? 1);
   const members = Array.from({ length: count }, (_, index) => `storage-${index + 1}`);
   const driver =

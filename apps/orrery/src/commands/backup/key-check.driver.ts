@@ -6,7 +6,7 @@ import { openForReading } from '../../data-directory/backup-file.driver.ts';
 
 const loggedMax = 100;
 
-/** A warning, unless the encryption configuration at `keys` decrypts all current objects of the storage file. */
+/** What is wrong, unless the encryption configuration at `keys` decrypts all current objects of the storage file. */
 export async function keyProblem(storage: string, keys: string | undefined): Promise<string | undefined> {
   const host = systemHost({ dataFolder: '.', logger: new MemoryLogger([], {}, loggedMax) });
   try {

@@ -10,7 +10,7 @@ import {
   platformWarning,
   sharedLayersFolder,
 } from '@orrery/container-runtime';
-import { encodeSnapshot, SnapshotStore } from '@orrery/control';
+import { SnapshotStore, sealSnapshot } from '@orrery/control';
 import { errorMessage, FileDisk, isInUserNamespace, systemProcesses } from '@orrery/runtime';
 import { CutOffError, SparseMapError, TarFormatError } from '@orrery/runtime/tar';
 import { isClusterEntry } from '../../data-directory/cluster-entries.ts';
@@ -19,6 +19,7 @@ import { dropInheritedPermissions } from '../../data-directory/inherited-permiss
 import { importedNodesFile, initialSnapshotFile } from '../../data-directory/initial-snapshot.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { markImageLoaded } from '../../data-directory/loaded-images.driver.ts';
+import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { containerUmask } from '../../launcher/cluster-process.ts';
 import type { RunOptions } from '../../launcher/plan-server.ts';
@@ -75,13 +76,17 @@ export class ClusterImport {
       path === '-' ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 20 }),
       name,
     );
-    const read = await readHead(file);
+    const keys = call.values['encryption-provider-config'];
+    const read = await readHead(file, snapshotVault({ encryptionProviderConfig: keys }));
     const head = call.values.ephemeral ? { ...read, snapshot: withoutServicePods(read.snapshot) } : read;
     const { spec, dropped } = fileSpec(head.manifest.spec);
     if (head.snapshot.volumes && spec.containers !== 'runc')
       throw new ClusterFileError(`${name} is invalid: it has volumes, but simulated pods`);
     const written = writtenSpec(spec, '.', () => name);
-    return new ClusterImport(file, bytes, head, written, [...head.manifest.dropped, ...dropped], call);
+    const lost = [...head.manifest.dropped, ...dropped].filter(
+      (flag) => !keys || flag !== '--encryption-provider-config',
+    );
+    return new ClusterImport(file, bytes, head, written, lost, call);
   }
 
   /** Of the snapshot, also in the new cluster. */
@@ -150,15 +155,15 @@ export class ClusterImport {
       volumes && copyTree(copyFolder(root, 'saved', volumes), copyFolder(root, 'staged', volumes), signal),
     ]);
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
-    const disk = new FileDisk(root);
-    await new SnapshotStore(disk).create(this.name, async () => snapshot);
+    const [disk, vault] = [new FileDisk(root), snapshotVault(options)];
+    await new SnapshotStore(disk, vault).create(this.name, async () => snapshot);
     if (manifest.isImported) await disk.writeFile(importedNodesFile, Buffer.from(`${snapshot.nodes.join('\n')}\n`));
     const origin = {
       kind: 'fork',
       user: 'kubernetes-admin',
       subject: `snapshot ${this.name} in ${basename(this.file.name)}`,
     };
-    await disk.writeFile(initialSnapshotFile, encodeSnapshot({ ...snapshot, origin }));
+    await disk.writeFile(initialSnapshotFile, await sealSnapshot({ ...snapshot, origin }, vault));
     signal.throwIfAborted();
   }
 

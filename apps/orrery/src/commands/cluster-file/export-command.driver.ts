@@ -4,16 +4,17 @@ import { pipeline } from 'node:stream/promises';
 import { isNotFound } from '@orrery/api/objects';
 import { type ClusterSpec, UsageError } from '@orrery/cluster/basics';
 import { archiveOfImage, findPortableImages } from '@orrery/container-runtime';
-import { encodeSnapshot, type Snapshot, SnapshotStore } from '@orrery/control';
+import { isSealed, type Snapshot, SnapshotStore, sealSnapshot } from '@orrery/control';
 import { VolumeDirectory } from '@orrery/kubelet';
 import { FileDisk } from '@orrery/runtime';
-import type { Call } from '../../command-line/command.ts';
+import type { Call, Values } from '../../command-line/command.ts';
 import { nodesOf, type StoredOptions } from '../../data-directory/cluster-record.ts';
 import { explainingDenial } from '../../data-directory/folder-owner.driver.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { isImageLoaded } from '../../data-directory/loaded-images.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import { checkOutput, writePrivately } from '../../host/private-output.driver.ts';
@@ -36,7 +37,7 @@ export async function exportSnapshot({
   const path = file === '-' ? undefined : resolve(file);
   if (path) checkOutput(path, values.force);
   else if (process.stdout.isTTY) throw new UsageError('standard output is a terminal; name a file, or use a pipe');
-  const { manifest, snapshot, sections, warnings } = await planExport(cluster, name, values.images).catch(
+  const { manifest, snapshot, sections, warnings, isEncrypted } = await planExport(cluster, name, values).catch(
     explainingDenial(cluster.root),
   );
   for (const warning of warnings) terminal.warn(warning);
@@ -49,7 +50,11 @@ export async function exportSnapshot({
   }
   const writing = path ? writePrivately(path, content()) : pipeline(content, process.stdout, { end: false });
   await withProgress(terminal, async () => `exporting ${name}: ${sizeText(bytes)} written`, writing);
-  if (!path) return terminal.warn("the output contains the cluster's Secrets in plain text; keep it private");
+  const state = isEncrypted
+    ? 'is encrypted as storage is, so orrery up --from needs the same --encryption-provider-config; --decrypt exports plain text'
+    : "contains the cluster's Secrets in plain text; keep it private";
+  terminal.warn(`${path ? file : 'the output'} ${state}`);
+  if (!path) return;
   const { images, unpacked, archived } = manifest;
   const included = [...unpacked.flatMap(({ references }) => references), ...archived];
   const parts = [
@@ -57,7 +62,6 @@ export async function exportSnapshot({
     snapshot.volumes && 'the volumes',
     values.images && `${included.length} image${included.length === 1 ? '' : 's'}`,
   ];
-  terminal.warn(`${file} contains the cluster's Secrets in plain text, so only you may read it; keep it private`);
   terminal.result(
     {
       name,
@@ -65,22 +69,24 @@ export async function exportSnapshot({
       bytes,
       objects: snapshot.objects.length,
       volumes: Boolean(snapshot.volumes),
+      encrypted: isEncrypted,
       images: images.map((image) => ({ ...image, included: included.includes(image.reference) })),
     },
     `exported ${name} to ${file} (${sizeText(bytes)}): ${parts.filter(Boolean).join(', ')}`,
   );
 }
 
-async function planExport(cluster: Cluster, name: string, withImages: boolean) {
+async function planExport(cluster: Cluster, name: string, { images: withImages, decrypt }: Values<typeof exportFlags>) {
   const { root, archives } = cluster;
   const options = lastOptions(cluster);
   if (!options) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
-  const store = new SnapshotStore(new FileDisk(root));
+  const vault = snapshotVault((await lastSpec(cluster, options)).spec);
+  const store = new SnapshotStore(new FileDisk(root), vault);
   const snapshot = await store.get(name).catch((error: Error) => {
     if (isNotFound(error)) error.message += '; orrery snapshot list shows the snapshots';
     throw error;
   });
-  const objects = encodeSnapshot(snapshot);
+  const objects = await sealSnapshot(snapshot, decrypt ? undefined : vault);
   if (objects.length > objectsBytesMax) throw tooLarge('the list of objects', objectsBytesMax);
   const nodes = nodesOf(options);
   const isReal = options.containers === 'runc';
@@ -129,6 +135,7 @@ async function planExport(cluster: Cluster, name: string, withImages: boolean) {
     manifest,
     snapshot,
     sections,
+    isEncrypted: isSealed(objects),
     warnings: [...warnings, ...ofVolumes, ...(isReal && lacking.length > 0 ? [ofImages] : [])],
   };
 }

@@ -26,6 +26,7 @@ export const saveFlags = {
 
 export const exportFlags = {
   images: { about: 'include the images of its pods and workloads, so that it starts without a registry' },
+  decrypt: { about: 'write in plain text what the cluster encrypts, so that the file starts without its keys' },
   force: { about: 'replace a file of that name' },
 } satisfies Flags;
 
@@ -50,8 +51,8 @@ export const importFlags = {
     value: 'NAMESPACE',
     about: "with --kubeconfig: only this one (default: all, or the context's if that is forbidden)",
   },
-  partial: { about: 'has no effect: what is invalid or missing is always reported, and the rest imported' },
-  'keep-secrets': { about: 'import the values of Secrets' },
+  'keep-secrets': { about: 'import the values of Secrets and of environment variables' },
+  'keep-env': { about: 'import only the values of environment variables' },
   'keep-webhooks': { about: 'import webhooks and APIServices; those with a URL are called' },
   ...releaseFlags,
   'kubernetes-version': { value: 'VERSION', about: "such as 1.33 or 1.38 (default: the nearest to the original's)" },

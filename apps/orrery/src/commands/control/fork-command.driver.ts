@@ -1,25 +1,22 @@
-import { chosenVersion } from '@orrery/api/basics';
 import { encodeObject, storageKeyOf } from '@orrery/api/objects';
-import { type ClusterSpec, fitToMode, flagsOfSpec, specOfFlags, UsageError } from '@orrery/cluster/basics';
-import { selfContained } from '@orrery/cluster/user-files';
+import { type ClusterSpec, fitToMode, specOfFlags, UsageError } from '@orrery/cluster/basics';
+import { withContents } from '@orrery/cluster/user-files';
 import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
 import { objectOf, refText } from '@orrery/history';
 import { VolumeDirectory } from '@orrery/kubelet';
 import { FileDisk, formatTime, systemIds } from '@orrery/runtime';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import type { Call } from '../../command-line/command.ts';
-import { isInheritedByForks } from '../../command-line/foreign-flags.ts';
 import { timeoutOf } from '../../command-line/option-values.ts';
 import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import { withNodes } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
-import { askedSpec } from '../../data-directory/released-files.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
-import { lastSpec, rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
+import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
+import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
 import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
-import { flagsToRemember } from '../../options/remembered-flags.ts';
 import type { UpOptions } from '../../options/up-options.ts';
 import { withHistory } from '../history/with-history.ts';
 import { printRemarks, runControl } from './control-client.ts';
@@ -38,10 +35,9 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   if (!sourceOptions) throw new UsageError(`there is no cluster in ${source.root}; orrery list shows the clusters`);
   if (values.at !== undefined && values.volumes)
     throw new UsageError('the history has no volumes: choose either --at or --volumes');
-  refuseOtherOptions(call.given ?? {}, source, sourceOptions);
   const real = values.volumes;
   if (real) checkRealFork(sourceOptions);
-  const sameConfig = values['same-config'] || rememberedFlags(source.root)?.config !== undefined;
+  const sameConfig = values['same-config'] !== false;
   const { spec, warnings } = await forkSpec(source, sourceOptions, {
     real,
     sameConfig,
@@ -89,27 +85,11 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   terminal.result(value, ...lines);
 }
 
-/** A script may repeat the flags of the original's `up`. Throws `UsageError` for one with another value. */
-function refuseOtherOptions(given: object, { root }: Cluster, options: UpOptions): void {
-  const repeated = Object.entries(given).filter(([flag]) => isInheritedByForks(flag));
-  if (repeated.length === 0) return;
-  const original: Record<string, unknown> = {
-    ...flagsOfSpec(askedSpec(options)),
-    ...rememberedFlags(root),
-    nodes: options.nodes,
-    'kubernetes-version': chosenVersion(options),
-    'simulated-backends': options.simulatedBackends ?? 'healthy',
-  };
-  const absolute: Record<string, unknown> = flagsToRemember(given, process.cwd());
-  const [other] = repeated.find(([flag, value]) => String(absolute[flag] ?? value) !== String(original[flag])) ?? [];
-  if (other) throw new UsageError(`orrery fork has no --${other}; a fork keeps the value of its original`);
-}
-
 /** The present state is saved under `name`. With volumes, the caller deletes that snapshot. */
 async function snapshotOf(
   call: Call<typeof forkFlags>,
   source: Cluster,
-  options: UpOptions,
+  options: StoredOptions,
   name: string,
 ): Promise<Snapshot> {
   const { at, snapshot: saved, volumes } = call.values;
@@ -118,7 +98,7 @@ async function snapshotOf(
     const { nodes } = await withNodes(disk, options);
     return { ...(await pastState(call, at)), nodes, kubernetesVersion: options.kubernetesVersion };
   }
-  const store = new SnapshotStore(disk);
+  const store = new SnapshotStore(disk, snapshotVault((await lastSpec(source, options)).spec));
   if (saved !== undefined) return store.get(saved);
   const { status } = await runControl(call.terminal, source, 'POST', 'snapshots', {
     name,
@@ -161,7 +141,11 @@ async function forkSpec(
     { sameConfig },
   );
   const without = spec.without?.filter((name) => !isOnlyInOriginal(name, original, spec));
-  return { spec: selfContained({ ...spec, without }, '.'), warnings };
+  const { spec: contained, problems } = withContents({ ...spec, without }, '.');
+  if (problems.length === 0) return { spec: contained, warnings };
+  throw new UsageError(
+    `${problems.join('\n')}${sameConfig ? '\n--same-config=false forks without the configuration' : ''}`,
+  );
 }
 
 /** A replica of `--topology ha`, or an instance of a service that only real containers have. */

@@ -1,5 +1,5 @@
 import { flagsOfSpec, UsageError } from '@orrery/cluster/basics';
-import { encodeSnapshot, type Snapshot, SnapshotStore } from '@orrery/control';
+import { type Snapshot, SnapshotStore, sealSnapshot } from '@orrery/control';
 import { FileDisk, systemProcesses } from '@orrery/runtime';
 import { containerApiPort } from '../../channels/container-link/container-layout.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
@@ -9,6 +9,7 @@ import { importedNodesFile, initialSnapshotFile } from '../../data-directory/ini
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { marking, remembering, writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { type Creation, createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
 import { type Deadline, launch } from '../../drivers/native/launch.driver.ts';
@@ -50,13 +51,13 @@ export async function startCopy(
     port: isInDriverContainer() ? containerApiPort : await freeApiPort(undefined),
   };
   const write = async (): Promise<void> => {
-    const disk = new FileDisk(root);
+    const [disk, vault] = [new FileDisk(root), snapshotVault(kept)];
     // While it is empty: the copied volumes keep their own ACLs. The launcher warns if this fails.
     if (containers === 'runc') await dropInheritedPermissions(root, systemProcesses);
-    await disk.writeFile(initialSnapshotFile, encodeSnapshot(snapshot));
+    await disk.writeFile(initialSnapshotFile, await sealSnapshot(snapshot, vault));
     if (options.imported) await disk.writeFile(importedNodesFile, Buffer.from(`${snapshot.nodes.join('\n')}\n`));
     if (snapshotName !== undefined)
-      await new SnapshotStore(disk).inherit(snapshotName, { ...snapshot, origin: undefined });
+      await new SnapshotStore(disk, vault).inherit(snapshotName, { ...snapshot, origin: undefined });
     await writeRunChoice(root, runChoice);
     await fill?.(root);
     if (containers === 'runc' && owner === undefined) await syncFileSystem(root);

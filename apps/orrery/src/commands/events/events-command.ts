@@ -7,13 +7,14 @@ import type { Following } from '../../command-line/follow-flags.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import type { EventQuery } from '../../launcher/verbs/event-feed.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { maskEvent } from './mask-event.ts';
 import { messageDecoder } from './message-decoder.driver.ts';
 
 /** Prints the registry log of a running cluster and, while following, its bus. Ends when the cluster does. */
 export async function events(
   { adminSocket }: Cluster,
   subject: string | undefined,
-  following: Following,
+  { showsSecrets, ...following }: Following & { readonly showsSecrets: boolean },
   terminal: Terminal,
 ): Promise<void> {
   const query: EventQuery = { pattern: subject ?? '*', ...following };
@@ -25,7 +26,7 @@ export async function events(
       terminal.warn('following; press Ctrl-C to stop');
     } else {
       const event = decode(line);
-      terminal.result(event, eventText(event, terminal.paint));
+      terminal.result(showsSecrets ? event : maskEvent(event), eventText(event, terminal.paint));
     }
   }
 }
