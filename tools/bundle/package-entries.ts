@@ -15,7 +15,7 @@ export interface PackageEntry {
 
 interface Manifest {
   readonly name: string;
-  readonly exports: Record<string, { readonly source: string; readonly 'module-sync'?: string }>;
+  readonly exports?: Record<string, { readonly source: string; readonly 'module-sync'?: string }>;
 }
 
 export function packageEntries(): PackageEntry[] {
@@ -23,7 +23,7 @@ export function packageEntries(): PackageEntry[] {
     packagesIn(join(root, layer)).map((name) => join(root, layer, name)),
   );
   return folders.flatMap((folder) => {
-    const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+    const { name, exports = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
     return Object.entries(exports).map(([path, { source, 'module-sync': facade }]) => ({
       specifier: name + path.slice(1),
       source: join(folder, source),

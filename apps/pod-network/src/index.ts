@@ -1,4 +1,4 @@
-import { type BuiltInService, packetFilterTools, type ServiceProcess, serviceModule } from '@orrery/service';
+import { type BuiltInService, packetFilterTools, serviceModule } from '@orrery/service';
 import type { PodNetworkConfig } from './pod-network-config.ts';
 import { configurePodNetwork, type PodNetworkSettings, podNetworkSettings } from './pod-network-settings.ts';
 
@@ -51,13 +51,4 @@ export const podNetworkService: BuiltInService<PodNetworkConfig, PodNetworkSetti
     nodeHost: true,
     cniConfigFolder: true,
   },
-};
-
-/**
- * The network agent as it stands in a configuration file.
- * @deprecated Use `podNetworkService`.
- */
-export const podNetworkProcess: ServiceProcess<PodNetworkSettings, PodNetworkConfig> = {
-  service: podNetworkService,
-  configure: configurePodNetwork,
 };

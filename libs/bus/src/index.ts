@@ -1,6 +1,6 @@
 export * from './bus.ts';
 export * from './bus-errors.ts';
-export { type CatchUpBatch, serveCatchUp } from './catch-up/catch-up.ts';
+export { type CatchUpBatch, catchUpSubject, requestCatchUp, serveCatchUp } from './catch-up/catch-up.ts';
 export * from './matching/subject-matches.ts';
 export * from './matching/subject-tree.ts';
 export { MemoryBroker, type MemoryBrokerOptions } from './memory/memory-broker.ts';

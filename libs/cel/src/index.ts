@@ -1,28 +1,4 @@
 export {
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  addressInCidr,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  bitLength,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  type Cidr,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  containsCidr,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  type IpAddress,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  ipAddressText,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  lastOffset,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  offsetInCidr,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  parseCidr,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  parseCidrs,
-  /** @deprecated Import it from `@orrery/api/objects`. */
-  parseIpAddress,
-} from '@orrery/api/objects';
-export {
   admissionEnvironment,
   appliedObjectType,
   jsonPatchesType,

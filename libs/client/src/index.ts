@@ -46,7 +46,6 @@ export * from './events/event-recorder.ts';
 export * from './informer/feed-informer.ts';
 export * from './informer/informer.ts';
 export * from './informer/object-cache.ts';
-export * from './informer/registry-informer.ts';
 export * from './informer/registry-informers.ts';
 export {
   hasSelector,

@@ -50,7 +50,6 @@ export { hostInTime, InProcessLinks, launchInProcess } from './launcher/service-
 export { askStatus } from './launcher/service-status.ts';
 export { startStage } from './launcher/start-stage.ts';
 export { startWithRetries } from './launcher/start-with-retries.ts';
-export * from './manifests.ts';
 export { services } from './services.ts';
 export { etcdChoice } from './spec-plan/etcd-choice.driver.ts';
 export { logChoice } from './spec-plan/log-choice.ts';

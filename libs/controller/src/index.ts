@@ -1,5 +1,4 @@
 export * from './conditions/conditions.ts';
-export * from './controller.module.ts';
 export * from './metrics/controller-metrics.ts';
 export * from './ownership/claim.ts';
 export * from './ownership/claimable-objects.ts';

@@ -43,8 +43,8 @@ export async function natsBroker(
   cluster: string,
   nodes: readonly string[],
   host: Host,
-  registryWriter: 'storage' | 'apiserver' = 'storage',
-  services?: readonly BusService[],
+  registryWriter: 'storage' | 'apiserver' | undefined,
+  services: readonly BusService[],
   certificates?: BrokerCertificates,
 ): Promise<TestBroker> {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-test-nats-'));

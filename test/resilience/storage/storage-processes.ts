@@ -2,6 +2,7 @@ import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Bus, NatsBus, NatsServer, Subjects, serviceUsers } from '@orrery/bus';
+import { busServices } from '@orrery/cluster';
 import { type Host, MemoryLogger, type Processes, systemHost, systemProcesses } from '@orrery/runtime';
 import type { StorageConfig } from '@orrery/storage';
 import { freePort } from '@orrery/testing';
@@ -142,7 +143,12 @@ export class StorageProcesses {
       disk: systemHost({ dataFolder: folder, logger }).disk,
       port: 0,
       ...(network && { host: network.brokerAddress }),
-      users: serviceUsers({ cluster: this.subjects.cluster, nodes: [], password: passwordOf }),
+      users: serviceUsers({
+        cluster: this.subjects.cluster,
+        nodes: [],
+        services: busServices([]),
+        password: passwordOf,
+      }),
       processes: network === undefined ? systemProcesses : inNamespace(network.brokerLauncher),
       timers,
       logger,

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { Metadata } from '@grpc/grpc-js';
 import { NatsBus, NatsServer, Subjects, serviceUsers } from '@orrery/bus';
 import { Chaos, clusterOnBus, serviceInstance } from '@orrery/chaos';
+import { busServices } from '@orrery/cluster';
 import { etcdserverpb } from '@orrery/proto/etcd';
 import { type Host, MemoryLogger, Reaper, systemHost, systemProcesses } from '@orrery/runtime';
 import { type StorageConfig, storageService } from '@orrery/storage';
@@ -35,7 +36,12 @@ export class ServiceCluster {
     const folder = join(options.directory, 'nats');
     this.host = systemHost({ dataFolder: folder, logger: new MemoryLogger() });
     const { disk, timers, logger } = this.host;
-    const users = serviceUsers({ cluster: clusterName, nodes: [], password: (user) => user });
+    const users = serviceUsers({
+      cluster: clusterName,
+      nodes: [],
+      services: busServices([]),
+      password: (user) => user,
+    });
     const processes = this.reaper.watching(systemProcesses);
     this.broker = new NatsServer({ folder, disk, port: 0, users, processes, timers, logger });
   }

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { NatsBus, NatsServer, Subjects, serviceUsers } from '@orrery/bus';
+import { busServices } from '@orrery/cluster';
 import { createLogger, FileDisk, systemHost, systemProcesses } from '@orrery/runtime';
 import { Server } from '../cluster/child-process.ts';
 import { freePorts } from '../cluster/free-ports.ts';
@@ -17,7 +18,12 @@ const subjects = new Subjects('bench');
 export async function startOrreryPeer(folder: string, members: number): Promise<Peer> {
   await using stack = new AsyncDisposableStack();
   const host = systemHost({ dataFolder: folder, logger: createLogger({ level: 'silent' }) });
-  const users = serviceUsers({ cluster: subjects.cluster, nodes: [], password: (user) => `bench-${user}` });
+  const users = serviceUsers({
+    cluster: subjects.cluster,
+    nodes: [],
+    services: busServices([]),
+    password: (user) => `bench-${user}`,
+  });
   const nats = new NatsServer({
     ...host,
     folder: join(folder, 'nats'),

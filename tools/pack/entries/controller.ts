@@ -3,6 +3,9 @@
 export type { Selection } from '@orrery/client';
 export {
   type AnyReconciler,
+  adoptersOf,
+  applyClaim,
+  ClaimableObjects,
   ControllerMetrics,
   type ControllerProblem,
   ControllerRuntime,
@@ -21,6 +24,8 @@ export {
   NotAReconcilerError,
   type Outcome,
   OwnedObjects,
+  PodsOfNodes,
+  planClaim,
   podCondition,
   type ReconcileContext,
   type ReconcileResult,
@@ -30,6 +35,7 @@ export {
   type Right,
   RunTimeoutError,
   requeueAfter,
+  SelectedPods,
   type StatusCondition,
   type SyncContext,
   type SyncingReconciler,
@@ -71,68 +77,12 @@ export {
   Webhook,
   type WebhookOptions,
 } from '@orrery/operator';
-export { createLogger, forEachBounded, type Host, type Logger, systemHost } from '@orrery/runtime';
-
-// Exported for programs that import them already.
-
 export {
-  /** @deprecated Internal to Orrery. */
-  adoptersOf,
-  /** @deprecated Internal to Orrery. */
-  applyClaim,
-  /** @deprecated Internal to Orrery. */
-  availableAt,
-  /** @deprecated Internal to Orrery. */
-  type Claim,
-  /** @deprecated Internal to Orrery. */
-  ClaimableObjects,
-  /** @deprecated Use `OperatorModule` of `orrery/nest`. */
-  ControllerModule,
-  /** @deprecated Use `OperatorModule` of `orrery/nest`. */
-  type ControllerModuleOptions,
-  /** @deprecated Internal to Orrery. */
-  checkOptionNames,
-  /** @deprecated Internal to Orrery. */
-  checkResourceType,
-  /** @deprecated Internal to Orrery. */
-  followedTypes,
-  /** @deprecated Internal to Orrery. */
-  kebabCase,
-  /** @deprecated Internal to Orrery. */
-  labelId,
-  /** @deprecated Internal to Orrery. */
-  nextAvailabilityIn,
-  /** @deprecated Internal to Orrery. */
-  PodsOfClaims,
-  /** @deprecated Internal to Orrery. */
-  PodsOfNodes,
-  /** @deprecated Internal to Orrery. */
-  planClaim,
-  /** @deprecated Internal to Orrery. */
-  problemText,
-  /** @deprecated Internal to Orrery. */
-  type ReconcilerSettings,
-  /** @deprecated Internal to Orrery. */
-  readySince,
-  /** @deprecated Internal to Orrery. */
-  removeOwners,
-  /** @deprecated Internal to Orrery. */
-  requeueAfterShortest,
-  /** @deprecated Internal to Orrery. */
-  SelectedPods,
-  /** @deprecated Internal to Orrery. */
-  setOwners,
-  /** @deprecated Internal to Orrery. */
-  settingsOf,
-} from '@orrery/controller';
-export {
-  /** @deprecated Internal to Orrery. */
-  type ClusterConnection,
-  /** @deprecated Internal to Orrery. */
-  isDefinedKind,
-  /** @deprecated Use `runOperator`. */
-  LeadingControllers,
-  /** @deprecated Internal to Orrery. */
-  WebhookReviews,
-} from '@orrery/operator';
-export type { LoggerOptions, SystemHostOptions } from '@orrery/runtime';
+  createLogger,
+  forEachBounded,
+  type Host,
+  type Logger,
+  type LoggerOptions,
+  type SystemHostOptions,
+  systemHost,
+} from '@orrery/runtime';

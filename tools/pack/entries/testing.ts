@@ -69,6 +69,7 @@ export {
   TestCluster,
   type TestClusterOptions,
   type TestConnection,
+  type TestLogQuery,
   type TestServiceName,
   type TestSettings,
   testClusterName,
@@ -78,26 +79,4 @@ export {
   type Why,
   type WhyStep,
   workerCluster,
-} from '@orrery/testing';
-
-// Exported for programs that import them already.
-
-export type { TestLogQuery } from '@orrery/testing';
-export {
-  /** @deprecated Internal to Orrery. */
-  EtcdCluster,
-  /** @deprecated Internal to Orrery. */
-  type EtcdClusterOptions,
-  /** @deprecated Internal to Orrery. */
-  type EtcdData,
-  /** @deprecated Internal to Orrery. */
-  FaultyLink,
-  /** @deprecated Internal to Orrery. */
-  FaultyProcess,
-  /** @deprecated Internal to Orrery. */
-  type FaultyProcessOptions,
-  /** @deprecated Internal to Orrery. */
-  type TestClusterParts,
-  /** @deprecated Internal to Orrery. */
-  testStorage,
 } from '@orrery/testing';

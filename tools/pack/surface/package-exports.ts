@@ -7,14 +7,13 @@ export interface PackageExport {
   readonly kinds: readonly string[];
   /** It exists at run time. */
   readonly isValue: boolean;
-  readonly isDeprecated: boolean;
   /** Generated from the API's facts. */
   readonly isGenerated: boolean;
   /** The doc comment of its declaration, without tags. */
   readonly comment: string;
   /** Of a function, one for each overload. */
   readonly signatures: readonly string[];
-  /** Left out for deprecated and generated exports. */
+  /** Left out for generated exports. */
   readonly members: readonly Member[];
 }
 
@@ -45,8 +44,8 @@ export const signaturesFile = 'tools/pack/surface/signatures.golden.txt';
 
 /** One line for each name, so that a change of the public API is a change of lines in a review. */
 export function exportsReport(exported: readonly PackageExport[]): string {
-  const lines = exported.map(({ entry, name, isValue, kinds, isDeprecated }) =>
-    [entry, name, isValue ? 'value' : 'type', kinds.join('+'), ...(isDeprecated ? ['deprecated'] : [])].join(' '),
+  const lines = exported.map(({ entry, name, isValue, kinds }) =>
+    [entry, name, isValue ? 'value' : 'type', kinds.join('+')].join(' '),
   );
   return `${lines.join('\n')}\n`;
 }

@@ -43,18 +43,15 @@ function exportsOf({ program, checker }: Project, file: string): PackageExport[]
       const symbol = alias && checker.getAliasedSymbol(alias);
       if (symbol === undefined || checker.isUnknownSymbol(symbol))
         throw new Error(`${file} exports ${specifier.name.text}, which does not exist`);
-      const isDeprecated = source.text.slice(specifier.pos, specifier.end).includes('@deprecated');
       const isGenerated = symbol.declarations.some(({ path }) => path.includes('/dist/generated/'));
       return {
         entry: `orrery/${basename(file, '.ts')}`,
         name: specifier.name.text,
         kinds: kindNames.filter(([flag]) => symbol.flags & flag).map(([, kind]) => kind),
         isValue: !statement.isTypeOnly && !specifier.isTypeOnly && (symbol.flags & SymbolFlags.Value) !== 0,
-        isDeprecated,
         isGenerated,
         signatures: symbol.flags & SymbolFlags.Function ? signaturesOf(symbol) : [],
-        members: isDeprecated || isGenerated ? [] : membersOf(symbol, checker),
-
+        members: isGenerated ? [] : membersOf(symbol, checker),
         comment: symbol.getDocumentationComment(checker),
       };
     });

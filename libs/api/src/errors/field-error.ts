@@ -117,7 +117,7 @@ export function valueNotFound(field: string, badValue: unknown, detail = ''): Fi
   return { type: 'notFound', field, badValue, detail };
 }
 
-/** @deprecated Orrery reports no such field error. Use `internal` for the whole request. */
+/** A field error that the server's own failure has caused. */
 export function internalField(field: string, detail: string): FieldError {
   return { type: 'internal', field, detail };
 }

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { convertVersion } from './convert-version.ts';
 import { deepEqual } from './deep-equal.ts';
-import { decodeObject, decodeStored, encodeObject, spliceResourceVersion } from './object-json.ts';
+import { decodeObject, encodeObject, spliceResourceVersion } from './object-json.ts';
 
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString();
 const objectOf = (metadata: object, more: object = {}) =>
@@ -16,7 +16,7 @@ describe('the stored form of an object', () => {
   });
 
   it('names the missing configuration if it is encrypted', () => {
-    expect(() => decodeStored(Buffer.from('k8s:enc:aescbc:v1:one:…'), 7)).toThrow('--encryption-provider-config');
+    expect(() => decodeObject(Buffer.from('k8s:enc:aescbc:v1:one:…'))).toThrow('--encryption-provider-config');
   });
 
   it('is served with its revision', () => {
@@ -37,7 +37,8 @@ describe('the stored form of an object', () => {
         const stored = encodeObject(object);
         const served = decodeObject(spliceResourceVersion(stored, 5));
         expect(JSON.stringify(served.metadata.resourceVersion)).toBe('"5"');
-        expect(served).toEqual(decodeStored(stored, 5));
+        const { metadata, ...rest } = decodeObject(stored);
+        expect(served).toEqual({ ...rest, metadata: { ...metadata, resourceVersion: '5' } });
       }),
     );
   });

@@ -33,13 +33,6 @@ export function decodeObject<T extends ApiObject = ApiObject>(bytes: Uint8Array)
   return parseExactJson(textOf(bytes)) as T;
 }
 
-/** Parses a stored object and sets its `resourceVersion`. */
-export function decodeStored<T extends ApiObject = ApiObject>(bytes: Uint8Array, revision: number | bigint): T {
-  const object = decodeObject<T>(bytes);
-  object.metadata.resourceVersion = String(revision);
-  return object;
-}
-
 /**
  * The served form of a stored object: `"resourceVersion"` as the first field of `metadata`, all other bytes as they are. The first
  * `"metadata":{` is the object's own, since only `kind` and `apiVersion` stand before it.

@@ -1,7 +1,6 @@
 import { Subjects } from '../subjects.ts';
 import { type BusService, mergedRights, rightsOf, userNameOf, writesRegistry } from './bus-service.ts';
 import type { BusUser } from './nats-server-configuration.ts';
-import { releasedServices } from './released-services.ts';
 
 export interface ServiceUsersOptions {
   readonly cluster: string;
@@ -11,8 +10,8 @@ export interface ServiceUsersOptions {
   readonly password: (user: string) => string;
   /** Who writes the registry log: storage, or the API servers where an etcd cluster keeps the objects. Default `storage`. */
   readonly registryWriter?: 'storage' | 'apiserver';
-  /** All who use the bus. Default: the services of Orrery 0.1. */
-  readonly services?: readonly BusService[];
+  /** All who use the bus. */
+  readonly services: readonly BusService[];
 }
 
 /** Which service, and for those that run on each node, where. */
@@ -25,7 +24,7 @@ export function busUserName(role: BusRole): string {
 
 /** All users of one cluster. A compromised node can read what its own services read, and nothing that is another node's. */
 export function serviceUsers(options: ServiceUsersOptions): BusUser[] {
-  const { cluster, nodes, password, registryWriter = 'storage', services = releasedServices } = options;
+  const { cluster, nodes, password, registryWriter = 'storage', services } = options;
   const subjects = new Subjects(cluster);
   const userOf = (service: BusService, node?: string): BusUser => {
     const name = userNameOf(service.name, node);

@@ -5,13 +5,15 @@ import { kindFactsOf } from '../api/kind-facts.ts';
 import { isPortable } from '../api/portable-types.ts';
 import type { ChangeFeed, ChangeSelection } from '../change-feed/change-feed.ts';
 import { OptionalFeed } from '../change-feed/optional-feed.ts';
-import { RegistryFeed } from '../change-feed/registry-feed.ts';
+import { RegistryFeed, type RegistryFeedContext } from '../change-feed/registry-feed.ts';
 import { WatchFeed } from '../change-feed/watch-feed.ts';
 import { FeedInformer } from './feed-informer.ts';
 import type { FailureExplainer, Informer, InformerOptions, Informers } from './informer.ts';
 import { NamespacesInformer } from './namespaces-informer.ts';
-import type { InformerContext } from './registry-informer.ts';
 import { selectionOf, wholeTypeOf } from './selected-type.ts';
+
+/** What informers need from outside that follow the registry log. */
+export type InformerContext = RegistryFeedContext;
 
 /** What informers need from outside that watch an API server over HTTPS, of any Kubernetes: `api` is an `HttpApiClient`. */
 export interface WatchInformerContext {

@@ -11,11 +11,12 @@ export class PodsOfNodes {
     this.pods = informers.for(Pod, { indexes: { [nodeIndex]: nodeOfPod } }).lister;
   }
 
+  /** The pods that are bound to the node. */
   on({ metadata }: Node): Pod[] {
     return this.onNode(metadata.name);
   }
 
-  /** The node need not exist. */
+  /** The pods that are bound to a node of this name, which need not exist. */
   onNode(name: string): Pod[] {
     return this.pods.byIndex(nodeIndex, name);
   }

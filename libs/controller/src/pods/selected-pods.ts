@@ -16,6 +16,7 @@ export class SelectedPods {
     return this.matching(namespace, labelSelectorMatcher(selector));
   }
 
+  /** The pods of the namespace whose labels match. */
   matching(namespace: string, matcher: LabelMatcher): Pod[] {
     const label = matcher.requirements.find(({ operator }) => operator === '=');
     const candidates =

@@ -1,2 +1,0 @@
-/** @deprecated Import from `@orrery/manifests`. */
-export * from '@orrery/manifests';

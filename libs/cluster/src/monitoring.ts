@@ -1,2 +1,0 @@
-/** @deprecated Import from `@orrery/monitoring`. */
-export * from '@orrery/monitoring';
