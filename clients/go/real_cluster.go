@@ -47,7 +47,7 @@ type RealCluster struct {
 // StartRealCluster runs the orrery command from the nearest node_modules, or else from PATH.
 func StartRealCluster(ctx context.Context, options RealClusterOptions) (*RealCluster, error) {
 	// With --reset, an orrery.yaml in the working directory stays unread.
-	flags := []string{"--ephemeral", "--detach", pidFlag("owner"), "--containers=runc", "--control-api=on", "--reset=config"}
+	flags := []string{"--ephemeral", "--detach", pidFlag("owner"), "--containers=runc", "--reset=config"}
 	if options.FromFile != "" {
 		flags = append(flags, "--from="+options.FromFile)
 	}

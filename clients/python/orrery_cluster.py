@@ -79,7 +79,7 @@ class RealCluster(Control):
 
 def start_real_cluster(*, from_file: str | os.PathLike | None = None, flags: Sequence[str] = ()) -> RealCluster:
     """Starts an empty cluster, or the one that `export` has written to `from_file`. `flags` go to `orrery up`."""
-    own = ["--ephemeral", "--detach", f"--owner={os.getpid()}", "--containers=runc", "--control-api=on"]
+    own = ["--ephemeral", "--detach", f"--owner={os.getpid()}", "--containers=runc"]
     own.append("--reset=config")  # An orrery.yaml in the working directory stays unread.
     source = [] if from_file is None else [f"--from={os.fspath(from_file)}"]
     started = _run("up", _new_name(), *own, *source, *flags)

@@ -28,8 +28,8 @@ describe("envtest's programs [ordered]", () => {
     expect(readFileSync(join(user.home, 'audit.log'), 'utf8')).toContain('"resource":"deployments"');
   });
 
-  it('have no StorageClass and no pods of their own without a preset', async () => {
-    expect(await kubectl('get storageclasses,pods --namespace=kube-system --output=name')).toBe('');
+  it('have the default StorageClass without a preset', async () => {
+    await kubectl('wait --for=create storageclass/orrery-local');
   });
 
   it('take the range of Services, and can be reached from orrery list', async () => {

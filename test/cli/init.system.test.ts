@@ -16,12 +16,19 @@ const read = (path: string) => readFileSync(join(user.home, path), 'utf8');
 const orrery = (line: string) => user.orrery(...line.split(' '));
 const outcome = (line: string) => user.start(orreryScript, ...line.split(' ')).ended;
 const view = async (name: string) => parse(await orrery(`config view ${name}`));
-const defaultClassOf = (name: string) =>
-  user.run(kubectlPath(), `--kubeconfig=.local/state/orrery/${name}/kubeconfig`, 'get', 'sc/orrery-local', '-oyaml');
+const kubectl = (name: string, line: string) =>
+  user.run(kubectlPath(), `--kubeconfig=.local/state/orrery/${name}/kubeconfig`, ...line.split(' '));
 afterAll(() => user.leave());
 
-const defaults = { kubernetesVersion: '1.36', runStrict: true, controlApi: true, classlessVolumes: 'ignored' };
-const preference = 'simulation.orrery.dev/prefer-classless-volumes';
+const header = { apiVersion: 'orrery.dev/v1', kubernetesVersion: '1.36' };
+
+/** The condition with which a Job ends whose program does not exist. */
+async function unrunJob(cluster: string, name: string): Promise<string> {
+  await kubectl(cluster, `create job ${name} --image=my-app -- /no-such-suite`);
+  await kubectl(cluster, `patch job ${name} -p {"spec":{"backoffLimit":0}}`);
+  await kubectl(cluster, `wait job/${name} --for=jsonpath={.status.conditions[1].type} --timeout=60s`);
+  return kubectl(cluster, `get job ${name} -ojsonpath={.status.conditions[1].type}`);
+}
 
 it('up does not read a file of v1alpha1, and init does not replace it', async () => {
   const earlier = '# not orrery.dev/v1\napiVersion: orrery.dev/v1alpha1\nkind: Cluster\nnodes: 2\n';
@@ -29,8 +36,25 @@ it('up does not read a file of v1alpha1, and init does not replace it', async ()
   expect(await outcome('init')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('it exists') });
   expect(read('orrery.yaml')).toBe(earlier);
   expect(await orrery('up bare --bus memory')).not.toContain('orrery.yaml');
-  expect(Object.keys(await view('bare'))).not.toContain('runStrict');
-  expect(await defaultClassOf('bare')).toContain(preference);
+});
+
+it('a cluster from flags fails a Job that did not run, and treats fields and PVCs as Kubernetes 1.36 does', async () => {
+  expect(await unrunJob('bare', 'tests')).toBe('Failed');
+  const volume = 'accessModes: [ReadWriteOnce]';
+  writeFileSync(
+    join(user.home, 'objects.yaml'),
+    `---
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: a}, spec: {${volume}, capacity: {storage: 1Gi}, hostPath: {path: /a}}}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a}, spec: {${volume}, resources: {requests: {storage: 1Gi}}}}
+---
+{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: a}, spec: {selector: {matchLabels: {a: a}},
+  updateStrategy: {rollingUpdate: {maxUnavailable: 2}},
+  template: {metadata: {labels: {a: a}}, spec: {containers: [{name: a, image: a}]}}}}`,
+  );
+  await kubectl('bare', 'create -f objects.yaml');
+  expect(await kubectl('bare', 'get pvc a -ojsonpath={.spec.storageClassName}')).toBe('orrery-local');
+  expect(await kubectl('bare', 'get statefulset a -ojsonpath={..maxUnavailable}')).toBe('');
   await orrery('down bare');
 });
 
@@ -50,46 +74,51 @@ it('init writes the file and its schema, and keeps the file when it runs again',
 
 it('a new cluster takes the file, and an existing one keeps its options', async () => {
   expect(await orrery('up first')).toContain('using orrery.yaml');
-  expect(await view('first')).toMatchObject({ apiVersion: 'orrery.dev/v1alpha1', ...defaults });
-  expect(await defaultClassOf('first')).not.toContain(preference);
+  expect(await view('first')).toMatchObject({ ...header, auditPolicy: { kind: 'Policy' } });
 
-  expect(await orrery('up bare')).toContain('--config orrery.yaml applies it');
-  expect(Object.keys(await view('bare'))).not.toContain('runStrict');
-  await orrery('down bare --remove');
+  expect(await orrery('up bare --run-strict=false')).toContain('--config orrery.yaml applies it');
+  expect(Object.keys(await view('bare'))).not.toContain('auditPolicy');
 });
 
-it('a fork keeps the defaults and the configuration, as explicit values', async () => {
+it('the cluster and its forks remember --run-strict=false', async () => {
+  await orrery('down bare');
+  expect(await orrery('up bare')).toContain('--run-strict=false');
+  await orrery('fork lenient --name bare');
+  for (const name of ['bare', 'lenient']) {
+    expect(await unrunJob(name, 'simulated')).toBe('Complete');
+    await orrery(`down ${name} --remove`);
+  }
+});
+
+it('a fork keeps the version and the configuration', async () => {
   expect(await outcome('fork twin --name first')).toMatchObject({ exitCode: 0, stderr: '' });
   expect(parse(read('.local/state/orrery/twin/cluster.yaml'))).toMatchObject({
-    apiVersion: 'orrery.dev/v1alpha1',
-    ...defaults,
+    ...header,
     auditPolicy: { kind: 'Policy' },
   });
   await orrery('down twin --remove');
 });
 
-it('a deployment and a test cluster get the defaults that they can have, and the add-ons', async () => {
+it('a deployment and a test cluster get the version and the add-ons', async () => {
   await orrery('deployment write inner --config orrery.yaml');
-  const { settings } = JSON.parse(read('inner/node/config/volume-provisioner-node-1.json'));
-  expect(settings).toMatchObject({ ignoresClasslessVolumes: true });
+  expect(JSON.parse(read('inner/node/config/volume-provisioner-node-1.json'))).toHaveProperty('settings');
   expect(JSON.parse(read('inner/apiserver/config/apiserver.json')).settings.kubernetesVersion).toBe('1.36');
 
   const cluster = await startCluster({ config: join(user.home, 'new/project/orrery.yaml') });
   const { items } = await cluster.api.list(StorageClass).finally(() => cluster.close());
-  expect(items.map(({ metadata }) => metadata.annotations?.[preference])).toEqual([undefined]);
+  expect(items.map(({ metadata }) => metadata.name)).toEqual(['orrery-local']);
 });
 
 it('a restart reads the file again, where a field or a flag switches a default off', async () => {
   await orrery('down first');
   writeFileSync(file, read('orrery.yaml').replace('# runStrict', 'runStrict'));
-  expect(await orrery('up first --classless-volumes preferred')).not.toContain('is not used');
-  const { runStrict, classlessVolumes, controlApi } = await view('first');
-  expect([runStrict, classlessVolumes, controlApi]).toEqual([undefined, undefined, true]);
-  expect(await defaultClassOf('first')).toContain(preference);
+  expect((await outcome('up first --classless-volumes preferred')).stderr).toContain('set storageClassName: ""');
+  expect(await orrery('up first --control-api off')).not.toContain('is not used');
+  expect(await view('first')).toMatchObject({ runStrict: false, controlApi: false });
   await orrery('down first --remove');
 });
 
 it('the version that a data directory stores comes before the default', async () => {
   for (const line of ['up later --kubernetes-version 1.37', 'down later', 'up later']) await orrery(line);
-  expect(await view('later')).toMatchObject({ kubernetesVersion: '1.37', controlApi: true });
+  expect(await view('later')).toMatchObject({ kubernetesVersion: '1.37' });
 });

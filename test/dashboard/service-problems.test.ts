@@ -25,7 +25,15 @@ it('notes a dead letter, names a frozen sole API server, also after a reload, an
     serviceFlag('boss', "boss((client) => client.emit('jobs.queued', { name: 'bad' }))"),
     serviceFlag('clerk', "worker('clerk', () => Promise.reject(new Error('cannot')), { deliveriesMax: 1 })"),
   ];
-  await user.orrery('up', '--containers=simulated', '--processes', '--port=0', without, ...jobs);
+  await user.orrery(
+    'up',
+    '--containers=simulated',
+    '--processes',
+    '--restart-unresponsive=off',
+    '--port=0',
+    without,
+    ...jobs,
+  );
   const units: UnitStatus[] = JSON.parse(await user.orrery('status', '--json'));
   const whileFrozen = async (service: string, check: () => Promise<void>) => {
     const processId = units.find((unit) => unit.service === service)?.processId;

@@ -35,7 +35,7 @@ async function restart(first: string): Promise<void> {
 
 beforeAll(async () => {
   await network.start();
-  await server.up(`--node-ip=${server.address}`);
+  await server.up(`--node-ip=${server.address}`, '--pod-traffic=routed');
   const [, ...invitation] = succeeded(await server.orrery('token', 'create'))
     .trim()
     .split(' ');

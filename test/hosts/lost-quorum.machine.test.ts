@@ -31,7 +31,7 @@ async function areServed(): Promise<boolean> {
 
 beforeAll(async () => {
   await network.start();
-  await cluster.up('--without=dashboard,recorder,log-collector,metrics-server', '--announce-without-quorum');
+  await cluster.up('--without=dashboard,recorder,log-collector,metrics-server');
   for (const host of [survivor, third]) await cluster.join(host, 'server');
   await cluster.join(worker, 'worker');
   await survivor.apply(webPod('web', worker.nodeName));

@@ -26,7 +26,7 @@ const modes: readonly (readonly [string, Mode])[] = [
   ['--processes [needs nats-server]', up('--processes')],
   ['startCluster() [1 of modes]', inTest],
   ['one process [needs nats-server] [1 of modes]', up('--bus=nats')],
-  ['shared node processes [needs nats-server] [1 of modes]', up('--processes', '--node-processes=shared')],
+  ['separate node processes [needs nats-server] [1 of modes]', up('--processes', '--node-processes=separate')],
   ['--topology ha [needs nats-server] [1 of modes]', up('--topology=ha')],
   ['a deployment [needs root, nats-server, ip] [1 of modes]', deployment],
   ['a fork [1 of modes]', fork],

@@ -22,7 +22,7 @@ describe('a cluster with --bus memory', () => {
 });
 
 describe('a cluster with --processes', () => {
-  const cluster = new MonitoredCluster([simulated, '--processes']);
+  const cluster = new MonitoredCluster([simulated, '--processes', '--node-processes=separate']);
   itIsMonitored(cluster, ['several storage members']);
 });
 

@@ -13,7 +13,7 @@ import { MonitoredCluster } from './monitored-cluster.ts';
 jest.setTimeout(240_000);
 
 describe('Prometheus beside a cluster with --processes', () => {
-  const cluster = new MonitoredCluster(['--containers=simulated', '--processes']);
+  const cluster = new MonitoredCluster(['--containers=simulated', '--processes', '--node-processes=separate']);
   beforeAll(() => cluster.start());
   afterAll(() => cluster.remove());
 

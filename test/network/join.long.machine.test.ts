@@ -40,7 +40,7 @@ beforeAll(async () => {
     for n in 1 2; do ip link add link$n up address 02:00:00:00:00:0$n type bridge; ip address add 198.18.$n.254/24 dev link$n; done`);
   await Promise.all([connect(first, 1, 1), connect(near, 1, 2), connect(far, 2, 3)]);
   untouched = await states();
-  await first.up('--dual-stack', '--node-ip', '198.18.1.1,2001:db8:1::1');
+  await first.up('--dual-stack', '--pod-traffic=routed', '--node-ip', '198.18.1.1,2001:db8:1::1');
   join = succeeded(await first.orrery('token', 'create'))
     .trim()
     .split(' ')

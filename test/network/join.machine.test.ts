@@ -27,7 +27,7 @@ beforeAll(async () => {
     await machine.shell(`ip address add ${network}.1/24 dev eth0; ip route add default via ${network}.254
       ${retried('ip -brief address show eth0 | grep UP')}`);
   }
-  await first.up('--node-ip', '198.18.1.1');
+  await first.up('--node-ip', '198.18.1.1', '--pod-traffic=routed');
   const invitation = succeeded(await first.orrery('token', 'create'))
     .trim()
     .split(' ')

@@ -77,7 +77,7 @@ beforeAll(async () => {
   await machine.start();
   await machine.shell('mount -t tmpfs tmpfs /run; echo shared > /run/of-the-host; mount --make-rshared /');
   untouched = await machine.state();
-  await machine.up('--nodes', '2', '--cni', 'none');
+  await machine.up('--nodes', '2', '--cni', 'none', '--host-paths=host');
   await machine.apply(daemonSet);
   await machine.kubectl('wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=60s');
   await machine.apply(webPod('one', 'node-1'), webPod('two', 'node-2'), webService('web', 'two', 80));

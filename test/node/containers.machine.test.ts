@@ -83,7 +83,7 @@ beforeAll(async () => {
     ),
     imageCredentialProviderBinDir: home,
   };
-  await machine.up('--kubelet-config', write('kubelet.json', JSON.stringify(configuration)));
+  await machine.up('--host-paths=host', '--kubelet-config', write('kubelet.json', JSON.stringify(configuration)));
   const users = write('registry/users', '/v2:me:secret\n');
   registryProcess = Number(
     await machine.shell(

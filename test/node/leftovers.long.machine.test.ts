@@ -65,6 +65,7 @@ beforeAll(async () => {
   await machine.start();
   await machine.up(
     '--processes',
+    '--host-paths=host',
     '--without',
     'dns,cloud-controller-manager,ingress-controller,metrics-server,kube-proxy',
   );

@@ -24,7 +24,7 @@ beforeAll(async () => {
   await machine.start();
   await machine.shell(`mount -t tmpfs none /var/log; mkdir /var/log/journal /var/log/pods
     echo of-host | tee /var/log/journal/file /var/log/pods/file /var/log/machine-id`);
-  await machine.up('--nodes', '2');
+  await machine.up('--nodes', '2', '--host-paths=host');
   await machine.apply(
     pod('one', 'node-1', 'echo from-one; sleep 1000'),
     pod('two', 'node-2', 'echo from-two; sleep 1000'),

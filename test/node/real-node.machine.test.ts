@@ -84,12 +84,24 @@ describe('streaming sessions', () => {
   });
 });
 
+it("keeps the host's files from a pod that empties its hostPath, and names the flags that mount them", async () => {
+  const path = await machine.shell('mkdir -p ~/mine ~/typed; touch ~/mine/file; realpath ~');
+  const using = (name: string, type: string) => podWith(name, { hostPath: { path: `${path}/${name}`, type } });
+  await machine.apply(using('mine', 'DirectoryOrCreate'), using('typed', 'Directory'));
+  await machine.kubectl('wait', '--for=condition=Ready', 'pod/mine', '--timeout=90s');
+  expect(await machine.inPod('mine', 'rm -f /data/*; touch /data/rows; ls /data')).toBe('rows');
+  expect(await machine.shell('ls ~/mine')).toBe('file');
+  expect(await machine.shell(retried('"$1" events --for pod/typed | grep FailedMount'), kubectlPath())).toContain(
+    `--node-mount ${path}/typed:${path}/typed or --host-paths host`,
+  );
+});
+
 it('keeps a pod pending whose local block volume is a folder', async () => {
   const volumeMode = 'Block';
   const onNode = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'Exists' }] };
   const spec = {
     volumeMode,
-    local: { path: machine.data },
+    local: { path: '/mnt' },
     capacity: { storage: '1Gi' },
     accessModes: ['ReadWriteOnce'],
     nodeAffinity: { required: { nodeSelectorTerms: [onNode] } },
@@ -101,7 +113,7 @@ it('keeps a pod pending whose local block volume is a folder', async () => {
     podWith('raw', claimed('raw'), {}, asDevice),
   );
   expect(await machine.shell(retried('"$1" events --for pod/raw | grep FailedMapVolume'), kubectlPath())).toContain(
-    `MapVolume.MapBlockVolume failed for volume "folder" : path "${machine.data}" is not a block device`,
+    `MapVolume.MapBlockVolume failed for volume "folder" : path "/mnt" is not a block device`,
   );
   expect(await machine.kubectl('get', 'pod', 'raw', '-o', 'jsonpath={.status.phase}')).toBe('Pending');
 });

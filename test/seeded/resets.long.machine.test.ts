@@ -40,7 +40,7 @@ it('a reset fails if a pod does not become Ready again', async () => {
     shop.path('unready.mjs'),
     `import { execSync } from 'node:child_process';
     import { startRealCluster } from 'orrery/testing';
-    const cluster = await startRealCluster();
+    const cluster = await startRealCluster({ flags: ['--host-paths=host'] });
     const shell = (script) => execSync(script, { env: { ...process.env, KUBECONFIG: cluster.kubeconfig } });
     shell('mkdir flag && touch flag/ready && kubectl apply -f pod.json && kubectl wait --for=condition=Ready --timeout=2m pod/picky');
     await cluster.save('ready');

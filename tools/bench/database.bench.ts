@@ -72,7 +72,7 @@ async function onOrrery(folder: string, image: Uint8Array): Promise<Round> {
   const orrery = (...args: string[]) => runProgram(process.execPath, [commandOf(checkout), ...args, '--data', folder]);
   const sql = (text: string) => runProgram('kubectl', [kubeconfig, 'exec', 'postgres-0', '--', 'psql', '-Atc', text]);
   const fill = () => sql(`create table numbers as select generate_series(1, ${rows})`);
-  await using cluster = await OrreryCluster.up(folder, ['--containers=runc', '--bus=memory', '--control-api=on']);
+  await using cluster = await OrreryCluster.up(folder, ['--containers=runc', '--bus=memory']);
   const start = cluster.upMs / 1000 + (await secondsOf(() => install(kubeconfig)));
   await fill();
   await orrery('snapshot', 'save', 'filled', '--volumes');

@@ -22,7 +22,15 @@ export const logCollector: Benchmark = {
   about: 'lines of ten containers, one in five JSON, shipped to a bulk endpoint that only counts them',
   async run({ folder, progress }: Bench): Promise<Figure[]> {
     await using sink = await bulkSink();
-    const options = ['--processes', '--containers', 'simulated', '--log-elasticsearch', sink.url];
+    const options = [
+      '--processes',
+      '--node-processes',
+      'separate',
+      '--containers',
+      'simulated',
+      '--log-elasticsearch',
+      sink.url,
+    ];
     await using cluster = await OrreryCluster.up(join(folder, 'logs'), options);
     const podFolder = await createPod(cluster);
     const staged = writeLogs(join(folder, 'staged'));

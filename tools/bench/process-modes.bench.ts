@@ -18,7 +18,11 @@ interface Side {
 }
 
 const oneProcess = { name: 'one process', options: ['--bus', 'nats'], build: checkout };
-const separate = { name: '--processes', options: ['--processes'], build: checkout };
+const separate = {
+  name: '--processes --node-processes separate',
+  options: ['--processes', '--node-processes', 'separate'],
+  build: checkout,
+};
 const shared = {
   name: '--processes --node-processes shared',
   options: ['--processes', '--node-processes', 'shared'],

@@ -14,7 +14,7 @@ inputs:
     description: Run the one-time setup that orrery doctor prints, with sudo, and allow the ports below 1024 that the config maps.
     default: "true"
   host-paths:
-    description: As --host-paths of orrery kind. With node, each node has its own hostPaths, as on kind.
+    description: As --host-paths of orrery kind. By default, each node has its own hostPaths, as on kind.
   cluster_name:
     description: As --name of kind create cluster.
     default: chart-testing

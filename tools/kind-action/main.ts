@@ -25,7 +25,7 @@ function main(): void {
   const flags = ['host-paths', 'driver', 'driver-image'].flatMap((name) =>
     input(name) ? `--${name}=${input(name)}` : [],
   );
-  orrery('kind', kindFolder, '--containers=runc', '--control-api=on', ...flags);
+  orrery('kind', kindFolder, '--containers=runc', ...flags);
   append('GITHUB_PATH', kindFolder);
   if (isOn('install_only')) return;
   const before = dataFolders();

@@ -18,7 +18,6 @@ export { instrumentObstacles, obstacleTo } from './modes/instruments.ts';
 export { cellOf } from './modes/mode-table.ts';
 export { type Cell, modesOf, runModes, startModes } from './modes/modes.ts';
 export { displacedFields } from './modes/override-spec.ts';
-export { withV1Defaults } from './modes/v1-defaults.ts';
 export { directoryIdentity } from './process-records/directory-identity.driver.ts';
 export {
   endWithParent,
@@ -33,12 +32,13 @@ export {
   type ClusterSpec,
   type ConfigFile,
   type SpecField,
+  specApiVersions,
   specHeader,
-  specV1,
   type TextFile,
 } from './spec/cluster-spec.ts';
 export { type PublishedPort, publishedPort } from './spec/host-mappings.ts';
 export { choiceOf, listed, numberOf } from './spec/option-values.ts';
+export { defaultsOf, withDefaults, withoutDefaults } from './spec/spec-defaults.ts';
 export { SpecError } from './spec/spec-error.ts';
 export {
   type FieldEntry,
@@ -49,6 +49,7 @@ export {
   type SpecFlag,
   specFields,
   withoutFields,
+  withoutRedundant,
   withoutUsual,
 } from './spec/spec-fields.ts';
 export {

@@ -54,7 +54,8 @@ export class HostCluster {
   async up(...flags: string[]): Promise<void> {
     const first = this.network.host(1);
     const addresses = [`--node-ip=${first.address}`, `--tls-san=${this.client.address}`];
-    await first.up(...addresses, `--load-balancer-cidr=${loadBalancerCidr}`, ...flags);
+    // Pods write their journals where the test reads them.
+    await first.up(...addresses, `--load-balancer-cidr=${loadBalancerCidr}`, '--host-paths=host', ...flags);
     this.hosts.set(first, { role: 'server', restart: ['up'] });
     const kubeconfig = JSON.parse(await first.kubectl('config', 'view', '--flatten', '--minify', '-o=json'));
     kubeconfig.clusters[0].cluster.server = this.proxyUrl;

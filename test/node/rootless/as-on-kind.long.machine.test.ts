@@ -44,7 +44,7 @@ beforeAll(async () => {
   await machine.start();
   await machine.asRoot('mount -t tmpfs tmpfs /var/lib; mkdir -m 710 /var/lib/docker; mkdir /var/lib/docker/containers');
   writeFileSync(join(machine.folder, 'kind.json'), JSON.stringify(config));
-  await machine.shell('mkdir files; echo mounted > files/note; orrery kind bin --containers runc --host-paths node');
+  await machine.shell('mkdir files; echo mounted > files/note; orrery kind bin --containers runc');
 });
 afterAll(() => machine.remove());
 

@@ -47,7 +47,7 @@ const service = (name: string, targetPort: number, nodePort: number) => ({
 const action = (step: string) =>
   machine.shell(
     `export RUNNER_TEMP=~ GITHUB_PATH=~/path GITHUB_ENV=~/env INPUT_CLUSTER_NAME=e2e INPUT_CONFIG=kind.json INPUT_ORRERY="$3" INPUT_SETUP=false
-    "$1" "$2" 2>&1`,
+    env INPUT_HOST-PATHS=host "$1" "$2" 2>&1`,
     process.execPath,
     join(repository, 'tools/kind-action', step),
     machine.orreryCommand[1] ?? '',
@@ -117,7 +117,7 @@ it("runs an image from the host's localhost as another user, with a claim and a 
 
 it('pulls each layer once for all nodes and clusters of the user, one of which has hostPaths of its own', async () => {
   machine.registry.requests.length = 0;
-  await machine.shell('orrery up second --containers runc --bus memory --host-paths node --json > second.json');
+  await machine.shell('orrery up second --containers runc --bus memory --json > second.json');
   const { kubeconfig, dashboard } = JSON.parse(readFileSync(join(machine.folder, 'second.json'), 'utf8'));
   const volumes = [{ name: 'home', hostPath: { path: machine.folder } }];
   const mounts = { volumeMounts: [{ name: 'home', mountPath: '/home' }] };

@@ -74,7 +74,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
     beforeAll(async () => {
       await machine.start();
       machine.registry.addImage('moving', [writeTar(busybox())]);
-      await machine.up('--control-api=on', '--host-paths=node', ...flags);
+      await machine.up(...flags);
       const template = { spec: machine.pod('', 'echo the job has run', { restartPolicy: 'Never' }).spec };
       await machine.apply(...pods.flatMap(({ name, shape }) => podObjects(name, shape, machine.image())), {
         apiVersion: 'batch/v1',

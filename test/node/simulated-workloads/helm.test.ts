@@ -15,14 +15,14 @@ const up = (...args: string[]) => user.orrery('up', '--bus=memory', '--port=0', 
 const helm = (...args: string[]) => user.run('helm', '--kubeconfig=.orrery/kubeconfig', ...args);
 const kubectl = (...args: string[]) => user.run('kubectl', '--kubeconfig=.orrery/kubeconfig', ...args);
 
-it('a chart that does not run passes helm with warnings, and fails it with --run-strict', async () => {
-  await up();
+it('a chart that does not run fails helm, and passes it with warnings under --run-strict=false', async () => {
+  await up('--run-strict=false');
   await helm('install', 'shop', chart, '--wait', '--timeout=60s');
   expect(await kubectl('logs', 'deployment/shop')).toContain('--run example.com/shop-operator:1=COMMAND');
   expect(await helm('test', 'shop', '--logs')).toContain('"kubectl" was not run');
 
   await user.orrery('down');
-  await up('--run-strict');
+  await up('--reset=run-strict');
   await expect(helm('test', 'shop')).rejects.toThrow(/shop-test/);
   expect(await kubectl('get', 'pod', 'shop-test')).toContain('NotRun');
   await kubectl('wait', '--for=condition=Available=False', 'deployment/shop', '--timeout=60s');

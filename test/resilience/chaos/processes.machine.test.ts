@@ -31,7 +31,7 @@ describe('orrery chaos against processes', () => {
   }
 
   beforeAll(async () => {
-    await cluster.up('--containers', 'simulated', '--processes', ...withoutAddOns());
+    await cluster.up('--containers', 'simulated', '--processes', '--node-processes=separate', ...withoutAddOns());
     for (const user of ['orrery', 'kubelet-node-1']) writeBusFile(user);
   });
   afterAll(() => cluster.remove());

@@ -24,7 +24,13 @@ export class LaunchedMembers {
   private readonly clients = new Map<string, MemberClient>();
 
   async up(): Promise<void> {
-    const flags = ['--processes', '--containers=simulated', '--storage-replicas=3', `--owner=${process.pid}`];
+    const flags = [
+      '--processes',
+      '--restart-unresponsive=off',
+      '--containers=simulated',
+      '--storage-replicas=3',
+      `--owner=${process.pid}`,
+    ];
     await this.commandLine.up(...flags, ...withoutAddOns(...podServices));
     await this.stop('apiserver-1');
     for (const member of members) {

@@ -33,7 +33,7 @@ export const sides = { exportFile, fromFile, upstream };
 async function exportFile(folder: string, { chart, image, file }: Inputs): Promise<number> {
   await storeArchive(readFileSync(image), redisImageName, join(folder, 'images'));
   const seconds = await secondsOf(async () => {
-    await orrery(folder, 'up', '--containers=runc', '--bus=memory', '--control-api=on');
+    await orrery(folder, 'up', '--containers=runc', '--bus=memory');
     await installAndSeed(releaseIn(folder, chart));
   });
   await orrery(folder, 'snapshot', 'save', 'seeded', '--volumes');

@@ -6,8 +6,13 @@ import type { ServerNote } from './server-list.ts';
 
 /** What a data directory is. An empty one has no section. */
 export interface ClusterRecord {
-  /** The layout of the directory, and the Kubernetes version that was chosen for its cluster, if any. */
-  readonly directory?: { readonly format: unknown; readonly kubernetesVersion?: string | undefined };
+  readonly directory?: {
+    /** Of the directory's layout. */
+    readonly format: unknown;
+    readonly kubernetesVersion?: string | undefined;
+    /** See `keptSpec`. Releases before 0.6.0 stored none. */
+    readonly kept?: ClusterSpec;
+  };
   /** The specification as asked: the flags from which the next `orrery up` starts. See `rememberedFlags`. */
   readonly asked?: GivenFlags;
   /** The specification as resolved, by the last start that got as far as changing the host. */
@@ -28,7 +33,7 @@ export interface ClusterRecord {
 
 /** Also the options of a backup. A worker has only those that it chooses for itself. */
 export interface StoredOptions extends UpOptions {
-  /** With the contents that its files had at the start, apart from secret and reloaded ones. Earlier releases stored none. */
+  /** Without defaults, and with the contents that its files had at the start, apart from secret and reloaded ones. Earlier releases stored none. */
   readonly spec?: ClusterSpec;
   /** Where the directory holds only a node of a cluster on another host. */
   readonly joined?: { readonly server: string; readonly node: string };

@@ -1,13 +1,21 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { chosenVersion, isBefore, type ReleaseChoice } from '@orrery/api/basics';
-import { type ClusterSpec, type FieldEntry, flagsOfSpec, UsageError } from '@orrery/cluster/basics';
+import {
+  type ClusterSpec,
+  type FieldEntry,
+  flagsOfSpec,
+  mapFields,
+  UsageError,
+  withoutDefaults,
+} from '@orrery/cluster/basics';
 import { replaceFile } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';
 import { flagsToRemember, type GivenFlags } from '../options/remembered-flags.ts';
 import { specOf } from '../options/up-options.ts';
 import { removalCommand } from './cluster-entries.ts';
 import type { ClusterRecord, StoredOptions } from './cluster-record.ts';
+import { keptSpec, withKept } from './earlier-defaults.ts';
 import type { Cluster } from './known-clusters.driver.ts';
 import { readRecord, updateRecord } from './record-file.driver.ts';
 import { askedSpec, launcherFolder } from './released-files.driver.ts';
@@ -17,9 +25,13 @@ const directoryFormat = 1;
 /** The flags from which the next `orrery up` starts; `undefined` where the data directory has no cluster yet. */
 export function rememberedFlags(root: string): GivenFlags | undefined {
   const { asked, resolved } = readRecord(root);
-  if (asked) return { ...asked, ...(asked.config && { config: resolve(root, asked.config) }) };
+  if (asked) {
+    // Its value `preferred` of release 0.5.0 is rejected, and the other one changes nothing.
+    const { 'classless-volumes': _, ...flags } = asked;
+    return { ...flags, ...(asked.config && { config: resolve(root, asked.config) }) };
+  }
   // Earlier releases stored only the resolved options. Those of a worker have no bus.
-  return resolved?.bus && flagsToRemember(flagsOfSpec(askedSpec(resolved)), process.cwd());
+  return resolved?.bus && flagsToRemember(flagsOfSpec(withoutDefaults(askedSpec(resolved))), process.cwd());
 }
 
 /** The change of the record that remembers these flags. */
@@ -47,7 +59,12 @@ export async function lastSpec(
   isWanted: (entry: FieldEntry) => boolean = () => false,
 ): Promise<{ spec: ClusterSpec; problems: string[] }> {
   const { withContents } = await import('@orrery/cluster/user-files');
-  return withContents(options.spec ?? specOf(options), await launcherFolder(root), isWanted);
+  // Only `options` shows where the user has preferred a default to the kept value.
+  const kept = mapFields(keptSpec(readRecord(root)), (value, _, field) =>
+    field === 'featureGates' ? value : (options[field] ?? value),
+  );
+  const spec = withKept(options.spec ?? specOf(options), kept);
+  return withContents(withoutDefaults(spec), await launcherFolder(root), isWanted);
 }
 
 /** The folder holds data that this version cannot read. Nothing was changed in it. */
@@ -70,9 +87,9 @@ export function checkFormat(root: string): void {
   if (format !== directoryFormat) throw new DataFolderVersionError(root, String(format));
 }
 
-/** The change of the record that marks a directory as ours, with the Kubernetes version that was chosen for its cluster, if any. */
-export function marking(kubernetesVersion: string | undefined): ClusterRecord {
-  return { directory: { format: directoryFormat, kubernetesVersion } };
+/** The change of the record that marks a directory as ours, with the Kubernetes version of its cluster. `before` is the record of one that may have had a cluster. */
+export function marking(kubernetesVersion: string | undefined, before: ClusterRecord = {}): ClusterRecord {
+  return { directory: { format: directoryFormat, kubernetesVersion, kept: keptSpec(before) } };
 }
 
 /** The version of the cluster in a data directory; `undefined` where none has run. */

@@ -1,3 +1,4 @@
+import { chosenVersion } from '@orrery/api/basics';
 import {
   CertificateKeeper,
   type ClusterLayout,
@@ -7,6 +8,8 @@ import {
   parseNatsUrl,
   type ServicePlan,
   UsageError,
+  withDefaults,
+  withoutDefaults,
 } from '@orrery/cluster';
 import { withContents } from '@orrery/cluster/user-files';
 import { defaultDashboardPort } from '@orrery/dashboard';
@@ -15,6 +18,7 @@ import type { Host, Logger, StreamingProcesses } from '@orrery/runtime';
 import type { ClusterNetwork, ProxyMode } from '@orrery/service';
 import { isInDriverContainer } from '../channels/container-link/relay-client.driver.ts';
 import type { NextStart, StoredOptions } from '../data-directory/cluster-record.ts';
+import { keptSpec, withKept } from '../data-directory/earlier-defaults.ts';
 import { dropInheritedPermissions } from '../data-directory/inherited-permissions.driver.ts';
 import { withNodes } from '../data-directory/initial-snapshot.ts';
 import { readRecord, updateRecord } from '../data-directory/record-file.driver.ts';
@@ -38,7 +42,7 @@ export async function prepareServer(
   adapt: (plans: ServicePlan[]) => ServicePlan[],
 ) {
   const { root } = layout;
-  const versioned = withStoredRelease(asked, root, takesOver);
+  const versioned = withDefaults(withKept(withStoredRelease(asked, root, takesOver), keptSpec(readRecord(root))));
   const { options, nodes } = await withNodes(disk, versioned);
   const network = networkOf({ ...options, nodes }, layout);
   const isReal = options.containers === 'runc';
@@ -69,12 +73,16 @@ export async function prepareServer(
   const externalBroker = await externalBrokerOf(root, options, takesOver, host);
   if (wasLeft) await removeOtherNodes(layout, resolved, options, host.logger);
 
-  const isBuildUpgrade = takesOver && directory?.kubernetesVersion === options.kubernetesVersion;
+  const isBuildUpgrade = takesOver && chosenVersion(directory ?? {}) === options.kubernetesVersion;
   // Flags with which a service does not start must not replace those that worked.
   const proven = rememberedFlags(root) ?? flags;
-  const { spec } = withContents(specOf(versioned), '.', ({ isSecret, isReloaded }) => !isSecret && !isReloaded);
+  const { spec } = withContents(
+    withoutDefaults(specOf(versioned)),
+    '.',
+    ({ isSecret, isReloaded }) => !isSecret && !isReloaded,
+  );
   await updateRecord(root, {
-    ...marking(options.kubernetesVersion),
+    ...marking(options.kubernetesVersion, readRecord(root)),
     ...(proven && remembering(root, proven)),
     resolved: { ...options, spec, owner },
     next: undefined,

@@ -94,7 +94,7 @@ async function supervisorOf(own: LauncherProcess, server: Server, takesOver = fa
     externalBroker: server.externalBroker,
     brokerCertificates: current.keys.broker,
     processes: options.processes,
-    nodeProcesses: options.nodeProcesses,
+    nodeProcesses: options.nodeProcesses === 'shared' ? 'shared' : undefined,
     unresponsiveMax: unresponsiveLimit(options.restartUnresponsive),
     ha,
     placement: note && placementOf(note, () => current.keys),

@@ -4,7 +4,8 @@ import { ClusterLauncher, type ClusterSpec, completeNodes, Readiness, unresponsi
 import { type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
 import type { Part } from '@orrery/service';
 import type { StoredOptions } from '../data-directory/cluster-record.ts';
-import { updateRecord } from '../data-directory/record-file.driver.ts';
+import { keptSpec } from '../data-directory/earlier-defaults.ts';
+import { readRecord, updateRecord } from '../data-directory/record-file.driver.ts';
 import { marking } from '../data-directory/stored-spec.driver.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
 import { adminSocket, awaitingReadiness, hostApi, progressReports, supervisedServices } from './common-parts.driver.ts';
@@ -61,16 +62,17 @@ export async function runWorker(root: string, spec: ClusterSpec, helper: HelperP
     .catch((error: unknown) => host.logger.error('API servers not watched', { error }));
   await warnOfSkew(servers.url, stored, facts, host);
   const logCollector = logShippingOf(spec, facts);
+  const hostPaths = keptSpec(readRecord(root)).hostPaths ?? facts.hostPaths ?? 'node';
   const prepare = async ({ credentials, addresses }: typeof identity) => {
     await disk.writeFile(servicesKubeconfig, kubeconfigOf({ ...credentials, server: servers.url }));
-    return planNode(facts, credentials, addresses, layout, logCollector);
+    return planNode({ ...facts, hostPaths }, credentials, addresses, layout, logCollector);
   };
   const plans = await prepare(current);
   // For `orrery down`, which takes the node away, and `orrery upgrade`, which starts it again.
   const { ipv6, cni } = facts.network;
   const node = { containers: 'runc', nodes: 1, dualStack: ipv6 !== undefined, cni };
   const resolved = { ...spec, ...node, joined: { server: stored.server, node: stored.node } } as StoredOptions;
-  await updateRecord(root, { ...marking(undefined), resolved, next: undefined });
+  await updateRecord(root, { ...marking(undefined, readRecord(root)), resolved, next: undefined });
   await prepareHost(root, facts.network, childProcesses);
 
   const { processes = false } = spec;

@@ -49,11 +49,11 @@ export const clusterFlags = {
   processes: { about: 'run each service in its own process' },
   'node-processes': {
     value: 'separate|shared',
-    about: 'shared: with --processes, all simulated nodes run in one further process (default separate)',
+    about: 'with --processes, simulated nodes share one further process, or have their own (default shared)',
   },
   'restart-unresponsive': {
     value: 'DURATION|off',
-    about: 'with --processes, restart one that has not responded for so long (default off)',
+    about: 'with --processes, restart one that has not responded for so long (default 30s)',
   },
   topology: { value: 'single|ha', about: 'ha: a control plane of three machines that tolerates one failure' },
   containers: {
@@ -66,14 +66,17 @@ export const clusterFlags = {
     about: 'webhooks and APIServices of simulated pods: allow everything, or fail (default healthy)',
   },
   'classless-volumes': {
-    value: 'preferred|ignored',
-    about:
-      'with simulated pods, PVs without a class for a PVC without one (default preferred)\nignored: it gets the default class, as upstream',
+    value: 'ignored',
+    about: 'restates the default: a PVC without a class gets the default class, as upstream',
   },
-  'run-strict': { about: 'fail simulated Jobs, Helm tests and operators that would pass without running' },
+  'run-strict': {
+    isOnByDefault: true,
+    about:
+      'fail simulated Jobs, Helm tests and operators that would pass without running\n(default; --run-strict=false lets them pass)',
+  },
   'control-api': {
     value: 'on|off',
-    about: 'serve control.orrery.dev: clock, snapshots and faults (default: on with simulated pods)',
+    about: 'serve control.orrery.dev: clock, snapshots and faults (default: on, unless with --node-ip)',
   },
   'start-time': { value: 'TIME', about: "where a new cluster's clock begins: 2030-01-01T00:00:00Z" },
   nodes: { value: 'N', default: '1', about: 'number of nodes; over 5 are simulated without --containers runc' },
@@ -127,7 +130,7 @@ export const clusterFlags = {
   'host-paths': {
     value: 'host|node',
     about:
-      "node: each node has its own hostPaths, deleted with the cluster\n(default host: they are this host's files)",
+      "node: each node has its own hostPaths, deleted with the cluster (default)\nhost: they are this host's files",
   },
   'like-kind': { value: 'NAME', about: "have the provider IDs and the local-path provisioner of kind's cluster NAME" },
   'dual-stack': { about: 'give nodes, pods and Services IPv6 addresses too' },
@@ -137,14 +140,18 @@ export const clusterFlags = {
     value: 'CIDR',
     about: "with --node-ip: unused addresses of the hosts' network, for load balancers",
   },
-  'announce-without-quorum': { about: 'keep announcing those addresses while most servers are unreachable' },
+  'announce-without-quorum': {
+    isOnByDefault: true,
+    about:
+      'keep announcing those addresses while most servers are unreachable\n(default; --announce-without-quorum=false releases them)',
+  },
   'pod-traffic': {
     value: 'routed|tunneled',
-    about: 'tunneled: use VXLAN also within a subnet, as most clouds need (default routed)',
+    about: 'routed: use no VXLAN within a subnet, which most clouds do not allow (default tunneled)',
   },
   'server-ports': {
     value: 'FIRST-LAST|random',
-    about: "the servers' ports for cluster DNS, the metrics API and Ingress (default random)",
+    about: "the servers' ports for cluster DNS, the metrics API and Ingress (default 6460-6499)",
   },
   cni: { value: 'orrery|none', about: 'none: install your own CNI plugin' },
   'proxy-mode': { value: 'iptables|nftables|ipvs|userspace', about: 'kube-proxy mode (default iptables)' },

@@ -8,16 +8,15 @@ import {
   specOfFlags,
   withAbsolutePaths,
   withoutFields,
-  withoutUsual,
+  withoutRedundant,
 } from '@orrery/cluster/basics';
 import type { Values } from '../command-line/command.ts';
 import type { releaseFlags } from './up-flags.ts';
 
-/** A specification as a launcher runs it: checked, and with its defaults. */
+/** A specification that is checked, and has the defaults that the command line needs. The launcher adds those of `withDefaults`. */
 export interface UpOptions extends ClusterSpec {
   readonly bus: 'auto' | 'nats' | 'memory';
   readonly processes: boolean;
-  readonly nodeProcesses?: 'shared';
   readonly topology?: 'ha';
   readonly containers: 'auto' | 'runc' | 'simulated';
   readonly nodes: number;
@@ -51,7 +50,7 @@ export function optionsOfSpec(spec: ClusterSpec): UpOptions {
     storageReplicas: isHa && spec.storage === undefined ? 3 : 1,
     port: 6443,
     addOns: true,
-    ...withoutUsual({ ...spec, ...withAbsolutePaths({ natsUrl, userServices }, '.') }),
+    ...withoutRedundant({ ...spec, ...withAbsolutePaths({ natsUrl, userServices }, '.') }),
   } as UpOptions;
   checkReferences(options);
   return options;
@@ -59,7 +58,7 @@ export function optionsOfSpec(spec: ClusterSpec): UpOptions {
 
 /** The reverse, without what other fields imply. */
 export function specOf(options: ClusterSpec & Pick<UpOptions, 'imported'>): ClusterSpec {
-  const spec = withoutUsual({ ...options, nodes: nodesFlagOf(options) });
+  const spec = withoutRedundant({ ...options, nodes: nodesFlagOf(options) });
   return options.topology === 'ha' ? withoutFields(spec, ['processes', 'storageReplicas']) : spec;
 }
 

@@ -37,7 +37,6 @@ export interface ClusterShape
     | 'cloudProvider'
     | 'addOns'
     | 'runsLocalBinaries'
-    | 'classlessVolumes'
     | 'runStrict'
     | 'controlApi'
     | 'simulatedBackends'

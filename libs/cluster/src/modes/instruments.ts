@@ -20,11 +20,7 @@ export const instrumentObstacles = {
   clock: [
     { mode: 'multiHost', reason: ownClock },
     { mode: 'externalRuntime', reason: ownClock },
-    {
-      mode: 'real',
-      reason: "real containers use the host's clock by default; start it with --control-api on",
-      unless: { text: '`--control-api` is `on`', holds: ({ controlApi }) => controlApi },
-    },
+    { mode: 'real', reason: 'it runs with --control-api off', unless: controlOff },
     { mode: 'ha', reason: separateClocks },
     { mode: 'processes', reason: separateClocks },
     { mode: 'simulated', reason: 'it runs with --control-api off', unless: controlOff },

@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { decodeText, didYouMean, errorMessage } from '@orrery/runtime';
 import { isScalar, isMap as isYamlMap, LineCounter, parseDocument } from 'yaml';
 import { UsageError } from '../cluster-plan/usage-error.ts';
-import { type ClusterSpec, type SpecField, specHeader, specV1 } from '../spec/cluster-spec.ts';
+import { type ClusterSpec, type SpecField, specApiVersions, specHeader } from '../spec/cluster-spec.ts';
 import { SpecError } from '../spec/spec-error.ts';
 import { type FieldEntry, fieldEntries, specFields } from '../spec/spec-fields.ts';
 import { absoluteValue } from '../spec/spec-flags.ts';
@@ -15,19 +15,18 @@ import { shapeOf } from './shape-of.ts';
 /** A specification that a user wrote, with absolute paths. */
 export interface WrittenSpec {
   readonly spec: ClusterSpec;
-  /** Of `orrery.dev/v1`: the caller adds its defaults, once it knows the cluster's modes. */
-  readonly isV1: boolean;
   /** Runs `check` on a specification that includes this one. A `SpecError` about a field that `overrides` lacks then names the line. */
   locating<T>(overrides: ClusterSpec, check: () => T): T;
 }
 
-const headerValues = { kind: [specHeader.kind], apiVersion: [specV1, specHeader.apiVersion] };
+const headerValues = { kind: [specHeader.kind], apiVersion: specApiVersions };
 
 /** Reads the file of `--config`. Throws `UsageError`, which names the line. */
 export function readSpec(file: string): WrittenSpec {
   const [document, surplus] = documentsOf(file);
   if (surplus !== undefined) throw new UsageError(`${file} must contain one YAML document`);
-  if (!isMap(document)) throw new UsageError(`${file} must begin with "apiVersion: ${specV1}" and "kind: Cluster"`);
+  if (!isMap(document))
+    throw new UsageError(`${file} must begin with "apiVersion: ${specHeader.apiVersion}" and "kind: Cluster"`);
   const placeOf = (key: string) => `${file}:${lineOf(key, file)}`;
   for (const [key, values] of Object.entries(headerValues)) {
     if (values.some((value) => value === document[key])) continue;
@@ -62,7 +61,7 @@ export function writtenSpec(document: object, directory: string, placeOf: (key: 
       throw new UsageError(`${placeOf(cause.field)}: ${cause.field}: ${cause.message}`, { cause });
     }
   };
-  return { spec, isV1: 'apiVersion' in document && document.apiVersion === specV1, locating };
+  return { spec, locating };
 }
 
 /** A key without a value is left out. */

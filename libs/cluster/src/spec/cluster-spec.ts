@@ -1,8 +1,8 @@
-/** The `apiVersion` and `kind` with which a specification is stored: its defaults never change. */
-export const specHeader = { apiVersion: 'orrery.dev/v1alpha1', kind: 'Cluster' } as const;
+/** The `apiVersion` and `kind` with which a specification is written. */
+export const specHeader = { apiVersion: 'orrery.dev/v1', kind: 'Cluster' } as const;
 
-/** The other `apiVersion` that users write. It has the same fields, and the defaults of `withV1Defaults`. */
-export const specV1 = 'orrery.dev/v1';
+/** Those that a user's file can have. They mean the same. */
+export const specApiVersions = [specHeader.apiVersion, 'orrery.dev/v1alpha1'] as const;
 
 /** The path of a YAML or JSON file, or the document itself. */
 export type ConfigFile = string | Readonly<Record<string, unknown>>;
@@ -12,7 +12,7 @@ export type TextFile = string | { readonly text: string };
 
 /** What a cluster is, however it is started. Each field has a flag of `orrery up`, and takes that flag's default where it is left out. */
 export interface ClusterSpec {
-  /** Such as `1.35`. */
+  /** Such as `1.35`. Default: `1.36`. */
   readonly kubernetesVersion?: string;
   /** As upstream's `--feature-gates`. */
   readonly featureGates?: Readonly<Record<string, boolean>>;
@@ -24,19 +24,19 @@ export interface ClusterSpec {
   readonly topology?: 'single' | 'ha';
   /** Each service runs in its own process. */
   readonly processes?: boolean;
-  /** `shared`: with `processes`, the services of all simulated nodes share one process. */
+  /** With `processes`. `shared`, the default: the services of all simulated nodes share one process. */
   readonly nodeProcesses?: 'separate' | 'shared';
-  /** With separate processes, the launcher restarts one that has not responded for so long, such as `30s`. Default: `off`. */
+  /** With separate processes, the launcher restarts one that has not responded for so long, unless this is `off`. Default: `30s`. */
   readonly restartUnresponsive?: string;
   /** `auto`: real containers where the host allows them, else simulated pods. */
   readonly containers?: 'auto' | 'runc' | 'simulated';
   /** Whether the webhooks and APIServices of simulated pods allow everything, or fail. */
   readonly simulatedBackends?: 'healthy' | 'unreachable';
-  /** With simulated pods, `preferred`: a PVC without a class binds to a PV without one, in spite of the default class. `ignored`: as upstream. */
-  readonly classlessVolumes?: 'preferred' | 'ignored';
-  /** A simulated Job, Helm test or operator fails where it would pass without running. */
+  /** Restates the default: as upstream, a PVC without a class gets the default class. */
+  readonly classlessVolumes?: 'ignored';
+  /** A simulated Job, Helm test or operator fails where it would pass without running. Default: `true`. */
   readonly runStrict?: boolean;
-  /** Serves the clock, snapshots and faults. Default: with simulated pods. */
+  /** Serves the clock, snapshots and faults. Default: `true`, unless with `nodeIps`. */
   readonly controlApi?: boolean;
   /** Where a new cluster's clock begins, in RFC 3339. */
   readonly startTime?: string;
@@ -82,7 +82,7 @@ export interface ClusterSpec {
   readonly nodeMounts?: readonly string[];
   /** With `--driver docker`: more Linux capabilities for the cluster's container, such as `SYS_TIME`, which pods can then add. */
   readonly driverCapabilities?: readonly string[];
-  /** `node`: each node has its own hostPaths, which are deleted with the cluster. */
+  /** `node`, the default: each node has its own hostPaths, which are deleted with the cluster. `host`: they are the host's files. */
   readonly hostPaths?: 'host' | 'node';
   /** The name of the kind cluster whose provider IDs and local-path provisioner this one has. */
   readonly likeKind?: string;
@@ -98,11 +98,11 @@ export interface ClusterSpec {
   readonly tlsSans?: readonly string[];
   /** With `nodeIps`: unused addresses of the hosts' network, for Ingresses and LoadBalancer Services. */
   readonly loadBalancerCidr?: string;
-  /** With `loadBalancerCidr`: nodes keep announcing its addresses while they reach fewer than half of the servers. */
+  /** With `loadBalancerCidr`: nodes keep announcing its addresses while they reach fewer than half of the servers. Default: `true`. */
   readonly announceWithoutQuorum?: boolean;
-  /** With `nodeIps`. `tunneled`: pod traffic goes through VXLAN also within a subnet, as most clouds need. */
+  /** With `nodeIps`. `tunneled`, the default: pod traffic goes through VXLAN also within a subnet, as most clouds need. */
   readonly podTraffic?: 'routed' | 'tunneled';
-  /** With `nodeIps`: the ports for cluster DNS, the metrics API and Ingress on each server, such as `6460-6499`. Default: `random`. */
+  /** With `nodeIps`: the ports for cluster DNS, the metrics API and Ingress on each server, or `random`. Default: `6460-6499`. */
   readonly serverPorts?: string;
   /** kube-proxy's mode. */
   readonly proxyMode?: 'iptables' | 'nftables' | 'ipvs' | 'userspace';

@@ -2,7 +2,9 @@ import { resolve } from 'node:path';
 import { parseFeatureGates, parseKubernetesVersion, parseStartTime, ReleaseChoiceError } from '@orrery/runtime';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import { absoluteNatsUrl } from '../external-nats/nats-url.ts';
+import { choiceOf } from './option-values.ts';
 import {
+  choice,
   integer,
   isMap,
   list,
@@ -126,3 +128,13 @@ function withAbsoluteFiles(query: string, directory: string): string {
   for (const [name, file] of [...files]) if (file !== '') files.set(name, resolve(directory, file));
   return files.toString().replaceAll('%2F', '/');
 }
+
+export const classlessVolumes: ValueKind<'ignored'> = {
+  ...choice('ignored'),
+  parse: ([word = ''], label) => {
+    if (word !== 'preferred') return choiceOf(label, word, ['ignored']);
+    throw new UsageError(
+      `${label} cannot be preferred: leave it out, and set storageClassName: "" on each PVC that is to bind to a PV without a class`,
+    );
+  },
+};

@@ -16,6 +16,7 @@ import {
   textFile,
   textOrNumber,
   toggle,
+  toggleOnByDefault,
   type ValueKind,
 } from './value-kinds.ts';
 
@@ -25,8 +26,10 @@ export interface FieldEntry<T = unknown> {
   /** Of `orrery up`. */
   readonly flag: string;
   readonly kind: ValueKind<T>;
-  /** The value that says the same as none. */
+  /** The value that asks for nothing, so that every mode accepts it. It says the same as none, unless `isOpposite`. */
   readonly usual?: T;
+  /** The usual value switches off a default of `defaultsOf`. */
+  readonly isOpposite?: true;
   /** The file is never copied into a data directory or printed, unless the user asks for a fork or a backup. */
   readonly isSecret?: true;
   /** The API server reloads the file, so only the file itself knows the cluster's current configuration. */
@@ -41,12 +44,17 @@ export const specFields = {
   natsUrl: { flag: 'nats-url', kind: values.natsUrl },
   topology: { flag: 'topology', kind: choice('single', 'ha'), usual: 'single' },
   processes: { flag: 'processes', kind: toggle, usual: false },
-  nodeProcesses: { flag: 'node-processes', kind: choice('separate', 'shared'), usual: 'separate' },
-  restartUnresponsive: { flag: 'restart-unresponsive', kind: text(parsedBy(unresponsiveLimit)), usual: 'off' },
+  nodeProcesses: { flag: 'node-processes', kind: choice('separate', 'shared'), usual: 'separate', isOpposite: true },
+  restartUnresponsive: {
+    flag: 'restart-unresponsive',
+    kind: text(parsedBy(unresponsiveLimit)),
+    usual: 'off',
+    isOpposite: true,
+  },
   containers: { flag: 'containers', kind: choice('auto', 'runc', 'simulated'), usual: 'auto' },
   simulatedBackends: { flag: 'simulated-backends', kind: choice('healthy', 'unreachable') },
-  classlessVolumes: { flag: 'classless-volumes', kind: choice('preferred', 'ignored'), usual: 'preferred' },
-  runStrict: { flag: 'run-strict', kind: toggle, usual: false },
+  classlessVolumes: { flag: 'classless-volumes', kind: values.classlessVolumes, usual: 'ignored' },
+  runStrict: { flag: 'run-strict', kind: toggleOnByDefault, usual: true },
   controlApi: { flag: 'control-api', kind: onOff },
   startTime: { flag: 'start-time', kind: values.time },
   nodes: { flag: 'nodes', kind: integer(1, nodesMax), usual: 1 },
@@ -70,7 +78,7 @@ export const specFields = {
   publish: { flag: 'publish', kind: repeated(parsedBy(publishedPort)), usual: [] },
   nodeMounts: { flag: 'node-mount', kind: repeated(parsedBy(nodeMount)), usual: [] },
   driverCapabilities: { flag: 'driver-capabilities', kind: values.capabilityList, usual: [] },
-  hostPaths: { flag: 'host-paths', kind: choice('host', 'node'), usual: 'host' },
+  hostPaths: { flag: 'host-paths', kind: choice('host', 'node'), usual: 'host', isOpposite: true },
   likeKind: { flag: 'like-kind', kind: text(), usual: '' },
   dualStack: { flag: 'dual-stack', kind: toggle, usual: false },
   runtimeSocket: { flag: 'container-runtime-endpoint', kind: values.socket },
@@ -78,9 +86,9 @@ export const specFields = {
   nodeIps: { flag: 'node-ip', kind: list(undefined, (addresses) => addresses.split(',')) },
   tlsSans: { flag: 'tls-san', kind: values.serverNames, usual: [] },
   loadBalancerCidr: { flag: 'load-balancer-cidr', kind: values.addressPool },
-  announceWithoutQuorum: { flag: 'announce-without-quorum', kind: toggle, usual: false },
-  podTraffic: { flag: 'pod-traffic', kind: choice('routed', 'tunneled'), usual: 'routed' },
-  serverPorts: { flag: 'server-ports', kind: text(parsedBy(serverPortRange)), usual: 'random' },
+  announceWithoutQuorum: { flag: 'announce-without-quorum', kind: toggleOnByDefault, usual: false, isOpposite: true },
+  podTraffic: { flag: 'pod-traffic', kind: choice('routed', 'tunneled'), usual: 'routed', isOpposite: true },
+  serverPorts: { flag: 'server-ports', kind: text(parsedBy(serverPortRange)), usual: 'random', isOpposite: true },
   proxyMode: { flag: 'proxy-mode', kind: choice('iptables', 'nftables', 'ipvs', 'userspace') },
   cloudProvider: { flag: 'cloud-provider', kind: values.cloudUrl },
   kubeletConfig: { flag: 'kubelet-config', kind: configFile },
@@ -124,9 +132,18 @@ export function mapFields(
   );
 }
 
-/** Without the fields that say no more than their absence. */
+/** Without the fields that ask for nothing. */
 export function withoutUsual(spec: ClusterSpec): ClusterSpec {
-  return mapFields(spec, (value, { usual }) => (JSON.stringify(value) === JSON.stringify(usual) ? undefined : value));
+  return mapFields(spec, (value, entry) => (isUsual(value, entry) ? undefined : value));
+}
+
+/** Without the fields that say no more than their absence. */
+export function withoutRedundant(spec: ClusterSpec): ClusterSpec {
+  return mapFields(spec, (value, entry) => (isUsual(value, entry) && !entry.isOpposite ? undefined : value));
+}
+
+function isUsual(value: unknown, { usual }: FieldEntry): boolean {
+  return JSON.stringify(value) === JSON.stringify(usual);
 }
 
 export function withoutFields(spec: ClusterSpec, fields: readonly SpecField[]): ClusterSpec {

@@ -1,5 +1,6 @@
 import type { ClusterSpec, SpecField } from './cluster-spec.ts';
 import { type FieldEntry, fieldEntries, mapFields, specFields } from './spec-fields.ts';
+import { toggleOnByDefault } from './value-kinds.ts';
 
 /** Flags as a command line parser returns them, by name. */
 export type FlagValues = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
@@ -9,7 +10,8 @@ export function specOfFlags(flags: FlagValues): ClusterSpec {
   return Object.fromEntries(
     fieldEntries.flatMap(([field, { flag, kind }]) => {
       const given = flags[flag];
-      if (given === undefined || given === false) return [];
+      // A parser returns `false` for a switch that was left out, unless that is on by default.
+      if (given === undefined || (given === false && kind !== toggleOnByDefault)) return [];
       return [[field, kind.parse([given].flat().map(String), `--${flag}`)]];
     }),
   );
@@ -21,7 +23,7 @@ export function flagsOfSpec(spec: ClusterSpec): FlagValues {
     fieldEntries.flatMap(([field, { flag, kind }]) => {
       const words = spec[field] === undefined ? [] : kind.words(spec[field]);
       if (words.length === 0) return [];
-      return [[flag, kind.flag === 'repeated' ? words : kind.flag === 'switch' || words[0]]];
+      return [[flag, kind.flag === 'repeated' ? words : kind.flag === 'switch' ? words[0] === 'true' : words[0]]];
     }),
   );
 }
@@ -36,6 +38,7 @@ export function flagWords(flags: FlagValues): string[] {
 /** For messages: `--processes`, and with the value where that is one of a few: `--topology ha`. */
 export function flagText(field: SpecField, spec: ClusterSpec): string {
   const { flag, kind }: FieldEntry = specFields[field];
+  if (kind === toggleOnByDefault && spec[field] === false) return `--${flag}=false`;
   return 'enum' in kind.schema && spec[field] !== undefined ? `--${flag} ${spec[field]}` : `--${flag}`;
 }
 

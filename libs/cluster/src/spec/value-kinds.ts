@@ -82,6 +82,13 @@ export const toggle: ValueKind<boolean> = {
   words: (value) => (value ? ['true'] : []),
 };
 
+/** `--NAME=false` turns it off. */
+export const toggleOnByDefault: ValueKind<boolean> = {
+  ...toggle,
+  parse: ([word]) => word !== 'false',
+  words: (value) => [String(value)],
+};
+
 /** Its flag is given once for each item. */
 export function repeated(check = unchecked): ValueKind<readonly string[]> {
   return {

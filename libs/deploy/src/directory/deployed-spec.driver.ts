@@ -1,4 +1,4 @@
-import { chosenVersion, featureGateWarnings, isBefore } from '@orrery/api/basics';
+import { chosenVersion, featureGateWarnings, isBefore, storedReleaseChoice } from '@orrery/api/basics';
 import {
   type ClusterSpec,
   fitToMode,
@@ -6,8 +6,7 @@ import {
   specHeader,
   UsageError,
   withoutFields,
-  withoutUsual,
-  withV1Defaults,
+  withoutRedundant,
 } from '@orrery/cluster';
 import { selfContained } from '@orrery/cluster/user-files';
 import { type Command, defaultFlags, type Flags } from '../plan/choices.ts';
@@ -23,12 +22,14 @@ interface Deployed {
 /** What a command asks for, on top of its file and of the directory's last run. Throws `UsageError`. */
 export function deployedSpec(command: Command, last: State | undefined): Deployed {
   const { config, spec: overrides = {}, reset = [] } = command;
-  const base = {
-    kubernetesVersion: last?.spec?.kubernetesVersion,
-    ...withoutFields(config?.spec ?? last?.spec ?? {}, reset),
+  const stored = last && { ...last.spec, ...storedReleaseChoice(last.spec ?? {}) };
+  const asked = { ...withoutFields(config?.spec ?? stored ?? {}, reset), ...overrides };
+  const keptGates = stored && !reset.includes('featureGates') && versionlessGatesOf(stored);
+  const complete = {
+    ...asked,
+    kubernetesVersion: asked.kubernetesVersion ?? chosenVersion(stored ?? {}),
+    ...(keptGates && { featureGates: { ...keptGates, ...asked.featureGates } }),
   };
-  const asked = { ...base, ...overrides };
-  const complete = config?.isV1 ? withV1Defaults(asked, asked, ['deployment']) : asked;
   const fit = () => fitToMode('deployment', selfContained(complete, '.'));
   const fitted = config ? config.locating(overrides, fit) : fit();
   const { nodes, containers, topology, natsUrl, userServices, ...spec } = fitted.spec;
@@ -51,7 +52,13 @@ export function deployedSpec(command: Command, last: State | undefined): Deploye
   return {
     flags: { ...flags, topology: flags.topology === 'single' ? 'dev' : flags.topology },
     serviceFiles: command.serviceFiles ?? userServices ?? last?.services?.map(({ file }) => file) ?? [],
-    spec: { ...specHeader, ...withoutUsual(spec) },
+    spec: { ...specHeader, ...withoutRedundant(spec) },
     addOns: config !== undefined || last?.addOns === true,
   };
+}
+
+/** The objects of a deployment that was written without a version depend on these, so another file or `--feature-gates` does not replace them. */
+function versionlessGatesOf({ featureGates = {} }: ClusterSpec): ClusterSpec['featureGates'] {
+  const { featureGates: needed = {} } = storedReleaseChoice({});
+  return Object.keys(needed).every((gate) => gate in featureGates) ? needed : undefined;
 }

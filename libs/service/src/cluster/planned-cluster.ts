@@ -17,7 +17,6 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly runsLocalBinaries?: boolean;
   /** A simulated Job, Helm test or operator fails where it would pass without running. Default true. */
   readonly runStrict?: boolean;
-  readonly classlessVolumes?: 'preferred' | 'ignored';
   /** Nodes make volumes for claims. Left out: they do with real containers or `addOns`. */
   readonly volumeProvisioner?: boolean;
   /** Left out: `healthy` with `addOns`, else `unreachable`. */

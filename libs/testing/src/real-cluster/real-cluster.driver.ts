@@ -37,7 +37,7 @@ export async function startRealCluster(options: RealClusterOptions = {}): Promis
   const { fromFile, flags = [] } = options;
   const { name, kubeconfig, snapshot } = await runOrrery<Started>('up', [
     newName(),
-    ...['--ephemeral', '--detach', `--owner=${process.pid}`, '--containers=runc', '--control-api=on'],
+    ...['--ephemeral', '--detach', `--owner=${process.pid}`, '--containers=runc'],
     // A test's cluster does not depend on an orrery.yaml in the working directory.
     '--reset=config',
     ...(fromFile === undefined ? [] : [`--from=${fromFile}`]),

@@ -26,7 +26,7 @@ export function hostPathPlugin({ driver, folders, logFolder }: VolumeTools): Vol
       const path = (mounted ?? logs ?? own)?.path ?? (await driver.locate?.(mapped)) ?? mapped;
       // Plugins count on these, which a node without pods and plugins has not made yet.
       if (path === folders.pods() || path === `${folders.root}/plugins`) await driver.makeFolder(path);
-      if (type !== '') await checkType(driver, path, type);
+      if (type !== '') await checkType(driver, path, type, own && named);
       const below = await driver.ownEntryOf?.(path);
       return {
         ...(below && { below }),
@@ -39,8 +39,14 @@ export function hostPathPlugin({ driver, folders, logFolder }: VolumeTools): Vol
   };
 }
 
-/** Makes what the type says may be made. */
-async function checkType(driver: VolumeDriver, path: string, type: string): Promise<void> {
+/** For an error about a path that a node with its own hostPaths lacks. */
+export async function hostAdvice(driver: VolumeDriver, named: string | undefined): Promise<string> {
+  if (named === undefined || (await driver.kindOf(named)) === 'missing') return '';
+  return `; the node has its own files, so start the cluster with --node-mount ${named}:${named} or --host-paths host`;
+}
+
+/** Makes what the type says may be made. `ownPath` is its name where the node has its own hostPaths. */
+async function checkType(driver: VolumeDriver, path: string, type: string, ownPath?: string): Promise<void> {
   const kind = await driver.kindOf(path);
   if (kind === 'missing' && type === 'DirectoryOrCreate') return driver.makeFolder(path, { mode: 0o755 });
   if (kind === 'missing' && type === 'FileOrCreate') {
@@ -51,5 +57,6 @@ async function checkType(driver: VolumeDriver, path: string, type: string): Prom
   const expected = wanted[type.replace('OrCreate', '')];
   // A simulated machine has a folder at each path, which stands for whatever the pod expects.
   if (kind === expected?.kind || (kind === 'folder' && driver.mounter === undefined)) return;
-  throw new VolumeError(`hostPath type check failed: ${path} is not ${expected?.text ?? type}`);
+  const advice = kind === 'missing' ? await hostAdvice(driver, ownPath) : '';
+  throw new VolumeError(`hostPath type check failed: ${ownPath ?? path} is not ${expected?.text ?? type}${advice}`);
 }

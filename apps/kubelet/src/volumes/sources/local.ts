@@ -10,6 +10,7 @@ import {
   type VolumePlugin,
   type VolumeTools,
 } from '../volume-plugin.ts';
+import { hostAdvice } from './host-path.ts';
 
 /** A folder or a disk of one node, behind a claim. */
 export function localPlugin({ driver, folders, node, events }: VolumeTools): VolumePlugin {
@@ -57,13 +58,15 @@ export function localPlugin({ driver, folders, node, events }: VolumeTools): Vol
       const inMount = driver.mounted?.(named) ?? (await driver.locateOwn?.(named));
       const [source, readOnly] = [inMount?.path ?? named, Boolean(inMount?.readOnly || order.claimed?.readOnly)];
       if (isBlock(order)) {
-        if (driver.mounter) requireBlockDevice(source, await driver.kindOf(source));
+        if (driver.mounter) requireBlockDevice(named, await driver.kindOf(source));
         return { kind: 'device', path: source, readOnly };
       }
       const kind = driver.mounter ? await driver.kindOf(source) : 'folder';
       if (kind !== 'folder' && kind !== 'blockDevice') {
         const cause =
-          kind === 'missing' ? `path "${source}" does not exist` : 'only directory and block device are supported';
+          kind === 'missing'
+            ? `path "${named}" does not exist${await hostAdvice(driver, named)}`
+            : 'only directory and block device are supported';
         throw new VolumeStepError('MountVolume.NewMounter initialization', cause);
       }
       const path = await inStep('MountVolume.MountDevice', mounted(order, source, kind === 'blockDevice'));

@@ -15,6 +15,7 @@ import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { oneOf } from '../../command-line/option-values.ts';
 import type { StoredOptions } from '../../data-directory/cluster-record.ts';
+import { backedUpOptions } from '../../data-directory/earlier-defaults.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { askedSpec, migratedOptions } from '../../data-directory/released-files.driver.ts';
@@ -110,7 +111,7 @@ export async function restore(
     (file) => [file, checked(join(source, file), checksums[file])] as const,
   );
   const encryption = files.encryption in checksums ? files.encryption : undefined;
-  const { spec, warnings } = restoredSpec(options, choices.topology, sameConfig);
+  const { spec, warnings } = restoredSpec(options, choices, sameConfig);
   const { spec: contained, problems } = withContents({ ...spec, encryptionProviderConfig: undefined }, '.');
   if (sameConfig && problems.length > 0)
     throw new CommandError([...problems, 'the backup lacks it; --same-config=false restores without it'].join('\n'));
@@ -144,7 +145,11 @@ export async function restore(
 }
 
 /** `topology`: another one than the cluster had. */
-function restoredSpec(options: StoredOptions, topology: string | undefined, sameConfig: boolean) {
+function restoredSpec(
+  options: StoredOptions,
+  { topology, driver }: { readonly topology: string | undefined; readonly driver?: string },
+  sameConfig: boolean,
+) {
   const layout: ClusterSpec | undefined =
     topology === undefined
       ? undefined
@@ -154,6 +159,8 @@ function restoredSpec(options: StoredOptions, topology: string | undefined, same
     ...original,
     ...(original.topology === 'ha' && original.bus === 'memory' && { bus: undefined }),
     ...(original.topology !== 'ha' && !original.processes && { nodeProcesses: undefined }),
+    // The container has none of the host's files.
+    ...(driver === 'docker' && { hostPaths: undefined }),
   });
   return {
     spec: fitToMode('restore', spec, { sameConfig }).spec,
@@ -192,7 +199,7 @@ function manifestIn(folder: string): Manifest {
   if (!manifest.options?.storageReplicas || !manifest.checksums) {
     throw new CommandError(`${join(folder, files.manifest)} lacks the cluster's options or the checksums`);
   }
-  return { ...(manifest as Manifest), options: migratedOptions(manifest.options) };
+  return { ...(manifest as Manifest), options: backedUpOptions(migratedOptions(manifest.options)) };
 }
 
 function checked(path: string, checksum: string | undefined): Buffer {

@@ -1,3 +1,4 @@
+import { storedReleaseChoice } from '@orrery/api/basics';
 import { parseJson } from '@orrery/api/simulation';
 import { type ClusterSpec, decisionsOf, fitToMode, flagText, mapFields } from '@orrery/cluster/basics';
 import type { PortableImage, UsedImage } from '@orrery/container-runtime';
@@ -52,7 +53,8 @@ const isManifest = objectOf({
 export function decodeManifest(bytes: Buffer, file: string): FileManifest {
   const manifest = parseJson(bytes.toString());
   if (!isManifest(manifest)) throw new ClusterFileError(`${file} is invalid: its manifest is malformed`);
-  return manifest as FileManifest;
+  const { spec, ...others } = manifest as FileManifest;
+  return { ...others, spec: { ...spec, ...storedReleaseChoice(spec) } };
 }
 
 /** What a snapshot file keeps of a specification. The export applies this, and the import again, because the file may come from anybody. */
@@ -62,7 +64,7 @@ export function fileSpec(original: ClusterSpec): { spec: ClusterSpec; dropped: s
   const dropped = decisionsOf('file', given).flatMap(({ field, outcome }) =>
     outcome === 'dropped' ? flagText(field, given) : [],
   );
-  // With the default, the file's hostPath volumes and local PVs would mount the files of the host that imports it.
+  // The file's hostPath volumes and local PVs must never mount the files of the host that imports it.
   const mode: ClusterSpec = spec.containers === 'runc' ? { hostPaths: 'node' } : { containers: 'simulated' };
   return { spec: { ...spec, ...mode, controlApi: true }, dropped, warnings };
 }

@@ -1,4 +1,4 @@
-import { fieldEntries, specFields, specHeader, specV1 } from '@orrery/cluster/basics';
+import { fieldEntries, specApiVersions, specFields, specHeader } from '@orrery/cluster/basics';
 import { clusterFlags } from '../../options/up-flags.ts';
 
 /** The JSON Schema of a specification. A field has the description of its flag. */
@@ -7,7 +7,7 @@ export function specSchema(): object {
     const description = `${clusterFlags[specFields[field].flag].about}\n(--${flag})`;
     return [field, { description, ...kind.schema }];
   });
-  const header = { apiVersion: { enum: [specV1, specHeader.apiVersion] }, kind: { const: specHeader.kind } };
+  const header = { apiVersion: { enum: specApiVersions }, kind: { const: specHeader.kind } };
   return {
     $schema: 'http://json-schema.org/draft-07/schema#',
     title: 'Orrery cluster',

@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { specV1, UsageError } from '@orrery/cluster/basics';
+import { specHeader, UsageError } from '@orrery/cluster/basics';
 import { errorMessage } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { initialFiles, schemaFile } from './initial-files.ts';
@@ -14,7 +14,8 @@ export function init({ operands: [directory = '.'], terminal }: Call): void {
   try {
     mkdirSync(directory, { recursive: true });
     isKept = lstatSync(config, { throwIfNoEntry: false }) !== undefined;
-    if (isKept && !namesV1(config)) throw new Error(`it exists, and is not of ${specV1}; change or rename it`);
+    if (isKept && !namesV1(config))
+      throw new Error(`it exists, and is not of ${specHeader.apiVersion}; change or rename it`);
     if (!isKept) writeFileSync(config, files[projectFile], { flag: 'wx' });
     writeFileSync(schema, files[schemaFile]);
   } catch (cause) {

@@ -1,4 +1,4 @@
-import { specV1 } from '@orrery/cluster/basics';
+import { specHeader } from '@orrery/cluster/basics';
 import { specSchema } from '../config/spec-schema.ts';
 import { projectFile } from './project-config.driver.ts';
 
@@ -6,7 +6,7 @@ export const schemaFile = 'orrery.schema.json';
 
 const spec = `# yaml-language-server: $schema=${schemaFile}
 # In this directory, orrery up starts a new cluster from this file. Flags override it.
-apiVersion: ${specV1}
+apiVersion: ${specHeader.apiVersion}
 kind: Cluster
 
 # Each flag of orrery up has a field. For example:
@@ -16,9 +16,8 @@ kind: Cluster
 # processes: true             # each service in its own process; needs nats-server
 # kubernetesVersion: "1.35"   # default: 1.36
 
-# Each of these lines switches off one default of ${specV1}:
+# Each of these lines switches off one default:
 # runStrict: false            # a simulated Job or Helm test passes although it did not run
-# classlessVolumes: preferred # with simulated pods, a PVC without a class binds to a PV without one
 # hostPaths: host             # real containers' hostPath volumes are this host's files
 # nodeProcesses: separate     # with processes, each simulated node has processes of its own
 # restartUnresponsive: "off"  # with processes, one that hangs is not restarted

@@ -6,6 +6,7 @@ import { type BackupStatus, backupStatus, offlineBackup, restoreBackup } from '@
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { openForReading, writeNewFile } from '../../data-directory/backup-file.driver.ts';
 import { whileLocked } from '../../data-directory/folder-lock.driver.ts';
+import { makeDataFolder } from '../../data-directory/folder-owner.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { checkFormat, marking } from '../../data-directory/stored-spec.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -87,7 +88,9 @@ function claimEmptyFolder(folder: string): void {
 /** Where `orrery up` looks for the members' data. */
 async function placesIn(root: string, members: readonly string[]): Promise<{ member: string; folder: string }[]> {
   checkFormat(root);
-  await updateRecord(root, marking(readRecord(root).directory?.kubernetesVersion));
+  makeDataFolder(root);
+  const record = readRecord(root);
+  await updateRecord(root, marking(record.directory?.kubernetesVersion, record));
   return members.map((member) => ({ member, folder: clusterLayout(root).service(member) }));
 }
 

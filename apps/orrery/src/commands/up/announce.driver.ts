@@ -105,6 +105,7 @@ export function placeOf({
 function modeOf({ bus, processes, nodeProcesses, topology, natsUrl }: UpOptions): string {
   if (topology) return 'the control plane as on three machines';
   if (bus === 'memory') return 'in one process, without a broker';
-  const separate = nodeProcesses ? 'separate services, with one process for all nodes' : 'each service its own process';
+  const separate =
+    nodeProcesses === 'shared' ? 'separate services, with one process for all nodes' : 'each service its own process';
   return `${processes ? separate : 'all services in one process'}, on ${natsUrl ? 'your NATS' : 'NATS'}`;
 }

@@ -19,10 +19,7 @@ import type { UpOptions } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { optionsOf } from './up-choices.ts';
 
-export interface AskedOptions extends UpOptions, Pick<NextStart, 'flags'> {
-  /** With a file of `orrery.dev/v1`: the fields of the file and the flags, with their usual values too. */
-  readonly askedOfV1?: ClusterSpec | undefined;
-}
+export type AskedOptions = UpOptions & Pick<NextStart, 'flags'>;
 
 /**
  * The options of a command line, on top of those that the cluster remembers. Flags override the file of `--config`. A file that is given now replaces
@@ -62,7 +59,6 @@ export async function askedOptions(
   return {
     ...(file ? file.locating(overrides, resolve) : resolve()),
     flags: flagsToRemember(flags, process.cwd()),
-    ...(file?.isV1 && { askedOfV1: spec }),
   };
 }
 

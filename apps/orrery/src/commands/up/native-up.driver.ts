@@ -24,7 +24,7 @@ import { announceMappings, currentMappings } from '../image/mapping-client.ts';
 import { type AskedOptions, askedOptions } from './asked-options.driver.ts';
 import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
-import { wayOf, withDriverDefaults, withPort } from './up-choices.ts';
+import { fittedToDriver, wayOf, withPort } from './up-choices.ts';
 import type { UpPlan } from './up-command.driver.ts';
 import { fittedToMappings, givenRunChoice, mapIfRunning, withRememberedChoice } from './up-mappings.driver.ts';
 import { checkDataPath, checkVacant } from './vacancy.driver.ts';
@@ -53,7 +53,7 @@ export async function planNative(call: UpCall, chosen?: Cluster): Promise<UpPlan
   if (aliases) throw new StartError(problemAndFix(aliases));
 
   return async (cluster, { owner, timeoutMs, create }) => {
-    const options = withDriverDefaults({ ...(await withPort(asked, cluster)), bus, containers }, lastOptions(cluster));
+    const options = fittedToDriver({ ...(await withPort(asked, cluster)), bus, containers });
     const flags = { ...asked.flags, ...(file && { config: join(cluster.root, ownConfigFile) }) };
     // The other servers need this one for their quorum.
     const keepsTrying = (readRecord(cluster.root).server?.list.servers.length ?? 1) > 1;

@@ -5,7 +5,6 @@ import {
   listed,
   processFacts,
   UsageError,
-  withV1Defaults,
 } from '@orrery/cluster/basics';
 import { containerApiPort } from '../../channels/container-link/container-layout.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
@@ -19,7 +18,6 @@ import { optionThatNeedsNats } from '../../options/mode-choice.ts';
 import { type UpCall, type UpValues, upFlags } from '../../options/up-flags.ts';
 import { optionsOfSpec, type UpOptions } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import type { AskedOptions } from './asked-options.driver.ts';
 import { callerOf } from './caller.ts';
 
 /** Named and ephemeral clusters run beside others, so their defaults share no port; ephemeral ones need nothing but Node. */
@@ -60,16 +58,12 @@ export function upCall(given: FlagValues, terminal: Terminal): UpCall {
 }
 
 /**
- * Adds the defaults of `orrery.dev/v1`, once the modes are decided. In the container of `--driver docker`, the API has its usual port, and hostPaths are
- * in the volume: the container's own files do not outlast it. Throws `SpecError` for what a remembered flag or a snapshot file asks for in vain.
+ * In the container of `--driver docker`, the API has its usual port, and hostPaths are in the volume: the container's own files do not outlast it. Throws
+ * `SpecError` for what a remembered flag or a snapshot file asks for in vain.
  */
-export function withDriverDefaults<T extends AskedOptions>(asked: T, last?: ClusterSpec): T {
-  const modes = isInDriverContainer() ? (['docker'] as const) : [];
-  // A node keeps the files of its hostPaths when a new mode, as of `--node-ip`, has no such default.
-  const kept = asked.containers === 'runc' && !asked.askedOfV1?.hostPaths && { hostPaths: last?.hostPaths };
-  const options = asked.askedOfV1 ? withV1Defaults({ ...asked, ...kept }, asked.askedOfV1, modes) : asked;
-  if (modes.length === 0) return options;
-  checkModes(options, modes);
+export function fittedToDriver<T extends UpOptions>(options: T): T {
+  if (!isInDriverContainer()) return options;
+  checkModes(options, ['docker']);
   return { ...options, port: containerApiPort, ...(options.containers === 'runc' && { hostPaths: 'node' }) };
 }
 

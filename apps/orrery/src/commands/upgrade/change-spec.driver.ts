@@ -8,6 +8,7 @@ import {
   mapFields,
   type SpecField,
   UsageError,
+  withoutDefaults,
   withoutFields,
   withoutUsual,
 } from '@orrery/cluster/basics';
@@ -16,6 +17,7 @@ import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { configFileOf } from '../../data-directory/cluster-entries.ts';
 import type { StoredOptions } from '../../data-directory/cluster-record.ts';
+import { keptSpec, withKept } from '../../data-directory/earlier-defaults.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { ownConfigFile, rememberedFlags, writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
@@ -28,7 +30,7 @@ import { optionsOfSpec, specOf } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { askedOptions } from '../up/asked-options.driver.ts';
 import { checkFixedOptions } from '../up/fixed-options.ts';
-import { upCall, withDriverDefaults } from '../up/up-choices.ts';
+import { upCall } from '../up/up-choices.ts';
 import { up } from '../up/up-command.driver.ts';
 import { checkKeyChange } from './key-change.ts';
 import { relaunch } from './upgrade-command.driver.ts';
@@ -43,6 +45,7 @@ const keptFields: readonly SpecField[] = [
   'port',
   'dualStack',
   'cni',
+  'hostPaths',
 ];
 /** The cluster lacks a server meanwhile, so it does not get the whole of an upgrade's time. */
 const startTimeoutMaxMs = 120_000;
@@ -107,9 +110,11 @@ async function sharedSpecIn(root: string, file: string, running: StoredOptions, 
   const { nodeIps = [], nodeNames } = running;
   const flags = { config: file, 'node-ip': nodeIps.join(), ...(nodeNames && { 'node-names': nodeNames.join() }) };
   const asked = await askedOptions(upCall(flags, terminal), rememberedFlags(root) ?? {}, false);
-  const shared = sharedSpecOf(specOf(withDriverDefaults(Object.assign(asked, only(running, keptFields)), running)));
+  const shared = sharedSpecOf(
+    withoutDefaults(specOf(withKept({ ...asked, ...only(running, keptFields) }, keptSpec(readRecord(root))))),
+  );
   for (const warning of shared.warnings) terminal.warn(warning);
-  const before = sharedSpecOf(specOf(running)).spec;
+  const before = sharedSpecOf(withoutDefaults(specOf(running))).spec;
   const dropped = fieldEntries.filter(([field]) => field in before && !(field in shared.spec));
   if (dropped.length > 0) terminal.warn(`the servers lose ${dropped.map(([field]) => field).join(', ')}`);
   await checkKeyChange(root, running, shared.spec);

@@ -41,7 +41,7 @@ export async function upgradeKubernetes(
     return terminal.result({ ...launched, ...result }, `${text} in ${seconds} s`);
   }
   checkUnlocked(root);
-  await updateRecord(root, marking(to)).catch(explainingDenial(root));
+  await updateRecord(root, marking(to, readRecord(root))).catch(explainingDenial(root));
   terminal.result(result, `${text}; orrery up starts the cluster`);
 }
 

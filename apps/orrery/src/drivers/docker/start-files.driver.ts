@@ -7,7 +7,6 @@ import {
   listed,
   specHeader,
   specOfFlags,
-  specV1,
   withoutFields,
 } from '@orrery/cluster/basics';
 import type { Link } from './link.driver.ts';
@@ -61,9 +60,8 @@ export class StartFiles {
     const file = (await import('@orrery/cluster')).readSpec(paths.config);
     const written = selfContained(file.spec, '.');
     file.locating(typed, () => checkModes({ ...written, ...contained }, ['docker']));
-    const header = { ...specHeader, ...(file.isV1 && { apiVersion: specV1 }) };
     // The API's port is this host's matter.
-    contents.set('config', JSON.stringify({ ...header, ...withoutFields(written, ['port']) }, undefined, 2));
+    contents.set('config', JSON.stringify({ ...specHeader, ...withoutFields(written, ['port']) }, undefined, 2));
     return new StartFiles(paths, contents, written);
   }
 

@@ -2,7 +2,7 @@ import { releaseChoiceOf } from '@orrery/api/basics';
 import { CertificateSigningRequest, isConflict, Node } from '@orrery/api/objects';
 import { readSigningRequest } from '@orrery/certificates';
 import { type ApiClient, CoalescedSync, clusterSource, createInformers, kindFactsOf } from '@orrery/client';
-import { type ClusterSpec, fitToMode, shapeOf } from '@orrery/cluster';
+import { type ClusterSpec, fitToMode, shapeOf, withDefaults } from '@orrery/cluster';
 import type { Logger } from '@orrery/runtime';
 import type { ClusterNetwork, ServiceContext } from '@orrery/service';
 import { inheritableLogs, type JoinableCluster, joinObjects, type NodeFacts } from './join-objects.ts';
@@ -13,6 +13,7 @@ type AdmittingCluster = JoinableCluster & { readonly apiNames: readonly string[]
 /** The part of a cluster's specification that its joined hosts get. */
 export function nodeFactsOf(spec: ClusterSpec, network: ClusterNetwork, logger: Logger): NodeFacts {
   const shape = shapeOf(fitToMode('join', spec).spec, logger);
+  const { hostPaths, restartUnresponsive } = withDefaults({ ...spec, containers: 'runc' });
   const { proxyMode, without, kubeletConfiguration, tracing } = shape;
   return {
     network,
@@ -21,7 +22,8 @@ export function nodeFactsOf(spec: ClusterSpec, network: ClusterNetwork, logger: 
     ...releaseChoiceOf(shape),
     kubeletConfiguration,
     tracing,
-    restartUnresponsive: spec.restartUnresponsive,
+    hostPaths,
+    restartUnresponsive,
     logs: inheritableLogs(spec),
   };
 }

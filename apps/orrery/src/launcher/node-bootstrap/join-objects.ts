@@ -25,7 +25,7 @@ type LogUrls = Pick<ClusterSpec, (typeof logUrlFields)[number]>;
 export interface NodeFacts
   extends Pick<
     PlannedCluster,
-    'network' | 'proxyMode' | 'kubeletConfiguration' | 'tracing' | 'kubernetesVersion' | 'featureGates'
+    'network' | 'proxyMode' | 'kubeletConfiguration' | 'tracing' | 'kubernetesVersion' | 'featureGates' | 'hostPaths'
   > {
   readonly without?: readonly string[];
   readonly restartUnresponsive?: string | undefined;

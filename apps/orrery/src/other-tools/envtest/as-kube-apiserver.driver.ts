@@ -11,6 +11,7 @@ import { removeAtExit } from '../../data-directory/owner.driver.ts';
 import { lifetimeWith, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, readRunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
+import { ignoreInGit } from '../../host/git-ignore.driver.ts';
 import { runServer } from '../../launcher/run-server.driver.ts';
 import { borrowStorage } from './borrow-storage.driver.ts';
 import type { asKubeApiServerFlags } from './envtest-flags.ts';
@@ -93,6 +94,7 @@ async function servingPair(flags: ApiServerFlags): Promise<KeyPair | undefined> 
     const authority = await CertificateAuthority.create('envtest');
     const made = await authority.issue({ commonName: 'kube-apiserver', names: ['localhost', '127.0.0.1'] });
     mkdirSync(folder, { recursive: true });
+    ignoreInGit(folder, ['/apiserver.key', '/apiserver.crt']);
     writeFileSync(files.key, made.key, { mode: 0o600 });
     writeFileSync(files.certificate, `${made.certificate}\n${authority.keyPair.certificate}`);
   }

@@ -7,7 +7,7 @@ import { flagsOfSpec, flagWords, UsageError } from '@orrery/cluster/basics';
 import { findProgram } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { runnableChoiceOf } from '../../commands/image/run-choice.driver.ts';
-import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
+import { writeScriptsRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { ownCommand } from '../../host/own-package.ts';
 import { releaseOptions } from '../../options/up-options.ts';
 import { exitAs } from '../../terminal/foreground.driver.ts';
@@ -35,14 +35,14 @@ export async function envtest(call: Call<typeof envtestCommandFlags>): Promise<v
     if (warning) terminal.warn(warning);
   const choices = [
     ...choiceFlags(values),
-    ...(values['run-strict'] ? ['--run-strict'] : []),
+    ...(values['run-strict'] === false ? ['--run-strict=false'] : []),
     ...flagWords(flagsOfSpec(releaseOptions(values))),
   ];
   const facts = { orrery: [process.execPath, ownCommand], choices, kubectl: realKubectl() };
   const folder = resolve(directory ?? cacheFolder({ ...envtestPrograms(facts), ...(values.run && { run }) }));
   const mappings = values.run ? [`--mappings-from=${folder}`] : [];
   await writeScripts('envtest', folder, envtestPrograms({ ...facts, choices: [...choices, ...mappings] }));
-  await writeRunChoice(folder, run);
+  await writeScriptsRunChoice(folder, run);
   if (command) exitAs(await runSuite(command, folder, terminal));
   else terminal.result({ folder }, folder);
 }

@@ -9,7 +9,7 @@ export const envtestFlags = {
       'bare: only the API server, as in envtest',
       'cleanup: also garbage collection, namespace deletion and service accounts',
       'full: all controllers, a node, volumes and the other add-ons of orrery up',
-      '(default: all controllers and a node, no add-ons)',
+      '(default: full)',
     ].join('\n'),
   },
   nodes: { value: 'N', about: 'simulated nodes; 0: no scheduler either (default 1; bare and cleanup have none)' },

@@ -5,7 +5,7 @@ import { apiServerFlags, UpstreamFlags } from './upstream-flags.ts';
 
 describe('the components of an envtest cluster', () => {
   it.each<[Choice[], object]>([
-    [[{}], { nodes: 1, controllers: ['*'], addOns: false, nodeAuthorizer: true }],
+    [[{}], { nodes: 1, controllers: ['*'], addOns: true, nodeAuthorizer: true }],
     [[{ nodes: '0', controllers: '' }], { nodes: 0, controllers: [], nodeAuthorizer: true }],
     [[{ controllers: 'job-controller' }], { controllers: ['job-controller'] }],
     [[{ preset: 'bare' }], { nodes: 0, controllers: [], addOns: false }],

@@ -38,13 +38,12 @@ const presets = {
 } satisfies Record<string, Components>;
 
 const presetNames = Object.keys(presets) as (keyof typeof presets)[];
-const withoutPreset: Components = { ...presets.full, addOns: false };
 const nodesMax = 250;
 
 /** Later choices win, and one that names a preset discards all earlier ones. Throws `UsageError`. */
 export function chosenComponents(...choices: readonly Choice[]): Components {
   const { preset, nodes, controllers } = choices.reduce(overridden, {});
-  const base = preset === undefined ? withoutPreset : presets[oneOf('preset', preset, presetNames)];
+  const base = presets[oneOf('preset', preset ?? 'full', presetNames)];
   const nodeCount = nodes === undefined ? base.nodes : wholeNumber('nodes', nodes, 0, nodesMax);
   if (nodeCount > 0 && base.nodes === 0) throw new UsageError(`--preset ${preset} has no nodes; use --preset full`);
   if (controllers === undefined) return { ...base, nodes: nodeCount };
