@@ -18,7 +18,7 @@ it("down on a copy leaves the original's containers running, and down on a moved
   await machine.kubectl('wait', '--for=condition=Ready', 'pod/web', '--timeout=90s');
   await machine.inPod('web', 'echo kept > /note');
   // Namespace files cannot be read.
-  await machine.shell('cp -ax "$1" "$1 copy" || test -f "$1 copy/cluster.json"', machine.data);
+  await machine.shell('cp -ax "$1" "$1 copy" || test -f "$1 copy/cluster-record.json"', machine.data);
   succeeded(await machine.orrery('down', '--data', `${machine.data} copy`));
   expect(await machine.inPod('web', 'cat /note')).toBe('kept');
 

@@ -1,7 +1,8 @@
 /** @ordered */
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { updateRecord } from '../../apps/orrery/src/data-directory/record-file.driver.ts';
 import { User } from '../support/command-user.ts';
 
 const user = new User();
@@ -23,8 +24,8 @@ it.each([
   await expect(orrery(`up ${flags}`)).rejects.toThrow(new RegExp(`^exit code 2: .*${message}`));
 });
 
-it('up resumes with the options that last worked, also from the cluster.json of an earlier release', async () => {
-  rmSync(join(user.home, '.orrery/up-flags.json'));
+it('up resumes with the options that last worked, also from the resolved options alone, as early releases stored them', async () => {
+  await updateRecord(join(user.home, '.orrery'), { asked: undefined });
   writeFileSync(join(user.home, 'broken.mjs'), 'throw new Error("no plugin here");');
   await expect(orrery('up --reset without --scheduler-plugin Broken=broken.mjs')).rejects.toThrow('broken.mjs');
   expect(await orrery('up')).toMatch(/^using the cluster's options .*--nodes=2/);

@@ -18,6 +18,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { encodeFile, FileDecoder } from '../../apps/orrery/src/commands/cluster-file/file-format.ts';
+import { readRecord } from '../../apps/orrery/src/data-directory/record-file.driver.ts';
 import { orreryScript, User, untilRemoved } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
 
@@ -104,7 +105,7 @@ it("makes an existing directory private before it writes, and keeps the user's f
   // The pipe stays open, so the import waits for the end of the file.
   const killed = user.start(orreryScript, 'up', '--from=-', '--data=open');
   killed.child.stdin?.on('error', () => undefined).write(readFileSync(inHome('base.orrery')));
-  await eventually('the import has begun', async () => existsSync(join(data, 'unfinished-import.json')));
+  await eventually('the import has begun', async () => readRecord(data).unfilled !== undefined);
   const { mode } = statSync(data);
   await killed.stop('SIGKILL');
   writeFileSync(join(data, 'notes.txt'), 'mine');

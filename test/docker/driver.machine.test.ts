@@ -217,7 +217,7 @@ it('starts a restored backup with the images that were loaded before, by the com
 });
 
 it('forgets a deleted container-runtime.json, and stops when its directory is deleted', async () => {
-  const containerOf = async () => JSON.parse(await type('cat "$clusters/again/docker.json"')).container;
+  const containerOf = async () => JSON.parse(await type('cat "$clusters/again/cluster-record.json"')).docker.container;
   const container = await containerOf();
   const files = () => engine.docker('exec', container, 'ls', 'again');
   expect(await files()).toContain('container-runtime.json');

@@ -42,7 +42,6 @@ it('orrery up --driver docker on a restored backup can be repeated after it was 
 it('orrery fork in Docker can be repeated after it was killed at any step', async () => {
   const args = ['fork', 'new', '--name', 'old', '--snapshot', 'saved'];
   // The first fork also marks its original's volume as shared.
-  const unshare = () =>
-    user.shell(`sed -i 's/,"isShared":true//' ~/.local/state/orrery/old/{docker,cluster-record}.json`);
+  const unshare = () => user.shell(`sed -i 's/,"isShared":true//' ~/.local/state/orrery/old/cluster-record.json`);
   expect(await failuresAtSteps({ machine: user, args, check, remove: () => remove().then(unshare) })).toEqual([]);
 });

@@ -1,12 +1,10 @@
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { optionsOfSpec } from '../options/up-options.ts';
-import type { ClusterRecord } from './cluster-record.ts';
 import { lifetimeWith, readRecord, recordFile, updateRecord } from './record-file.driver.ts';
-import { releasedSections } from './released-files.driver.ts';
-import { checkFormat, marking, storedRelease } from './stored-spec.driver.ts';
+import { checkFormat, storedRelease } from './stored-spec.driver.ts';
 
 let root: string;
 beforeEach(() => {
@@ -14,90 +12,110 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(join(root, '..'), { recursive: true }));
 
-const read = (name: string) => JSON.parse(readFileSync(join(root, name), 'utf8'));
-const releasedNames = releasedSections.map(([, { name }]) => name);
+const sections = {
+  directory: { format: 1, kubernetesVersion: '1.35' },
+  asked: { nodes: '2', publish: ['80:80', '81:81'] },
+  resolved: { nodes: 2, port: 6443, kubernetesVersion: '1.35' },
+  server: { number: 2, list: { generation: 3, lastNumber: 2, servers: [] } },
+  docker: { format: 1, container: 'orrery-a', engine: 'one', port: 12_000 },
+  kind: { name: 'kind', nodes: ['kind-control-plane'], isCreated: true },
+  unfilled: ['images'],
+  lifetime: { ephemeral: true },
+};
+const separateFiles = {
+  'orrery.json': sections.directory,
+  'up-flags.json': ['--nodes=2', '--publish=80:80', '--publish=81:81'],
+  'cluster.json': sections.resolved,
+  'servers.json': sections.server,
+  'docker.json': sections.docker,
+  'kind.json': sections.kind,
+  'unfinished-import.json': sections.unfilled,
+  'orrery-start.json': sections.lifetime,
+};
+const formerRecord = { [recordFile]: { format: 1, ...sections } };
 
-async function wholeRecord(): Promise<ClusterRecord> {
-  await updateRecord(root, {
-    ...marking('1.35'),
-    asked: { nodes: '2', publish: ['80:80', '81:81'] },
-    resolved: optionsOfSpec({ nodes: 2, kubernetesVersion: '1.35' }),
-    server: { number: 2, list: { generation: 3, lastNumber: 2, servers: [] } },
-    docker: { format: 1, container: 'orrery-a', engine: 'one', port: 12_000 },
-    kind: { name: 'kind', nodes: ['kind-control-plane'], isCreated: true },
-    unfilled: ['images'],
-  });
-  await updateRecord(root, lifetimeWith(root, { ephemeral: true }));
-  return readRecord(root);
+const storedFormat = () => JSON.parse(readFileSync(join(root, recordFile), 'utf8')).format;
+
+function store(files: Record<string, unknown>): void {
+  mkdirSync(root, { recursive: true });
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(root, name), JSON.stringify(content));
 }
 
-it('writes the files that released commands read', async () => {
-  await wholeRecord();
-  expect(readdirSync(root).sort()).toEqual([recordFile, ...releasedNames].sort());
-  expect(read('orrery.json')).toEqual({ format: 1, kubernetesVersion: '1.35' });
-  expect(read('up-flags.json')).toEqual(['--nodes=2', '--publish=80:80', '--publish=81:81']);
-  expect(read('cluster.json')).toMatchObject({ nodes: 2, port: 6443 });
-  expect(read('orrery-start.json')).toMatchObject({ ephemeral: true });
-});
-
-it('is rebuilt from the released files alone', async () => {
-  const record = await wholeRecord();
-  rmSync(join(root, recordFile));
-  expect(readRecord(root)).toEqual(record);
-});
-
-it('takes what an earlier release has changed or removed since, and leaves its files as they are', async () => {
-  await wholeRecord();
-  const grouped = '{"nodes":3,"admission":{"enable":["A"],"disable":[]}}';
-  writeFileSync(join(root, 'cluster.json'), grouped);
-  rmSync(join(root, 'orrery-start.json'));
+it.each([
+  ['0.4.0', separateFiles],
+  ['0.5.0', { ...separateFiles, ...formerRecord }],
+])('reads the files of release %s, and replaces them with its first update', async (_, files) => {
+  store(files);
+  expect(readRecord(root)).toEqual(sections);
   await updateRecord(root, { unfilled: undefined });
+  expect([readdirSync(root), storedFormat()]).toEqual([[recordFile], 2]);
+  expect(readRecord(root)).toEqual({ ...sections, unfilled: undefined });
+});
+
+it('leaves the format to a running launcher of 0.5.0 while an upgrade is only announced', async () => {
+  store({ ...separateFiles, ...formerRecord });
+  await updateRecord(root, { next: { spec: {}, takesOver: true } });
+  expect([readdirSync(root).length, storedFormat()]).toEqual([9, 1]);
+  expect(readRecord(root)).toEqual({ ...sections, next: { spec: {}, takesOver: true } });
+});
+
+it('takes what an interrupted update of 0.5.0 has changed or removed only in those files', () => {
+  store({ ...separateFiles, ...formerRecord, 'cluster.json': { nodes: 3, admission: { enable: ['A'], disable: [] } } });
+  rmSync(join(root, 'orrery-start.json'));
   expect(readRecord(root).resolved).toMatchObject({ nodes: 3, enableAdmissionPlugins: ['A'] });
   expect(readRecord(root).lifetime).toBeUndefined();
-  expect(readFileSync(join(root, 'cluster.json'), 'utf8')).toBe(grouped);
-  expect(existsSync(join(root, 'unfinished-import.json'))).toBe(false);
 });
 
-it.each(releasedNames)('repairs an empty %s from the record, and names it where there is none', async (name) => {
-  const record = await wholeRecord();
-  const whole = read(name);
-  writeFileSync(join(root, name), '');
-  expect(readRecord(root)).toEqual(record);
-  await updateRecord(root, {});
-  expect(read(name)).toEqual(whole);
+it('ignores the files that an interrupted migration has left', async () => {
+  await updateRecord(root, { asked: { nodes: '5' } });
+  store(separateFiles);
+  expect(readRecord(root)).toEqual({ asked: { nodes: '5' } });
+});
+
+it.each(Object.keys(separateFiles))('has a damaged %s from the record, and names it where there is none', (name) => {
+  store({ ...separateFiles, ...formerRecord, [name]: null });
+  expect(readRecord(root)).toEqual(sections);
 
   rmSync(join(root, recordFile));
-  writeFileSync(join(root, name), 'null');
   if (name === 'orrery-start.json') expect(readRecord(root).lifetime).toBeUndefined();
   else expect(() => readRecord(root)).toThrow(`${join(root, name)} is damaged; `);
 });
 
+it('loses none of the updates that overlap, in this process or with another', async () => {
+  await updateRecord(root, {});
+  const updates = [updateRecord(root, { unfilled: ['a'] }), updateRecord(root, { asked: { nodes: '2' } })];
+  // The first update has read the record, and not yet replaced it.
+  await setImmediate();
+  store({ [recordFile]: { format: 2, kind: sections.kind } });
+  await Promise.all(updates);
+  expect(readRecord(root)).toEqual({ unfilled: ['a'], asked: { nodes: '2' }, kind: sections.kind });
+});
+
 it.each([
   ['', 'is damaged; delete it'],
-  ['{"format":1,"resolved":{"no', 'is damaged; delete it'],
+  ['{"format":2,"resolved":{"no', 'is damaged; delete it'],
   ['[]', 'is damaged; delete it'],
-  ['{"format":2}', 'has format 2; use the later release'],
-])('names a record with the text %j, and the cure', async (text, problem) => {
-  await wholeRecord();
+  ['{"format":3}', 'has format 3; use the later release'],
+])('names a record with the text %j, and the cure', (text, problem) => {
+  mkdirSync(root);
   writeFileSync(join(root, recordFile), text);
   expect(() => readRecord(root)).toThrow(`${join(root, recordFile)} ${problem}`);
 });
 
-it('keeps the Kubernetes version after a damaged orrery.json was deleted', async () => {
-  await wholeRecord();
-  for (const name of [recordFile, 'orrery.json']) rmSync(join(root, name));
-  expect(storedRelease(root)).toEqual({ kubernetesVersion: '1.35' });
+it('keeps the Kubernetes version after a damaged orrery.json was deleted', () => {
+  store({ 'cluster.json': sections.resolved });
+  expect(storedRelease(root)).toMatchObject({ kubernetesVersion: '1.35' });
 });
 
-it('refuses a directory of an unknown format, and still reads it for orrery down', async () => {
-  await wholeRecord();
-  writeFileSync(join(root, 'orrery.json'), '{"format":7}');
+it('refuses a directory of an unknown format, and still reads it for orrery down', () => {
+  store({ ...separateFiles, 'orrery.json': { format: 7 } });
   expect(() => checkFormat(root)).toThrow(/has format 7; this version of orrery reads format 1/);
   expect(readRecord(root).resolved?.nodes).toBe(2);
 });
 
 it('does not make a copy of the directory ephemeral', async () => {
-  await wholeRecord();
+  mkdirSync(root);
+  await updateRecord(root, lifetimeWith(root, { ephemeral: true }));
   cpSync(root, `${root}-copy`, { recursive: true });
-  expect(readRecord(`${root}-copy`).lifetime).toBeUndefined();
+  expect([readRecord(root).lifetime?.ephemeral, readRecord(`${root}-copy`).lifetime]).toEqual([true, undefined]);
 });

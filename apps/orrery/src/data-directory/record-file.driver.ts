@@ -4,14 +4,23 @@ import { UsageError } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import type { ClusterRecord, Lifetime, StoredOptions } from './cluster-record.ts';
 import { explainingDenial, handOver } from './folder-owner.driver.ts';
-import { releasedSections, releasedText } from './released-files.driver.ts';
+import { releasedSections } from './released-files.driver.ts';
 
 export const recordFile = 'cluster-record.json';
-const recordFormat = 1;
+const recordFormat = 2;
+/** Its sections are in separate files, which a directory of a release before 0.5.0 has without any record. */
+const separateFormat = 1;
+
+class ConcurrentUpdateError extends Error {}
 
 /** Throws `UsageError` for a damaged record, and `ForeignClusterError`. */
 export function readRecord(root: string): ClusterRecord {
-  return load(root).record;
+  return recordIn(root, storedIn(root, textOf(root, recordFile)));
+}
+
+/** The content of a file with this record. */
+export function recordText(record: ClusterRecord, format = recordFormat): string {
+  return `${JSON.stringify({ format, ...record })}\n`;
 }
 
 /** The options of the cluster's last start; `undefined` where it has had none. */
@@ -19,21 +28,30 @@ export function lastOptions({ root }: { readonly root: string }): StoredOptions 
   return readRecord(root).resolved;
 }
 
-/**
- * Replaces the sections that `changes` has. The released files are written first, and only where their section changes. So an update that was
- * interrupted, or overwritten by a concurrent one, is found there as that of an earlier release is.
- */
-export async function updateRecord(root: string, changes: ClusterRecord): Promise<void> {
-  const { record: before, damaged } = load(root);
-  const record = { ...before, ...changes };
+let lastUpdate: Promise<unknown> = Promise.resolve();
+
+/** Replaces the sections that `changes` has, and migrates a directory of an earlier format. It starts over if another process has updated the record. */
+export function updateRecord(root: string, changes: ClusterRecord): Promise<void> {
+  const update = lastUpdate.then(() => tryUpdate(root, changes));
+  lastUpdate = update.catch(() => undefined);
+  return update.catch((error: unknown) =>
+    error instanceof ConcurrentUpdateError ? updateRecord(root, changes) : Promise.reject(error),
+  );
+}
+
+async function tryUpdate(root: string, changes: ClusterRecord): Promise<void> {
+  const before = textOf(root, recordFile);
+  const stored = storedIn(root, before);
+  // The launcher of release 0.5.0 runs on if its successor rejects the `next` start, and reads only its own format.
+  const format = Object.keys(changes).join() === 'next' ? stored.format : recordFormat;
+  const text = recordText({ ...recordIn(root, stored), ...changes }, format);
   const disk = new FileDisk(root);
-  for (const [section, { name }] of releasedSections) {
-    const text = releasedText(section, record);
-    if (text === releasedText(section, before) && !damaged.includes(name)) continue;
-    await (text === undefined ? disk.remove(name) : disk.writeFile(name, Buffer.from(text)));
-  }
-  const text = `${JSON.stringify({ format: recordFormat, ...record })}\n`;
-  if (text !== textOf(root, recordFile)) await disk.writeFile(recordFile, Buffer.from(text));
+  if (text !== before)
+    await disk.writeFile(recordFile, Buffer.from(text), () => {
+      if (textOf(root, recordFile) !== before) throw new ConcurrentUpdateError();
+    });
+  if (format !== stored.format)
+    for (const [, { name }] of releasedSections) if (existsSync(join(root, name))) await disk.remove(name);
   handOver(root);
 }
 
@@ -44,33 +62,40 @@ export function lifetimeWith(root: string, changes: Lifetime): ClusterRecord {
   return { lifetime: ephemeral || merged ? { ephemeral, merged, origin } : undefined };
 }
 
-function load(root: string): { record: ClusterRecord; damaged: string[] } {
-  const record: Record<string, unknown> = storedIn(root);
-  const damaged: string[] = [];
+interface Stored {
+  readonly format: number;
+  readonly sections: ClusterRecord;
+}
+
+function storedIn(root: string, text: string | undefined): Stored {
+  const { format, ...sections } = text === undefined ? { format: separateFormat } : parsedOrEmpty(text);
+  if (format === recordFormat || format === separateFormat) return { format, sections };
+  const problem =
+    format > recordFormat
+      ? `has format ${format}; use the later release of Orrery that wrote it`
+      : 'is damaged; delete it, and give orrery up all the options of the cluster again';
+  throw new UsageError(`${join(root, recordFile)} ${problem}`);
+}
+
+function recordIn(root: string, { format, sections }: Stored): ClusterRecord {
+  const record = format === separateFormat ? withSeparateFiles(root, sections) : sections;
+  const { origin } = record.lifetime ?? {};
+  const isCopy = origin && origin.root !== root && origin.inode !== statSync(root).ino;
+  return isCopy ? { ...record, lifetime: undefined } : record;
+}
+
+/** Release 0.5.0 wrote these files before the record, so each is at least as new as its section, which only stands in for a damaged one. */
+function withSeparateFiles(root: string, sections: ClusterRecord): ClusterRecord {
+  const record: Record<string, unknown> = { ...sections };
   for (const [section, { name, migrate = (content: object) => content, cure }] of releasedSections) {
     const text = textOf(root, name);
-    if (text === releasedText(section, record)) continue;
     try {
       record[section] = text === undefined ? undefined : migrate(objectIn(text) as never);
     } catch (cause) {
       if (cure && !record[section]) throw new UsageError(`${join(root, name)} is damaged; ${cure}`, { cause });
-      damaged.push(name);
     }
   }
-  const { origin } = (record as ClusterRecord).lifetime ?? {};
-  if (origin && origin.root !== root && origin.inode !== statSync(root).ino) record.lifetime = undefined;
-  return { record, damaged };
-}
-
-function storedIn(root: string): Record<string, unknown> {
-  const text = textOf(root, recordFile);
-  const { format, ...record } = text === undefined ? { format: recordFormat } : parsedOrEmpty(text);
-  if (format === recordFormat) return record;
-  const problem =
-    format > recordFormat
-      ? `has format ${format}; use the later release of Orrery that wrote it`
-      : "is damaged; delete it, and Orrery rebuilds it from the directory's other files";
-  throw new UsageError(`${join(root, recordFile)} ${problem}`);
+  return record;
 }
 
 function parsedOrEmpty(text: string) {

@@ -1,17 +1,10 @@
 import { readlinkSync } from 'node:fs';
-import {
-  type ClusterSpec,
-  type FlagValues,
-  flagWords,
-  ProcessRecords,
-  specOfFlags,
-  withoutFields,
-} from '@orrery/cluster/basics';
+import { type ClusterSpec, type FlagValues, ProcessRecords, specOfFlags, withoutFields } from '@orrery/cluster/basics';
 import { flagsIn } from '../options/remembered-flags.ts';
 import { specOf, type UpOptions } from '../options/up-options.ts';
 import type { ClusterRecord, DockerNote, StoredOptions } from './cluster-record.ts';
 
-/** A file in which releases up to 0.4.0 keep a section of the record. It is still written, for their commands. */
+/** A file in which releases up to 0.5.0 kept a section of the record. */
 interface ReleasedFile<Section = unknown> {
   readonly name: string;
   /** From its JSON, as any release has written it. Throws for what none has. Default: the JSON is the section. */
@@ -22,7 +15,6 @@ interface ReleasedFile<Section = unknown> {
 
 type Section = Exclude<keyof ClusterRecord, 'next' | 'creation'>;
 
-/** In the order of writing. `unfilled` is first, so that it covers the others. */
 const releasedFiles: { readonly [Name in Section]: ReleasedFile<ClusterRecord[Name]> } = {
   unfilled: { name: 'unfinished-import.json', cure: 'write [] into it, and repeat the import' },
   // Release 0.4.0 did not sync it. Without it, `down` only keeps the data and the user's kubeconfig as they are.
@@ -40,12 +32,6 @@ const releasedFiles: { readonly [Name in Section]: ReleasedFile<ClusterRecord[Na
 };
 
 export const releasedSections = Object.entries(releasedFiles) as [Section, ReleasedFile][];
-
-/** The content of a section's file; `undefined` where there is none. */
-export function releasedText(section: Section, record: ClusterRecord): string | undefined {
-  const content = section === 'asked' ? record.asked && flagWords(record.asked) : record[section];
-  return content && `${JSON.stringify(content)}\n`;
-}
 
 function dockerNoteIn(note: DockerNote): DockerNote {
   if (note.format !== 1) throw new TypeError('its format is unknown');

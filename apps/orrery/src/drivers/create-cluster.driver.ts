@@ -5,7 +5,7 @@ import { UsageError } from '@orrery/cluster/basics';
 import { DiskFullError, errorMessage } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin } from '../channels/admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../channels/admin/wait-timeout.ts';
-import { contentsOf, isClusterEntry } from '../data-directory/cluster-entries.ts';
+import { clusterMarks, contentsOf, isClusterEntry } from '../data-directory/cluster-entries.ts';
 import { otherLaunchers, whileLocked } from '../data-directory/folder-lock.driver.ts';
 import { makeDataFolder } from '../data-directory/folder-owner.driver.ts';
 import { fullDiskIn } from '../data-directory/free-space.driver.ts';
@@ -154,6 +154,11 @@ async function discard(root: string, kept: readonly string[], terminal: Terminal
   // Elsewhere these are the user's, but a restore and a fork write them.
   const written = ['encryption.yaml', runtimeOptionsFile].filter((name) => !kept.includes(name));
   if (isCopy) await removeEntries(root, written);
-  await removeCluster(root, terminal, kept);
-  if (kept.includes(recordFile)) await updateRecord(root, { creation: undefined });
+  const others = kept.filter((name) => name !== recordFile);
+  // What an earlier restore has written stays, with its version and its flags.
+  const isRestored = kept.includes('services') && kept.some((name) => clusterMarks.includes(name));
+  await removeCluster(root, terminal, isRestored ? [...others, recordFile] : others);
+  if (!isRestored) return;
+  const started = { docker: undefined, resolved: undefined, next: undefined, lifetime: undefined };
+  await updateRecord(root, { ...started, creation: undefined, unfilled: undefined });
 }

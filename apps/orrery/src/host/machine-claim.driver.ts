@@ -39,7 +39,9 @@ export async function isClaimedByOther(processes: Processes, root: string): Prom
 }
 
 function isOtherCluster(holder: string, own: string): boolean {
-  return holder !== '' && holder !== own && existsSync(join(holder, 'cluster.json'));
+  // A cluster that a release before 0.5.0 has started has only the second.
+  const marks = ['cluster-record.json', 'cluster.json'];
+  return holder !== '' && holder !== own && marks.some((name) => existsSync(join(holder, name)));
 }
 
 /** Empty for a bridge without an alias, `undefined` without a bridge. */

@@ -44,11 +44,11 @@ export class FileDisk implements Disk {
     }
   }
 
-  async writeFile(path: string, data: Uint8Array): Promise<void> {
+  async writeFile(path: string, data: Uint8Array, beforeRename?: () => void): Promise<void> {
     const file = join(this.root, path);
     await this.makeFolder(dirname(file));
     try {
-      await replaceFile(file, data, { syncs: this.syncs });
+      await replaceFile(file, data, { syncs: this.syncs, beforeRename });
     } catch (error) {
       throw fullOr(error, path);
     }

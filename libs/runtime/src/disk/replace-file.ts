@@ -19,13 +19,15 @@ export interface ReplaceOptions {
   /** With `false`, the file survives the death of the process, but not a power cut. */
   readonly syncs?: boolean;
   readonly signal?: AbortSignal;
+  /** Called when the new content is on disk. If it throws, the file stays as it is. */
+  readonly beforeRename?: (() => void) | undefined;
 }
 
 /** Readers see the old content or all of the new, also after a power cut. Several processes may replace one file at once. Its directory must exist. */
 export async function replaceFile(
   path: string,
   content: string | Uint8Array | AsyncIterable<Uint8Array>,
-  { mode = 0o600, owner, syncs = true, signal }: ReplaceOptions = {},
+  { mode = 0o600, owner, syncs = true, signal, beforeRename }: ReplaceOptions = {},
 ): Promise<void> {
   draftCount += 1;
   const draft = `${path}.${process.pid}-${draftCount}${draftSuffix}`;
@@ -34,6 +36,7 @@ export async function replaceFile(
     // An earlier process with this ID has left it. It is not reused, because it may have another mode, or be a link.
     await write().catch((error: unknown) => (hasCode(error, 'EEXIST') ? rm(draft).then(write) : Promise.reject(error)));
     if (owner) await chown(draft, owner.uid, owner.gid);
+    beforeRename?.();
     await rename(draft, path);
   } catch (error) {
     await rm(draft, { force: true });

@@ -91,7 +91,12 @@ export async function planOnDocker(call: UpCall, chosen?: Cluster): Promise<UpPl
       await removeContainer(container);
       return start().then(() => relay);
     };
-    const finish = () => removeEntries(root, moved).then(() => relay);
+    const finish = async (): Promise<number | undefined> => {
+      await removeEntries(root, moved);
+      // It has gone into the volume with them.
+      await updateRecord(root, { directory: undefined });
+      return relay;
+    };
     const pid = await create(former ? { launch: resume } : { found, fill: start, launch: finish });
     return { ...reported, pid, container };
   };

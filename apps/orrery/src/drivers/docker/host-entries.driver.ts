@@ -3,26 +3,26 @@ import { join } from 'node:path';
 import { errorMessage } from '@orrery/runtime';
 import { containerRoot } from '../../channels/container-link/container-layout.ts';
 import type { ListedFile } from '../../channels/container-link/link-requests.ts';
-import { clusterMarks } from '../../data-directory/cluster-entries.ts';
 import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import { runtimeOptionsFile } from '../../data-directory/initial-snapshot.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { recordFile } from '../../data-directory/record-file.driver.ts';
+import { readRecord, recordFile, recordText } from '../../data-directory/record-file.driver.ts';
 import { wrongDriver } from '../../data-directory/stored-spec.driver.ts';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { Link } from './link.driver.ts';
-import { sendFile } from './link-files.driver.ts';
+import { sendFile, sendText } from './link-files.driver.ts';
 
 /** A cluster's keys and objects, as `orrery restore` and `orrery storage restore` write them. */
-const restoredEntries = ['orrery.json', 'certificates.json', 'services'];
+const restoredEntries = ['certificates.json', 'services'];
 /** Only a cluster or a node that has run on this host has these. */
-const nativeEntries = ['node-credentials.json', 'servers.json', 'nats', 'nodes', 'snapshots'];
+const nativeEntries = ['node-credentials.json', 'nats', 'nodes', 'snapshots'];
 
 /** The entries of a new data directory that belong in the volume. Without Orrery's mark, such names may be the user's. Throws `UsageError`. */
 export async function entriesToMove({ root, archives }: Cluster, found: readonly string[]): Promise<string[]> {
-  const isMarked = clusterMarks.some((name) => name !== recordFile && found.includes(name));
-  if (isMarked && found.some((name) => nativeEntries.includes(name) || name === 'cluster.json'))
+  const { directory, resolved, server } = readRecord(root);
+  const isMarked = directory !== undefined || found.includes('node-credentials.json') || found.includes('join-id');
+  if (resolved || server || (isMarked && found.some((name) => nativeEntries.includes(name))))
     throw wrongDriver(root, 'without');
   const hasImages =
     found.includes('images') && (await (await import('@orrery/container-runtime')).archivedImages(archives)).length > 0;
@@ -43,6 +43,9 @@ export async function sendEntries(
     for (const entry of entriesOf(join(root, path))) await send(`${path}/${entry}`);
   };
   for (const entry of entries) await send(entry);
+  const { directory } = readRecord(root);
+  if (directory && entries.some((entry) => restoredEntries.includes(entry)))
+    await sendText(link, recordText({ directory }), `${containerRoot(name)}/${recordFile}`);
   if (existsSync(join(root, runtimeOptionsFile))) return send(runtimeOptionsFile);
   const path = `${containerRoot(name)}/${runtimeOptionsFile}`;
   if ((await link.ask<ListedFile[]>({ kind: 'list', path })).length === 0) return;

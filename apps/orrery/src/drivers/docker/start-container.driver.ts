@@ -1,8 +1,8 @@
-import { replaceFile } from '@orrery/runtime';
+import { errorMessage, replaceFile } from '@orrery/runtime';
 import { containerApiPort, containerRoot } from '../../channels/container-link/container-layout.ts';
 import type { DockerNote } from '../../data-directory/cluster-record.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { updateRecord } from '../../data-directory/record-file.driver.ts';
+import { recordFile, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { CaughtSignals } from '../../terminal/foreground.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { StartError } from '../native/launch.driver.ts';
@@ -57,11 +57,15 @@ export async function startContainer(
   }
 }
 
-/** The kubeconfig, and the options by which commands on this host know a cluster. The image may be of a release without a record. */
+/** The kubeconfig, and the options by which commands on this host know a cluster. */
 async function copyAccess(link: Link, { kubeconfig, root }: Cluster, { name, port }: DockerNote): Promise<void> {
-  const [access = '', options = ''] = await Promise.all(
-    ['kubeconfig', 'cluster.json'].map((file) => readText(link, `${containerRoot(name)}/${file}`)),
-  );
+  const read = (file: string) => readText(link, `${containerRoot(name)}/${file}`);
+  const [access, record] = await Promise.all([read('kubeconfig'), read(recordFile).catch(explainMissingRecord)]);
   await replaceFile(kubeconfig, access.replace(`127.0.0.1:${containerApiPort}`, `127.0.0.1:${port}`));
-  await updateRecord(root, { resolved: { ...JSON.parse(options), port } });
+  await updateRecord(root, { resolved: { ...JSON.parse(record).resolved, port } });
+}
+
+function explainMissingRecord(cause: unknown): never {
+  const advice = 'if --driver-image is of a release before 0.5.0, run orrery up --reset driver-image';
+  throw new StartError(`${errorMessage(cause)}; ${advice}`, { cause });
 }
