@@ -1,4 +1,4 @@
-import { type ApiObject, keyOf, keyText, type ObjectKey, type ResourceType } from '@orrery/api/objects';
+import { type ApiObject, isConflict, keyOf, keyText, type ObjectKey, type ResourceType } from '@orrery/api/objects';
 import {
   type ApiClient,
   controllerOf,
@@ -18,6 +18,9 @@ import type { Desired } from '../reconciler/sync-context.ts';
 import { selectionLabels } from './selection-labels.ts';
 
 type Body = { readonly metadata: object };
+
+/** The first follows the cache, and the others what the API server has just returned. */
+const attemptsMax = 3;
 
 /** The objects that one run applies for their owner. */
 export class AppliedObjects {
@@ -47,8 +50,8 @@ export class AppliedObjects {
         const { uid, resourceVersion } = object.metadata;
         // Another reconciler of the same owner prunes its own.
         if (this.uids.has(uid) || !this.hasApplied(object) || isTerminating(object)) continue;
-        // It may just have left the selection.
-        const preconditions = hasSelector(type) ? { uid, resourceVersion } : { uid };
+        // It may just have changed hands, or left the selection.
+        const preconditions = { uid, resourceVersion };
         await this.api.delete(wholeTypeOf(type), keyOf(object), { preconditions, propagationPolicy: 'Background' });
       }
     }
@@ -75,6 +78,7 @@ export class AppliedObjects {
     return applied;
   }
 
+  /** The cache may lag or have a selector, so a write succeeds only for the version of the object whose owner was checked. */
   private async write<T extends ApiObject>(
     type: ResourceType<T>,
     declared: ResourceType<ApiObject>,
@@ -83,44 +87,64 @@ export class AppliedObjects {
   ): Promise<T> {
     const informer = this.informers.for(declared);
     let existing = informer.lister.get(key);
-    if (existing === undefined && hasSelector(declared)) {
-      // Somebody else's object of that name would not be in the cache.
-      const created = await createByApply(this.api, type, key, body, { fieldManager: this.settings.name });
-      if (created !== undefined) return created;
-      existing = await this.api.get(type, key);
+    for (let attempt = 1; attempt <= attemptsMax; attempt++) {
+      if (existing === undefined) {
+        const created = await createByApply(this.api, type, key, body, { fieldManager: this.settings.name });
+        if (created !== undefined) return created;
+        existing = await this.read(type, key);
+        continue;
+      }
+      if (!this.controls(existing) && !this.mayAdopt(existing)) this.reject(informer, existing);
+      const { resourceVersion } = existing.metadata;
+      try {
+        return await this.takeOver(type, key, body, existing);
+      } catch (error) {
+        if (!isConflict(error) || attempt === attemptsMax) throw error;
+        existing = await this.read(type, key);
+        if (existing?.metadata.resourceVersion === resourceVersion) throw error;
+      }
     }
-    if (existing === undefined || this.controls(existing)) return this.takeOver(type, key, body, existing);
-    if (this.mayAdopt(existing)) return this.takeOver(type, key, body, existing, existing.metadata.resourceVersion);
+    throw new Error(`${resourceName(type)} ${keyText(key)} was not applied, because each attempt met a conflict`);
+  }
+
+  /** By a list, which an operator's role always allows. */
+  private async read<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey): Promise<T | undefined> {
+    const fieldSelector = `metadata.name=${key.name.replace(/[\\,=]/g, '\\$&')}`;
+    const { items } = await this.api.list(type, { ...(key.namespace && { namespace: key.namespace }), fieldSelector });
+    return items[0];
+  }
+
+  private reject(informer: Informer<ApiObject>, existing: ApiObject): never {
     this.onBlocked(informer, existing);
     // Only for its own orphans: somebody else's object would be overwritten, and deleted with the owner.
     const isOrphan = controllerOf(existing) === undefined && this.hasApplied(existing);
     const adoption = isOrphan && !this.settings.adopt ? `, or let @Reconciler take it with adopt: 'orphans'` : '';
     throw new Error(
-      `${existing.kind} ${keyText(key)} exists and does not belong to this ${this.owner.kind}: delete it, or apply another name${adoption}`,
+      `${existing.kind ?? kindFactsOf(informer.type)?.kind} ${keyText(keyOf(existing))} exists and does not belong to this ${this.owner.kind}: delete it, or apply another name${adoption}`,
     );
   }
 
   /**
    * Applies under the reconciler's name. Former names apply the same first, so that the object changes in one step and loses the fields that are no
-   * longer wanted, and give up their fields last. `resourceVersion` is a precondition.
+   * longer wanted, and give up their fields last. Fails with Conflict if `existing` is out of date.
    */
   private async takeOver<T extends ApiObject>(
     type: ResourceType<T>,
     key: ObjectKey,
     body: Body,
-    existing: ApiObject | undefined,
-    resourceVersion?: string,
+    existing: ApiObject,
   ): Promise<T> {
     const { name, formerNames = [] } = this.settings;
     const applyAs = (fieldManager: string, content: Body) =>
       this.api.patch(type, key, { type: 'apply', body: content, force: true }, { fieldManager });
     const formers = formerNames.filter((former) => former !== name && isAppliedBy(existing, former));
     const [first = name, ...others] = [...formers, name];
-    let applied = await applyAs(
-      first,
-      resourceVersion ? { ...body, metadata: { ...body.metadata, resourceVersion } } : body,
-    );
-    for (const manager of others) applied = await applyAs(manager, body);
+    const onlyAt = ({ metadata: { resourceVersion } }: ApiObject) => ({
+      ...body,
+      metadata: { ...body.metadata, resourceVersion },
+    });
+    let applied = await applyAs(first, onlyAt(existing));
+    for (const manager of others) applied = await applyAs(manager, onlyAt(applied));
     // The uid keeps this from creating an empty object.
     for (const former of formers) applied = await applyAs(former, { metadata: { uid: applied.metadata.uid } });
     return applied;
@@ -162,9 +186,9 @@ export class AppliedObjects {
   }
 }
 
-function isAppliedBy(object: ApiObject | undefined, name: string): boolean {
+function isAppliedBy(object: ApiObject, name: string): boolean {
   return (
-    object?.metadata.managedFields?.some(
+    object.metadata.managedFields?.some(
       ({ manager, operation, subresource }) => manager === name && operation === 'Apply' && !subresource,
     ) ?? false
   );
