@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api';
+import { controllerReference } from '@orrery/client';
 import { type ReconcilerOptions, requeueAfter, type SyncContext } from '@orrery/controller';
 import { defineKind, defineOperator, field } from '@orrery/operator';
 import { Note } from './known-bugs.ts';
@@ -71,6 +72,85 @@ it('rejects a former name that another reconciler has', () => {
     noteReconciler({ name: 'store', formerNames: ['cache'] }, keeping),
   ];
   expect(() => defineOperator({ name: 'notes', reconcilers })).toThrow('which the operator still has');
+});
+
+it('needs a name with finalize, and says which one keeps existing finalizers', () => {
+  const define = (options: ReconcilerOptions<Note>) =>
+    notesOperator({ name: undefined, ...options }, { ...keeping, finalize() {} });
+  expect(() => define({})).toThrow(/needs a "name".*Add name: 'note'/);
+  expect(define({ finalizer: 'example.org/note' }).reconcilers).toHaveLength(1);
+  expect(notesOperator({ name: undefined }, keeping).reconcilers).toHaveLength(1);
+});
+
+describe('while its cache of children lags', () => {
+  const operator = notesOperator(pruning, {
+    sync: (note: Note, context: SyncContext<Note>) =>
+      note.spec.text === 'none' ? undefined : keeping.sync(note, context),
+  });
+  const lag = () =>
+    bed.cluster.chaos.inject({
+      kind: 'stale-cache',
+      user: operator.user,
+      resource: 'configmaps',
+      delay: '20s',
+      duration: '1m',
+    });
+  const mine = { metadata: keyNamed('a'), data: { keep: 'mine' } };
+  const patchChild = (body: object) => bed.cluster.api.patch(ConfigMap, keyNamed('a'), { type: 'merge', body });
+  async function expectUntouched(): Promise<void> {
+    await bed.cluster.time.advance('2m');
+    const { data, metadata } = (await child()) ?? {};
+    expect([data, metadata?.ownerReferences]).toEqual([mine.data, undefined]);
+  }
+
+  it("leaves somebody else's new object alone", async () => {
+    await bed.deploy(operator);
+    await lag();
+    await bed.after(bed.cluster.api.create(ConfigMap, mine));
+    await bed.after(notes().create('a', { text: 'one' }));
+    expect(String(bed.complaints[0]?.error)).toContain('ConfigMap default/a exists and does not belong to this Note');
+    await expectUntouched();
+  });
+
+  it.each([
+    ['replaced', 'two'],
+    ['taken', 'two'],
+    ['taken', 'none'],
+  ])('leaves a child alone that somebody has %s, when the spec becomes %s', async (how, text) => {
+    await bed.deploy(operator);
+    await bed.after(notes().create('a', { text: 'one' }));
+    await lag();
+    if (how === 'taken') await bed.after(patchChild({ metadata: { ownerReferences: null }, data: mine.data }));
+    else {
+      await bed.after(bed.cluster.api.delete(ConfigMap, keyNamed('a')));
+      await bed.after(bed.cluster.api.create(ConfigMap, mine));
+    }
+    await bed.after(notes().patch('a', { text }));
+    await expectUntouched();
+  });
+
+  it('applies to its own child at once, although that has changed', async () => {
+    await bed.deploy(operator);
+    await bed.after(notes().create('a', { text: 'one' }));
+    await lag();
+    await bed.after(patchChild({ data: { other: 'added' } }));
+    await bed.after(notes().patch('a', { text: 'two' }));
+    expect((await child())?.data).toEqual({ keep: 'two', other: 'added' });
+  });
+
+  it('creates a child with a generated name only once', async () => {
+    const sync = async (note: Note, { api, cached }: SyncContext<Note>) => {
+      if (cached(ConfigMap).ownedBy(note).length > 0) return undefined;
+      const metadata = { namespace: 'default', generateName: 'invoice-', ownerReferences: [controllerReference(note)] };
+      await api.create(ConfigMap, { metadata });
+      return requeueAfter(1000);
+    };
+    await bed.deploy(notesOperator({ owns: [ConfigMap] }, { sync }));
+    await lag();
+    await bed.after(notes().create('a', { text: 'one' }));
+    await bed.cluster.time.advance('2m');
+    expect((await bed.cluster.api.list(ConfigMap, { namespace: 'default' })).items).toHaveLength(1);
+  });
 });
 
 describe('an object without a controller', () => {

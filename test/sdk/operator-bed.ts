@@ -9,7 +9,7 @@ export function noteReconciler(options: ReconcilerOptions<Note>, methods: Syncin
   class NoteReconciler {}
   Object.assign(NoteReconciler.prototype, methods);
   const reconciler = NoteReconciler as new () => SyncingReconciler<Note>;
-  Reconciler({ for: Note, ...options })(reconciler);
+  Reconciler({ name: 'note', for: Note, ...options })(reconciler);
   return reconciler;
 }
 

@@ -27,7 +27,7 @@ export type Shop = ObjectOf<typeof Shop>;
 export const OldShop = Shop.versions.v1alpha1;
 
 /** A ConfigMap for each shelf. A shop with a label `customers` does not close. */
-@Reconciler({ for: Shop, owns: [ConfigMap], prune: true })
+@Reconciler({ name: 'shop', for: Shop, owns: [ConfigMap], prune: true })
 export class ShopReconciler {
   async sync({ metadata, spec }: Shop, { apply, setStatus, setCondition, event }: SyncContext<Shop>) {
     const isEmpty = spec.shelves.length === 0;

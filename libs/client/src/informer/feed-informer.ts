@@ -47,6 +47,9 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   private readonly logger: Logger;
   private readonly firstSync = withResolvers();
   private hasSynced = false;
+  private listsRequested = 0;
+  /** The number of the request whose list is in the cache. */
+  private lastList = 0;
   private failure: Failure | undefined;
   /** How often in a row the feed has ended before it was seen to work. */
   private emptyEnds = 0;
@@ -122,6 +125,11 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     });
   }
 
+  relistedSinceNow(): () => boolean {
+    const { listsRequested } = this;
+    return () => this.lastList > listsRequested;
+  }
+
   receiverOf(written: T): Informer<T> | undefined {
     if (this.lister.get(keyOf(written)) !== undefined) return this;
     this.selects ??= selectionMatcher(this.type, this.options);
@@ -190,6 +198,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   }
 
   private async relist(): Promise<void> {
+    this.listsRequested += 1;
     const list = await this.feed.list(this.stopping.signal);
     if (this.stopping.signal.aborted) return;
     const gone = new Map(this.lister.list().map((object) => [object.metadata.uid, keyOf(object)]));
@@ -200,6 +209,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     // A cluster that was restored from a backup begins again at an earlier one.
     this.revision = Math.min(this.revision, revision);
     this.listedAt = revision;
+    this.lastList = this.listsRequested;
     this.advance(revision);
     if (this.failure?.in === 'listing') this.noteSuccess();
     if (this.hasSynced) return;

@@ -32,6 +32,8 @@ export interface Informer<T extends ApiObject> {
   readonly problem: string | undefined;
   /** The revision of the last list. Objects that came and went between two lists have caused no change. */
   readonly listedAt?: number;
+  /** Returns a test of whether the cache has been filled from a list that was requested after this call. */
+  relistedSinceNow?(): () => boolean;
   /** Resolves when the cache has seen this resourceVersion: read-your-writes. Rejects with `AbortedError`. */
   caughtUp(resourceVersion: string, signal?: AbortSignal): Promise<void>;
   /** The informer to which a write of this object is reported: this one, a part of it, or none if the object is outside its selection. */

@@ -12,7 +12,7 @@ export interface ReconcileContext {
   readonly signal: AbortSignal;
   /**
    * The API, remembering what is written through it: the same key is not reconciled again before the caches of the types that the reconciler
-   * declares (`for`, `owns`, `watches`) have seen those writes, or its `cacheTimeout` has passed. Write through this one.
+   * declares (`for`, `owns`, `watches`) have seen those writes. Write through this one.
    */
   readonly api: ApiClient;
   /** Adds the `reconcileID` to each line. */
@@ -56,7 +56,7 @@ export interface ReconcilerOptions<T extends ApiObject> {
   readonly owns?: readonly ResourceType<ApiObject>[];
   /** Other objects whose changes start a reconcile, made with `watch`. */
   readonly watches?: readonly Watch[];
-  /** For logs, `--controllers`, the field manager and the finalizer. Default: the class name in kebab case without `Reconciler`. */
+  /** For logs, `--controllers`, the field manager and the finalizer. Required with `finalize`, unless `finalizer` is set. Default: the class name in kebab case without `Reconciler`. */
   readonly name?: string;
   /** Earlier values of `name` or `finalizer`. `sync` takes over their finalizers, fields and children; without `finalize`, the finalizers are removed. */
   readonly formerNames?: readonly string[];
@@ -72,7 +72,7 @@ export interface ReconcilerOptions<T extends ApiObject> {
   readonly prune?: boolean | 'when-done';
   /** Lets `apply` take an existing object that has no controller: `orphans` if this reconciler has applied it before, or `any`. Default: none. */
   readonly adopt?: 'orphans' | 'any';
-  /** How long the next run of a key waits for the caches to show this run's writes; may be `Infinity`. Default 5,000. */
+  /** Limits how long the next run of a key waits for the caches to show this run's writes. Default: no limit. */
   readonly cacheTimeout?: Milliseconds;
   /** Holds objects until `finalize` is done. Default `<group>/<name>`. */
   readonly finalizer?: string;
@@ -110,6 +110,8 @@ export type AnyReconciler = ReconcilerInstance | { sync(object: never, context: 
 type ReconcilerClass<T extends ApiObject> = new (...args: never[]) => ReconcilerInstance | SyncingReconciler<T>;
 
 const settingsByClass = new WeakMap<object, ReconcilerSettings>();
+/** The classes whose finalizer would follow from the class name. */
+const nameless = new WeakSet<object>();
 
 /** Makes a class a reconciler that `ControllerRuntime.register` accepts. */
 export function Reconciler<T extends ApiObject>(options: ReconcilerOptions<T>): (target: ReconcilerClass<T>) => void {
@@ -118,6 +120,8 @@ export function Reconciler<T extends ApiObject>(options: ReconcilerOptions<T>): 
     checkOptionNames(subject, options, optionNames);
     for (const type of followedTypes(options)) checkResourceType(subject, type);
     checkValues(subject, options);
+    if (options.name === undefined && options.finalizer === undefined) nameless.add(target);
+    else nameless.delete(target);
     settingsByClass.set(target, {
       ...options,
       for: options.for as ResourceType<ApiObject>,
@@ -156,6 +160,12 @@ export class NotAReconcilerError extends Error {
 export function settingsOf(reconciler: AnyReconciler): ReconcilerSettings {
   const settings = settingsByClass.get(reconciler.constructor);
   if (settings === undefined) throw new NotAReconcilerError(reconciler.constructor.name);
+  // Not checked by the decorator, which cannot see a `finalize` that is a field of the instance.
+  if (nameless.has(reconciler.constructor) && 'finalize' in reconciler && !('reconcile' in reconciler)) {
+    throw new DeclarationError(
+      `@Reconciler of ${reconciler.constructor.name} needs a "name", because its finalizer is stored in objects and must survive a renaming of the class. Add name: '${settings.name}', which keeps existing finalizers working`,
+    );
+  }
   return settings;
 }
 

@@ -38,6 +38,8 @@ export class TrackedApi implements ApiClient {
     readonly resourceVersion: string;
   }[] = [];
   private readonly effects: Effect[] = [];
+  /** By cache: whether it has listed since the last write to it. That ends a wait even if a restore has undone the write. */
+  private readonly relisted = new Map<Informer<ApiObject>, (() => boolean) | undefined>();
   private isRevoked = false;
   /** Writes that were answered: a run that makes some is not stuck. */
   writeCount = 0;
@@ -76,10 +78,11 @@ export class TrackedApi implements ApiClient {
     });
   }
 
-  /** Resolves when the caches hold everything written so far; rejects with `AbortedError`. */
+  /** Resolves when each cache holds everything written so far, or had listed anew before this call; rejects with `AbortedError`. */
   async seen(signal: AbortSignal): Promise<void> {
-    for (const { informer, resourceVersion } of this.writes) await informer.caughtUp(resourceVersion, signal);
-    for (const effect of this.effects) await effectSeen(effect, signal);
+    for (const { informer, resourceVersion } of this.writes)
+      if (!this.relisted.get(informer)?.()) await informer.caughtUp(resourceVersion, signal);
+    for (const effect of this.effects) if (!this.relisted.get(effect.informer)?.()) await effectSeen(effect, signal);
   }
 
   get<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey): Promise<T | undefined> {
@@ -109,8 +112,7 @@ export class TrackedApi implements ApiClient {
   async delete<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, options?: DeleteOptions): Promise<void> {
     const effects = this.effectsOf('deletion', type, key);
     await this.api.delete(type, key, options);
-    this.writeCount += 1;
-    this.effects.push(...effects);
+    this.expect(effects);
   }
 
   getSubresource<T extends ApiObject, B extends object>(
@@ -130,8 +132,7 @@ export class TrackedApi implements ApiClient {
     const kind = effectOfSubresource(subresource, body);
     const effects = kind === undefined ? [] : this.effectsOf(kind, type, key);
     return this.api.createSubresource<T, B>(type, key, subresource, body).then((response) => {
-      this.writeCount += 1;
-      this.effects.push(...effects);
+      this.expect(effects);
       return response;
     });
   }
@@ -143,8 +144,14 @@ export class TrackedApi implements ApiClient {
   private effectsOf(kind: Effect['kind'], type: ResourceType<ApiObject>, key: ObjectKey): Effect[] {
     return this.informersOf(type).flatMap((informer) => {
       const before = informer.lister.get(key);
-      return before === undefined ? [] : [{ informer, key, before, kind }];
+      return before === undefined ? [] : [{ informer: informer.receiverOf?.(before) ?? informer, key, before, kind }];
     });
+  }
+
+  private expect(effects: readonly Effect[]): void {
+    this.writeCount += 1;
+    this.effects.push(...effects);
+    for (const { informer } of effects) this.relisted.set(informer, informer.relistedSinceNow?.());
   }
 
   private write<T extends ApiObject>(type: ResourceType<T>, send: (api: ApiClient) => Promise<T>): Promise<T> {
@@ -158,10 +165,13 @@ export class TrackedApi implements ApiClient {
   private track<T extends ApiObject>(type: ResourceType<T>, written: T): T {
     this.writeCount += 1;
     const resourceVersion = written.metadata?.resourceVersion;
-    if (resourceVersion === undefined) return written;
+    // An aggregated API may have versions that are no revisions.
+    if (!(Number(resourceVersion) > 0)) return written;
     for (const cache of this.informersOf(type)) {
       const informer = cache.receiverOf?.(written);
-      if (informer !== undefined) this.writes.push({ informer, key: keyOf(written), resourceVersion });
+      if (informer === undefined) continue;
+      this.writes.push({ informer, key: keyOf(written), resourceVersion });
+      this.relisted.set(informer, informer.relistedSinceNow?.());
     }
     return written;
   }
@@ -182,16 +192,18 @@ function effectSeen({ informer, key, before, kind }: Effect, signal: AbortSignal
     if (cached?.metadata.uid !== uid) return true;
     return Boolean(kind === 'deletion' ? cached.metadata.deletionTimestamp : (cached as Pod).spec?.nodeName);
   };
-  if (isSeen() || signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
+  if (isSeen()) return Promise.resolve();
+  return new Promise((resolve, reject) => {
     const end = () => {
       signal.removeEventListener('abort', end);
       void subscription.stop();
-      resolve();
+      if (signal.aborted) reject(new AbortedError(`waiting for a ${kind}`));
+      else resolve();
     };
     const subscription = informer.onChange(({ current }) => {
       if (current === undefined || current.metadata.uid === uid) if (isSeen()) eventLoop.queueMicrotask(end);
     });
     signal.addEventListener('abort', end);
+    if (signal.aborted) end();
   });
 }
