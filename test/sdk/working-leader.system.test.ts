@@ -55,7 +55,7 @@ describe('a standby whose start fails when it takes over', () => {
   });
 });
 
-it.each(['delete', 'eviction'])('waits for the cache to show its %s, for as long as cacheTimeout says', async (how) => {
+it.each(['delete', 'eviction'])('waits for the cache to show its %s, unless cacheTimeout limits that', async (how) => {
   const sync = async ({ spec }: Note, { api, cached, setStatus }: SyncContext<Note>) => {
     const [first, ...others] = cached(Pod)
       .list()
@@ -84,8 +84,8 @@ it.each(['delete', 'eviction'])('waits for the cache to show its %s, for as long
       always: async (api) => (await api.list(Pod)).items.length >= 2,
       steps: [{ name: 'roll', act: (api) => Note.client(api).create('a', { text: 'go' }) }],
     });
-  await test(10_000);
-  await expect(test()).rejects.toThrow('"always" does not hold');
+  await test();
+  await expect(test(5000)).rejects.toThrow('"always" does not hold');
 });
 
 describe('in real time', () => {
@@ -185,28 +185,70 @@ describe('in real time', () => {
   });
 });
 
-it.each([
-  [false, 200],
-  [true, 503],
-])(
-  'with restartWhenStuck %s, /healthz is %i beside a reconcile that never returns',
-  async (restartWhenStuck, status) => {
-    const cluster = await bed.start();
-    const operator = notesOperator({ concurrency: 1 }, { sync: () => new Promise<void>(() => {}) });
+describe('/healthz, beside a reconcile that is silent', () => {
+  const never = () => new Promise<void>(() => {});
+  async function run(operator: ReturnType<typeof notesOperator>, options: RunOptions = {}) {
+    const { cluster } = bed;
     await cluster.install(operator);
     const monitoringPort = await freePort();
     const running = await cluster.settle(
-      runOperator(operator, { cluster: await cluster.connect('notes'), monitoringPort, restartWhenStuck }),
+      runOperator(operator, { cluster: await cluster.connect('notes'), monitoringPort, ...options }),
     );
+    const health = async () => {
+      const response = await fetch(`http://127.0.0.1:${monitoringPort}/healthz`);
+      return `${response.status} ${(await response.text()).trim()}`;
+    };
+    return { running, health };
+  }
+
+  it.each([
+    [{}, {}, /^503 the reconcile of default\/a by note does not return .*restartWhenStuck: false/],
+    [{ restartWhenStuck: false }, {}, /^200/],
+    [{}, { timeout: 600_000 }, /^200/],
+  ])('with %j and the reconciler options %j, responds %s', async (options, declared, response) => {
+    const cluster = await bed.start();
+    const { running, health } = await run(notesOperator({ concurrency: 1, ...declared }, { sync: never }), options);
     await bed.after(notes().create('a', { text: 'one' }));
     await cluster.time.advance('3m');
-    expect([(await fetch(`http://127.0.0.1:${monitoringPort}/healthz`)).status, blocked(running)]).toEqual([
-      status,
-      '1',
-    ]);
+    expect([await health(), blocked(running)]).toEqual([expect.stringMatching(response), '1']);
     await cluster.settle(running.stop());
-  },
-);
+  });
+
+  it('passes for a standby, and again when the reconcile writes', async () => {
+    const cluster = await bed.start();
+    const resumed = Promise.withResolvers<void>();
+    const sync = async (_: Note, { apply }: SyncContext<Note>) => {
+      await resumed.promise;
+      await apply(ConfigMap, {});
+      await never();
+    };
+    const operator = notesOperator({ owns: [ConfigMap] }, { sync });
+    const [leader, standby] = [await run(operator), await run(operator)];
+    await bed.after(notes().create('a', { text: 'one' }));
+    await cluster.time.advance('3m');
+    expect([await leader.health(), await standby.health()]).toEqual([expect.stringMatching(/^503/), '200 ok']);
+    resumed.resolve();
+    await cluster.time.advance('1m');
+    expect(await leader.health()).toBe('200 ok');
+    for (const { running } of [standby, leader]) await cluster.settle(running.stop());
+  });
+
+  it('passes after an advance of the clock in real time', async () => {
+    const cluster = await bed.start({ time: 'real', skipIdle: undefined });
+    const [begun, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const sync = () => {
+      begun.resolve();
+      return released.promise;
+    };
+    const { running, health } = await run(notesOperator({}, { sync }), { leaderElection: false });
+    await notes().create('a', { text: 'one' });
+    await begun.promise;
+    await cluster.clock.advance('10m');
+    expect(await health()).toBe('200 ok');
+    released.resolve();
+    await running.stop();
+  });
+});
 
 it.each([{ leaseDuration: 10_000 }, { leaseDuration: 15 }, { retryPeriod: 9000 }])(
   'rejects the Lease timing %j',

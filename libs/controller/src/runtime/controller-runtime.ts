@@ -103,9 +103,9 @@ export class ControllerRuntime {
     for (const controller of this.controllers) controller.retryFailures();
   }
 
-  /** Names a run that has neither returned nor written for two minutes; `undefined` if there is none. */
+  /** Names a run that has neither returned nor written for two minutes, and that no `timeout` will end; `undefined` if there is none. */
   get stuckRun(): string | undefined {
-    return this.controllers.find(({ stuckRun }) => stuckRun !== undefined)?.stuckRun;
+    return this.controllers.find(({ stuckRun, settings }) => stuckRun && settings.timeout === undefined)?.stuckRun;
   }
 
   /** Resolves when nothing of it runs any more. May be called at any time and twice. */

@@ -96,7 +96,7 @@ export class Controller {
     );
     this.causes = new RunCauses(host.clock);
     this.problems = new ProblemLog(name, this.logger, parts.onProblem);
-    this.stuckRuns = new StuckRuns(host.timers, (key) => this.problems.stuck(key));
+    this.stuckRuns = new StuckRuns(host, (key) => this.problems.stuck(key));
     this.circles = new WriteCircles(this.reconciler instanceof ObjectSync, (...found) =>
       this.problems.circles(...found),
     );

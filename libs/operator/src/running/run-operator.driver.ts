@@ -29,7 +29,7 @@ export interface RunOptions extends LeadingOptions {
   readonly healthChecks?: HealthChecks;
   /** The same for `/readyz`. A pod that is not ready gets no webhook requests. */
   readonly readyChecks?: HealthChecks;
-  /** `/healthz` also fails while a reconcile has neither returned nor written for two minutes. Default false. */
+  /** `/healthz` fails while a reconcile without a `timeout` has neither returned nor written for two minutes. Default true. */
   readonly restartWhenStuck?: boolean;
   /** Where webhooks are served outside of a pod; the same as for the manifests. */
   readonly webhookUrl?: string;
@@ -112,7 +112,9 @@ export class OperatorInstance implements RunningOperator {
   }
 
   private get fatalProblem(): string | undefined {
-    return this.controllers?.fatalProblem ?? (this.options.restartWhenStuck ? this.controllers?.stuckRun : undefined);
+    const stuckRun = this.options.restartWhenStuck === false ? undefined : this.controllers?.stuckRun;
+    const advice = 'if it may take that long, give its @Reconciler a timeout, or set restartWhenStuck: false';
+    return this.controllers?.fatalProblem ?? (stuckRun && `${stuckRun} (${advice})`);
   }
 
   private probes() {
