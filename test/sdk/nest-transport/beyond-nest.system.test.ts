@@ -1,4 +1,5 @@
 /** What Nest's transport cannot judge: acknowledgements, our timeout, checks at startup, and peers of Orrery 0.3. */
+import { inspect } from 'node:util';
 import { isNativeError } from 'node:util/types';
 import { describe, expect, it } from '@jest/globals';
 import { Controller, type NestInterceptor, type Type, UseInterceptors } from '@nestjs/common';
@@ -86,8 +87,17 @@ describe('a request', () => {
     await cluster.stop('office-1');
   });
 
-  it('keeps the results that programs for Orrery 0.3 read', async () => {
+  it('hides an unexpected exception from the caller', async () => {
     const { send, sendAsync } = await start(office);
+    for (const call of [send, sendAsync]) {
+      const error = await call('error').catch((thrown) => thrown);
+      expect(error.message).toContain('Internal server error');
+      expect(inspect(error, { showHidden: true })).not.toContain('too far');
+    }
+  });
+
+  it('delivers the name and message of an unexpected exception with masksErrors: false', async () => {
+    const { send, sendAsync } = await start({ ...office, masksErrors: false });
     expect(await sendAsync('last')).toEqual({ text: 'last' });
     for (const call of [send, sendAsync]) {
       await expect(call('error')).rejects.toThrow('RangeError: too far');

@@ -46,7 +46,7 @@ const useFactory = (client: microservices.ClientProxy) => ({
 });
 
 export const services = {
-  shop: service('shop', { imports: [ShopModule], consumes: [Shop], answers: [Shop], masksErrors: true }),
+  shop: service('shop', { imports: [ShopModule], consumes: [Shop], answers: [Shop] }),
   bank: service('bank', { imports: [BankModule], answers: [Bank] }),
   caller: service('caller', {
     providers: [{ provide: 'cases', inject: [CLIENT], useFactory }],

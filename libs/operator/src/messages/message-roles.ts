@@ -32,7 +32,7 @@ export interface MessageRoles {
   readonly delivery?: DeliveryOptions | undefined;
   /** How long its `CLIENT` waits for a response, and `send` for each further one. Default 5,000. */
   readonly requestTimeoutMs?: number | undefined;
-  /** As on Nest, its callers get "Internal server error" for an unfiltered exception that is no `RpcException`. Default false: they get its name and message. */
+  /** As on Nest, its callers get "Internal server error" for an unfiltered exception that is no `RpcException`. Default true; with false they get its name and message. */
   readonly masksErrors?: boolean | undefined;
 }
 
@@ -42,7 +42,7 @@ const deliveryLimits = { deliveriesMax: 1_000_000, backoffMs: 3_600_000, ackWait
 const requestTimeoutMaxMs = 2 ** 31 - 1;
 
 export function checkRoles(service: string, roles: MessageRoles): void {
-  const { nest, delivery = {}, requestTimeoutMs = 1, masksErrors = false, ...lists } = roles;
+  const { nest, delivery = {}, requestTimeoutMs = 1, masksErrors = true, ...lists } = roles;
   if (!Number.isInteger(requestTimeoutMs) || requestTimeoutMs < 1 || requestTimeoutMs > requestTimeoutMaxMs)
     throw new DeclarationError(`${service}: requestTimeoutMs is a whole number from 1 to ${requestTimeoutMaxMs}`);
   if (typeof masksErrors !== 'boolean') throw new DeclarationError(`${service}: masksErrors is true or false`);

@@ -100,7 +100,7 @@ export class MessageServer {
       last = recordOf(this.nest, value);
       if (demandsStream) queue.push(() => chunkOf(response, last?.data));
     });
-    const { masksErrors = false } = this.roles;
+    const { masksErrors = true } = this.roles;
     if (failure) throw responderError(this.nest, failure, { masksErrors, readsRejections: metadata !== undefined });
     if (!demandsStream) queue.push(() => response.encode(last?.data).finish());
     else if (!last) queue.push(() => chunkOf(response, undefined));
