@@ -9,7 +9,7 @@ const key = { namespace: 'default', name: 'a' };
 const printed = printedFaultWarnings();
 
 /** The finalizer makes it write to the Note before it copies anything. */
-@Reconciler({ for: Note, owns: [ConfigMap] })
+@Reconciler({ name: 'metadata-copier', for: Note, owns: [ConfigMap] })
 class MetadataCopier {
   async sync({ metadata: { labels, annotations }, spec }: Note, { apply }: SyncContext<Note>) {
     await apply(ConfigMap, { metadata: { labels, annotations }, data: { text: spec.text } });
@@ -40,7 +40,7 @@ it('a conflict changes nothing that a correct reconciler copies', async () => {
 
 it('takes any name of a fault, reports its id, and warns of a replay in which it never strikes', async () => {
   const report = await testReconciler(MetadataCopier, { ...copying, replay: 'lost-response', without: ['api-lost'] });
-  expect(report).toEqual({ trials: ['calm', 'lost-answer'], faults: {}, warnings: [] });
+  expect(report).toEqual({ trials: ['calm', 'lost-answer'], faults: {}, warnings: printed });
   expect(printed).toEqual(['the faults of the replayed trial "lost-response" never struck, or were left out']);
 });
 
@@ -62,7 +62,7 @@ it('takes null for a list of faults', async () => {
 it.each<Partial<ReconcilerTest>>([
   { replay: 'delete-owned' },
   { replay: 'drift', without: ['edit-owned'] },
-  { failOn: ['delete-owned'], mixes: 0 },
+  { without: ['edit-owned'], mixes: 0 },
 ])('%j chooses one half of drift', async (options) => {
   const { reconciler, test } = knownBugs['skips a generation that it has seen'];
   await expect(

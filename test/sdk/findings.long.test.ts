@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api';
 import { type Step, testReconciler } from '@orrery/testing';
-import { failOn } from './known-bugs.ts';
 import { Shop, shopOperator } from './shop.fixture.ts';
 
 it('passes an operator with webhooks, pruning and a finalizer in a whole cluster', async () => {
@@ -13,7 +12,6 @@ it('passes an operator with webhooks, pruning and a finalizer in a whole cluster
     };
   const { faults } = await testReconciler(shopOperator, {
     cluster: { nodes: 0 },
-    failOn,
     mixes: 20,
     steps: [
       { name: 'create', act: (api) => Shop.client(api).create('s', { shelves: ['a', 'b'] }), check: has('a', 'b') },

@@ -13,9 +13,6 @@ export const Note = defineKind({
 });
 export type Note = ObjectOf<typeof Note>;
 
-/** The faults that would otherwise only warn. */
-export const failOn: readonly Fault[] = ['drift', 'recreate', 'lost-pod', 'lost-node', 'round-trip'];
-
 /** A small operator with a bug that calm weather hides, and its twin without. */
 export interface KnownBug {
   /** The fault that brings it out. */
@@ -280,7 +277,7 @@ class WatchfulReconciler {
   }
 }
 
-@Reconciler({ for: Note })
+@Reconciler({ name: 'finalizing', for: Note })
 class FinalizingReconciler {
   sync({ metadata }: Note): void {
     buckets.add(metadata.name);

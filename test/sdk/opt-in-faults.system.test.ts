@@ -1,5 +1,4 @@
-import { runInThisContext } from 'node:vm';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { ConfigMap, CustomResourceDefinition, Secret } from '@orrery/api';
 import type { ApiClient } from '@orrery/client';
 import type { SyncContext } from '@orrery/controller';
@@ -11,32 +10,19 @@ const key = keyNamed('a');
 const small = { services: ['storage', 'apiserver'] } as const;
 const create = { name: 'create', act: (api: ApiClient) => Note.client(api).create('a', { text: 'one' }) };
 
-describe('a fault that the test has not opted in to', () => {
+describe('what others do to its objects', () => {
   const { reconciler, test } = knownBugs['skips a generation that it has seen'];
-  const printed: unknown[] = [];
-  beforeEach(() => {
-    printed.length = 0;
-    jest
-      .spyOn(runInThisContext('process') as NodeJS.Process, 'emitWarning')
-      .mockImplementation((warning) => void printed.push(warning));
-  });
-  afterEach(() => void jest.restoreAllMocks());
 
-  it('prints its finding and how to opt in, after all other trials', async () => {
-    const setUp = () => expect(printed).toEqual([]);
-    const { warnings, trials } = await testReconciler(reconciler(true), {
-      ...test,
-      steps: test.steps.slice(0, 1),
-      setUp,
-      mixes: 1,
-      failOn: ['recreate'],
+  it('fails a reconciler that never repairs its child, and names the line that allows it', async () => {
+    const plain: ReconcilerTest = { ...test, steps: test.steps.slice(0, 1), mixes: 0, without: ['restart'] };
+    await expect(testReconciler(reconciler(true), plain)).rejects.toMatchObject({
+      name: 'ReconcilerBugError',
+      message: expect.stringMatching(
+        /after drift[\s\S]*somebody edits ConfigMap[\s\S]*without: \['restart', 'drift'\]/,
+      ),
     });
-    expect(printed).toEqual([
-      expect.stringMatching(/after drift[\s\S]*somebody edits ConfigMap[\s\S]*add failOn: \['drift'\]/),
-      expect.stringContaining('"recreate" in failOn never struck'),
-    ]);
-    expect(warnings).toEqual(printed.slice(0, 1));
-    expect(trials).toContain('mix 1');
+    const { trials } = await testReconciler(reconciler(true), { ...plain, without: ['restart', 'drift'] });
+    expect(trials).not.toContain('drift');
   });
 
   it('does not fail a test that deletes its CRD', async () => {
@@ -87,7 +73,11 @@ describe('a generated value', () => {
     ['Secret', 'recreate', Secret],
   ])('in a %s may be new after %s', async (_, fault, store) => {
     const report = await testReconciler(keeping(store), testOf(store, fault).test);
-    expect(report).toEqual({ trials: ['calm', fault], faults: {}, warnings: [] });
+    expect(report).toEqual({
+      trials: ['calm', fault],
+      faults: {},
+      warnings: [expect.stringContaining('never struck')],
+    });
   });
 
   it('may be new where only "always" compares it, in a later step', async () => {

@@ -1,5 +1,4 @@
-import { runInThisContext } from 'node:vm';
-import { expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api';
 import { type AdmissionRequest, Conversion, defineOperator, type ObjectOf, Webhook } from '@orrery/operator';
 import { type ReconcilerTest, testReconciler } from '@orrery/testing';
@@ -39,7 +38,7 @@ it('finds a conversion that loses fields', async () => {
   );
 });
 
-it('only warns of that loss and of a drift that is denied, where the test names neither', async () => {
+it('passes an operator whose webhook denies a drift', async () => {
   @Webhook({ for: ConfigMap })
   class ShelfWebhook {
     validate({ data }: ConfigMap, { old }: AdmissionRequest<ConfigMap>) {
@@ -51,15 +50,8 @@ it('only warns of that loss and of a drift that is denied, where the test names 
     reconcilers: [ShopReconciler],
     webhooks: [LossyConversion, ShelfWebhook],
   });
-  const silenced = jest
-    .spyOn(runInThisContext('process') as NodeJS.Process, 'emitWarning')
-    .mockImplementation(() => undefined);
-  const { replay: _, ...unnamed } = test;
-  const { warnings } = await testReconciler(guarded, { ...unnamed, mixes: 0 }).finally(() => silenced.mockRestore());
-  expect(warnings).toEqual([
-    expect.stringMatching(/loses data[\s\S]*failOn: \['round-trip'\]/),
-    expect.stringMatching(/"drift" did not finish.*a shelf keeps its name/),
-  ]);
+  const { faults } = await testReconciler(guarded, { ...test, replay: 'drift' });
+  expect(faults.drift).toBeGreaterThan(0);
 });
 
 it('accepts that loss where the test leaves round trips out', async () => {

@@ -5,7 +5,6 @@ import type { ApiClient } from '@orrery/client';
 import { Reconciler, type SyncContext } from '@orrery/controller';
 import { defineOperator, Webhook } from '@orrery/operator';
 import { freePort, type ReconcilerTest, testReconciler } from '@orrery/testing';
-import { printedFaultWarnings } from '../support/printed-fault-warnings.ts';
 import { Note } from './known-bugs.ts';
 import { noteReconciler } from './operator-bed.ts';
 import { keyNamed } from './shop.fixture.ts';
@@ -22,7 +21,6 @@ const create = (done = 'one') => ({
 const calm: ReconcilerTest = { cluster, replay: 'calm', steps: [create()] };
 
 describe('a key that still fails at the end of a trial', () => {
-  const printed = printedFaultWarnings('ReconcilerBugWarning');
   const failing = (failures: number) => {
     let runs = 0;
     const sync = async ({ spec }: Note, { apply, setStatus }: SyncContext<Note>) => {
@@ -32,21 +30,19 @@ describe('a key that still fails at the end of a trial', () => {
     return noteReconciler({ owns: [ConfigMap] }, { sync });
   };
 
-  it('prints one warning, and fails through failOn', async () => {
-    const test = (more: Partial<ReconcilerTest>) =>
-      testReconciler(failing(Number.POSITIVE_INFINITY), { ...calm, ...more });
-    expect((await test({ replay: 'restart' })).warnings).toEqual([]);
-    await test({ without: ['failing-key'] });
-    expect(printed).toEqual([
-      expect.stringMatching(
-        /a key still fails at the end[\s\S]*default\/a: ConfigMap "a" is invalid[\s\S]*failOn: \['failing-key'\]/,
+  it('fails the test, which names the line that allows it', async () => {
+    const always = failing(Number.POSITIVE_INFINITY);
+    await expect(testReconciler(always, { cluster, steps: [create()] })).rejects.toMatchObject({
+      name: 'ReconcilerBugError',
+      message: expect.stringMatching(
+        /a key still fails at the end[\s\S]*default\/a: ConfigMap "a" is invalid[\s\S]*without: \['failing-key'\]/,
       ),
-    ]);
-    await expect(test({ failOn: ['failing-key'] })).rejects.toThrow('a key still fails at the end');
+    });
+    expect((await testReconciler(always, { ...calm, without: ['failing-key'] })).trials).toEqual(['calm']);
   });
 
   it('is not one that only waits in its backoff', async () => {
-    expect((await testReconciler(failing(12), { ...calm, failOn: ['failing-key'] })).warnings).toEqual([]);
+    expect((await testReconciler(failing(12), calm)).trials).toEqual(['calm']);
   });
 });
 
@@ -145,7 +141,6 @@ describe('an upgrade from a reconciler of another name', () => {
   const test: ReconcilerTest = {
     cluster,
     mixes: 1,
-    failOn: ['drift', 'failing-key'],
     upgrade: {
       from: version('cache', { keep: '1', drop: '1' }),
       steps: [create()],

@@ -1,10 +1,10 @@
 import { runInThisContext } from 'node:vm';
 import { afterEach, beforeEach, jest } from '@jest/globals';
 
-/** Collects the `FaultWarning`s of the running test, or the warnings of another type, and prints no process warning. */
-export function printedFaultWarnings(wanted = 'FaultWarning'): readonly unknown[] {
+/** Collects the `FaultWarning`s of the running test, and prints no process warning. */
+export function printedFaultWarnings(): readonly unknown[] {
   const printed: unknown[] = [];
-  const collect = (warning: unknown, type?: unknown) => void (type === wanted && printed.push(warning));
+  const collect = (warning: unknown, type?: unknown) => void (type === 'FaultWarning' && printed.push(warning));
   beforeEach(() => {
     printed.length = 0;
     // Jest gives a test its own copy of `process`.

@@ -10,8 +10,6 @@ test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(WebsiteReconciler, {
     providers: [WebsiteSettings],
     cluster: { version: '1.36', skipIdle: true },
-    // Add 'lost-node' with a second node, and 'round-trip' with a second version of the kind.
-    failOn: ['drift', 'recreate', 'lost-pod', 'failing-key'],
     steps: [
       {
         name: 'create',

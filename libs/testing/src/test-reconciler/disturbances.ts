@@ -1,4 +1,5 @@
 import {
+  ApiError,
   type ApiObject,
   type ConfigMap,
   isNotFound,
@@ -51,9 +52,15 @@ export class Disturbances {
         const id = one.fault.startsWith('lost-') ? one.fault : `${one.fault} ${one.target}`;
         if (this.offered.has(id)) continue;
         this.offered.add(id);
-        yield one;
+        yield { ...one, strike: () => one.strike().catch((error: unknown) => this.noteDenial(error)) };
       }
     }
+  }
+
+  /** An operator may protect its objects with a webhook instead of repairing them. */
+  private noteDenial(error: unknown): void {
+    if (!(error instanceof ApiError) || error.status.code >= 500) throw error;
+    this.trial.record.note('test', `that is denied: ${error.message}`);
   }
 
   /** What the controller has created and should repair. */

@@ -28,9 +28,6 @@ const mixRates: Readonly<Record<Fault, number>> = {
 /** What others do to the objects of a controller at rest. */
 export const faultsAtRest: readonly Fault[] = ['drift', 'recreate', 'lost-pod', 'lost-node'];
 
-/** They only warn unless a test opts in. Each strikes in one trial, which has its name. A new fault belongs here, so that tests keep passing. */
-export const optInFaults: readonly Fault[] = [...faultsAtRest, 'round-trip'];
-
 export const roundTrips: FaultPlan = { name: 'round-trip', strikes: ({ fault }) => fault === 'round-trip' };
 
 /** The trials after the calm one: each kind of fault by itself, then the mixes. `resources` are those that the controller watches, and `offered` the faults that had a chance in the calm trial. */
@@ -60,9 +57,9 @@ export function faultPlans(
   ];
 }
 
-/** Edits and deletions of owned objects share the trial `drift`, unless `failOn` or `replay` has chosen only one of them. */
-export function splitDrift(plan: FaultPlan, chosen: readonly string[]): FaultPlan[] {
+/** Edits and deletions of owned objects share the trial `drift`, unless `replay` has chosen only one of them. */
+export function splitDrift(plan: FaultPlan, replay: string | undefined): FaultPlan[] {
   const parts = namesIn(['drift']);
-  if (plan.name !== 'drift' || parts.filter((name) => namesIn(chosen).includes(name)).length !== 1) return [plan];
+  if (plan.name !== 'drift' || replay === undefined || !parts.includes(replay)) return [plan];
   return parts.map((name) => ({ name, strikes: (chance) => plan.strikes(chance) && nameOf(chance) === name }));
 }

@@ -44,9 +44,9 @@ export interface ReconcilerTest extends Injection {
   readonly mixes?: number;
   /** Runs only the trial of this name, as a finding tells it. */
   readonly replay?: string;
-  /** What `edit-owned`, `delete-owned`, `recreate`, `lost-pod`, `lost-node` and `round-trip` find is only a warning, unless they are named here or in `replay`. So is a key that still fails at the end of a trial, unless `failing-key` is. */
+  /** Every finding fails the test, also without this option. A fault that is named here and never strikes gets a warning. */
   readonly failOn?: readonly (FaultSpelling<'testReconciler'> | 'failing-key')[];
-  /** Faults that are left out, or `failing-key`. */
+  /** Faults that are left out. `failing-key` lets a key still fail at the end of a trial. */
   readonly without?: readonly (FaultSpelling<'testReconciler'> | 'failing-key')[];
   /** Virtual time that a `check` may take to hold. Default `1m`. */
   readonly patience?: string | number;
@@ -74,7 +74,7 @@ export interface ReconcilerReport {
   readonly trials: readonly string[];
   /** How often each fault has struck. */
   readonly faults: Readonly<Partial<Record<Fault, number>>>;
-  /** The printed findings of the faults that are not in `failOn`. */
+  /** Names each fault of `failOn` or `replay` that never struck; also printed. */
   readonly warnings: readonly string[];
 }
 

@@ -1,20 +1,20 @@
 import { faultName, faultSpellings } from '@orrery/chaos';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import type { Operator, ReconcilerSource } from '@orrery/operator';
-import { checkOptions, errorMessage, type OptionRule, type OptionRules, rule } from '@orrery/runtime';
+import { checkOptions, type OptionRule, type OptionRules, rule } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
 import { attachRecording, recordingDirectory } from '../failure-recordings.driver.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import { calm, exactly, type FaultPlan } from '../trials/fault-plan.ts';
 import { storyText } from '../trials/story.ts';
 import { nameOf, namesIn, trialNamed } from './fault-choice.ts';
-import { faultPlans, optInFaults, roundTrips, splitDrift } from './fault-plans.ts';
+import { faultPlans, faultsAtRest, roundTrips, splitDrift } from './fault-plans.ts';
 import { judgePlan, type Run } from './judge-plan.ts';
 import { versionOf } from './operator-versions.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
 import { otherVersions } from './round-trip.ts';
 import { runTrial, type TriedVersions } from './trial.ts';
-import type { TrialRecord } from './trial-record.ts';
+import { failingKeyHeadline, type TrialRecord } from './trial-record.ts';
 
 /** The work of `testReconciler`. */
 export async function searchBugs(
@@ -35,10 +35,7 @@ class BugSearch {
   private readonly keep = keepMode();
   private readonly seed: number;
   private readonly operator: Operator;
-  /** After its one warning, no trial spends time on it. */
-  private failingKey: 'fails' | 'warns' | undefined;
-  private readonly run: Run = (plan, options) =>
-    runTrial(this.versions, this.test, plan, { ...options, failingKey: this.failingKey });
+  private readonly run: Run = (plan, options) => runTrial(this.versions, this.test, plan, options);
 
   constructor(
     private readonly versions: TriedVersions,
@@ -46,24 +43,15 @@ class BugSearch {
   ) {
     this.seed = test.seed ?? 1;
     this.operator = versions.current.operator;
-    if (!test.without?.includes(failingKey)) this.failingKey = test.failOn?.includes(failingKey) ? 'fails' : 'warns';
   }
 
   async search(): Promise<ReconcilerReport> {
-    const { failOn = [], replay } = this.test;
+    const { replay } = this.test;
     const plans = this.plansAfter(await this.mustPass(calm));
-    const onlyWarns = ({ name }: FaultPlan) =>
-      replay === undefined &&
-      namesIn([name]).some((one) => namesIn(optInFaults).includes(one) && !namesIn(failOn).includes(one));
-    for (const plan of plans) if (!onlyWarns(plan)) await this.mustPass(plan);
-    // Last, so that neither their time nor what they leave outside of the cluster affects a trial that can fail the test.
-    for (const plan of plans) if (onlyWarns(plan)) await this.shouldPass(plan);
+    for (const plan of plans) await this.mustPass(plan);
     if (replay === undefined) this.warnOfIdleFaults();
     else if (plans.length > 0 && Object.keys(this.faults).length === 0)
-      process.emitWarning(
-        `the faults of the replayed trial "${replay}" never struck, or were left out`,
-        'FaultWarning',
-      );
+      this.warn(`the faults of the replayed trial "${replay}" never struck, or were left out`);
     return { trials: [calm, ...plans].map(({ name }) => name), faults: this.faults, warnings: this.warnings };
   }
 
@@ -73,16 +61,16 @@ class BugSearch {
     for (const spelling of new Set(failOn)) {
       const names = namesIn([spelling]).filter((name) => !namesIn(without).includes(name));
       if (names.length > 0 && !names.some((name) => this.struckNames.has(name)))
-        process.emitWarning(`the fault "${spelling}" in failOn never struck, or was left out`, 'FaultWarning');
+        this.warn(`the fault "${spelling}" in failOn never struck, or was left out`);
     }
   }
 
   private plansAfter({ resources, offered }: TrialRecord): FaultPlan[] {
-    const { mixes = 3, failOn = [], replay } = this.test;
+    const { mixes = 3, replay } = this.test;
     const plans = [
       ...(otherVersions(this.operator).length > 0 ? [roundTrips] : []),
       ...faultPlans([...resources.keys()].sort(), offered, this.seed, mixes),
-    ].flatMap((plan) => splitDrift(plan, replay === undefined ? failOn : [replay]));
+    ].flatMap((plan) => splitDrift(plan, replay));
     if (replay === undefined) return plans;
     const names = [calm, ...plans].map(({ name }) => name);
     if (names.includes(trialNamed(replay))) return plans.filter(({ name }) => name === trialNamed(replay));
@@ -93,7 +81,7 @@ class BugSearch {
     const record = await this.judge(plan);
     if (record.finding === undefined) return record;
     const { keep } = this;
-    const bug = bugOf(this.operator, record, this.seed, plan.name);
+    const bug = bugOf(this.operator, record, this.test, plan.name);
     const directory = recordingDirectory(this.test.recordingDirectory);
     const inspect = async (cluster: TestCluster): Promise<void> => {
       if (directory) await attachRecording(bug, directory, (file) => cluster.saveRecording(file));
@@ -104,43 +92,23 @@ class BugSearch {
     throw bug;
   }
 
-  private async shouldPass(plan: FaultPlan): Promise<void> {
-    const { name } = plan;
-    const story = await this.judge(plan).then(
-      (record) => record.finding && bugOf(this.operator, record, this.seed, name).message,
-      (error: unknown) => `the trial "${name}" did not finish: ${errorMessage(error)}`,
-    );
-    if (story !== undefined) this.warn(story, name, 'trial');
-  }
-
-  private warn(story: string, name: string, skipped: 'trial' | 'check'): void {
-    const warning = `${story}\n\nThis is only a warning. To fail the test, add failOn: ['${name}']; to skip the ${skipped}, without: ['${name}']`;
-    // Tests assert that the report has no warnings, so a check that is newer than they are only prints.
-    if (skipped === 'trial') this.warnings.push(warning);
-    process.emitWarning(warning, 'ReconcilerBugWarning');
+  private warn(warning: string): void {
+    this.warnings.push(warning);
+    process.emitWarning(warning, 'FaultWarning');
   }
 
   private async judge(plan: FaultPlan): Promise<TrialRecord> {
     const record = await judgePlan(plan, this.run);
     for (const { fault } of record.struck) this.faults[fault] = (this.faults[fault] ?? 0) + 1;
     for (const chance of record.struck) this.struckNames.add(nameOf(chance));
-    if (record.failingKey !== undefined) {
-      const { lines, struck } = record;
-      this.warn(
-        bugOf(this.operator, { lines, struck, finding: record.failingKey }, this.seed, plan.name).message,
-        failingKey,
-        'check',
-      );
-      this.failingKey = undefined;
-    }
     return record;
   }
 }
 
 function bugOf(
   { reconcilers }: Operator,
-  { finding, lines, struck }: Pick<TrialRecord, 'finding' | 'lines' | 'struck'>,
-  seed: number,
+  { finding, lines, struck }: TrialRecord,
+  { seed = 1, without }: ReconcilerTest,
   replay: string,
 ): Error {
   const faults = [...new Set(struck.map(({ fault }) => fault))];
@@ -148,11 +116,18 @@ function bugOf(
   const named = (id: string) => faultName('testReconciler', id);
   const circumstances = faults.length === 0 ? 'without any fault' : `after ${faults.map(named).join(' and ')}`;
   const isLeftOver = faults.length === 0 && replay !== calm.name;
+  // Unlike a crash or a stale cache, these may be what a reconciler is not meant to handle.
+  const optional =
+    finding?.headline === failingKeyHeadline
+      ? failingKey
+      : faults.find((fault) => fault === roundTrips.name || faultsAtRest.includes(fault));
+  const leftOut = [...(without ?? []), optional].map((name) => `'${name}'`).join(', ');
   const story = storyText(
     `${names}: ${finding?.headline}, ${circumstances}`,
     lines,
     finding?.detail,
     isLeftOver && 'An earlier trial has passed the same steps: reset in "setUp" what lives outside of the cluster.',
+    optional !== undefined && `If that is intended, add to the test: without: [${leftOut}]`,
     `To replay it, add to the test: seed: ${seed}, replay: '${named(replay)}'`,
   );
   const options = finding?.cause === undefined ? undefined : { cause: finding.cause };

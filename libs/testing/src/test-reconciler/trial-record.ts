@@ -12,6 +12,8 @@ const faultsMax = 100;
 const failuresMax = 12;
 const failing: readonly Fault[] = ['error', 'lost-answer', 'conflict'];
 
+export const failingKeyHeadline = 'a key still fails at the end';
+
 /** What happens in one trial: the faults that strike, the story, and the first finding. */
 export class TrialRecord {
   readonly struck: Chance<Fault>[] = [];
@@ -23,8 +25,6 @@ export class TrialRecord {
   /** By step: how long its check took to hold for the first time. */
   readonly checkTimes = new Map<number, Milliseconds>();
   finding: Finding | undefined;
-  /** A key that still fails after the last step, which only warns unless the test says otherwise. */
-  failingKey: Finding | undefined;
   /** After the last step no fault strikes. */
   isOver = false;
   /** When the last line was noted. */

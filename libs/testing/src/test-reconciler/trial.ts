@@ -13,7 +13,7 @@ import { pendingClaimsHint } from './pending-claims.ts';
 import type { ReconcilerTest, ReconcilerUpgrade, Step } from './reconciler-test.ts';
 import { areRegenerated, hasConstantChange } from './regeneration.ts';
 import { lossInRoundTrip, type OtherVersion, otherVersions } from './round-trip.ts';
-import { TrialRecord } from './trial-record.ts';
+import { failingKeyHeadline, TrialRecord } from './trial-record.ts';
 import { TriedOperator } from './tried-operator.ts';
 
 /** A controller is at rest when nothing has happened for so long. */
@@ -34,8 +34,6 @@ export interface TriedVersions {
 }
 
 export interface TrialOptions {
-  /** What a key that still fails after the last step is: the trial's `finding`, or its `failingKey`. Default: not looked for. */
-  readonly failingKey?: 'fails' | 'warns' | undefined;
   readonly https?: boolean;
   /** Gets the cluster before it closes. */
   inspect?(cluster: TestCluster): Promise<void>;
@@ -48,7 +46,7 @@ export async function runTrial(
   versions: TriedVersions,
   test: ReconcilerTest,
   plan: FaultPlan,
-  { https = false, inspect, unobserved, failingKey }: TrialOptions = {},
+  { https = false, inspect, unobserved }: TrialOptions = {},
 ): Promise<TrialRecord> {
   const options = { ...test.cluster, seed: test.seed, https };
   const cluster = await assembleCluster({ ...options, time: 'virtual', storage: 'orrery' }, undefined);
@@ -65,7 +63,7 @@ export async function runTrial(
     await install(versions.earlier ?? versions.current);
     await test.setUp?.(cluster);
     const record = new TrialRecord(plan, namesIn(test.without), cluster.time);
-    await new Trial(versions, test, cluster, record, unobserved).run(install, failingKey);
+    await new Trial(versions, test, cluster, record, unobserved).run(install);
     await inspect?.(cluster);
     return record;
   } finally {
@@ -104,18 +102,15 @@ class Trial {
     this.versions = otherVersions(operator);
   }
 
-  async run(
-    install: (version: OperatorVersion) => Promise<void>,
-    failingKey: TrialOptions['failingKey'],
-  ): Promise<void> {
-    const { upgrade, steps } = this.test;
+  async run(install: (version: OperatorVersion) => Promise<void>): Promise<void> {
+    const { upgrade, steps, without } = this.test;
     try {
       await this.rest(0);
       const all = upgrade ? [await this.prepareUpgrade(upgrade, install), ...steps] : steps;
       for (const [index, step] of all.entries()) {
         if (this.goesOn) await this.take(step, index, index === all.length - 1);
       }
-      if (failingKey && this.goesOn) await this.findFailingKey(failingKey);
+      if (this.goesOn && !without?.includes('failing-key')) await this.findFailingKey();
     } finally {
       await this.operator.close();
     }
@@ -140,7 +135,7 @@ class Trial {
   }
 
   /** Injected faults leave keys in backoff, and a reconciler may throw while it waits, so they are retried for as long as a check would be. */
-  private async findFailingKey(consequence: 'fails' | 'warns'): Promise<void> {
+  private async findFailingKey(): Promise<void> {
     const { operator, record } = this;
     record.isOver = true;
     const hasNone = () => {
@@ -149,12 +144,8 @@ class Trial {
     };
     if (hasNone()) return;
     await this.check({ name: 'no key fails', check: hasNone });
-    // What this extra time has brought out is no failure of a test that has not asked for it.
-    record.finding = undefined;
     const [problem] = operator.failures;
-    if (problem === undefined) return;
-    const finding = { headline: 'a key still fails at the end', detail: problemText(problem), cause: problem.error };
-    record[consequence === 'fails' ? 'finding' : 'failingKey'] = finding;
+    if (problem) record.finding = { headline: failingKeyHeadline, detail: problemText(problem), cause: problem.error };
   }
 
   private get goesOn(): boolean {

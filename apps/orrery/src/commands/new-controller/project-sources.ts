@@ -63,8 +63,6 @@ test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(${kind}Reconciler, {
     providers: [${kind}Settings],
     cluster: { version: '1.36', skipIdle: true },
-    // Add 'lost-node' with a second node, and 'round-trip' with a second version of the kind.
-    failOn: ['drift', 'recreate', 'lost-pod', 'failing-key'],
     steps: [
       {
         name: 'create',
@@ -91,7 +89,7 @@ const operator = defineOperator({ name: '${operator}', reconcilers: [${kind}Reco
 const [command, image] = process.argv.slice(2);
 if (command === 'manifests') process.stdout.write(manifestsYaml(operator, { image }));
 else {
-  const module = OperatorModule.register(operator, { providers: [${kind}Settings], restartWhenStuck: true });
+  const module = OperatorModule.register(operator, { providers: [${kind}Settings] });
   const app = await NestFactory.createApplicationContext(module, { logger: ['error', 'warn'] });
   // Without this, SIGTERM does not release the Lease, and the first process of a container ignores it.
   app.enableShutdownHooks();
