@@ -317,7 +317,7 @@ spec:
                   description: How long all probes may take to hold, before the faults and after them. Default 2m.
                 strict:
                   type: boolean
-                  description: The run is inconclusive if a probe may have missed a failure that it does not tolerate.
+                  description: The run is inconclusive if a fault never struck, or a failure may have been missed. Default true.
                 schedule:
                   type: string
                   maxLength: 253

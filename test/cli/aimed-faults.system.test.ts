@@ -9,11 +9,13 @@ afterAll(() => user.leave());
 
 const inject = (words: string) => user.start(orreryScript, 'chaos', 'inject', ...words.split(' ')).ended;
 
-it('warns of a fault that never strikes', async () => {
+it('fails for a fault that never strikes, unless --strict=false is given', async () => {
   const fault = 'lost-answer user=nobody resource=deploy/status verb=update namespace=a count=1 duration=1ms';
   const { exitCode, stdout, stderr } = await inject(fault);
-  expect([exitCode, stdout]).toEqual([0, expect.stringContaining('0 struck')]);
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('0 struck')]);
   expect(stderr).toContain(`the fault "${fault}" never struck`);
+  expect(stderr).toContain('--strict=false');
+  expect((await inject(`${fault} --strict=false`)).exitCode).toBe(0);
 });
 
 it('lists the instances for an unknown one, without waiting for the fault to begin', async () => {

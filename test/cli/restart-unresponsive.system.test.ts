@@ -41,7 +41,7 @@ it('restarts stopped and looping processes, but none that a fault or a debugger 
 
   await Promise.all([
     orrery('chaos', 'inject', 'freeze', 'instance=controller-manager-1', 'duration=10s'),
-    orrery('chaos', 'inject', 'partition', 'instance=recorder-1', 'duration=10s'),
+    orrery('chaos', 'inject', 'partition', 'instance=recorder-1', 'duration=10s', '--strict=false'),
     orrery('chaos', 'inject', 'freeze', 'instance=kubelet-node-1', 'duration=10s'),
   ]);
   expect(decisions()).toEqual(['controller-manager-1: a freeze fault']);

@@ -16,7 +16,7 @@ metadata: { name: slow-controllers }
 spec:
   question: Does a pod come back while the controller manager is slow?
   faults:
-  - { kind: delay, service: controller-manager, delay: 20ms, duration: 1s }
+  - { kind: delay, service: controller-manager, delay: 20ms, duration: 3s }
   - { kind: kill, namespace: default, podLabels: app=hello, count: 1 }
   probes:
   - { kind: rollout, namespace: default, deployment: hello }

@@ -10,7 +10,7 @@ export {
   type ServiceInstance,
   serviceInstance,
 } from './cluster/chaos-cluster.ts';
-export { ExperimentController } from './controller/experiment-controller.ts';
+export { ExperimentController, runNamespaceOf } from './controller/experiment-controller.ts';
 export { ChaosError } from './description/chaos-error.ts';
 export { checkValue } from './description/check-value.ts';
 export { checkExperiment, Experiment, type ExperimentSpec, type NamedExperiment } from './description/experiment.ts';
@@ -24,7 +24,7 @@ export { html } from './report/markup.ts';
 export { reportPage } from './report/report-page.ts';
 export { matrixPage } from './sweep/matrix/matrix-page.ts';
 export { matrixFaultsNamed } from './sweep/matrix/matrix-plan.ts';
-export { isFailure, type Matrix, type MatrixCell, needsAttention } from './sweep/matrix/matrix-result.ts';
+export { isFailure, type Matrix, type MatrixCell, matrixGaps, needsAttention } from './sweep/matrix/matrix-result.ts';
 export { cellFindings, cellLine, matrixLines, matrixSummary, plannedCount } from './sweep/matrix/matrix-text.ts';
 export { sweepMatrix } from './sweep/matrix/sweep-matrix.ts';
 export { sweep } from './sweep/sweep.ts';

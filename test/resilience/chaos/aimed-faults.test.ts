@@ -122,14 +122,18 @@ describe('a fault that never strikes', () => {
     });
   });
 
-  it('warns in the result of an experiment whose other faults strike', async () => {
+  it('makes an experiment inconclusive whose other faults strike, unless that is not strict', async () => {
     const others = (['clock-skew', 'freeze'] as const).map((kind) => ({ kind, service: 'scheduler', duration: '1s' }));
-    const result = await cluster.chaos.run({
-      metadata: { name: 'idle' },
-      spec: { question: '?', faults: [idle, ...others], probes: [{ kind: 'nodes' }] },
-    });
+    const run = (more = {}) =>
+      cluster.chaos.run({
+        metadata: { name: 'idle' },
+        spec: { question: '?', faults: [idle, ...others], probes: [{ kind: 'nodes' }], ...more },
+      });
+    const { verdict, reason } = await run();
+    expect([verdict, reason]).toEqual(['Inconclusive', expect.stringMatching(/never struck .*strict: false/)]);
+    const result = await run({ strict: false });
     expect(result).toMatchObject({ verdict: 'Passed', warnings: [warning] });
-    expect(printed).toEqual([warning]);
+    expect(printed).toEqual([warning, warning]);
     expect(await cluster.chaos.report(result)).toContain('never struck');
   });
 

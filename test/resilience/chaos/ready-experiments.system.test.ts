@@ -67,7 +67,7 @@ const cases: Record<string, Case> = {
     cluster: { nodes: 3 },
     defect: 'no controller that evicts',
     broken: { controllers: ['*', '-taint-eviction-controller'] },
-    told: /web is rolled out" failed for 1m.*, with 30s tolerated/,
+    told: /3 pods with app=web are ready" failed for 2m.*, with 1m30s tolerated/,
   },
 };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Fault, type SweepRow, sweep, sweepCells, sweepMatrix, sweepPage } from '@orrery/chaos';
+import { type Fault, matrixGaps, type SweepRow, sweep, sweepCells, sweepMatrix, sweepPage } from '@orrery/chaos';
 import { startCluster, type TestClusterOptions } from '@orrery/testing';
 import * as fc from 'fast-check';
 import { repetitions } from '../../../tools/test/rotation.ts';
@@ -19,7 +19,7 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
       spec: { containers: [{ name: 'shop', image: 'shop', readinessProbe }] },
     },
   ];
-  async function run(more: readonly Fault[], strict: boolean) {
+  async function run(more: readonly Fault[], strict?: boolean) {
     const cluster = await closing(startCluster());
     const faults: Fault[] = [{ kind: 'partition', pod: 'shop', duration: '12s' }, ...more];
     const probes = [{ kind: 'budget', podLabels: 'app=shop', minAvailable: 1, tolerate: '4s' } as const];
@@ -27,8 +27,8 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
   }
   const outage = (service: string): Fault => ({ kind: 'partition', service, after: '10ms', duration: '40s' });
 
-  it('fails, and passes only with a warning while storage is away', async () => {
-    expect((await run([], true)).verdict).toBe('Failed');
+  it('fails, and passes while storage is away only with strict: false, and a warning', async () => {
+    expect((await run([])).verdict).toBe('Failed');
     const { verdict, warnings, probes } = await run([outage('storage')], false);
     expect([verdict, warnings]).toEqual([
       'Passed',
@@ -37,7 +37,7 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
     expect(probes[0]?.unanswered).toBeGreaterThan(35_000);
   });
 
-  it('never passes a strict run through more damage', async () => {
+  it('never passes through more damage', async () => {
     const fault = fc.record({
       kind: fc.constantFrom('partition', 'freeze', 'lose', 'delay'),
       service: fc.constantFrom('storage', 'apiserver', 'kubelet', 'container-runtime', 'controller-manager'),
@@ -46,12 +46,29 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
     }) as fc.Arbitrary<Fault>;
     await fc.assert(
       fc.property(fc.array(fault, { minLength: 1, maxLength: 2 }), async (more) => {
-        const { verdict, rounds } = await run(more, true);
+        const { verdict, rounds } = await run(more);
         expect([verdict, rounds.length > 0]).toEqual([expect.stringMatching(/Failed|Inconclusive/), true]);
       }),
       { numRuns: repetitions(3, 60), endOnFailure: true, examples: [[[outage('storage')]], [[outage('kubelet')]]] },
     );
   }, 300_000);
+});
+
+it.each([
+  [1, 'Inconclusive'],
+  [2, 'Passed'],
+])('with a pod on each of %d nodes and one kubelet partitioned, a budget of one pod is %s', async (nodes, verdict) => {
+  const cluster = await closing(startCluster({ nodes }));
+  const setup = Array.from({ length: nodes }, (_, index) => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: `web-${index}`, labels: { app: 'web' } },
+    spec: { nodeName: `node-${index + 1}`, containers: [{ name: 'web', image: 'web' }] },
+  }));
+  const faults: Fault[] = [{ kind: 'partition', instance: 'kubelet-node-1', peer: 'apiserver', duration: '25s' }];
+  const probes = [{ kind: 'budget', podLabels: 'app=web', minAvailable: 1 } as const];
+  const spec = { question: 'Does web stay up?', setup, faults, probes };
+  expect(await cluster.chaos.run({ metadata: { name: 'hidden' }, spec })).toMatchObject({ verdict });
 });
 
 describe('a sweep', () => {
@@ -100,6 +117,7 @@ describe('a sweep with all faults', () => {
     expect(partition).toMatchObject({ isNoticed: true, stops: { writes: 0 }, naming: { state: 'not measured' } });
     expect(partition?.duration).toBeGreaterThanOrEqual(partition?.stops.scheduling ?? Number.NaN);
     expect(repeat?.outcome).toBe('unnoticed');
+    expect(matrixGaps({ rows: [], cells }, ['partition', 'disk-full'])).toEqual(['disk-full never struck']);
     expect(repeat?.instance).not.toBe(partition?.instance);
     expect(repeat?.duration).toBeLessThan(partition?.duration ?? 0);
   });

@@ -6,7 +6,7 @@ import type { ChaosCluster } from '../cluster/chaos-cluster.ts';
 import { patiently } from '../cluster/patiently.ts';
 import { messageOf } from '../description/chaos-error.ts';
 import { checkExperiment, Experiment } from '../description/experiment.ts';
-import { clearRun, ExperimentRun } from '../experiment/experiment-run.ts';
+import { clearRun, ExperimentRun, runNamespace } from '../experiment/experiment-run.ts';
 
 type Status = NonNullable<Experiment['status']>;
 
@@ -163,6 +163,11 @@ function dueAt({ metadata, spec, status }: Experiment): Milliseconds {
 /** Follows from the object, so that the next controller finds what a dead one has left. */
 function runIdOf({ metadata, status }: Experiment): string {
   return `${metadata.uid.slice(0, 8)}-${status?.run ?? 0}`;
+}
+
+/** The namespace of an Experiment's last run, by which the history knows that run. */
+export function runNamespaceOf(experiment: Experiment): string {
+  return runNamespace(runIdOf(experiment));
 }
 
 function isSame(one: Experiment | undefined, { metadata }: Experiment): boolean {

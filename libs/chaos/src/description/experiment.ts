@@ -45,7 +45,7 @@ const spec = {
   strict: field
     .boolean()
     .optional()
-    .describe('The run is inconclusive if a probe may have missed a failure that it does not tolerate.'),
+    .describe('The run is inconclusive if a fault never struck, or a failure may have been missed. Default true.'),
   schedule: textField('For the controller: runs at these times, written as for a CronJob. Default: once.'),
 };
 const specField = field.object(spec);

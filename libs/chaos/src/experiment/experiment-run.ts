@@ -18,7 +18,7 @@ import type {
 import { EventWatch } from '../events/event-watch.ts';
 import { playFault } from '../faults/injection.ts';
 import { RunningProbes } from '../probes/running-probes.ts';
-import { mayHideFrom } from '../probes/stale-statuses.ts';
+import { hidingFault } from '../probes/stale-statuses.ts';
 import { Happenings } from './happenings.ts';
 import { ProgressReports } from './progress-reports.ts';
 import { RunProblems } from './run-problems.ts';
@@ -43,11 +43,16 @@ export interface RunOptions {
 const targetsMax = 10;
 /** Services are asked about their health no more often, and recovery is not judged sooner. */
 const paceMin: Milliseconds = 1_000;
+const looseningAdvice = 'to let such a run pass, set strict: false in its spec, or give --strict=false';
+
+export function runNamespace(id: string): string {
+  return `chaos-${id}`;
+}
 
 /** Ends what a run has left, also one whose runner has died. `signal` ends the patience with an API that does not answer. */
 export async function clearRun(cluster: ChaosCluster, id: string, signal: AbortSignal): Promise<void> {
   await endFaults(cluster, `${id}/`);
-  await new Stage(cluster, `chaos-${id}`).close(signal);
+  await new Stage(cluster, runNamespace(id)).close(signal);
 }
 
 /** One run of a checked experiment: steady state, faults, recovery, verdict. */
@@ -60,7 +65,8 @@ export class ExperimentRun {
   private readonly rounds: FaultRound[] = [];
   private readonly warnings: string[] = [];
   private events: EventOutcome | undefined;
-  private hasStruck = false;
+  /** The indexes of the faults that have struck, and of those that may have. */
+  private readonly strikes = new Map<number, 'known' | 'unknown'>();
   private readonly over = new AbortController();
   private readonly signal: AbortSignal;
   private readonly interval: Milliseconds;
@@ -76,7 +82,7 @@ export class ExperimentRun {
     this.id = options.id ?? cluster.host.ids.suffix(8);
     this.interval = millisecondsOf(experiment.spec.interval, 1_000);
     this.recovery = millisecondsOf(experiment.spec.recovery, 120_000);
-    this.stage = new Stage(cluster, `chaos-${this.id}`);
+    this.stage = new Stage(cluster, runNamespace(this.id));
     this.probes = new RunningProbes(cluster, this.interval);
     this.happenings = new Happenings(cluster, options.listener);
     this.signal = AbortSignal.any([this.over.signal, ...(options.signal ? [options.signal] : [])]);
@@ -169,18 +175,18 @@ export class ExperimentRun {
     const stopped = this.probes.stop();
     this.events = await watch.outcome(isSteady ? this.recovery : 0, isSteady && this.options.awaitsConsumers === true);
     await stopped;
-    for (const text of this.events?.unchecked ?? []) this.warn(`lost events would go unnoticed. ${text}`);
+    for (const text of this.unwatchedEvents) this.warn(text);
     for (const text of watch.problems) this.happenings.note('step', text);
   }
 
   /** Plays faults and changes side by side. The first one that cannot be carried out ends the others. */
   private async disturb(): Promise<void> {
     const { cluster, stage, happenings } = this;
-    const { faults, changes = [], seed = 1, strict } = this.experiment.spec;
+    const { faults, changes = [], seed = 1, strict = true } = this.experiment.spec;
     const struck = new Map<Fault, ServiceInstance[]>();
-    this.probes.staleness = (probe) => {
-      const hiding = strict && [...struck].find((one) => mayHideFrom(probe, ...one));
-      return hiding ? `statuses may be out of date during ${faultText(hiding[0])}` : undefined;
+    this.probes.staleness = (probe, answer) => {
+      const hiding = strict && hidingFault(probe, answer, struck);
+      return hiding ? `statuses may be out of date during ${faultText(hiding)}` : undefined;
     };
     const failed = new AbortController();
     const signal = AbortSignal.any([this.signal, failed.signal]);
@@ -199,7 +205,8 @@ export class ExperimentRun {
           ended: (round) => {
             struck.delete(fault);
             this.rounds.push({ ...round, targets: shortened(round.targets) });
-            this.hasStruck ||= round.strikes > 0 && kindOf(fault) !== 'clock';
+            if (round.strikes > 0) this.strikes.set(index, 'known');
+            else if (round.isLowerBound && !this.strikes.has(index)) this.strikes.set(index, 'unknown');
           },
           warned: (warning) => this.warn(warning),
         },
@@ -226,6 +233,18 @@ export class ExperimentRun {
     return this.probes.tracks.flatMap(({ doubt }) => doubt ?? []);
   }
 
+  private get unwatchedEvents(): string[] {
+    return this.events?.unchecked.map((text) => `lost events would go unnoticed. ${text}`) ?? [];
+  }
+
+  private get idleFaults(): string[] {
+    return this.experiment.spec.faults.flatMap((fault, index) => {
+      const strikes = this.strikes.get(index);
+      if (strikes === 'known' || !mustStrike(kindOf(fault))) return [];
+      return `the fault "${faultText(fault)}" ${strikes ? 'may not have struck' : 'never struck'}`;
+    });
+  }
+
   /** `verdict` is that of a run against which a probe objects. */
   private judged(verdict: Verdict, missed: string | undefined) {
     const probes = this.probes.tracks.map((track) => track.record(missed));
@@ -236,13 +255,15 @@ export class ExperimentRun {
     if (verdict === 'Inconclusive') return this.ended(verdict, missed ?? '', probes);
     const open = [...unavailable.map((name) => `the stream ${name} cannot be read after the faults`), ...stalled];
     if (open.length > 0) return this.ended('Inconclusive', open.join('; '), probes);
-    if (!this.hasStruck && this.experiment.spec.faults.map(kindOf).some(mustStrike)) {
+    const { faults, strict = true } = this.experiment.spec;
+    const hasStruck = faults.some((fault, index) => this.strikes.get(index) === 'known' && kindOf(fault) !== 'clock');
+    if (!hasStruck && faults.map(kindOf).some(mustStrike)) {
       const isUnknown = this.rounds.some(({ strikes, isLowerBound }) => strikes === 0 && isLowerBound);
       const reason = isUnknown ? 'it is unknown whether the faults have struck' : 'the faults have struck nothing';
       return this.ended('Inconclusive', reason, probes);
     }
-    if (this.experiment.spec.strict && this.doubts.length > 0)
-      return this.ended('Inconclusive', this.doubts.join('; '), probes);
+    const gaps = strict ? [...this.idleFaults, ...this.doubts, ...this.unwatchedEvents] : [];
+    if (gaps.length > 0) return this.ended('Inconclusive', `${gaps.join('; ')} (${looseningAdvice})`, probes);
     return this.ended('Passed', 'all probes held, within what they tolerate', probes);
   }
 

@@ -122,12 +122,12 @@ export function readyExperiments(): Readonly<Record<string, ExperimentSpec>> {
       recovery: '30s',
     },
     'lost-node': {
-      question: 'A node is cut off for two minutes: do its pods move to the others? Needs three nodes.',
+      question: 'A node is cut off for three minutes: do its pods move to the others? Needs three nodes.',
       lesson:
         'Nothing happens during the grace period for heartbeats. Then the node is tainted, its pods are evicted when their toleration ends, and their ReplicaSet replaces them.',
       setup: [web(3)],
-      faults: [{ kind: 'cut', nodeLabels: 'kubernetes.io/hostname', count: 1, duration: '2m' }],
-      probes: [budget(2), { ...rollout, tolerate: '30s' }, { kind: 'nodes' }],
+      faults: [{ kind: 'cut', nodeLabels: 'kubernetes.io/hostname', count: 1, duration: '3m' }],
+      probes: [budget(2), { ...budget(3), tolerate: '90s' }, rollout, { kind: 'nodes' }],
       interval: '5s',
       recovery: '1m',
     },

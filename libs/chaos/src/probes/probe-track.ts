@@ -4,7 +4,7 @@ import type { ProbeAnswer, ProbeRecord, ProbeState } from '../description/result
 /** Changes of its answer that a probe keeps; after them only the newest is replaced. They go into an object's status. */
 const answersMax = 100;
 const messageLengthMax = 200;
-/** Waiting for an answer for longer counts as time without one. */
+/** Waiting for an answer for longer, and for longer than the interval, counts as time without one. */
 const latencyMax: Milliseconds = 1_000;
 
 /** The answers of one probe over time, and what they mean for the verdict. */
@@ -23,6 +23,7 @@ export class ProbeTrack {
   constructor(
     readonly claim: string,
     private readonly tolerance: Milliseconds,
+    private readonly interval: Milliseconds = 0,
   ) {}
 
   /** A question that was put at `askedAt` has got this answer at `at`. A gap in what is known ends no failure. */
@@ -95,7 +96,7 @@ export class ProbeTrack {
 
   private noteGap(state: ProbeState, askedAt: Milliseconds, at: Milliseconds): void {
     const wasUnknown = this.answers.at(-1)?.state === 'unknown';
-    if (wasUnknown || state === 'unknown' || (state === 'ok' && at - askedAt > latencyMax)) {
+    if (wasUnknown || state === 'unknown' || (state === 'ok' && at - askedAt > Math.max(latencyMax, this.interval))) {
       this.unanswered += at - (wasUnknown ? this.lastAnsweredAt : askedAt);
       this.unconfirmedSince ??= this.failure?.since ?? askedAt;
     }

@@ -1,11 +1,16 @@
 import type { ProbeAnswer } from '../description/result.ts';
 
+export interface Answer extends ProbeAnswer {
+  /** Whether it would be `ok` whatever has become of the pods on these nodes. Left out: that is unknown. */
+  holdsWithout?(nodes: readonly string[]): boolean;
+}
+
 /** What a probe asks, again and again. */
 export interface Question {
   /** What is to hold, as a sentence. */
   readonly claim: string;
   /** Throws where the API does not tell. */
-  ask(): Promise<ProbeAnswer>;
+  ask(): Promise<Answer>;
   /** To get no answer is a failure, not a gap in what is known. */
   readonly needsAnswer?: boolean;
 }

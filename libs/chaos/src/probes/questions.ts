@@ -88,8 +88,10 @@ async function askRollout({ api }: ChaosCluster, namespace: string, name: string
 
 async function askBudget({ api }: ChaosCluster, namespace: string, labelSelector: string, least: number) {
   const { items } = await api.list(Pod, { namespace, labelSelector });
-  const ready = items.filter((pod) => isPodActive(pod) && isPodReady(pod)).length;
-  return (ready >= least ? ok : failing)(`${ready} ready`);
+  const ready = items.filter((pod) => isPodActive(pod) && isPodReady(pod));
+  const holdsWithout = (nodes: readonly string[]) =>
+    ready.filter(({ spec }) => !nodes.includes(spec.nodeName ?? '')).length >= least;
+  return { ...(holdsWithout([]) ? ok : failing)(`${ready.length} ready`), holdsWithout };
 }
 
 async function askNodes({ api }: ChaosCluster): Promise<ProbeAnswer> {

@@ -3,9 +3,8 @@ import { answerTimeout, type ChaosCluster } from '../cluster/chaos-cluster.ts';
 import { messageOf } from '../description/chaos-error.ts';
 import { millisecondsOf } from '../description/check-value.ts';
 import type { Probe } from '../description/probe.ts';
-import type { ProbeAnswer } from '../description/result.ts';
 import { ProbeTrack } from './probe-track.ts';
-import type { Question } from './question.ts';
+import type { Answer, Question } from './question.ts';
 import { type ProbePlace, questionOf } from './questions.ts';
 
 /** A question of several requests that has not ended by then counts as unanswered. */
@@ -17,7 +16,7 @@ export class RunningProbes {
   /** Called after each answer of a probe that has failed for good. */
   onObjection: (() => void) | undefined;
   /** Why what a probe reads now may be out of date. */
-  staleness: ((probe: Probe) => string | undefined) | undefined;
+  staleness: ((probe: Probe, answer: Answer) => string | undefined) | undefined;
   private readonly stopping = new AbortController();
   private loops: Promise<void>[] = [];
   private onAnswer: (() => void) | undefined;
@@ -32,7 +31,11 @@ export class RunningProbes {
     for (const [index, probe] of probes.entries()) {
       const question = questionOf(this.cluster, probe, { ...place, index });
       const isStrict = ['url', 'command', 'prometheus', 'budget'].includes(probe.kind);
-      const track = new ProbeTrack(question.claim, millisecondsOf(probe.tolerate, isStrict ? 0 : Infinity));
+      const track = new ProbeTrack(
+        question.claim,
+        millisecondsOf(probe.tolerate, isStrict ? 0 : Infinity),
+        this.interval,
+      );
       this.tracks.push(track);
       this.loops.push(this.keepAsking(probe, question, track));
     }
@@ -64,7 +67,7 @@ export class RunningProbes {
       const askedAt = clock.now();
       const answer = await this.answerTo(question);
       if (signal.aborted) return;
-      const message = answer.state === 'ok' && this.staleness?.(probe);
+      const message = answer.state === 'ok' && this.staleness?.(probe, answer);
       track.note(message ? { state: 'unknown', message } : answer, askedAt, clock.now());
       if (track.hasObjection) this.onObjection?.();
       this.onAnswer?.();
@@ -72,7 +75,7 @@ export class RunningProbes {
     }
   }
 
-  private answerTo(question: Question): Promise<ProbeAnswer> {
+  private answerTo(question: Question): Promise<Answer> {
     return new Promise((resolve) => {
       const none = (message: string) => resolve({ state: question.needsAnswer ? 'failing' : 'unknown', message });
       const timer = this.cluster.host.timers.after(questionTimeout, () => none('no answer in time'));

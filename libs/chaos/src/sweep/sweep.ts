@@ -15,6 +15,8 @@ export interface SweepOptions {
   readonly services?: readonly string[];
   /** Of each freeze and partition. */
   readonly duration: string;
+  /** As in an Experiment. Default true. */
+  readonly strict?: boolean | undefined;
   readonly signal?: AbortSignal;
   /** Gets the instances of other hosts that are left out. */
   warned?(warning: string): void;
@@ -36,7 +38,7 @@ export async function* sweep(chaos: Chaos, options: SweepOptions): AsyncGenerato
       // A single NATS server has no others to be cut off from.
       if (fault === 'partition' && instances.some(isLoneBroker)) continue;
       const instance = await leaderOrFirst(cluster, instances);
-      const result = await chaos.run(experimentOf(instance, fault, duration), {
+      const result = await chaos.run(experimentOf(instance, fault, options), {
         signal,
         settleTime: replacementTime + 1_000,
         awaitsConsumers: true,
@@ -73,7 +75,7 @@ async function leaderOrFirst(cluster: ChaosCluster, instances: readonly ServiceI
   return instances[0]?.unit ?? '';
 }
 
-function experimentOf(instance: string, kind: SweepRow['fault'], duration: string): NamedExperiment {
+function experimentOf(instance: string, kind: SweepRow['fault'], { duration, strict }: SweepOptions): NamedExperiment {
   return {
     metadata: { name: `${kind} ${instance}` },
     spec: {
@@ -82,6 +84,7 @@ function experimentOf(instance: string, kind: SweepRow['fault'], duration: strin
       faults: [{ kind, instance, ...(kind !== 'kill' && { duration }) }],
       probes: [{ kind: 'writes' }, { kind: 'replacement', podLabels: 'app=web' }, { kind: 'services' }],
       interval: '500ms',
+      strict,
     },
   };
 }

@@ -1,5 +1,5 @@
 import { type Command, onRunningCluster, standalone } from '../../command-line/command.ts';
-import { controllerFlags, experimentFlags, reachFlags, seedFlags, sweepFlags } from './chaos-flags.ts';
+import { controllerFlags, experimentFlags, injectFlags, reachFlags, sweepFlags } from './chaos-flags.ts';
 
 const faults = () => import('./fault-commands.ts');
 const experiments = () => import('./experiment-commands.driver.ts');
@@ -15,7 +15,7 @@ export const chaosCommands: readonly Command[] = [
       'orrery chaos inject api-error user=operator resource=cronjobs/status verb=update count=1',
       'orrery chaos inject kill podLabels=app=web count=1 every=10s times=6',
     ],
-    flags: seedFlags,
+    flags: injectFlags,
     run: async (call) => (await faults()).inject(call),
   }),
   onRunningCluster({

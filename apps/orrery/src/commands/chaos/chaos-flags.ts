@@ -4,16 +4,21 @@ export const reachFlags = {
   'bus-file': { value: 'FILE', about: 'target deployed services, over the bus that this file describes' },
 } satisfies Flags;
 
-export const seedFlags = {
+export const injectFlags = {
   ...reachFlags,
   seed: { value: 'NUMBER', about: "random seed (default: the experiment's, or 1)" },
+  strict: { isOnByDefault: true, about: 'exit with 1 unless the fault strikes (default true)' },
 } satisfies Flags;
 
 export const experimentFlags = {
-  ...seedFlags,
+  ...injectFlags,
   recording: { value: 'FILE', about: "afterwards, save the cluster's history for orrery dashboard FILE" },
   report: { value: 'FILE', about: 'write an HTML report' },
-  strict: { about: 'a run is inconclusive if a probe may have missed a failure' },
+  strict: {
+    isOnByDefault: true,
+    about:
+      "a run is inconclusive if a fault never struck, or a failure may have been missed (default: the experiment's, or true)",
+  },
 } satisfies Flags;
 
 export const sweepFlags = {
@@ -25,6 +30,10 @@ export const sweepFlags = {
     about: 'how long each freeze and partition lasts (default 20s); with --all-faults, the longest fault (default 30s)',
   },
   report: experimentFlags.report,
+  strict: {
+    isOnByDefault: true,
+    about: 'exit with 1 if a loss may have been missed, or a fault of --faults never struck (default true)',
+  },
 } satisfies Flags;
 
 export const controllerFlags = {

@@ -73,7 +73,7 @@ export async function run(call: Call<typeof experimentFlags>): Promise<void> {
     for (const { metadata, spec } of experiments) {
       await runOne(
         chaos,
-        { metadata, spec: { ...spec, seed: seed ?? spec.seed, strict: values.strict || spec.strict } },
+        { metadata, spec: { ...spec, seed: seed ?? spec.seed, strict: values.strict ?? spec.strict } },
         call,
         signal,
       );

@@ -2,22 +2,29 @@ import { faultOfWords, strikesText } from '@orrery/chaos';
 import { formatDuration, plain } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { table } from '../../terminal/table.ts';
-import type { reachFlags, seedFlags } from './chaos-flags.ts';
+import { CommandError } from '../../terminal/terminal.ts';
+import type { injectFlags, reachFlags } from './chaos-flags.ts';
 import { asUsage, seedOf, withChaos } from './reach-cluster.driver.ts';
 
-export async function inject(call: Call<typeof seedFlags>): Promise<void> {
+export async function inject(call: Call<typeof injectFlags>): Promise<void> {
   const { operands, values, terminal } = call;
   const fault = asUsage(() => faultOfWords(operands));
   const seed = seedOf(values.seed);
+  let strikes = 0;
   await withChaos(call, (chaos, signal) =>
     chaos.inject(fault, {
       seed,
       signal,
       begun: (targets) => terminal.note(plain(`${fault.kind} begins: ${targets.join(', ') || 'chance spares all'}`)),
-      ended: (round) => terminal.result(round, `${fault.kind} is over: ${strikesText(round)}`),
+      ended: (round) => {
+        strikes += round.strikes;
+        terminal.result(round, `${fault.kind} is over: ${strikesText(round)}`);
+      },
       warned: (warning) => terminal.warn(plain(warning)),
     }),
   );
+  if (strikes === 0 && values.strict !== false)
+    throw new CommandError('no strike was counted, so the fault proves nothing; --strict=false allows that');
 }
 
 export async function list(call: Call<typeof reachFlags>): Promise<void> {

@@ -6,6 +6,7 @@ import {
   type Matrix,
   type MatrixCell,
   matrixFaultsNamed,
+  matrixGaps,
   matrixLines,
   matrixPage,
   matrixSummary,
@@ -46,6 +47,8 @@ export async function matrixCommand(call: Call<typeof sweepFlags>): Promise<void
   save(matrix);
   if (matrix.endedEarly !== undefined) throw new CommandError(plain(`the sweep has ended early: ${matrix.endedEarly}`));
   if (matrix.cells.some(isFailure)) process.exitCode = 1;
+  const gaps = values.strict === false ? [] : matrixGaps(matrix, faults);
+  if (gaps.length > 0) throw new CommandError(plain(`${gaps.join('; ')}; --strict=false allows that`));
 }
 
 function attentionLines(cell: MatrixCell, paint: Paint): string[] {

@@ -12,7 +12,7 @@ import { withChaos } from './reach-cluster.driver.ts';
 export async function sweepCommand(call: Call<typeof sweepFlags>): Promise<void> {
   const {
     operands: services,
-    values: { duration = '20s', report, faults, 'all-faults': allFaults },
+    values: { duration = '20s', report, strict, faults, 'all-faults': allFaults },
     terminal,
   } = call;
   if (report !== undefined) accessSync(dirname(report), constants.W_OK);
@@ -24,6 +24,7 @@ export async function sweepCommand(call: Call<typeof sweepFlags>): Promise<void>
       for await (const row of sweep(chaos, {
         services,
         duration,
+        strict,
         signal,
         warned: (text) => terminal.warn(plain(text)),
       })) {

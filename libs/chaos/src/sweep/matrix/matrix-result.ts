@@ -80,6 +80,18 @@ export function isFailure({ outcome }: MatrixCell): boolean {
   return failures.includes(outcome);
 }
 
+/** What a matrix was meant to show and does not. Of all faults, some have nothing to strike, so only the `named` ones must. */
+export function matrixGaps({ cells }: Matrix, named: readonly string[] = []): string[] {
+  const struck = new Set(cells.filter(({ strikes }) => strikes > 0).map(({ fault }) => fault));
+  if (struck.size === 0) return ['no fault struck'];
+  return [
+    ...[...new Set(named)].filter((fault) => !struck.has(fault)).map((fault) => `${fault} never struck`),
+    ...cells
+      .filter(({ lost }) => lost === 'unknown')
+      .map(({ fault, instance }) => `it is unknown whether ${fault} of ${instance} lost anything`),
+  ];
+}
+
 /** A late probe, or an instance that is slow, need not come from the fault: an overloaded host brings both about. Only a repetition tells. */
 export function mayBeOverload({ outcome, blames, hasFailedProbe }: MatrixCell): boolean {
   return outcome === 'blames' ? blames.every(({ isSlowness }) => isSlowness) : outcome === 'unnamed' && !hasFailedProbe;
