@@ -43,23 +43,41 @@ it('shows a pause, counts no discarded writes, and marks and names a restore', a
   await page.getByText('A request by system:admin did this directly.').waitFor();
 }, 120_000);
 
-it('lists a run without an object under Experiments, live and in its recording', async () => {
+it('shows the newest run of an experiment and an earlier one, each with its verdict, live and in its recording', async () => {
   cluster = await startCluster();
   const directory = mkdtempSync(join(tmpdir(), 'orrery-run-'));
   const recording = join(directory, 'run.orrery');
-  await cluster.chaos.run('api-errors', { recording });
+  const experiment = (tolerate: string) => ({
+    metadata: { name: 'cut' },
+    spec: {
+      question: 'Do the services stay healthy?',
+      faults: [{ kind: 'partition', service: 'scheduler', duration: '20s' } as const],
+      probes: [{ kind: 'services', tolerate } as const],
+    },
+  });
+  const Experiment = await cluster.chaos.startController();
+  await cluster.api.create(Experiment, experiment('1m'));
+  await cluster.waitFor(Experiment, { namespace: '', name: 'cut' }, (one) => one?.status?.phase === 'Passed');
+  await cluster.chaos.run(experiment('1s'), { recording });
   const server = await serveRecording('run', await openRecording(recording), cluster.log);
   try {
     const live = await cluster.dashboard({ path: '/experiments' });
     for (const url of [live.url, await server.signInUrl(undefined, '/experiments')]) {
       const page = await browser.open(url);
-      await page.getByRole('article').getByText('Passed.').waitFor();
+      const verdict = (text: string) => page.getByRole('article').getByText(text).waitFor();
+      await verdict('Failed.');
       await page
         .getByRole('img', { name: /^fault at / })
         .first()
         .waitFor();
-      await page.getByRole('button', { name: /ran the experiment api-errors/ }).waitFor();
       if (url === live.url) await checkScreen(page, 'experiment-run');
+      const marks = page.getByRole('button', { name: /ran the experiment cut/ });
+      await page.getByRole('navigation', { name: 'Runs' }).getByText('Passed').click();
+      await verdict('Passed.');
+      await marks.last().click();
+      await verdict('Failed.');
+      await marks.first().click();
+      await verdict('Passed.');
       await page.close();
     }
   } finally {

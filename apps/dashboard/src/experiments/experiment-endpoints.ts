@@ -19,19 +19,21 @@ import { type Experiments, type ListedExperiment, viewExperiments } from './expe
 import { recordedRuns } from './recorded-runs.ts';
 
 const pollInterval: Milliseconds = 1_000;
+const choice = { name: optional(text), run: optional(text) };
 
 export const experimentEndpoints = {
-  'experiments.live': feed({ name: optional(text) }, ({ name }, context: FeedContext<Experiments>) =>
+  'experiments.live': feed(choice, (chosen, context: FeedContext<Experiments>) =>
     poll(context, pollInterval, async () =>
-      viewExperiments(await listExperiments(context), await listRuns(context), name),
+      viewExperiments(await listExperiments(context), await listRuns(context), chosen),
     ),
   ),
 
-  'experiments.past': call({ name: optional(text), revision: count }, async ({ name, revision }, context) => {
+  'experiments.past': call({ ...choice, revision: count }, async ({ revision, ...chosen }, context) => {
     const { group, resource } = Experiment;
     const history = historyOf(context);
     const objects = await objectsAt<Experiment>(history, revision, { group, resource });
-    return viewExperiments(objects, await recordedRuns(history, { revision }), name);
+    const runs = await recordedRuns(history, { revision, realNowMs: new SystemClock().now() });
+    return viewExperiments(objects, runs, chosen);
   }),
 };
 

@@ -1,7 +1,9 @@
-import type { Experiment, ExperimentResult } from '@orrery/chaos';
+import { type Experiment, type ExperimentResult, runNamespaceOf } from '@orrery/chaos';
 
 /** A row of the list. */
 export interface ExperimentRow {
+  /** Of a run in the history. */
+  readonly id?: string | undefined;
   readonly name: string;
   readonly question: string;
   /** `Pending` until a controller takes it. */
@@ -16,7 +18,7 @@ export interface ExperimentDetails extends ExperimentRow {
   readonly faults: readonly string[];
   readonly probes: readonly string[];
   readonly schedule: string | undefined;
-  /** Of the last run, once that is over. */
+  /** Of the run, once that is over. */
   readonly result: ExperimentResult | undefined;
   /** Of a run without an object: who started it, and when by the cluster's clock. */
   readonly run?: { readonly user: string; readonly timeMs: number };
@@ -24,34 +26,61 @@ export interface ExperimentDetails extends ExperimentRow {
 
 export interface ListedExperiment {
   readonly row: ExperimentRow;
-  /** Sorts the list. */
+  /** When it began, or an object without a run was created. */
   readonly time: string;
+  /** The one that the run had to itself. */
+  readonly namespace?: string | undefined;
   details(): ExperimentDetails | Promise<ExperimentDetails>;
 }
 
 export interface Experiments {
-  /** The newest first. */
+  /** The newest run of each experiment, the newest first. */
   readonly rows: readonly ExperimentRow[];
+  /** The runs of the chosen experiment, the newest first. */
+  readonly history: readonly ExperimentRow[];
   readonly chosen: ExperimentDetails | undefined;
 }
 
 const rowsMax = 200;
 
-/** Chooses the one named, or else the newest. An object stands for the runs of its name. */
+/** Chooses the run with the id `run`, or the newest one of the `name`, or else the newest of all. `runs` are in the order in which they began. */
 export async function viewExperiments(
   objects: readonly Experiment[],
   runs: readonly ListedExperiment[],
-  name: string | undefined,
+  { name, run }: { readonly name?: string | undefined; readonly run?: string | undefined },
 ): Promise<Experiments> {
-  const listed = objects.map((one) => ({
-    row: rowOf(one),
-    time: one.status?.finishedAt ?? one.metadata.creationTimestamp,
-    details: () => detailsOf(one),
-  }));
-  const byName = new Map([...runs, ...listed].map((one) => [one.row.name, one]));
-  const sorted = [...byName.values()].sort((one, other) => other.time.localeCompare(one.time));
-  const chosen = name === undefined ? sorted[0] : byName.get(name);
-  return { rows: sorted.slice(0, rowsMax).map(({ row }) => row), chosen: await chosen?.details() };
+  const all = merged(objects, runs).toReversed();
+  const chosen = all.find(({ row }) => (run === undefined ? (name ?? row.name) === row.name : row.id === run));
+  const byName = Map.groupBy(all, ({ row }) => row.name);
+  const rowsOf = (listed: readonly ListedExperiment[] = []) => listed.slice(0, rowsMax).map(({ row }) => row);
+  return {
+    rows: rowsOf([...byName.values()].flatMap((listed) => listed.slice(0, 1))),
+    history: rowsOf(chosen && byName.get(chosen.row.name)),
+    chosen: await chosen?.details(),
+  };
+}
+
+/** An object takes the place of its last run. One whose run is not recorded is placed by its time. */
+function merged(objects: readonly Experiment[], runs: readonly ListedExperiment[]): ListedExperiment[] {
+  const all = [...runs];
+  for (const object of objects) {
+    const { status, metadata } = object;
+    const listed = (id?: string): ListedExperiment => ({
+      row: { ...rowOf(object), id },
+      time: status?.finishedAt ?? metadata.creationTimestamp,
+      details: () => ({ ...detailsOf(object), id }),
+    });
+    const namespace = runNamespaceOf(object);
+    const own = all.findLastIndex((one) => one.namespace === namespace);
+    const run = all[own];
+    if (run) all[own] = { ...listed(run.row.id), time: run.time };
+    else {
+      const added = listed();
+      const before = all.findLastIndex(({ time }) => status?.phase === 'Running' || time <= added.time);
+      all.splice(before + 1, 0, added);
+    }
+  }
+  return all;
 }
 
 function rowOf({ metadata, spec, status }: Experiment): ExperimentRow {

@@ -1,6 +1,6 @@
 import { isRecord } from '@orrery/api/objects';
 import type { ExperimentResult } from '@orrery/chaos';
-import type { History, Operation } from '@orrery/history';
+import type { History } from '@orrery/history';
 import { formatTime, type Milliseconds } from '@orrery/runtime';
 import { isResult, type ListedExperiment, wordsOf } from './experiment-views.ts';
 
@@ -11,7 +11,7 @@ interface RunDetails {
   readonly result?: Partial<ExperimentResult>;
 }
 
-/** The last run of each experiment in the history, as of a revision or of the real time. Those of `orrery chaos run` have no object. */
+/** The runs of experiments in the history, oldest first, as of a revision or of the real time. Those of `orrery chaos run` have no object. */
 export async function recordedRuns(
   history: Pick<History, 'operations' | 'detailsOf'>,
   { revision = Number.POSITIVE_INFINITY, realNowMs = 0 }: { revision?: number; realNowMs?: Milliseconds },
@@ -19,18 +19,30 @@ export async function recordedRuns(
   const runs = (await history.operations()).filter(
     ({ kind, start }) => kind === 'experiment' && start.revision <= revision,
   );
-  return [...Map.groupBy(runs, ({ subject = '' }) => subject)].map(([name, all]) => {
-    const last = all.at(-1) as Operation;
-    const { id, start, end, user, question = '', verdict = 'Aborted', leaseEndMs = realNowMs } = last;
-    const isAbandoned = leaseEndMs < realNowMs;
-    const error = isAbandoned ? 'its process has stopped reporting' : (last.error ?? '');
+  const counts = new Map<string, number>();
+  return runs.map((run) => {
+    const {
+      id,
+      start,
+      end,
+      user,
+      subject: name = '',
+      question = '',
+      verdict = 'Aborted',
+      leaseEndMs = realNowMs,
+    } = run;
+    const count = (counts.get(name) ?? 0) + 1;
+    counts.set(name, count);
+    const isAbandoned = end === undefined && leaseEndMs < realNowMs;
+    const error = isAbandoned ? 'its process has stopped reporting' : (run.error ?? '');
     const finishedAt = end && end.revision <= revision ? formatTime(end.timeMs) : undefined;
     const row = {
+      id,
       name,
       question,
       phase: finishedAt || isAbandoned ? verdict : 'Running',
       reason: error,
-      runs: all.length,
+      runs: count,
       finishedAt,
     };
     const details = async () => {
@@ -40,7 +52,7 @@ export async function recordedRuns(
       const plan = { faults: linesOf(faults), probes: linesOf(probes), schedule: undefined };
       return { ...row, ...plan, reason: String(result?.reason ?? error), result, run: { user, timeMs: start.timeMs } };
     };
-    return { row, time: finishedAt ?? formatTime(start.timeMs), details };
+    return { row, time: formatTime(start.timeMs), namespace: run.targets?.[0], details };
   });
 }
 

@@ -1,7 +1,7 @@
 import type { ExperimentDetails, Experiments } from '../../src/experiments/experiment-views.ts';
 import { useCall, useFeed } from '../connection/index.ts';
 import { Badge, durationText, Empty, Loaded, Page, type Tone, timeText } from '../design/index.ts';
-import { href, moment, objectHref, path } from '../navigation/index.ts';
+import { href, moment, objectHref, param, path } from '../navigation/index.ts';
 import './experiments.css';
 import { Story, Timeline } from './timeline.tsx';
 
@@ -9,9 +9,10 @@ const tones: Readonly<Record<string, Tone>> = { Passed: 'ok', Failed: 'bad', Inc
 
 export function ExperimentsView() {
   const name = path.value[1] || undefined;
+  const run = param('run') || undefined;
   const at = moment.value;
-  const live = useFeed('experiments.live', at === 'live' ? { name } : undefined);
-  const past = useCall('experiments.past', at === 'live' ? undefined : { name, revision: at });
+  const live = useFeed('experiments.live', at === 'live' ? { name, run } : undefined);
+  const past = useCall('experiments.past', at === 'live' ? undefined : { name, run, revision: at });
   return (
     <Page title="Experiments" subtitle="Faults are injected while probes check that the cluster stays steady.">
       <Loaded remote={at === 'live' ? live : past}>
@@ -33,7 +34,7 @@ function NoExperiments({ isLive }: { isLive: boolean }) {
   );
 }
 
-function List({ rows, chosen, name }: Experiments & { name: string | undefined }) {
+function List({ rows, history, chosen, name }: Experiments & { name: string | undefined }) {
   return (
     <div class="experiments">
       <nav class="experiment-list" aria-label="Experiments">
@@ -50,15 +51,15 @@ function List({ rows, chosen, name }: Experiments & { name: string | undefined }
         ))}
       </nav>
       {chosen ? (
-        <Details experiment={chosen} />
+        <Details experiment={chosen} history={history} />
       ) : (
-        <Empty title="Not found">There is no Experiment {name} at this moment.</Empty>
+        <Empty title="Not found">There is no {name ? `Experiment ${name}` : 'such run'} at this moment.</Empty>
       )}
     </div>
   );
 }
 
-function Details({ experiment }: { experiment: ExperimentDetails }) {
+function Details({ experiment, history }: { experiment: ExperimentDetails; history: Experiments['history'] }) {
   const { name, question, phase, reason, runs, schedule, result, run } = experiment;
   const facts = [
     runs > 0 && `run ${runs}`,
@@ -108,7 +109,31 @@ function Details({ experiment }: { experiment: ExperimentDetails }) {
           <Plan title="Probes" lines={experiment.probes} />
         </>
       )}
+      {history.length > 1 && <Runs history={history} chosen={experiment.id} />}
     </article>
+  );
+}
+
+function Runs({ history, chosen }: Pick<Experiments, 'history'> & { chosen: string | undefined }) {
+  return (
+    <>
+      <h3 class="eyebrow">Runs</h3>
+      <nav class="experiment-list" aria-label="Runs">
+        {history.map(({ id, name, phase, finishedAt }) => {
+          const endMs = Date.parse(finishedAt ?? '');
+          return (
+            <a
+              key={id ?? ''}
+              href={href(['experiments', name], { run: id })}
+              aria-current={id === chosen ? 'page' : undefined}
+            >
+              <span>{Number.isNaN(endMs) ? 'not ended' : `ended at ${timeText(endMs)}`}</span>
+              <Badge tone={tones[phase]}>{phase}</Badge>
+            </a>
+          );
+        })}
+      </nav>
+    </>
   );
 }
 
