@@ -23,7 +23,6 @@ export {
   type ArchivedImages,
   archivedImages,
   archiveOfImage,
-  storeWholeArchive,
 } from './image-build/export-archive.driver.ts';
 export {
   type ArchiveInput,

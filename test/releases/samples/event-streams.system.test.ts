@@ -1,5 +1,4 @@
 /** @needs nats-server, kubectl */
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { UserProject } from '../../../tools/pack/user-project.ts';
@@ -11,8 +10,6 @@ import { openSample } from './open-sample.ts';
 
 jest.setTimeout(400_000);
 
-const versions: Record<string, string> = { a5dd8dab: '0.3.0', '320aacd4': '0.4.0' };
-
 let session: Session;
 afterEach(() => session.orrery('down port').finally(() => session.close()));
 
@@ -22,12 +19,6 @@ it.each(releases.filter((release) => isSince(release, eventsRelease)))(
     session = openSample(release);
     const project = new UserProject(join(session.directory, 'project'));
     await project.installOrrery();
-    // The command must not refuse a project whose package has the release's version.
-    const manifest = join(project.folder, 'node_modules/orrery/package.json');
-    writeFileSync(
-      manifest,
-      JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), version: versions[release] }),
-    );
     const cluster = new EventCluster(session);
     await cluster.up(installServices(project));
     expect(await cluster.tonsIn('cargo')).toEqual([11, 99, 12]);

@@ -1,5 +1,4 @@
 import { createWriteStream } from 'node:fs';
-import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
@@ -7,7 +6,7 @@ import { streamedMember, writeTar } from '@orrery/runtime/tar';
 import { ArchiveSource } from '../images/archive-source.driver.ts';
 import { type Descriptor, findLoadedManifest, mediaTypes } from '../images/image-manifest.ts';
 import type { Load } from '../images/loaded-image.driver.ts';
-import { fileNameOf, LoadedImages } from './loaded-images.driver.ts';
+import { LoadedImages } from './loaded-images.driver.ts';
 
 export interface ArchivedImages {
   readonly references: readonly string[];
@@ -30,12 +29,6 @@ export async function archivedImages(archivesFolder: string): Promise<ArchivedIm
             return work(join(draft, 'image.tar'));
           }),
   }));
-}
-
-/** For the running nodes of an earlier release, which read only whole archives. */
-export async function storeWholeArchive(reference: string, archivesFolder: string): Promise<void> {
-  const newest = (await archivedImages(archivesFolder)).findLast(({ references }) => references.includes(reference));
-  await newest?.withArchive((path) => rename(path, join(archivesFolder, `${fileNameOf(reference)}.tar`)));
 }
 
 /** The newest load of one name, as an archive that is made while it is read. */

@@ -10,7 +10,7 @@ import { beginCommand } from './verbs/own-commands.driver.ts';
 /** After this, `orrery down` deals with services that do not stop, and kills this launcher too. */
 const stopTimeout: Milliseconds = 30_000;
 
-/** The response to `/leave/wait`. Release 0.4.0 responds with an empty object, before it has stopped anything. */
+/** The response to `/leave/wait`. */
 export interface DepartureReport {
   /** The host's data directory. */
   readonly data: string;

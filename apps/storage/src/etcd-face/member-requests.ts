@@ -3,7 +3,6 @@ import { storagev1 } from '@orrery/proto';
 import type { etcdserverpb } from '@orrery/proto/etcd';
 import type { Random } from '@orrery/runtime';
 import type { RequestExecutor } from '../request-executor/request-executor.ts';
-import { revisionOfChange } from '../state-machine/storage-result.ts';
 import { statusOf } from './translation/error-status.ts';
 import { anyLeaseId, identifierOf } from './translation/identifiers.ts';
 
@@ -44,8 +43,7 @@ export class MemberRequests {
     if (result?.$case === 'error') throw this.#failure(result.value);
     if (result?.$case !== operation.$case) throw new Error(`${operation.$case} was answered by ${result?.$case}`);
     const { value } = result as unknown as { value: ResultOf<Case> };
-    // A leader from before 0.5.0 reports the revision of a transaction only in its result.
-    return { value, header: this.header(revisionOfChange(result) ?? header?.revision ?? 0, header?.term ?? 0) };
+    return { value, header: this.header(header?.revision ?? 0, header?.term ?? 0) };
   }
 
   #failure(error: storagev1.Error): GrpcError {

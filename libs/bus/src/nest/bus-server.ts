@@ -1,6 +1,5 @@
 import { type CustomTransportStrategy, type MessageHandler, Server } from '@nestjs/microservices';
 import type { Bus, Message, Subscription } from '../bus.ts';
-import type { PlainHandler, PlainHandlers } from '../streams/plain-handlers.ts';
 import { type Subjects, subjectToken } from '../subjects.ts';
 import { BUS_TRANSPORT, type BusContext, type BusPatternOptions } from './bus-patterns.ts';
 
@@ -20,7 +19,8 @@ export class BusServer extends Server implements CustomTransportStrategy {
   private isClosed = false;
   private isListening = false;
   private hasLeftQueues = false;
-  private plainHandlers: PlainHandlers | undefined;
+  /** Set before `listen`: serves the methods that a subclass has kept for itself. */
+  protected serveOthers: (() => Promise<Subscription>) | undefined;
 
   /** `names`: what `{name}` in the subjects of handlers stands for. */
   constructor(
@@ -36,11 +36,6 @@ export class BusServer extends Server implements CustomTransportStrategy {
   override addHandler(pattern: string, handler: BusHandler, isEvent?: boolean, options: BusPatternOptions = {}): void {
     super.addHandler(pattern, handler, isEvent, options);
     if (options.whileStarting) this.serve(pattern, handler);
-  }
-
-  /** Before `listen`: leaves the methods with Nest's own decorators to `serve`. */
-  delegate(serve: PlainHandlers): void {
-    this.plainHandlers = serve;
   }
 
   /** Calls back when all subjects are served. */
@@ -81,16 +76,10 @@ export class BusServer extends Server implements CustomTransportStrategy {
 
   private async serveAll(): Promise<void> {
     this.isListening = true;
-    const plain = new Map<string, PlainHandler>();
-    for (const [pattern, handler] of this.messageHandlers) {
-      const call = async (message: unknown, context: object) =>
-        lastOf(this.transformToObservable(await handler(message, context)));
-      if (this.plainHandlers && !handler.extras?.kind)
-        plain.set(pattern, { isEvent: handler.isEventHandler === true, call });
-      else if (!handler.extras?.whileStarting) this.serve(pattern, handler);
-    }
-    if (this.plainHandlers)
-      this.served = [...this.served, { queue: undefined, subscription: this.unlessClosed(this.plainHandlers(plain)) }];
+    for (const [pattern, handler] of this.messageHandlers)
+      if (!handler.extras?.whileStarting) this.serve(pattern, handler);
+    if (this.serveOthers)
+      this.served = [...this.served, { queue: undefined, subscription: this.unlessClosed(this.serveOthers()) }];
     await Promise.all(this.served.map(({ subscription }) => subscription));
   }
 

@@ -1,6 +1,6 @@
 import type { MessageHandler } from '@nestjs/microservices';
 import { isObservable } from 'rxjs';
-import type { HandlerFailure, PatternHandler, PlainHandler } from '../streams/plain-handlers.ts';
+import type { HandlerFailure, PatternHandler } from '../streams/plain-handlers.ts';
 import { unfilteredCalls } from './bus-error-filter.ts';
 
 type Arguments = Parameters<MessageHandler>;
@@ -10,7 +10,7 @@ type OnValue = (value: unknown) => void;
  * Runs the methods of one pattern side by side, and waits for each. Nest's own chain is a `forkJoin`, which in some versions completes with the first
  * empty Observable: the event would be acknowledged before the other methods have handled it.
  */
-export class HandlerGroup implements PatternHandler, PlainHandler {
+export class HandlerGroup implements PatternHandler {
   isOptional = true;
   private members: { readonly name: string; readonly handler: MessageHandler }[] = [];
   /** By context: what a handler passes down Nest's chain, so that the methods share their request-scoped providers. */
@@ -44,15 +44,6 @@ export class HandlerGroup implements PatternHandler, PlainHandler {
       await Promise.allSettled([started]);
     }
     return (await Promise.all(outcomes)).find(Boolean);
-  }
-
-  async call(message: unknown, context: object): Promise<unknown> {
-    let last: unknown;
-    const failure = await this.run(message, context, (value) => {
-      last = value;
-    });
-    if (failure) throw failure.error;
-    return last;
   }
 }
 

@@ -16,15 +16,12 @@ export class InstanceBusServer extends BusServer {
   private streams: readonly string[] = [];
   private isDelegating = false;
 
-  override delegate(serve: PlainHandlers): void {
+  /** Before `listen`: leaves the methods with Nest's own decorators to `serve`. */
+  delegate(serve: PlainHandlers): void {
     this.isDelegating = true;
     // Nest then adds the handlers of all transports.
     Object.assign(this, { transportId: undefined });
-    super.delegate(() => {
-      const all = [...this.groups.values()];
-      const required = all.filter(({ isOptional }) => !isOptional);
-      return serve(new Map(required.map((one) => [this.normalizePattern(one.pattern as string), one])), all);
-    });
+    this.serveOthers = () => serve(undefined, [...this.groups.values()]);
   }
 
   /** Before `listen`: learns the handlers' names and transports, and logs those that Nest would skip silently. */

@@ -18,7 +18,7 @@ export interface ConsumerReport extends HandlerActivity, Pick<ConsumerState, 'de
   readonly problems: readonly string[];
 }
 
-/** By stream. A service that was built with release 0.3 leaves its handlers `unreported`. */
+/** By stream. `unreported`: the instance runs, but has sent no readable report. */
 export type InstanceActivity = ReadonlyMap<string, HandlerActivity> | 'unreported' | 'down';
 
 /** So many different events have failed in a row that the handler is suspect, and not an event. */

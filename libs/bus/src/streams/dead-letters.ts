@@ -65,6 +65,6 @@ export async function* replayDeadLetters(
 }
 
 function whyUnanswered(service: string, error: unknown): string {
-  if (error instanceof NoResponderError) return `${service} is not running, or was built with Orrery 0.3`;
+  if (error instanceof NoResponderError) return `${service} is not running`;
   return error instanceof RequestTimeoutError ? `${service} has not handled it in time` : errorMessage(error);
 }

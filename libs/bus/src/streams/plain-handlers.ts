@@ -1,12 +1,5 @@
 import type { Subscription } from '../bus.ts';
 
-/** A method with Nest's own `@EventPattern` or `@MessagePattern`, behind its guards, pipes and interceptors. */
-export interface PlainHandler {
-  readonly isEvent: boolean;
-  /** Resolves with its last value. */
-  call(message: unknown, context: object): Promise<unknown>;
-}
-
 export interface HandlerFailure {
   readonly error: unknown;
   /** `error` is what an exception filter made of the exception. */
@@ -26,11 +19,8 @@ export interface PatternHandler {
   run(message: unknown, context: object, onValue?: (value: unknown) => void): Promise<HandlerFailure | undefined>;
 }
 
-/** Serves such methods once the application has started. Services built with Orrery 0.3 read only the first argument. */
-export type PlainHandlers = (
-  handlers: ReadonlyMap<string, PlainHandler>,
-  all?: readonly PatternHandler[],
-) => Promise<Subscription>;
+/** Serves the methods with Nest's own decorators once the application has started. The service's own package implements it, so the arguments keep their places. */
+export type PlainHandlers = (reserved: undefined, handlers: readonly PatternHandler[]) => Promise<Subscription>;
 
 /** Injects a function that takes `PlainHandlers`. Global, because a user's package has its own copy of this library. */
 export const PLAIN_HANDLERS = Symbol.for('orrery.plainHandlers');

@@ -70,7 +70,7 @@ export function messageClient({ microservices }: OwnNest, roles: MessageRoles, c
   function prepare(packet: Packet, signal: AbortSignal | undefined) {
     const [pattern, [request, response]] = requestFor(packet.pattern);
     const { data, headers } = recordOf(nest, packet.data);
-    // Even empty metadata tells the responder that this caller reads Nest's errors.
+    // Even empty metadata tells a responder of release 0.5.0 that this caller reads Nest's errors.
     const options = { signal, timeoutMs, group: pattern, metadata: packedHeaders(headers, packet.metadata) ?? '' };
     return { subject: requestSubject(cluster, pattern), data: request.encode(data).finish(), options, response };
   }

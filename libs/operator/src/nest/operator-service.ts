@@ -93,7 +93,7 @@ function messagesModules(name: string, roles: MessageRoles, config: unknown, con
   const useFactory = (delegate: (serve: PlainHandlers) => void) => {
     const consumers = new EventConsumers(name, roles, context);
     const server = new MessageServer(name, roles, context, consumers);
-    delegate((_, handlers = []) => server.serve(handlers));
+    delegate((_, handlers) => server.serve(handlers));
     return consumers;
   };
   const providers = [...shared, { provide: EventConsumers, inject: [PLAIN_HANDLERS], useFactory }];

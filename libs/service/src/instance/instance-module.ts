@@ -1,7 +1,7 @@
 import type { DynamicModule } from '@nestjs/common';
 import { APP_FILTER, type ModulesContainer } from '@nestjs/core';
 import { PLAIN_HANDLERS } from '@orrery/bus';
-import { BusErrorFilter, BusServer } from '@orrery/bus/nest';
+import { BusErrorFilter, BusServer, type InstanceBusServer } from '@orrery/bus/nest';
 import type { Logger } from '@orrery/runtime';
 import { FaultSeams } from '../faults/fault-seams.ts';
 import { InstanceOrders } from './instance-orders.ts';
@@ -13,7 +13,7 @@ class InstanceModule {}
 /** A service's own module, and what every instance has beside it. Its providers can have the `BusServer` injected. */
 export function instanceModule(
   service: DynamicModule,
-  server: BusServer,
+  server: InstanceBusServer,
   facts: InstanceFacts,
   logger: Logger,
   seams: FaultSeams,

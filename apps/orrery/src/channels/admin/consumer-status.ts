@@ -1,7 +1,6 @@
 import type { ConsumerReport } from '@orrery/bus';
 import { errorMessage, type Milliseconds, plain } from '@orrery/runtime';
 import { askAdmin } from './admin-socket.driver.ts';
-import { UnknownVerbError } from './verb-requests.ts';
 
 export interface ConsumerStatus {
   readonly consumers: readonly ConsumerReport[];
@@ -22,7 +21,6 @@ export async function consumerStatus(adminSocket: string, timeoutMs: Millisecond
     const ofConsumers = consumers.flatMap(({ problems }) => problems.map((text) => plain(text)));
     return { consumers, problems: [...unreadable, ...ofConsumers], unreadable };
   } catch (error) {
-    const problems = error instanceof UnknownVerbError ? [] : [`Events were not checked: ${errorMessage(error)}.`];
-    return { consumers: [], problems, unreadable: [] };
+    return { consumers: [], problems: [`Events were not checked: ${errorMessage(error)}.`], unreadable: [] };
   }
 }

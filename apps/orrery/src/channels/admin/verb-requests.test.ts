@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { AdminError, failureOf, ifUnknown, pathOf, UnknownVerbError } from './verb-requests.ts';
+import { AdminError, failureOf, pathOf, tooOldMessage, UnknownVerbError } from './verb-requests.ts';
 
 it('sends the paths that released launchers serve', () => {
   expect(pathOf(['status'])).toBe('/status');
@@ -9,12 +9,11 @@ it('sends the paths that released launchers serve', () => {
   expect(pathOf(['servers', { kind: 'report' }])).toBe('/servers/%7B%22kind%22%3A%22report%22%7D');
 });
 
-it('tells an unknown verb from a failure, also for a launcher that sends both with status 500', () => {
+it('tells an unknown verb from a failure, and from a launcher that is too old', () => {
   expect(failureOf(['now'], 404, 'anything')).toBeInstanceOf(UnknownVerbError);
-  expect(failureOf(['now'], 500, 'there is no /now here')).toBeInstanceOf(UnknownVerbError);
+  expect(failureOf(['now'], 500, 'there is no /now here').message).toBe(tooOldMessage);
   const failure = failureOf(['now'], 500, 'the cluster has not been started');
   expect(failure).toEqual(new AdminError('the cluster has not been started'));
-  expect(() => ifUnknown(0)(failure)).toThrow(failure);
 });
 
 it('does not repeat the arguments of an unknown verb, which may have credentials', () => {

@@ -26,15 +26,19 @@ export function pathOf(request: VerbRequest): string {
   return request.map((word) => `/${encodeURIComponent(textOf(word))}`).join('');
 }
 
-/** The message of status 404. Releases up to 0.4.0 send it with status 500, and their commands look for it. */
+/** The message of status 404. Releases before 0.5.0 send it with status 500. */
 export const unknownVerbMessage = (path: string): string => `there is no ${path} here`;
+
+export const tooOldMessage =
+  'the cluster runs a release before 0.5.0, which this command cannot manage or upgrade while it runs; stop it with orrery down, and start it with orrery up';
 
 /** For a response with another status than 200. */
 export function failureOf(request: VerbRequest, status: number | undefined, message: string | undefined): AdminError {
-  if (status === 404 || message === unknownVerbMessage(pathOf(request)))
+  if (status === 404)
     return new UnknownVerbError(
       `the cluster runs an earlier release, without "${request[0]}"; run orrery upgrade first`,
     );
+  if (message === unknownVerbMessage(pathOf(request))) return new AdminError(tooOldMessage);
   return new AdminError(message ?? `the launcher responded with ${status}`);
 }
 

@@ -5,7 +5,7 @@ export function serverNameOf(clusterId: string | undefined): string | undefined 
   return clusterId && `${clusterId}${domain}`;
 }
 
-/** False for a client that names no cluster, as release 0.4.0 does. */
+/** False for a client that names no cluster, such as a host that is joining. */
 export function isOtherCluster(serverName: string | false | null, ownId: string | undefined): boolean {
   return typeof serverName === 'string' && serverName.endsWith(domain) && serverName !== serverNameOf(ownId);
 }

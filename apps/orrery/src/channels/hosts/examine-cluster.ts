@@ -1,9 +1,7 @@
 import { type ClusterLayout, withLeaderCheck } from '@orrery/cluster/basics';
 import { type ExaminedHost, isNote, judgeServices, type ServiceProblem } from '@orrery/diagnosis/basics';
 import { errorMessage, SystemClock } from '@orrery/runtime';
-import { fullDisks } from '../../data-directory/free-space.driver.ts';
 import { AdminTimeoutError, askAdmin } from '../admin/admin-socket.driver.ts';
-import { ifUnknown } from '../admin/verb-requests.ts';
 import { ClusterHosts } from './cluster-hosts.driver.ts';
 import { type HostReport, surveyHost, withLosses } from './host-survey.ts';
 import type { OtherHost } from './other-host.driver.ts';
@@ -63,12 +61,11 @@ export async function examineHosts(
   return all.map((host) => ({ ...host, instances: host.instances.map((one) => checked.get(one.instance) ?? one) }));
 }
 
-async function examineOwn({ root, adminSocket }: ClusterLayout) {
+async function examineOwn({ adminSocket }: ClusterLayout) {
   try {
-    const report = await askAdmin(adminSocket, ['host', 'examined'], timeoutMs).catch(ifUnknown(undefined));
-    const units = report?.units ?? [...(await askAdmin(adminSocket, ['status'], timeoutMs)), ...fullDisks(root)];
+    const report = await askAdmin(adminSocket, ['host', 'examined'], timeoutMs);
     // A launcher may have been started with another clock than this command.
-    return { report, instances: units.map(withLosses), clockOffsetMs: report && offsetOf(report) };
+    return { report, instances: report.units.map(withLosses), clockOffsetMs: offsetOf(report) };
   } catch (error) {
     return { instances: [], trouble: { message: errorMessage(error), isUp: error instanceof AdminTimeoutError } };
   }
@@ -93,6 +90,6 @@ async function examineOther(host: OtherHost) {
   };
 }
 
-function offsetOf({ nowMs }: HostReport): number | undefined {
-  return typeof nowMs === 'number' ? nowMs - clock.now() : undefined;
+function offsetOf({ nowMs }: HostReport): number {
+  return nowMs - clock.now();
 }

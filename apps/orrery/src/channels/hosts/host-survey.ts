@@ -12,8 +12,8 @@ const usualTimeoutMs = 5_000;
 /** The launcher's verb `host`. */
 export interface HostReport {
   readonly units: readonly ExaminedUnit[];
-  /** By the host's clock, at the end. Absent up to 0.4.0. */
-  readonly nowMs?: number;
+  /** By the host's clock, at the end. */
+  readonly nowMs: number;
   readonly build: Build;
   /** Each service is a process of its own. */
   readonly processes: boolean;
@@ -21,7 +21,7 @@ export interface HostReport {
   readonly isStarted: boolean;
   /** Of a server. */
   readonly kubernetesVersion?: string | undefined;
-  /** Of a server's specification, by field, where it was examined. Absent up to 0.4.0. */
+  /** Of a server's specification, by field, where it was examined. */
   readonly fieldDigests?: Readonly<Record<string, string>> | undefined;
 }
 

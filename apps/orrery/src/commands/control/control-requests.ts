@@ -1,4 +1,4 @@
-import { codeOf, isAlreadyExists } from '@orrery/api/objects';
+import { codeOf } from '@orrery/api/objects';
 import type { Call } from '../../command-line/command.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { table } from '../../terminal/table.ts';
@@ -38,21 +38,8 @@ export async function settle({ values, terminal }: Call<typeof settleFlags>): Pr
 }
 
 export async function save({ values, operands: [name], terminal }: Call<typeof saveFlags>): Promise<void> {
-  const cluster = chosenCluster(values);
-  const create = (replace?: true) =>
-    runControl(terminal, cluster, 'POST', 'snapshots', {
-      name,
-      spec: { replace, volumes: values.volumes || undefined, timeout: values.timeout },
-    });
-  const { status } = await create(values.force || undefined).catch(async (error: unknown) => {
-    if (!values.force || codeOf(error) !== 400) throw error;
-    // A launcher of an earlier release rejects `replace`. Any other bad request fails again here.
-    return create().catch(async (second: unknown) => {
-      if (!isAlreadyExists(second)) throw second;
-      await sendControl(cluster, 'DELETE', 'snapshots', { name });
-      return create();
-    });
-  });
+  const spec = { replace: values.force || undefined, volumes: values.volumes || undefined, timeout: values.timeout };
+  const { status } = await runControl(terminal, chosenCluster(values), 'POST', 'snapshots', { name, spec });
   printRemarks(terminal, status);
   terminal.result(
     { name, ...status },

@@ -1,6 +1,5 @@
 import { plain } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
-import { ifUnknown } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import type { MappingReport, MappingRequest, ReportedMapping } from '../../launcher/local-binaries.ts';
 import { quoted } from '../../terminal/quoted.ts';
@@ -56,7 +55,7 @@ function commandText({ command }: ReportedMapping): string {
 const changeTimeoutMs = 120_000;
 
 export function currentMappings(adminSocket: string): Promise<MappingReport> {
-  return askAdmin(adminSocket, ['mappings', {}], responseTimeoutMs).catch(ifUnknown({ mappings: [] }));
+  return askAdmin(adminSocket, ['mappings', {}], responseTimeoutMs);
 }
 
 /** Throws as `askAdmin` does. */

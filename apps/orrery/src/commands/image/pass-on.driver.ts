@@ -1,5 +1,4 @@
 import { clusterLayout } from '@orrery/cluster/basics';
-import { storeWholeArchive } from '@orrery/container-runtime';
 import { errorMessage, plain } from '@orrery/runtime';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { fullDiskIn } from '../../data-directory/free-space.driver.ts';
@@ -25,10 +24,7 @@ async function passToOwnNodes(root: string, references: readonly string[], termi
   if (runtimeSocket) return loadImages(runtimeSocket, archives, references).then(() => []);
   const nodes = await runningNodes(adminSocket);
   const failures: string[] = [];
-  for (const reference of references) {
-    if (nodes === 'earlierRelease') await storeWholeArchive(reference, archives);
-    else failures.push(...(await unpackOn(nodes ?? [], adminSocket, reference, terminal)));
-  }
+  for (const reference of references) failures.push(...(await unpackOn(nodes ?? [], adminSocket, reference, terminal)));
   return failures;
 }
 

@@ -133,7 +133,7 @@ async function untilGranted(
 function explainClosedPort(cause: unknown): never {
   if (!(cause instanceof NotRunningError)) throw cause;
   throw new JoinError(
-    `${cause.message}; open TCP port ${hostApiPort} in its firewall. It must be a server, not a load balancer, and an earlier release needs orrery upgrade first`,
+    `${cause.message}; open TCP port ${hostApiPort} in its firewall. It must be a server, not a load balancer`,
     { cause },
   );
 }

@@ -10,12 +10,6 @@ import { readRecord } from '../../data-directory/record-file.driver.ts';
 import type { HostCleanup } from '../../launcher/servers/server-requests.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-const unknownCauses = {
-  unreachable: 'it does not respond',
-  unreported:
-    'release 0.4.0 does not report that, and cannot delete a data directory without a name; install this release there first',
-};
-
 export async function removeHost({
   values,
   operands: [node = ''],
@@ -35,7 +29,7 @@ export async function removeHost({
   );
   if (cleanup.state === 'unknown')
     terminal.warn(
-      `${node} may still have containers and mounted volumes, so do not delete its data directory with rm: ${unknownCauses[cleanup.cause]}`,
+      `${node} may still have containers and mounted volumes, so do not delete its data directory with rm: it does not respond`,
     );
   if (readRecord(root).server?.list.servers.length === 2)
     terminal.warn('two servers tolerate no failure; join a third');
@@ -46,12 +40,9 @@ export async function removeHost({
 }
 
 async function followRemoval(adminSocket: string, node: string, terminal: Terminal): Promise<HostCleanup> {
-  let isRemoved = false;
   for await (const line of followAdmin(adminSocket, ['servers', { kind: 'remove', node }])) {
-    if (line === null) isRemoved = true;
-    else if (typeof line === 'string') terminal.note(line);
-    else return line;
+    if (typeof line === 'string') terminal.note(line);
+    else if (line) return line;
   }
-  if (isRemoved) return { state: 'unknown', cause: 'unreported' };
   throw new AdminError(`this server stopped before ${node} was removed; repeat the command`);
 }

@@ -43,10 +43,3 @@ it('an edited file counts at once if the API server reloads it, and otherwise fr
     'encryptionProviderConfig',
   ]);
 });
-
-it('a server of an earlier release is named for its version alone', () => {
-  const earlier = { node: 'b', report: { build: { version: '0.4.0', commit: 'unknown' } } };
-  expect(sentences(server('a', { controllers: ['*'] }), earlier)).toEqual([
-    'The server b runs Orrery 0.4.0, unlike a with 0.5.0',
-  ]);
-});

@@ -24,7 +24,7 @@ const subjects: Readonly<Record<string, readonly SpecField[]>> = {
 };
 const specCure = 'orrery upgrade --all-hosts --config FILE gives all servers one specification';
 
-/** What each server has that most others have not. In a tie the first server counts as right. Servers of release 0.4.0 report only their versions. */
+/** What each server has that most others have not. In a tie the first server counts as right. */
 export function serverDifferences(servers: readonly ComparedServer[]): Difference[] {
   const versions = [
     ...outliers(servers, ({ build }) => buildText(build)).map((one) => versionOf('Orrery', one, '')),

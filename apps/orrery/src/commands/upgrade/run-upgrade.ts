@@ -1,8 +1,6 @@
 import { resolve } from 'node:path';
-import { isWithinSkew, VersionSkewError } from '@orrery/bus';
 import { UsageError } from '@orrery/cluster/basics';
 import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
-import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { findElsewhere } from '../../channels/hosts/host-survey.ts';
 import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/option-values.ts';
@@ -13,7 +11,7 @@ import { ownInstallation, type Replacement } from '../../launcher/instance-build
 import type { SharedSpec } from '../../launcher/servers/shared-spec.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { upgrade } from './upgrade-command.driver.ts';
+import { upgradableRelease, upgrade } from './upgrade-command.driver.ts';
 import type { upgradeFlags } from './upgrade-flags.ts';
 import { guardQuorum, reportOtherBuilds, requireEqualServers, upgradeOtherHosts } from './upgrade-hosts.ts';
 import { upgradeKubernetes } from './upgrade-kubernetes.driver.ts';
@@ -26,6 +24,8 @@ export async function runUpgrade({ values, operands, terminal }: Call<typeof upg
   const { instance, 'kubernetes-version': version, 'all-hosts': isForAll, config } = values;
   if (config !== undefined && (instance ?? version) !== undefined)
     throw new UsageError('--config excludes --instance and --kubernetes-version');
+  // Before anything is written.
+  if (await isRunning(cluster.adminSocket)) await upgradableRelease(cluster, timeoutMs);
   if (instance !== undefined) {
     if (isForAll || version !== undefined)
       throw new UsageError('--instance excludes --all-hosts and --kubernetes-version');
@@ -60,8 +60,6 @@ async function upgradeInstance(
     throw new UpgradeError(
       `${instance} is not on this host; install the build on ${other.host.node}, and run this command there`,
     );
-  const version = String(await askAdmin(adminSocket, ['protocol-version'], responseTimeoutMs));
-  if (!isWithinSkew(version)) throw new VersionSkewError(`the cluster in ${root}`, version);
   if (/^storage-\d+$/.test(instance)) await guardQuorum(root, terminal);
   const replacement: Replacement = { ...ownInstallation, instance, timeoutMs: Math.min(timeoutMs, startTimeoutMaxMs) };
   await askAdmin(adminSocket, ['replace', replacement], replacement.timeoutMs + startTimeoutMaxMs);

@@ -1,8 +1,8 @@
 import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
-import { flagsOfSpec, ProcessRecords, processFacts } from '@orrery/cluster/basics';
+import { flagsOfSpec, ProcessRecords } from '@orrery/cluster/basics';
 import { withoutAbsentApis } from '@orrery/cluster/runtime-config';
 import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
-import { ifUnknown } from '../../channels/admin/verb-requests.ts';
+import { tooOldMessage } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import type { NextStart, StoredOptions } from '../../data-directory/cluster-record.ts';
 import { whileLocked } from '../../data-directory/folder-lock.driver.ts';
@@ -10,16 +10,16 @@ import { explainingDenial } from '../../data-directory/folder-owner.driver.ts';
 import { fullDiskIn } from '../../data-directory/free-space.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
-import { launcherFolder } from '../../data-directory/released-files.driver.ts';
 import { checkFormat, storedRelease } from '../../data-directory/stored-spec.driver.ts';
 import { launch, StartError } from '../../drivers/native/launch.driver.ts';
-import { withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { buildText, ownBuild } from '../../host/own-build.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { nodeSpecOf } from '../../options/join-flags.ts';
 import { specOf, type UpOptions } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { guardQuorum } from './upgrade-hosts.ts';
+
+const upgradableVersionMin = '0.5.0';
 
 /** Has this version run the cluster that another one runs, with the same options. Containers run on. Throws `UpgradeError` and `VersionSkewError`. */
 export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {
@@ -36,16 +36,7 @@ export async function relaunch(cluster: Cluster, changes: Partial<UpOptions>, ti
     throw new UpgradeError(`no cluster runs from ${root}; orrery up starts a stopped one in this version`);
   }
   if (lifetime?.ephemeral) throw new UpgradeError('an ephemeral cluster is not upgraded; start a new one');
-  const responseMs = Math.min(responseTimeoutMs, timeoutMs);
-  const from = await askAdmin(adminSocket, ['protocol-version'], responseMs).catch(ifUnknown(1));
-  if (!isWithinSkew(String(from))) throw new VersionSkewError(`the cluster in ${root}`, String(from));
-  if (from > PROTOCOL_VERSION) {
-    throw new UpgradeError(`the cluster in ${root} runs a later release than this one; there is no downgrade`);
-  }
-  // All releases without this verb have the same version.
-  const build = await askAdmin(adminSocket, ['build'], responseMs).catch(
-    ifUnknown({ version: '0.1.0', commit: 'unknown' }),
-  );
+  const { protocolVersion: from, build } = await upgradableRelease(cluster, timeoutMs);
   checkFormat(root);
   const records = ProcessRecords.of(root);
   await records.checkPermission().catch(explainingDenial(root));
@@ -54,11 +45,10 @@ export async function relaunch(cluster: Cluster, changes: Partial<UpOptions>, ti
     throw new UpgradeError(`the cluster was not started from ${root} on this host; run orrery down and orrery up`);
   checkRoom(root);
   await guardQuorum(root, terminal);
-  process.chdir(await launcherFolder(root));
 
   const begun = performance.now();
   // An interrupted upgrade may have stored its version and nothing else.
-  const next = nextStart({ ...options, ...storedRelease(root), ...changes }, processFacts(launcher)?.command ?? '');
+  const next = nextStart({ ...options, ...storedRelease(root), ...changes });
   const pid = await whileLocked(root, [launcher], async () => {
     // A worker's services stop with its launcher.
     if (next.isWorker) await records.end('launcher', 'SIGTERM');
@@ -74,18 +64,27 @@ export async function relaunch(cluster: Cluster, changes: Partial<UpOptions>, ti
   return { data: root, pid, from, to: PROTOCOL_VERSION, builds: { from: build, to: ownBuild }, seconds };
 }
 
+/** What the running launcher is. Throws `UpgradeError` and `VersionSkewError` unless this release can take over from it. */
+export async function upgradableRelease({ root, adminSocket }: Cluster, timeoutMs: number) {
+  const responseMs = Math.min(responseTimeoutMs, timeoutMs);
+  const protocolVersion = await askAdmin(adminSocket, ['protocol-version'], responseMs);
+  if (!isWithinSkew(String(protocolVersion)))
+    throw new VersionSkewError(`the cluster in ${root}`, String(protocolVersion));
+  if (protocolVersion > PROTOCOL_VERSION)
+    throw new UpgradeError(`the cluster in ${root} runs a later release than this one; there is no downgrade`);
+  const build = await askAdmin(adminSocket, ['build'], responseMs);
+  if (build.version.localeCompare(upgradableVersionMin, 'en', { numeric: true }) < 0)
+    throw new UpgradeError(tooOldMessage);
+  return { protocolVersion, build };
+}
+
 /** A cluster survives a full disk, but cannot start on one. Throws `UpgradeError`. */
 export function checkRoom(root: string): void {
   const problem = fullDiskIn(root);
   if (problem) throw new UpgradeError(`nothing was upgraded: ${problem}`);
 }
 
-/** Earlier releases have the owner, and a worker's address, only in the launcher's `command`. */
-function nextStart(options: StoredOptions, command: string): NextStart {
-  const nodeIps = options.nodeIps ?? / --node-ip=(\S+)/.exec(command)?.[1]?.split(',');
-  if (options.joined) return { isWorker: true, spec: nodeSpecOf(flagsOfSpec({ ...options, nodeIps })) };
-  const owner = options.owner ?? (Number(/ --owner=(\d+) --data /.exec(command)?.[1]) || undefined);
-  // The only trace of `--port 0` in options that were stored without a dashboard port.
-  const ports = options.controllerManagerPort === 0 && options.schedulerPort === 0 && withoutFixedPorts;
-  return { spec: specOf(withoutAbsentApis({ ...ports, ...options })), owner, takesOver: true };
+function nextStart(options: StoredOptions): NextStart {
+  if (options.joined) return { isWorker: true, spec: nodeSpecOf(flagsOfSpec(options)) };
+  return { spec: specOf(withoutAbsentApis(options)), owner: options.owner, takesOver: true };
 }

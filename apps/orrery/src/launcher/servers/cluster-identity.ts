@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { clusterIdOf, type ServerList } from '../../data-directory/server-list.ts';
 
-/** More changes than the lost servers can have made without the survivor. Those of release 0.4.0 then take its list for the newer. */
+/** More changes than the lost servers can have made without the survivor. */
 const generationJump = 1_000;
 
 export function isSameCluster(a: ServerList, b: ServerList): boolean {

@@ -16,7 +16,7 @@ const resizeTimeout: Milliseconds = 3_000;
 /** For a host's services to stop, and for the removal of its containers. */
 const departureTimeout: Milliseconds = 180_000;
 
-const unreachable: HostCleanup = { state: 'unknown', cause: 'unreachable' };
+const unreachable: HostCleanup = { state: 'unknown' };
 
 type OtherHost = Server | Pick<Server, 'node' | 'address'>;
 
@@ -116,7 +116,6 @@ export class MemberChange {
       if (await this.ask(host, ['now'])) throw new Error(`${host.node} is still stopping`);
     });
     const { data, leftovers } = report;
-    if (data === undefined) return { state: 'unknown', cause: 'unreported' };
     if (leftovers !== undefined) return { state: 'incomplete', data, leftovers };
     this.report(`${host.node} has stopped`);
     return { state: 'complete', data };

@@ -16,7 +16,7 @@ export type ServerRequest =
   /** Responds with an `AdminStream` of `RemovalLine`s. */
   | { readonly kind: 'remove'; readonly node: string };
 
-/** The steps, then `null` when the removal is complete, and then what the host has left. Release 0.4.0 neither sends nor reads past `null`. */
+/** The steps, and at the end what the host has left. Release 0.5.0 sends `null` between them. */
 export type RemovalLine = string | null | HostCleanup;
 
 export interface ServerReport {
@@ -35,7 +35,7 @@ export interface AdmissionRequest extends Applicant {
 export interface Admission {
   /** With the contents of its files. */
   readonly spec: ClusterSpec;
-  /** Where the admitting server has the files that it reloads. Absent up to 0.4.0. */
+  /** Where the admitting server has the files that it reloads. */
   readonly paths?: Partial<Record<SpecField, string>> | undefined;
   readonly warnings: readonly string[];
   /** Why the request has to be repeated later. */
@@ -64,7 +64,7 @@ export async function askServers(
     servers.map((server) => askAdmin(launcherOf(server, certificates, list), ['servers', request], peerTimeout)),
   );
   const reports = results.flatMap((result) => (result.status === 'fulfilled' ? (result.value as ServerReport) : []));
-  // Release 0.4.0 responds to every cluster.
+  // A list without an ID names no cluster to the servers.
   return reports.filter((report) => !list || isSameCluster(report.list, list));
 }
 
@@ -82,5 +82,5 @@ export type HostCleanup =
   /** `data` is its data directory. */
   | { readonly state: 'complete'; readonly data: string }
   | { readonly state: 'incomplete'; readonly data: string; readonly leftovers: string }
-  /** `unreported`: it has stopped, but its release does not say when the rest is done. */
-  | { readonly state: 'unknown'; readonly cause: 'unreachable' | 'unreported' };
+  /** It does not respond. */
+  | { readonly state: 'unknown' };

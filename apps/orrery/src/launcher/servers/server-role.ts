@@ -83,9 +83,7 @@ export class ServerRole implements Part {
     const { roster } = this;
     if (request.kind === 'remove')
       return new AdminStream<RemovalLine>(async ({ send, signal }) => {
-        const cleanup = await new MemberChange(roster, send, signal).remove(request.node);
-        send(null);
-        send(cleanup);
+        send(await new MemberChange(roster, send, signal).remove(request.node));
       });
     if (request.kind === 'adopt') await roster.adopt(request.list);
     return roster.report();

@@ -58,8 +58,8 @@ export const verbs = {
   }),
   'upgrade-outcome': ({ layout }) => outcomeOf(layout.root, 'upgrade'),
   replace: jsonVerb(({ launcher, host }, wanted: Replacement) => replaceInstance(launcher, host.timers, wanted)),
-  leave: async ({ layout, departure }, mode?: 'wait'): Promise<Partial<DepartureReport>> =>
-    mode === 'wait' ? departure.request() : beginCommand(layout.root, 'down').then(() => ({})),
+  leave: async ({ layout, departure }, mode?: 'wait'): Promise<DepartureReport | undefined> =>
+    mode === 'wait' ? departure.request() : beginCommand(layout.root, 'down').then(() => undefined),
 
   serve: ({ sessions }, service: string) => sessions.open(service),
   'serve-build': jsonVerb(({ sessions }, build: ServedBuild) => sessions.run(build)),

@@ -4,7 +4,6 @@ import {
   askAdmin,
   NotRunningError,
 } from '../../channels/admin/admin-socket.driver.ts';
-import { ifUnknown } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import type { OtherHost } from '../../channels/hosts/other-host.driver.ts';
 
@@ -22,10 +21,10 @@ export interface NodeImage {
 }
 
 /** The nodes with Orrery's real containers. `undefined` where no launcher responds to this user. */
-export function runningNodes(adminSocket: string): Promise<string[] | 'earlierRelease' | undefined> {
+export function runningNodes(adminSocket: string): Promise<string[] | undefined> {
   return ask<string[]>(adminSocket, { kind: 'nodes' }, responseTimeoutMs).catch((error: unknown) => {
     if ([NotRunningError, AdminAccessError, AdminTimeoutError].some((kind) => error instanceof kind)) return undefined;
-    return ifUnknown('earlierRelease' as const)(error);
+    throw error;
   });
 }
 
