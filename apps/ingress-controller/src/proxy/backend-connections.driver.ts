@@ -1,10 +1,11 @@
 import http from 'node:http';
 import http2 from 'node:http2';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import type { Endpoint } from '../references/endpoint-pools.ts';
-import { type Headers, withLengthLast } from '../routing/headers.ts';
+import { type Headers, withLengthLast, withRepeated } from '../routing/headers.ts';
+import { BackendSocket } from './backend-socket.driver.ts';
 
 /** One request to one endpoint. */
 export interface Call {
@@ -13,6 +14,8 @@ export interface Call {
   readonly headers: Headers;
   /** Not read before there is a connection, so that another endpoint can still have it. */
   readonly body: Readable | undefined;
+  /** For a client that waits for `100 Continue`: called when the endpoint wants the body. */
+  readonly onContinue: (() => void) | undefined;
   onAnswer(answer: Answer): void;
   onUpgrade(headers: Headers, socket: Socket): void;
   /** May come at any time and more than once. Without `isSent`, the endpoint has seen nothing of the request. */
@@ -35,15 +38,24 @@ export const headersMax = 2048;
 /** The address of a pod that is gone may not answer at all. */
 const connectTime: Milliseconds = 3_000;
 /** Under the five seconds after which many servers close an idle connection, perhaps just as a request is sent. */
-const idleTime: Milliseconds = 4_000;
+const sharedIdleTime: Milliseconds = 4_000;
+/** An endpoint that ignores `Expect` gets the body after this time, as from Go's client. */
+const continueTime: Milliseconds = 1_000;
+/** HTTP/1.1 allows any header to repeat, and Node's HTTP/2 would reject some. */
+export const anyRepeats = { strictSingleValueFields: false };
 
 /** Connections to endpoints, kept for further requests. Calls answer a function that gives them up. */
 export class BackendConnections {
-  private readonly agent = new http.Agent({ keepAlive: true, timeout: idleTime });
+  private readonly agent: http.Agent;
   private readonly sessions = new Map<string, http2.ClientHttp2Session>();
   private readonly sockets = new Set<Socket>();
 
-  constructor(private readonly timers: Timers) {
+  /** An `idleTime` of 0 keeps them until `close`. */
+  constructor(
+    private readonly timers: Timers,
+    private readonly idleTime = sharedIdleTime,
+  ) {
+    this.agent = new http.Agent({ keepAlive: true, timeout: idleTime });
     this.agent.createConnection = ({ host, port }) => this.connect({ host, port } as Endpoint);
   }
 
@@ -67,24 +79,25 @@ export class BackendConnections {
     let isSent = false;
     const send = () => {
       isSent = true;
-      sendBody(body, request);
+      this.sendBody(call, request);
     };
     request.on('socket', (socket) => (socket.connecting ? socket.once('connect', send) : send()));
     request.on('error', (error) => call.onFailure(error, isSent));
     request.on('response', (answer) => {
       answer.on('error', (error) => call.onFailure(error, true));
+      const received = withRepeated(answer.headers, answer.rawHeaders);
       // RFC 9112, section 6.3: the coding wins, and a proxy removes the length.
-      if (answer.headers['transfer-encoding'] !== undefined) delete answer.headers['content-length'];
+      if (received['transfer-encoding'] !== undefined) delete received['content-length'];
       call.onAnswer({
         status: answer.statusCode ?? 502,
-        headers: answer.headers,
+        headers: received,
         body: answer,
-        trailers: () => answer.trailers,
+        trailers: () => withRepeated(answer.trailers, answer.rawTrailers),
       });
     });
     request.on('upgrade', (answer, socket, rest) => {
       socket.unshift(rest);
-      call.onUpgrade(answer.headers, socket);
+      call.onUpgrade(withRepeated(answer.headers, answer.rawHeaders), socket);
     });
     return () => request.destroy();
   }
@@ -102,7 +115,7 @@ export class BackendConnections {
     let trailers: Headers = {};
     const send = () => {
       isSent = true;
-      sendBody(call.body, stream);
+      this.sendBody(call, stream);
     };
     if (stream.pending) stream.once('ready', send);
     else send();
@@ -110,15 +123,15 @@ export class BackendConnections {
     stream.on('close', () => {
       if (!isAnswered || stream.rstCode) call.onFailure(new Error('the stream was reset'), isSent);
     });
-    stream.on('trailers', (received) => {
-      trailers = received;
+    stream.on('trailers', (received, _flags, raw?: string[]) => {
+      trailers = withRepeated(received, raw);
     });
-    stream.on('response', (received, flags) => {
+    stream.on('response', (received, flags, raw?: string[]) => {
       isAnswered = true;
       const body = flags & http2.constants.NGHTTP2_FLAG_END_STREAM ? undefined : stream;
       call.onAnswer({
         status: received[':status'] ?? 502,
-        headers: received,
+        headers: withRepeated(received, raw),
         body,
         trailers: () => (stream.rstCode ? undefined : trailers),
       });
@@ -133,6 +146,26 @@ export class BackendConnections {
     for (const socket of this.sockets) socket.destroy();
   }
 
+  private sendBody({ body, onContinue }: Call, to: Writable): void {
+    if (!body) to.end();
+    else if (!onContinue) body.pipe(to);
+    else {
+      const send = () => {
+        timer.cancel();
+        to.off('continue', send).off('response', sendIfAccepted);
+        onContinue();
+        body.pipe(to);
+      };
+      // An endpoint may begin a successful response before it reads the body.
+      const sendIfAccepted = (head: { statusCode?: number; ':status'?: number }) =>
+        (head.statusCode ?? head[':status'] ?? 0) < 300 && send();
+      const timer = this.timers.after(continueTime, send);
+      to.on('continue', send)
+        .prependListener('response', sendIfAccepted)
+        .once('close', () => timer.cancel());
+    }
+  }
+
   private session(endpoint: Endpoint): http2.ClientHttp2Session {
     const key = `${endpoint.host} ${endpoint.port}`;
     const known = this.sessions.get(key);
@@ -141,19 +174,22 @@ export class BackendConnections {
       createConnection: () => this.connect(endpoint),
       settings: { enablePush: false },
       maxHeaderListPairs: headersMax,
+      ...anyRepeats,
     });
     const forget = () => this.sessions.get(key) === session && this.sessions.delete(key);
     // Streams get the session's error too, and open ones outlast its `close()`.
     session
       .on('error', forget)
       .on('close', forget)
-      .setTimeout(idleTime, () => session.close());
+      .setTimeout(this.idleTime, () => session.close());
     this.sessions.set(key, session);
     return session;
   }
 
   private connect(endpoint: Endpoint): Socket {
-    const socket = connect({ ...endpoint, noDelay: true, keepAlive: true, keepAliveInitialDelay: 15_000 });
+    const socket = new BackendSocket({ noDelay: true, keepAlive: true, keepAliveInitialDelay: 15_000 });
+    // Node writes a head with `Expect` in the default encoding.
+    socket.setDefaultEncoding('latin1').connect(endpoint);
     const timer = this.timers.after(connectTime, () => socket.destroy(new Error('no connection in time')));
     this.sockets.add(socket);
     socket.once('connect', () => timer.cancel());
@@ -162,9 +198,4 @@ export class BackendConnections {
       this.sockets.delete(socket);
     });
   }
-}
-
-function sendBody(body: Readable | undefined, to: Writable): void {
-  if (body) body.pipe(to);
-  else to.end();
 }

@@ -17,6 +17,8 @@ interface Client {
   readonly response: Response;
   /** The connection of a request that asks for another protocol. */
   readonly upgrading: Duplex | undefined;
+  /** It sends its body only after `100 Continue`. */
+  readonly expectsContinue: boolean;
 }
 
 const attemptsMax = 3;
@@ -45,7 +47,8 @@ export class Exchange {
     this.body = hasBody(client.request) ? client.request : undefined;
   }
 
-  start(pool: Pool | undefined): void {
+  /** `turn` chooses the first endpoint to try. Default: the pool's next one. */
+  start(pool: Pool | undefined, turn?: number): void {
     const { response, upgrading } = this.client;
     const { timeout } = this.onward.route;
     const timer =
@@ -60,12 +63,14 @@ export class Exchange {
     this.body?.on('aborted', () => this.end());
     if (pool?.isClosed) this.fail(502, "no NetworkPolicy allows the ingress controller to reach the service's pods");
     else if (!pool?.endpoints.length) this.fail(503, 'the service has no ready endpoint');
-    else this.attempt(pool, pool.turn++);
+    else this.attempt(pool, turn ?? pool.turn++);
   }
 
   private attempt(pool: Pool, turn: number): void {
-    const { request, upgrading } = this.client;
-    const { method, target, headers } = this.onward;
+    const { request, response, upgrading, expectsContinue } = this.client;
+    const { method, target } = this.onward;
+    const waits = expectsContinue && this.body !== undefined;
+    const headers = waits ? { ...this.onward.headers, expect: '100-continue' } : this.onward.headers;
     const endpoints = this.outliers?.usable(pool) ?? pool.endpoints;
     const endpoint = endpoints[turn % endpoints.length];
     if (!endpoint) return;
@@ -76,6 +81,7 @@ export class Exchange {
       target,
       headers: upgrade ? { ...headers, connection: 'Upgrade', upgrade } : headers,
       body: this.body,
+      onContinue: waits ? () => response.headersSent || response.writeContinue() : undefined,
       onAnswer: (received) => this.guarded(() => this.pass(received)),
       onUpgrade: (received, socket) => this.tunnel(received, socket, upgrade ? upgrading : undefined),
       onFailure: (error, isSent) => {

@@ -14,10 +14,11 @@ import { type Arrival, decide } from '../routing/decide.ts';
 import { requestHead } from '../routing/request-head.ts';
 import type { Listener } from '../routing/route.ts';
 import { RouteTable } from '../routing/route-table.ts';
-import { type BackendConnections, headerBytesMax, headersMax } from './backend-connections.driver.ts';
+import { anyRepeats, type BackendConnections, headerBytesMax, headersMax } from './backend-connections.driver.ts';
 import { answer, closeAfterWrites, Exchange, type Request, type Response } from './exchange.driver.ts';
 import { restored, serveNormalized } from './lenient-requests.driver.ts';
 import type { Outliers } from './outliers.ts';
+import { PrivateConnections } from './private-connections.driver.ts';
 import { clientClosed, type ProxyMetrics } from './proxy-metrics.ts';
 
 /** What all ports share. */
@@ -36,6 +37,8 @@ const connectionsMax = 10_000;
 const streamsMax = 256;
 /** A client's connection without a request is closed after this time. */
 const idleTime: Milliseconds = 75_000;
+/** How long an unwanted upload is still read, so that no reset drops the response before the client has it. */
+const lingerTime: Milliseconds = 5_000;
 const http2Preface = 'PRI ';
 /** An upload may take any time, its headers may not. */
 const limits = {
@@ -54,13 +57,16 @@ export class ProxyPort {
   private readonly http2Server = http2.createServer({
     settings: { maxConcurrentStreams: streamsMax },
     maxHeaderListPairs: headersMax,
+    ...anyRepeats,
   });
   private readonly sockets = new Set<Socket>();
+  private readonly privateConnections: PrivateConnections;
 
   constructor(
     private readonly place: Omit<Arrival, 'client'>,
     private readonly context: ProxyContext,
   ) {
+    this.privateConnections = new PrivateConnections(context.host.timers);
     const options = { ...limits, IncomingMessage: UpgradeAwareMessage };
     this.server = place.scheme === 'https' ? this.secureServer(options) : this.plainServer(options);
     this.server.maxConnections = connectionsMax;
@@ -79,8 +85,13 @@ export class ProxyPort {
         });
     });
     this.server.on('request', (request, response) => this.serve(restored(request), response));
+    this.server.on('checkContinue', (request, response) => {
+      this.lingerAtClose(request.socket);
+      this.serve(restored(request), response, undefined, true);
+    });
     this.server.on('upgrade', (request, socket, rest) => this.upgrade(restored(request), socket, rest));
     this.http2Server.on('request', (request, response) => this.serve(request, response));
+    this.http2Server.on('checkContinue', (request, response) => this.serve(request, response, undefined, true));
     this.http2Server.on('session', (session) => session.setTimeout(idleTime, () => session.close()));
   }
 
@@ -172,20 +183,33 @@ export class ProxyPort {
     this.serve(request, response, socket);
   }
 
-  private serve(request: Request, response: Response, upgrading?: Duplex): void {
+  /** Node closes the connection after a response without `100 Continue`, though the client may be sending its body without waiting. */
+  private lingerAtClose(socket: Socket): void {
+    socket.destroySoon = () =>
+      socket.end(() => {
+        const timer = this.context.host.timers.after(lingerTime, () => socket.destroy());
+        socket.once('close', () => timer.cancel());
+      });
+  }
+
+  private serve(request: Request, response: Response, upgrading?: Duplex, expectsContinue = false): void {
     const { host, pools, connections, metrics, outliers } = this.context;
-    const head = requestHead(request.method ?? 'GET', request.url ?? '', request.headers);
+    const head = requestHead(request.method ?? 'GET', request.url ?? '', request.headers, request.rawHeaders);
     const arrival = { scheme: this.place.scheme, port: this.place.port, client: request.socket.remoteAddress ?? '' };
     const decision = head
       ? decide(head, this.table.routeOf(head), arrival, host.random.next())
       : { status: 400, text: 'the host or the path is malformed' };
     const ended = metrics.begin('status' in decision ? undefined : decision.service);
     response.on('close', () => ended(statusSent(response)));
-    if ('status' in decision) answer(response, decision);
-    else
-      new Exchange({ request, response, upgrading }, decision, connections, host, outliers).start(
-        pools.of(decision.service),
-      );
+    if ('status' in decision) {
+      answer(response, decision);
+      return;
+    }
+    const pool = pools.of(decision.service);
+    const connection = ('stream' in request && request.stream.session) || request.socket;
+    const own = this.privateConnections.of(connection, decision.headers, pool);
+    const client = { request, response, upgrading, expectsContinue };
+    new Exchange(client, decision, own?.connections ?? connections, host, outliers).start(pool, own?.turn);
   }
 }
 

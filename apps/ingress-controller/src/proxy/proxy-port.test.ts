@@ -43,10 +43,15 @@ async function listening(server: net.Server): Promise<number> {
 const serving = (listener: http.RequestListener) => listening(http.createServer(listener));
 const echo = () => serving(async (request, response) => response.end(`${request.method} ${await text(request)}`));
 
-/** Each request tries `ports` from the first on. */
-async function proxyTo(ports: number[], scheme: 'http' | 'https' = 'http', outliers?: Outliers): Promise<ProxyPort> {
+/** By default, each request tries `ports` from the first on. */
+async function proxyTo(
+  ports: number[],
+  scheme: 'http' | 'https' = 'http',
+  outliers?: Outliers,
+  turn = () => 0,
+): Promise<ProxyPort> {
   const connections = new BackendConnections(host.timers);
-  const of = () => ({ endpoints: ports.map((port) => ({ host: loopback, port })), speaksHttp2: false, turn: 0 });
+  const of = () => ({ endpoints: ports.map((port) => ({ host: loopback, port })), speaksHttp2: false, turn: turn() });
   const proxy = new ProxyPort(
     { scheme, port: 80 },
     { host, outliers, connections, pools: { of }, metrics: new ProxyMetrics(registry, host.clock) },
@@ -211,6 +216,121 @@ it.each(['stream', 'connection'])('does not pass an upload as whole whose %s was
 it('keeps its connection to an endpoint for the next request', async () => {
   const proxy = await proxyTo([await serving(({ socket }, response) => response.end(String(socket.remotePort)))]);
   expect(await overHttp1(proxy)).toBe(await overHttp2(proxy));
+});
+
+describe('an endpoint that signs in its connection', () => {
+  const signingIn = () => {
+    const users = new WeakMap<net.Socket, string>();
+    return http.createServer(({ socket, headers: { authorization } }, response) => {
+      if (authorization) users.set(socket, authorization);
+      response.end(users.get(socket) ?? 'nobody');
+    });
+  };
+  const http1Client = ({ boundPort: port }: ProxyPort) => {
+    const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
+    const ask = async (headers = {}) =>
+      text((await once(http.get({ host: loopback, port, agent, headers }), 'response'))[0]);
+    return { ask, close: () => agent.destroy() };
+  };
+  const http2Client = ({ boundPort }: ProxyPort) => {
+    const session = http2.connect(`http://${loopback}:${boundPort}`);
+    return { ask: (headers = {}) => text(session.request(headers)), close: () => session.destroy() };
+  };
+
+  it.each([
+    ['NTLM', 'HTTP/1.1', http1Client],
+    ['negotiate', 'HTTP/2', http2Client],
+  ])('with %s serves only that client of %s as the user, until it leaves', async (scheme, _, clientOf) => {
+    const [server, user] = [signingIn(), `${scheme} jane`];
+    let turn = 0;
+    const proxy = await proxyTo(
+      [await listening(server), await listening(signingIn())],
+      'http',
+      undefined,
+      () => turn++,
+    );
+    const [jane, other] = [clientOf(proxy), clientOf(proxy)];
+    opened.unshift(jane, other);
+    const [[socket]] = await Promise.all([once(server, 'connection'), jane.ask({ authorization: user })]);
+    const seen = [];
+    for (const client of [other, other, jane, jane]) seen.push(await client.ask());
+    expect(seen).toEqual(['nobody', 'nobody', user, user]);
+    jane.close();
+    await once(socket, 'close');
+  });
+});
+
+describe('repeated headers', () => {
+  const lines = (name: string) => `${name}: a\r\n${name}: b\r\n`;
+  const response = `HTTP/1.1 401 Unauthorized\r\n${lines('www-authenticate')}${lines('etag')}\r\n`;
+
+  it('stay separate lines both ways', async () => {
+    const { seen, got } = await through(`GET / HTTP/1.1\r\n${lines('accept')}${lines('referer')}`, response);
+    expect(seen).toContain(lines('accept') + lines('referer'));
+    expect(got).toContain(lines('www-authenticate') + lines('etag'));
+  });
+
+  it('stay separate for a client of HTTP/2', async () => {
+    const { port, seen } = await scripted(response);
+    const [, , raw] = await once(streamTo(await proxyTo([port]), { accept: ['a', 'b'] }, true), 'response');
+    expect(seen()).toContain(lines('accept'));
+    expect(raw.join(' ')).toContain('www-authenticate a www-authenticate b etag a etag b');
+  });
+
+  it('stay separate for an endpoint of HTTP/2', async () => {
+    const server = http2.createServer(({ rawHeaders }, out) => {
+      const vary = rawHeaders.filter((_, at) => rawHeaders[at - 1] === 'accept');
+      out.writeHead(200, { vary }).end();
+    });
+    const call = streamTo(await proxyTo([await listening(server)]), { ...grpc, accept: ['a', 'b'] }, true);
+    expect((await once(call, 'response'))[2].join(' ')).toContain('vary a vary b');
+  });
+});
+
+describe('an upload', () => {
+  const head = (length: number, more = '') => `PUT / HTTP/1.1\r\nhost: a\r\ncontent-length: ${length}\r\n${more}\r\n`;
+  const expecting = 'expect: 100-continue\r\n';
+  const tooLarge = 'HTTP/1.1 413 Payload Too Large\r\ncontent-length: 0\r\nconnection: close\r\n\r\n';
+
+  it('with Expect gets the endpoint’s refusal instead of 100 Continue', async () => {
+    const { port, seen } = await scripted(tooLarge);
+    const proxy = await proxyTo([port]);
+    expect(await text(sending(proxy, head(5, `name: März\r\n${expecting}`)))).toMatch(/^HTTP\/1.1 413/);
+    expect(seen()).toMatch(/name: März\r\n.*expect: 100-continue/s);
+    const stream = streamTo(proxy, { ':method': 'PUT', expect: '100-continue' });
+    expect(await Promise.race([once(stream, 'continue'), once(stream, 'response')])).toContainEqual(
+      expect.objectContaining({ ':status': 413 }),
+    );
+  });
+
+  it.each([
+    ['asks for it', echo],
+    [
+      'ignores the header',
+      () =>
+        listening(
+          http.createServer().on('checkContinue', async (request, response) => {
+            await time.advance('1s');
+            response.end(`PUT ${await text(request)}`);
+          }),
+        ),
+    ],
+  ])('with Expect is sent to an endpoint that %s', async (_, endpoint) => {
+    const client = sending(await proxyTo([await endpoint()]), head(5, `${expecting}connection: close\r\n`));
+    expect(String(await once(client, 'data'))).toMatch(/^HTTP\/1.1 100/);
+    client.write('order');
+    expect(await text(client)).toMatch(/^HTTP\/1.1 200.*PUT order$/s);
+  });
+
+  it.each(['', expecting])('under way gets the response of an endpoint that closes at once (%j)', async (more) => {
+    const server = net.createServer((socket) =>
+      socket.once('data', () => socket.write(tooLarge, () => socket.destroy())),
+    );
+    const client = sending(await proxyTo([await listening(server)]), head(8 << 20, more)).pause();
+    await new Promise((resolve) => client.write(Buffer.alloc(8 << 20), resolve));
+    expect(String(await once(client.resume(), 'data'))).toMatch(/^HTTP\/1.1 413/);
+    client.destroy();
+  });
 });
 
 it.each(['nonsense', 'GET / HTTP/1.1\r\nhost: a/b', 'OPTIONS * HTTP/1.1\r\nhost: a'])('refuses %j', async (head) => {

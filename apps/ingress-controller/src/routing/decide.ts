@@ -1,4 +1,4 @@
-import { changeHeaders, endToEnd, type Headers } from './headers.ts';
+import { changeHeaders, endToEnd, type Headers, withRepeated } from './headers.ts';
 import type { RequestHead } from './request-head.ts';
 import type { Backend, Redirect, Rewrite, Route, ServicePortName } from './route.ts';
 
@@ -68,7 +68,7 @@ export function answerHeaders(received: Headers, { route, backend }: Onward): He
 
 /** What a client says of its own origin is replaced: backends trust these headers. */
 function forwardedHeaders(request: RequestHead, { client, scheme, port }: Arrival): Headers {
-  const headers = endToEnd(request.headers);
+  const headers = endToEnd(withRepeated(request.headers, request.rawHeaders));
   if (headers.forwarded !== undefined) delete headers.forwarded;
   headers['x-real-ip'] = client;
   headers['x-forwarded-for'] = client;

@@ -33,6 +33,23 @@ export function endToEnd(headers: Headers): Headers {
   return passed;
 }
 
+/** These have one line: RFC 9113, 8.2.3 joins the cookies, and the others say where a message goes and ends. */
+const singleLine = new Set(['cookie', 'host', 'content-length']);
+
+/** `headers` with a list for each name that has several lines in `raw`. Node joins such values with commas, or keeps only the first. */
+export function withRepeated(headers: Headers, raw: readonly string[] = []): Headers {
+  if (raw.length <= 2 * Object.keys(headers).length) return headers;
+  const lines = new Map<string, string[]>();
+  for (let at = 0; at < raw.length; at += 2) {
+    const [name, value] = [raw[at]?.toLowerCase() ?? '', raw[at + 1] ?? ''];
+    if (!lines.get(name)?.push(value)) lines.set(name, [value]);
+  }
+  const separate = { ...headers };
+  for (const [name, values] of lines)
+    if (values.length > 1 && Object.hasOwn(headers, name) && !singleLine.has(name)) separate[name] = values;
+  return separate;
+}
+
 /** For Node's HTTP/1 writer, which decodes a `Content-Disposition` as UTF-8 when it follows a `Content-Length`. */
 export function withLengthLast(headers: Headers): Headers {
   if (headers['content-disposition'] === undefined) return headers;
@@ -47,7 +64,8 @@ export function changeHeaders(headers: Headers, changes: HeaderChanges | undefin
   for (const added of changes.add ?? []) {
     const name = added.name.toLowerCase();
     const values = [Object.hasOwn(headers, name) ? (headers[name] ?? []) : [], added.value].flat();
-    headers[name] = name === 'set-cookie' ? values : values.join(name === 'cookie' ? '; ' : ',');
+    headers[name] =
+      name === 'set-cookie' || Array.isArray(headers[name]) ? values : values.join(name === 'cookie' ? '; ' : ',');
   }
 }
 

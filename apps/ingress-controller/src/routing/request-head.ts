@@ -10,20 +10,36 @@ export interface RequestHead {
   readonly path: string;
   /** With its `?`, or empty. */
   readonly search: string;
+  /** The values of a repeated header are joined. */
   readonly headers: Headers;
+  /** Names and values, line by line. */
+  readonly rawHeaders?: readonly string[] | undefined;
 }
 
 const targetForm = /^(?:https?:\/\/([^/?#]+))?(\/[^?#]*)?(\?[^#]*)?$/;
 const authorityForm = /^(\[[0-9a-fA-F:.]+\]|[\w.-]{0,254})(?::\d*)?$/;
 
 /** `undefined` where the target or the host is malformed. */
-export function requestHead(method: string, target: string, headers: Headers): RequestHead | undefined {
+export function requestHead(
+  method: string,
+  target: string,
+  headers: Headers,
+  rawHeaders?: readonly string[],
+): RequestHead | undefined {
   const parts = targetForm.exec(target);
   const authority = parts?.[1] ?? String(headers[':authority'] ?? headers.host ?? '');
   const name = authorityForm.exec(authority)?.[1]?.toLowerCase();
   if (!parts || name === undefined) return undefined;
   const hostname = name.endsWith('.') ? name.slice(0, -1) : name;
-  return { method, authority, hostname, path: normalPath(parts[2] ?? '/'), search: parts[3] ?? '', headers };
+  return {
+    method,
+    authority,
+    hostname,
+    path: normalPath(parts[2] ?? '/'),
+    search: parts[3] ?? '',
+    headers,
+    rawHeaders,
+  };
 }
 
 /** RFC 3986, 6.2.2. Route and backend must see the same path, or `/open/../closed` would pass as `/open`. */
