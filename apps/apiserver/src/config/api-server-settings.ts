@@ -16,6 +16,9 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
     simulatedBackends = addOns ? 'healthy' : undefined,
   } = cluster;
   const { certificate: certificateAuthority } = certificates.authority;
+  const runChecks = plannedRunChecks(cluster);
+  // Such a failure advises a SimulatedPodRule.
+  const mayFailPods = runChecks === 'strict' && cluster.nodes.length > 0;
   return {
     ...releaseChoiceOf(cluster),
     https: {
@@ -34,8 +37,8 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
     ...(cluster.serverNumber !== undefined && { endpointReconciler: 'lease', hasPeerServers: true }),
     ...(cluster.containers === 'simulated' && { simulatedPodCidr: inEachFamily(network, 'clusterCidr').join() }),
     ...(simulatedBackends && { simulatedBackends }),
-    ...((addOns || cluster.runStrict) && cluster.containers === 'simulated' && { installsPodRules: true }),
-    ...(plannedRunChecks(cluster) !== 'off' && { marksOperators: true }),
+    ...(cluster.containers === 'simulated' && (addOns || mayFailPods) && { installsPodRules: true }),
+    ...(cluster.containers === 'simulated' && { marksOperators: runChecks !== 'off' }),
     ...(cluster.controlApi && { controlApi: true }),
     serviceAccount: {
       privateKey: certificates.serviceAccountKey,
