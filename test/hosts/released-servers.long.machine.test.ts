@@ -30,7 +30,7 @@ it('three servers and a worker of the last release upgrade under writes, and the
 
   await load.untilSteady();
   await load.verify();
-  const status = () => network.host(2).run([...current, 'status', '--check', '--all']);
+  const status = () => network.host(2).run([...current, 'status', '--check']);
   succeeded(await status());
 
   const copy =

@@ -29,7 +29,7 @@ beforeAll(async () => {
 afterEach(() => place.remove());
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it('upgrades a running rootless cluster with its volume, and the last release can still stop and start it', async () => {
+it('upgrades a running rootless cluster with its volume, after which the last release rejects its directory', async () => {
   const machine = new RootlessMachine();
   place = machine;
   await machine.start();
@@ -48,11 +48,12 @@ it('upgrades a running rootless cluster with its volume, and the last release ca
     JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [claim('data'), pod] }),
   );
 
-  await type('new status dev --check; new upgrade dev; new status dev --check; old status dev --check');
+  await type('new status dev --check; new upgrade dev; new status dev --check');
 
   expect(await note()).toBe('kept');
   expect(await machine.asRoot('ps -eww -o args | grep "[r]un --data $HOME"')).toContain(repository);
-  await type('old down dev; old up dev; new down dev; new up dev; new snapshot save still-on --name dev');
+  await expect(type('old down dev')).rejects.toThrow('use the later release');
+  await type('new down dev; new up dev; new snapshot save still-on --name dev');
   expect(await note()).toBe('kept');
   await type('new down dev --remove');
 });
@@ -74,7 +75,7 @@ it('upgrades two running servers and a worker in turn, and keeps their pods', as
 
   for (const host of network.hosts) {
     await host.shell(`${both}new upgrade`);
-    await type(`${retried('new status --check > /dev/null')}; old status --check`);
+    await type(retried('new status --check > /dev/null'));
     await type(`kubectl create configmap after-${host.nodeName}; kubectl exec on-${host.nodeName} -- true`);
     expect(await host.shell('ps -eww -o args')).not.toContain(released);
   }
@@ -102,6 +103,6 @@ it("takes over a running cluster in Docker, and resumes it on today's image", as
     new down dev; new up dev --driver-image ${driverImage}`);
 
   expect(await type('on dev get configmap kept -o name')).toBe('configmap/kept');
-  expect(await type('old status dev --check > /dev/null; new snapshot list --name dev')).toContain('before');
+  expect(await type('new status dev --check > /dev/null; new snapshot list --name dev')).toContain('before');
   expect(await type('new down dev --remove > /dev/null; docker ps --all --quiet; docker volume ls --quiet')).toBe('');
 });

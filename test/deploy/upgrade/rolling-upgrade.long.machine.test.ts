@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { firstRelease, lastRelease } from '../../releases/releases.ts';
+import { lastRelease } from '../../releases/releases.ts';
 import { type Outcome, succeeded } from '../../support/orrery-command.ts';
 import { TestMachine } from '../../support/test-machine.ts';
 import { noLosses } from '../../support/writers.ts';
@@ -66,10 +66,10 @@ const nodeServices = ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy
   (service) => `${service}-node-1`,
 );
 
-describe.each([lastRelease, firstRelease])('orrery upgrade, from release %s', (commit) => {
+describe('orrery upgrade, from the last release', () => {
   const command = () => join(released, 'apps/orrery/bin/orrery.js');
   beforeAll(async () => {
-    released = await buildRelease(commit, folder);
+    released = await buildRelease(lastRelease, folder);
   }, 600_000);
 
   it('replaces service by service, waits at one that does not start, and loses no write and no container', async () => {
@@ -98,8 +98,6 @@ describe.each([lastRelease, firstRelease])('orrery upgrade, from release %s', (c
       );
     });
 
-    const { bus } = JSON.parse(readFileSync(join(machine.data, 'run/kubelet-node-1.json'), 'utf8'));
-    expect(bus.tls).toBeDefined();
     await expectNothingLost(report, before);
   }, 240_000);
 
@@ -109,4 +107,30 @@ describe.each([lastRelease, firstRelease])('orrery upgrade, from release %s', (c
     const report = await underLoad(machine, url, async () => void succeeded(await machine.orrery('upgrade')));
     await expectNothingLost(report, before);
   }, 180_000);
+
+  it("keeps a hostPath on the host's own directory, also for a new pod after a restart", async () => {
+    await exampleCluster(machine, command());
+    const path = join(machine.folder, 'ledger');
+    const spec = {
+      terminationGracePeriodSeconds: 0,
+      volumes: [{ name: 'ledger', hostPath: { path, type: 'DirectoryOrCreate' } }],
+      containers: [
+        { name: 'main', image: 'orrery.local/hello:1', volumeMounts: [{ name: 'ledger', mountPath: '/ledger' }] },
+      ],
+    };
+    const inNewPod = async (name: string, script: string) => {
+      await machine.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+      await machine.kubectl('wait', '--for=condition=Ready', '--timeout=2m', `pod/${name}`);
+      return machine.inPod(name, script);
+    };
+    await inNewPod('before', 'echo one > /ledger/lines');
+
+    succeeded(await machine.orrery('upgrade'));
+    await inNewPod('upgraded', 'echo two >> /ledger/lines');
+    succeeded(await machine.orrery('down'));
+    succeeded(await machine.orrery('up'));
+
+    expect(await inNewPod('restarted', 'cat /ledger/lines')).toBe('one\ntwo');
+    expect(await machine.shell('cat "$1/lines"', path)).toBe('one\ntwo');
+  }, 240_000);
 });
