@@ -144,6 +144,85 @@ describe('a conversion webhook whose pods are simulated', () => {
     expect(await warnings()).toMatchObject([{ involvedObject: { kind: 'CustomResourceDefinition', name } }]);
   });
 
+  describe('between versions with different fields', () => {
+    const namespace = 'shop';
+    const shops = (version: string) => `/apis/example.com/${version}/namespaces/${namespace}/shops`;
+    const shop = (version: string, spec: object, metadata = {}) => ({
+      apiVersion: `example.com/${version}`,
+      kind: 'Shop',
+      metadata: { name: 'one', ...metadata },
+      spec,
+    });
+    const merge = (version: string, patch: object) =>
+      cluster.raw.request('PATCH', `${shops(version)}/one`, patch, { contentType: 'application/merge-patch+json' });
+    const dropping = (field: string) => ({
+      status: 500,
+      body: { message: expect.stringContaining(`simulated, so the conversion would drop spec.${field}.`) },
+    });
+
+    /** `v2` is the preferred version. */
+    function defineShops(storage: string, conversion?: object): Promise<void> {
+      const version = (name: string, field: string) => {
+        const spec = { type: 'object', properties: { [field]: { type: 'integer' }, city: { type: 'string' } } };
+        const schema = { openAPIV3Schema: { type: 'object', properties: { spec } } };
+        return { name, served: true, storage: name === storage, schema };
+      };
+      const webhook = { conversionReviewVersions: ['v1'], clientConfig: { service: backend } };
+      return cluster
+        .apply({
+          apiVersion: 'apiextensions.k8s.io/v1',
+          kind: 'CustomResourceDefinition',
+          metadata: { name: 'shops.example.com' },
+          spec: {
+            group: 'example.com',
+            names: { kind: 'Shop', plural: 'shops' },
+            scope: 'Namespaced',
+            versions: [version('v1', 'size'), version('v2', 'replicas')],
+            conversion: conversion ?? { strategy: 'Webhook', webhook },
+          },
+        })
+        .then(() => cluster.settle());
+    }
+
+    async function startShops(): Promise<void> {
+      await start();
+      await cluster.settle(cluster.api.create(Namespace, { metadata: { name: namespace }, spec: {} }));
+      await defineShops('v1');
+    }
+
+    it('rejects a write that would lose a new or a stored field', async () => {
+      await startShops();
+      expect(await cluster.raw.post(shops('v2'), shop('v2', { replicas: 5 }))).toMatchObject(dropping('replicas'));
+      expect(await cluster.raw.post(shops('v1'), shop('v1', { size: 5 }))).toMatchObject({ status: 201 });
+      expect(await merge('v2', { spec: { city: 'Oslo' } })).toMatchObject(dropping('size'));
+      expect(await merge('v2', { metadata: { labels: { open: 'yes' } } })).toMatchObject({ status: 200 });
+      const kept = { body: shop('v1', { size: 5 }, { labels: { open: 'yes' } }), warnings: [] };
+      expect(await cluster.raw.get(`${shops('v1')}/one`)).toMatchObject(kept);
+      expect((await cluster.raw.get(`${shops('v2')}/one`)).warnings).toEqual([
+        expect.stringMatching(/shown without spec.size.*read it as example.com\/v1/),
+      ]);
+
+      const lossless = shop('v2', { city: 'Oslo' }, { name: 'two' });
+      expect(await cluster.raw.post(shops('v2'), lossless)).toMatchObject({ status: 201, body: lossless });
+      await defineShops('v1', { strategy: 'None' });
+      expect(await merge('v2', { spec: { city: 'Oslo' } })).toMatchObject({ status: 200 });
+    });
+
+    it('keeps objects of an earlier storage version whole until they are deleted', async () => {
+      await startShops();
+      await cluster.raw.post(shops('v1'), shop('v1', { size: 5 }, { finalizers: ['example.com/close'] }));
+      await defineShops('v2');
+      const key = { namespace: '', name: namespace };
+      await cluster.settle(cluster.api.delete(Namespace, key));
+      await cluster.time.advance('5s');
+      expect((await cluster.raw.get(`${shops('v1')}/one`)).body).toMatchObject(
+        shop('v1', { size: 5 }, { deletionTimestamp: expect.any(String) }),
+      );
+      expect(await merge('v2', { metadata: { finalizers: null } })).toMatchObject({ status: 200 });
+      expect(await cluster.waitFor(Namespace, key, (found) => found === undefined)).toBeUndefined();
+    });
+  });
+
   it('fails where the CRD is annotated', async () => {
     await start();
     await define('unreachable');

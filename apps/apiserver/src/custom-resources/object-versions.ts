@@ -13,6 +13,7 @@ import {
 import { mayHaveForeignFields, versionNamedBy } from '@orrery/custom-resource';
 import { andThen, type Eventually } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
+import { checkSimulatedWrite, lossyReadWarning } from '../simulated-backends/lossy-conversion.ts';
 import type { ConversionWebhook } from './conversion-webhook.ts';
 
 /**
@@ -22,10 +23,13 @@ import type { ConversionWebhook } from './conversion-webhook.ts';
 export class ObjectVersions {
   private readonly served = new WeakMap<ResourceInfo, WeakMap<object, unknown>>();
 
-  /** For the served forms of what an earlier release left in a removed version. */
+  /** For the served forms of what an earlier release left in a removed version, and for those that lack stored fields. */
   private readonly warnings = new WeakMap<CachedObject, string>();
 
-  constructor(private readonly webhook: ConversionWebhook) {}
+  constructor(
+    private readonly webhook: ConversionWebhook,
+    private readonly isSimulated: (custom: CustomKind) => boolean = () => false,
+  ) {}
 
   serveOne(info: ResourceInfo, object: CachedObject): Eventually<CachedObject> {
     if (info.custom === undefined) return object;
@@ -51,6 +55,13 @@ export class ObjectVersions {
     const converted = this.prepare(info, objects);
     if (converted instanceof Promise) return converted.then(() => this.collect(info, objects));
     return this.collect(info, objects);
+  }
+
+  /** What a write of `object` stores in place of `current`. Throws where a simulated conversion webhook would lose fields. */
+  toWritten(info: ResourceInfo, object: ApiObject, current?: CachedObject): Eventually<ApiObject> {
+    const unconverted =
+      info.custom && this.isSimulated(info.custom) && checkSimulatedWrite(info, object, current?.object);
+    return unconverted || this.toStorage(info, object);
   }
 
   /** The object in the storage version, without the fields that this lacks. */
@@ -98,13 +109,16 @@ export class ObjectVersions {
     }
     if (foreign.length === 0) return;
     const sources = foreign.map(({ object }) => decodedInOwnVersion(custom, object));
+    const isSimulated = this.isSimulated(custom);
     const keepAll = (converted: readonly ApiObject[]) => {
       for (const [i, cached] of foreign.entries()) {
         const object = converted[i] as ApiObject;
         custom.prune(object);
         this.keep(info, cached, object);
-        if (!versionNamedBy(custom, cached.object))
-          this.warnings.set(servedForm(kept, cached), removedVersionWarning(cached.object));
+        const warning = versionNamedBy(custom, cached.object)
+          ? isSimulated && lossyReadWarning(info, cached.object)
+          : removedVersionWarning(cached.object);
+        if (warning) this.warnings.set(servedForm(kept, cached), warning);
       }
     };
     if (custom.conversion.strategy === 'None') return keepAll(sources.map((object) => ({ ...object, apiVersion })));

@@ -10,7 +10,7 @@ import { SystemWriter } from '../registry/system-writer.ts';
 import { RequestLogKeeper } from '../request-log/request-log-keeper.ts';
 import { BackendWarnings } from '../simulated-backends/backend-warnings.ts';
 import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
-import { withSimulatedWebhooks } from '../simulated-backends/simulated-webhooks.ts';
+import { hasSimulatedConversion, withSimulatedWebhooks } from '../simulated-backends/simulated-webhooks.ts';
 import { simulatedMetricsVersions } from '../simulated-metrics/metrics-rows.ts';
 import { HttpsWebhookClient } from '../webhooks/https-webhook-client.driver.ts';
 import { withLocalWebhooks } from '../webhooks/local-webhooks.ts';
@@ -56,8 +56,11 @@ export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
     ),
     provide(
       ObjectVersions,
-      [WEBHOOKS, HOST, RequestLogKeeper],
-      (webhooks, host, { webhookCalls }) => new ObjectVersions(new ConversionWebhook(webhooks, host, webhookCalls)),
+      [WEBHOOKS, HOST, RequestLogKeeper, SimulatedBackends, ObjectCache, SERVER_CONFIG],
+      (webhooks, host, { webhookCalls }, simulated, cache, { localWebhooks }) =>
+        new ObjectVersions(new ConversionWebhook(webhooks, host, webhookCalls), (custom) =>
+          hasSimulatedConversion(custom, simulated, cache, localWebhooks),
+        ),
     ),
   ],
   exports: [

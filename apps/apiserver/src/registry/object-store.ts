@@ -80,7 +80,7 @@ export class ObjectStore {
       const { stored: existing } = yield* awaited(this.store.get(key));
       if (existing !== undefined) throw alreadyExists(stored, name, isTerminating(existing));
     }
-    const converted = yield* awaited(this.versions.toStorage(stored, object));
+    const converted = yield* awaited(this.versions.toWritten(stored, object));
     const value = encodeObject(converted);
     if (options.dryRun) {
       const { metadata } = converted;
@@ -166,7 +166,7 @@ export class ObjectStore {
         yield* awaited(this.checkEncodable(stored, served));
       const change = yield* awaited(decide(served && currentOf(stored, served, takesFrozen)));
       return change.kind === 'put'
-        ? { ...change, object: yield* awaited(this.versions.toStorage(stored, change.object)) }
+        ? { ...change, object: yield* awaited(this.versions.toWritten(stored, change.object, current)) }
         : change;
     } catch (error) {
       if (error instanceof ApiError) return error;

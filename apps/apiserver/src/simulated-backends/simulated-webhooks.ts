@@ -1,5 +1,13 @@
-import { type ApiObject, copyJson, ResourceTable, storageKey } from '@orrery/api';
+import {
+  type ApiObject,
+  type CustomKind,
+  CustomResourceDefinition,
+  copyJson,
+  ResourceTable,
+  storageKey,
+} from '@orrery/api';
 import type { ObjectCache } from '../cache/object-cache.ts';
+import type { LocalWebhooks } from '../webhooks/local-webhooks.ts';
 import type { WebhookClient, WebhookOwner } from '../webhooks/webhook-client.ts';
 import type { SimulatedBackends } from './simulated-backends.ts';
 
@@ -18,7 +26,7 @@ type Review = { readonly apiVersion: string } & (
 
 const effects: Readonly<Record<Review['kind'], string>> = {
   AdmissionReview: 'its webhooks allow every request unchanged',
-  ConversionReview: 'conversion only changes apiVersion, so fields that the other version lacks are dropped',
+  ConversionReview: 'conversion only changes apiVersion, so a write fails if the other version lacks one of its fields',
 };
 
 /** Responds for healthy simulated webhooks, and calls all others through `remote`. */
@@ -37,6 +45,19 @@ export function withSimulatedWebhooks(
       return { apiVersion: review.apiVersion, kind: review.kind, response: responseTo(review) };
     },
   };
+}
+
+/** Whether the stub converts the objects of a CRD. A webhook in this process takes precedence over it. */
+export function hasSimulatedConversion(
+  { definition, conversion }: CustomKind,
+  backends: SimulatedBackends,
+  cache: ObjectCache,
+  local: LocalWebhooks | undefined,
+): boolean {
+  const service = conversion.strategy === 'Webhook' ? conversion.clientConfig.service : undefined;
+  if (!service || local?.(service.namespace, service.name)) return false;
+  const owner = cachedOwner(cache, { type: CustomResourceDefinition, name: definition });
+  return owner !== undefined && backends.isHealthy(owner, service);
 }
 
 function cachedOwner(cache: ObjectCache, { type, name }: WebhookOwner): ApiObject | undefined {
