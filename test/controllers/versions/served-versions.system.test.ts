@@ -2,7 +2,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it, jest } from '@jest/globals';
-import { ClusterTrustBundle, ConfigMap, Pod, ResourceClaim, ResourceQuota, resourceType } from '@orrery/api/objects';
+import {
+  ClusterTrustBundle,
+  ConfigMap,
+  Pod,
+  ResourceClaim,
+  ResourceQuota,
+  resourceType,
+  storedReleaseChoice,
+} from '@orrery/api/objects';
 import { MemoryBroker, Subjects } from '@orrery/bus';
 import { createInformers } from '@orrery/client';
 import { controllerManagerService } from '@orrery/controller-manager';
@@ -120,4 +128,10 @@ it("a user's request and informer fail for a kind that is not served", async () 
   await cluster.time.advance('1s');
   expect(informers.problem).toContain('could not find');
   await cluster.settle(Promise.all([informers.stop(), started]));
+});
+
+it('the feature gates of data without a version start no controller that fails on an API that is off', async () => {
+  cluster = await startCluster({ featureGates: storedReleaseChoice({}).featureGates });
+  await cluster.time.advance('10s');
+  expect(cluster.log.lines.filter(({ level }) => level === 'warn' || level === 'error')).toEqual([]);
 });

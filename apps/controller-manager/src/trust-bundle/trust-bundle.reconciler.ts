@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ClusterTrustBundle, keyOf, type ObjectKey } from '@orrery/api/objects';
+import { ClusterTrustBundle, isNotFound, keyOf, type ObjectKey } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, watch } from '@orrery/controller';
 
@@ -32,12 +32,17 @@ export class TrustBundleReconciler {
     const digest = createHash('sha256').update(spec.trustBundle).digest('hex').slice(0, 24);
     const name = `${signerName.replace('/', ':')}:${digest}`;
     const current = this.bundles.get({ namespace: '', name });
-    if (current === undefined) await api.create(ClusterTrustBundle, { metadata: { name }, spec });
-    else if (current.spec.trustBundle !== spec.trustBundle) await api.update(ClusterTrustBundle, { ...current, spec });
+    if (current === undefined) {
+      await api.create(ClusterTrustBundle, { metadata: { name }, spec }).catch((error: unknown) => {
+        // Before 1.37, the feature gate can be on while `--runtime-config` leaves the beta API off.
+        if (!isNotFound(error)) throw error;
+      });
+    } else if (current.spec.trustBundle !== spec.trustBundle)
+      await api.update(ClusterTrustBundle, { ...current, spec });
     // Older bundles go last, so that clients always find one.
     for (const bundle of this.bundles.list()) {
       const isOutdated = bundle.spec.signerName === signerName && bundle.metadata.name !== name;
-      if (isOutdated && !signal.aborted) await api.delete(ClusterTrustBundle, keyOf(bundle));
+      if (isOutdated && !signal.aborted) await api.delete(ClusterTrustBundle, isNotFound, keyOf(bundle));
     }
     return done();
   }
