@@ -8,7 +8,9 @@ import {
   keyOf,
   keyText,
   parseApiVersion,
+  SimulatedPodRule,
 } from '@orrery/api/objects';
+import { simulatedPodRuleDefinition } from '@orrery/api/simulation';
 import type { DynamicClient, ServedResource } from '@orrery/client';
 import { checkOptionNames, conditionOf } from '@orrery/controller';
 import { type ManifestDocument, ManifestError, manifestsIn, parseManifests, readManifestPath } from '@orrery/manifests';
@@ -33,6 +35,11 @@ interface ApplyContext {
 const firstKinds = ['Namespace', 'CustomResourceDefinition', 'ServiceAccount'];
 /** What the server sets. `kubectl get -o yaml` prints them, and another cluster would refuse them. */
 const serverMetadata = ['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'managedFields', 'selfLink'];
+const podRuleCrd = {
+  apiVersion: apiVersionOf(CustomResourceDefinition),
+  kind: 'CustomResourceDefinition',
+  ...simulatedPodRuleDefinition,
+};
 const pollInterval: Milliseconds = 10;
 const establishTimeout: Milliseconds = 10_000;
 
@@ -49,6 +56,8 @@ export async function applyManifests(
   if (documents.length === 0)
     throw new ManifestError(isPath(manifests) ? manifests : 'manifests', 'no objects to apply');
   const applier = new Applier(context, options.namespace ?? 'default');
+  if (documents.some(({ object }) => object.apiVersion === apiVersionOf(SimulatedPodRule)))
+    await applyManifests(context, podRuleCrd, {});
   const stored: ApiObject[] = [];
   for (const [index, document] of [...documents.entries()].sort(([, a], [, b]) => rankOf(a) - rankOf(b))) {
     stored[index] = await applier.apply(document);

@@ -26,7 +26,6 @@ export function planTestCluster(
   const shape = {
     ...specified,
     nodes,
-    ...(!isWanted('kubelet', options) && { runStrict: false }),
     apiPort: apiPorts[0] ?? 0,
     etcd,
     addOns,
@@ -50,10 +49,17 @@ function isWanted(service: ServicePlan['service'], { services, recorder = false 
 }
 
 /** No sockets and no grace period for namespaces unless asked for, and the settings that the test wants. */
-function adapted(plan: ServicePlan, { settings = {} }: TestClusterOptions, sockets: boolean) {
+function adapted(plan: ServicePlan, options: TestClusterOptions, sockets: boolean) {
+  const { settings = {} } = options;
   switch (plan.service) {
     case 'apiserver':
-      return withSettings(plan, sockets ? {} : { https: undefined }, testSharing(), settings[plan.service]);
+      return withSettings(
+        plan,
+        sockets ? {} : { https: undefined },
+        testSharing(),
+        podRules(options),
+        settings[plan.service],
+      );
     case 'controller-manager':
       return withSettings(plan, { namespaceDeletionGracePeriodMs: 0 }, settings[plan.service]);
     case 'container-runtime':
@@ -65,6 +71,12 @@ function adapted(plan: ServicePlan, { settings = {} }: TestClusterOptions, socke
     default:
       return withSettings(plan, settings[plan.service]);
   }
+}
+
+/** `cluster.apply` creates the CRD of SimulatedPodRules when it needs it. Other clients, such as kubectl, need it from the start. */
+function podRules(options: TestClusterOptions): { installsPodRules?: boolean } {
+  const { addOns, https, run } = options;
+  return addOns || ((https || run) && isWanted('kubelet', options)) ? {} : { installsPodRules: false };
 }
 
 /** So that the same tests can be run with objects passed as in separate processes. */

@@ -1,5 +1,4 @@
-import { CustomResourceDefinition, isNotFound, SimulatedPodRule, type SimulatedPodRuleSpec } from '@orrery/api/objects';
-import { simulatedPodRuleDefinition } from '@orrery/api/simulation';
+import { apiVersionOf, isNotFound, SimulatedPodRule, type SimulatedPodRuleSpec } from '@orrery/api/objects';
 import type { Snapshot } from '@orrery/control';
 import { type WithMilliseconds, withDurationTexts } from './duration-texts.ts';
 import type { TestCluster } from './test-cluster.ts';
@@ -34,15 +33,12 @@ export class Simulation {
     const spec = withDurationTexts(rule, durationFields);
     const { cluster } = this;
     const name = `rule-${String(++this.count).padStart(6, '0')}`;
-    const manifest = ({ group, version }: { group: string; version: string }, kind: string, rest: object) => ({
-      apiVersion: `${group}/${version}`,
-      kind,
-      ...rest,
+    await cluster.apply({
+      apiVersion: apiVersionOf(SimulatedPodRule),
+      kind: 'SimulatedPodRule',
+      metadata: { name },
+      spec,
     });
-    await cluster.apply([
-      manifest(CustomResourceDefinition, 'CustomResourceDefinition', simulatedPodRuleDefinition),
-      manifest(SimulatedPodRule, 'SimulatedPodRule', { metadata: { name }, spec }),
-    ]);
     const remove = async () => {
       try {
         await cluster.settle(cluster.api.delete(SimulatedPodRule, { namespace: '', name }));
