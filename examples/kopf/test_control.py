@@ -69,7 +69,7 @@ def reset(orrery) -> None:
 
 
 def test_a_day_of_an_hourly_cron_job(orrery) -> None:
-    pod = {"restartPolicy": "Never", "containers": [{"name": "backup", "image": "backup"}]}
+    pod = {"restartPolicy": "Never", "containers": [{"name": "backup", "image": "backup", "command": ["echo", "done"]}]}
     spec = {"schedule": "@every 1h", "successfulJobsHistoryLimit": 100, "jobTemplate": {"spec": {"template": {"spec": pod}}}}
     client.BatchV1Api().create_namespaced_cron_job("default", {"metadata": {"name": "backup"}, "spec": spec})
     orrery.advance("24h1m")

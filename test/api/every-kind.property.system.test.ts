@@ -3,6 +3,7 @@ import { decodeProtobuf, encodeProtobuf } from '@orrery/api';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { type RawAnswer, startCluster, type TestCluster } from '@orrery/testing';
 import * as fc from 'fast-check';
+import { allApis } from '../support/all-apis.ts';
 import { pathOf } from './contract/faces/face.ts';
 import { sampleOf } from './contract/samples.ts';
 import { Choices } from './every-kind/choices.ts';
@@ -35,7 +36,7 @@ describe(`objects of every kind, with anything in them (seed ${seed}) [ordered]`
   beforeAll(async () => {
     cluster = await startCluster({
       services: ['storage', 'apiserver'],
-      settings: { apiserver: { runtimeConfig: ['api/all=true'] } },
+      ...allApis,
     });
     await cluster.raw.post('/api/v1/namespaces', { metadata: { name: namespace } });
     await cluster.raw.post(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name: 'default' } });

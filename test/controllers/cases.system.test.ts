@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, it } from '@jest/globals';
 import type { DynamicClient } from '@orrery/client';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { parse } from 'yaml';
+import { allApis } from '../support/all-apis.ts';
 import { CaseRun, type Step } from './case-run.ts';
 
 const folder = new URL('cases/', import.meta.url);
@@ -19,7 +20,8 @@ describe.each(controllers)('%s', (controller) => {
     cluster = await startCluster({
       services: ['storage', 'apiserver', 'controller-manager'],
       controllers: [controller],
-      settings: { apiserver: { runtimeConfig: ['api/all=true'], admission } },
+      featureGates: allApis.featureGates,
+      settings: { apiserver: { ...allApis.settings.apiserver, admission } },
     });
   });
   afterAll(() => cluster.close());

@@ -8,17 +8,19 @@ import {
   StorageVersionMigration,
 } from '@orrery/api';
 import { newStubRequest } from '@orrery/certificates';
+import { allApis } from '../support/all-apis.ts';
 import { Certificate, createCertManagerPod, defineCertManager, Issuer } from '../support/cert-manager.fixture.ts';
 import { secretCreator, secretUser } from '../support/secrets.fixture.ts';
 import { type ControllerScenario, key } from './controller-scenario.ts';
 
-const cluster = { settings: { apiserver: { runtimeConfig: ['api/all=true'] } } };
+/** A cluster that serves the resources of a feature gate. */
+const withGate = (name: string) => ({ ...allApis, featureGates: { [name]: true } });
 const { request: stubPKCS10Request } = await newStubRequest('ED25519');
 
 /** Of the controllers that are off by default. */
 export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
   'kube-apiserver-serving-clustertrustbundle-publisher-controller': {
-    cluster,
+    cluster: withGate('ClusterTrustBundle'),
     given: (api, { certificates }) =>
       api.create(ClusterTrustBundle, {
         metadata: { name: 'kubernetes.io:kube-apiserver-serving:old' },
@@ -30,7 +32,7 @@ export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
     ],
   },
   'podcertificaterequest-cleaner-controller': {
-    cluster,
+    cluster: withGate('PodCertificateRequest'),
     given: async (api) => {
       const holder = {
         podName: 'a',
@@ -49,7 +51,7 @@ export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
     outcome: async (api) => [(await api.list(PodCertificateRequest)).items, []],
   },
   'podgroup-protection-controller': {
-    cluster,
+    cluster: allApis,
     given: async (api) => {
       const metadata = { ...key, finalizers: ['scheduling.k8s.io/podgroup-protection'] };
       await api.create(PodGroup, { metadata, spec: { schedulingPolicy: { basic: {} } } });
@@ -87,7 +89,7 @@ export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
   },
   // No objects: without an old key or version, their rewriting is no change that a next life could see.
   'storage-version-migrator-controller': {
-    cluster,
+    cluster: withGate('StorageVersionMigrator'),
     given: (api) =>
       api.create(StorageVersionMigration, {
         metadata: { name: 'secrets' },
@@ -99,7 +101,7 @@ export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
     ],
   },
   'storageversion-garbage-collector-controller': {
-    cluster,
+    cluster: { settings: allApis.settings },
     given: async (api) => {
       const version = await api.create(StorageVersion, { metadata: { name: 'core.pods' }, spec: {} });
       const storageVersions = [{ apiServerID: 'gone', encodingVersion: 'v1', decodableVersions: ['v1'] }];

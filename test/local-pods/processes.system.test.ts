@@ -84,6 +84,7 @@ describe.each(modes)('local containers %s [1 of modes]', (_, runMode) => {
   });
 
   it('run the binary for exec and probes, and name what did not run', async () => {
+    await pods.cluster.simulate({ match: { name: 'execs' }, allowSimulated: true });
     await pods.start('execs', {
       args: [`echo here >"$2"; ${idle}`, '/tmp/mark'],
       startupProbe: { exec: { command: ['health-check'] }, periodSeconds: 1 },

@@ -10,7 +10,7 @@ describe('a pod that is deleted', () => {
   let pods: NodePods;
 
   beforeEach(async () => {
-    cluster = await startNode();
+    cluster = await startNode({ featureGates: { ContainerStopSignals: true } });
     pods = new NodePods(cluster);
   });
 

@@ -118,6 +118,7 @@ describe('SimulatedPodRules', () => {
         template: { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: name }] } },
       },
     });
+    await cluster.simulate({ match: { owner: { kind: 'Job' } }, allowSimulated: true });
     const hold = await cluster.simulate({ match: { owner: { kind: 'Job' } }, exitAfter: 'never' });
     await cluster.apply([job('backup'), job('migrate')]);
     await cluster.time.advance('10m');

@@ -6,7 +6,7 @@ import { startQuietCluster } from '../support/quiet-cluster.ts';
 describe('programs that a simulated node does not know', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startQuietCluster();
+    cluster = await startQuietCluster({ runStrict: false });
   });
   afterAll(() => cluster.close());
 

@@ -1,7 +1,9 @@
 /** @ordered */
+
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { share } from '../../../tools/test/rotation.ts';
+import { allApis } from '../../support/all-apis.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { Coverage } from './coverage.ts';
 import { ClientNodeFace } from './faces/client-node-face.ts';
@@ -24,7 +26,7 @@ let raw: RawFace;
 const faces: Face[] = [];
 
 beforeAll(async () => {
-  cluster = await HttpsCluster.start({ settings: { apiserver: { runtimeConfig: ['api/all=true'] } } });
+  cluster = await HttpsCluster.start(allApis);
   raw = new RawFace(cluster);
   faces.push(raw);
   faces.push(new ClientNodeFace(cluster.kubeconfig));

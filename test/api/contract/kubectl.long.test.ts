@@ -1,6 +1,8 @@
 /** @needs kubectl */
+
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
+import { allApis } from '../../support/all-apis.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { triedKubectls } from '../../support/kubectl-versions.ts';
 import { RawFace } from './faces/raw-face.ts';
@@ -23,7 +25,7 @@ let cluster: HttpsCluster;
 let raw: RawFace;
 
 beforeAll(async () => {
-  cluster = await HttpsCluster.start({ settings: { apiserver: { runtimeConfig: ['api/all=true'] } } });
+  cluster = await HttpsCluster.start(allApis);
   raw = new RawFace(cluster);
 });
 afterAll(() => cluster.stop());

@@ -21,6 +21,7 @@ describe('a bundle that is handled as Helm does [ordered]', () => {
     webhooks.on('/mutate', () => patchAnswer({ op: 'add', path: '/metadata/annotations/seen', value: 'yes' }));
     cluster = await HttpsCluster.start({
       services: ['storage', 'apiserver', 'controller-manager', 'scheduler', 'container-runtime', 'kubelet'],
+      runStrict: false,
     });
     await cluster.kubectl(['create', 'namespace', namespace]);
     installer = new Installer(cluster, namespace);

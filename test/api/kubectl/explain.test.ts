@@ -1,8 +1,10 @@
 /** @needs kubectl */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type JsonSchema, openApiV2, openApiV3, ResourceTable } from '@orrery/api';
+import { allApis } from '../../support/all-apis.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { kubectlVersions, triedKubectls } from '../../support/kubectl-versions.ts';
 import { repository, run } from '../../support/orrery-command.ts';
@@ -104,7 +106,7 @@ const versions = kubectlVersions().filter(
 describe('kubectl explain', () => {
   let cluster: HttpsCluster;
   beforeAll(async () => {
-    cluster = await HttpsCluster.start({ settings: { apiserver: { runtimeConfig: ['api/all=true'] } } });
+    cluster = await HttpsCluster.start(allApis);
   });
   afterAll(() => cluster.stop());
 

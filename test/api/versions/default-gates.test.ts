@@ -91,7 +91,7 @@ describe.each([undefined, '1.35', '1.38'])('with the version %s', (version) => {
     expect([answer.type, answer.text.slice(0, 7)]).toEqual([type, '\n\u00053.0.0']);
   });
 
-  it('what only this cluster keeps, and what it keeps without effect, gets a warning', async () => {
+  it('a field without effect gets a warning, and a source range must be a network', async () => {
     const { raw } = https.cluster;
     const readinessProbe = version === '1.38' ? { httpGet: { port: 80, protocol: 'HTTP2' } } : undefined;
     const containers = [{ name: 'a', image: 'a', lifecycle: { stopSignal: 'SIGINT' }, readinessProbe }];
@@ -100,17 +100,12 @@ describe.each([undefined, '1.35', '1.38'])('with the version %s', (version) => {
       metadata,
       spec: { os: { name: 'linux' }, containers },
     });
-    const expected = {
-      none: /^Kubernetes 1.36 would drop \S*stopSignal/,
-      '1.35': /^$/,
-      '1.38': /protocol is stored, but has no effect/,
-    };
     expect([pod.status, pod.warnings.join()]).toEqual([
       201,
-      expect.stringMatching(expected[(version ?? 'none') as 'none']),
+      expect.stringMatching(version === '1.38' ? /protocol is stored, but has no effect/ : /^$/),
     ]);
     const spec = { type: 'LoadBalancer', ports: [{ port: 1 }], loadBalancerSourceRanges: ['198.51.100.9/24'] };
     const service = await raw.post('/api/v1/namespaces/default/services', { metadata, spec });
-    expect(service.warnings.join().includes('Kubernetes 1.36 would reject')).toBe(version === undefined);
+    expect(service.status).toBe(isNew ? 422 : 201);
   });
 });

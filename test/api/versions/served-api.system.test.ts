@@ -126,20 +126,30 @@ describe('a cluster', () => {
     );
 
   it.each([
-    [{}, 'SIGUSR1'],
-    [{ featureGates: { ContainerStopSignals: false } }, undefined],
-    [{ version: '1.36' }, undefined],
-    [{ version: '1.36', featureGates: { ContainerStopSignals: true } }, 'SIGUSR1'],
+    [{}, undefined],
+    [{ featureGates: { ContainerStopSignals: true } }, 'SIGUSR1'],
   ])('with %j stores an alpha field as %s', async (options, expected) => {
     const { body } = await (await start(options)).raw.post(pods, podWith(stopSignal));
     expect(body.spec.containers[0].lifecycle?.stopSignal).toBe(expected);
   });
 
   it('keeps a disabled field in the objects that already use it', async () => {
-    const before = await start({});
+    const before = await start({ featureGates: { ContainerStopSignals: true } });
     await before.raw.post(pods, podWith(stopSignal));
-    const after = await start({ from: await before.snapshot(), version: '1.37' });
+    const after = await start({ from: await before.snapshot(), version: '1.37', featureGates: {} });
     expect((await label(after)).spec.containers[0]?.lifecycle?.stopSignal).toBe('SIGUSR1');
+  });
+
+  it.each([
+    ['1.36', undefined],
+    [undefined, 'SIGUSR1'],
+  ])('from a snapshot file of the version %s stores an alpha field as %s', async (kubernetesVersion, expected) => {
+    const { content } = await (await start({})).snapshot();
+    expect(content.kubernetesVersion).toBe('1.36');
+    const file = new ClusterSnapshot({ ...content, kubernetesVersion }, {}).toBytes();
+    const { raw } = await start({ from: ClusterSnapshot.fromBytes(file) });
+    const { body } = await raw.post(pods, podWith(stopSignal));
+    expect(body.spec.containers[0].lifecycle?.stopSignal).toBe(expected);
   });
 
   it('can update a StatefulSet whose strategy has been disabled', async () => {

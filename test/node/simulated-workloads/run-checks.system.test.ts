@@ -45,11 +45,11 @@ async function createWithRules(name: string, container: Partial<Container>, rule
 }
 
 describe.each([
-  ['with add-ons, warns', false],
-  ['with runStrict, fails', true],
+  ['with add-ons and runStrict: false, warns', false],
+  ['without options, fails', true],
 ])('a cluster %s', (_, runStrict) => {
   beforeAll(async () => {
-    cluster = await startNode({ addOns: !runStrict, runStrict });
+    cluster = await startNode(runStrict ? {} : { addOns: true, runStrict });
     pods = new NodePods(cluster);
   });
   afterAll(() => cluster.close());
@@ -165,7 +165,13 @@ describe.each([
   });
 
   it('but not where a rule exempts the pod', async () => {
-    await cluster.simulate({ match: { name: 'exempt-*' }, allowSimulated: true });
+    const spec = { match: { name: 'exempt-*' }, allowSimulated: true };
+    await cluster.apply({
+      apiVersion: 'simulation.orrery.dev/v1',
+      kind: 'SimulatedPodRule',
+      metadata: { name: 'exempt' },
+      spec,
+    });
     await pods.create('exempt-test', {}, { ...once, initContainers: [{ name: 'init', image: 'init' }] }, helmTest);
     await pods.create('exempt-operator', electing);
     expect(await outcomeOf('exempt-test')).toMatchObject({ phase: 'Succeeded', warnings: [] });
@@ -176,8 +182,8 @@ describe.each([
 const closing = closingAfterEach();
 
 describe('a cluster', () => {
-  it('without add-ons simulates silently', async () => {
-    const started = await closing(startNode());
+  it('with runStrict: false and without add-ons simulates silently', async () => {
+    const started = await closing(startNode({ runStrict: false }));
     [cluster, pods] = [started, new NodePods(started)];
     await pods.create('test', {}, once, helmTest);
     expect((await pods.create('operator', electing)).metadata.annotations).toBeUndefined();
@@ -185,8 +191,8 @@ describe('a cluster', () => {
     expect(await cluster.logs(keyFor('test'))).toBe('simulated container web started\n');
   });
 
-  it('with runStrict starts a failed operator, and passes a test, once their image is mapped', async () => {
-    const strict = await closing(startNode({ time: 'real', runStrict: true, run: {}, runMode: 'plain' }));
+  it('starts a failed operator, and passes a test, once their image is mapped', async () => {
+    const strict = await closing(startNode({ time: 'real', run: {}, runMode: 'plain' }));
     pods = new NodePods(strict);
     const until = (holds: (status: { ready: boolean; restartCount: number }) => boolean) =>
       strict.waitFor(Pod, keyFor('operator'), (pod) => pod?.status.containerStatuses?.some(holds) === true);
@@ -199,9 +205,9 @@ describe('a cluster', () => {
     expect(await strict.logs(keyFor('test'))).toBe('42\n');
   });
 
-  it('with runStrict fails an exec, a probe and a test whose program did not run', async () => {
+  it('fails an exec, a probe and a test whose program did not run', async () => {
     const run = { tool: [process.execPath] };
-    const strict = await closing(startNode({ time: 'real', https: true, runStrict: true, run, runMode: 'plain' }));
+    const strict = await closing(startNode({ time: 'real', https: true, run, runMode: 'plain' }));
     pods = new NodePods(strict);
     const until = (name: string, phase: string) =>
       strict.waitFor(Pod, keyFor(name), (pod) => pod?.status.phase === phase);

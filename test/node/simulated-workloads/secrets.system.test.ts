@@ -12,7 +12,7 @@ describe('a missing Secret that a simulated pod needs', () => {
   let cluster: TestCluster;
 
   beforeEach(async () => {
-    cluster = await startNode({ addOns: true });
+    cluster = await startNode({ addOns: true, runStrict: false });
   });
   afterEach(() => cluster.close());
 

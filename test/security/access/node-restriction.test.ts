@@ -12,6 +12,7 @@ beforeAll(async () => {
   cluster = await startCluster({
     nodes: 0,
     services: ['storage', 'apiserver', 'controller-manager'],
+    featureGates: { PodCertificateRequest: true },
     settings: {
       apiserver: {
         runtimeConfig: ['certificates.k8s.io/v1beta1=true'],

@@ -17,6 +17,7 @@ let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await startCluster({
     services: ['storage', 'apiserver'],
+    featureGates: { ClusterTrustBundle: true, PodCertificateRequest: true },
     settings: {
       apiserver: {
         runtimeConfig: ['certificates.k8s.io/v1beta1=true'],

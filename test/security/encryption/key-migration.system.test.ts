@@ -23,6 +23,7 @@ it('lets the old key go after a migration, also with more Secrets than a page ho
   writeKeys('old');
   const cluster = await startCluster({
     services: ['storage', 'apiserver', 'controller-manager'],
+    featureGates: { StorageVersionMigrator: true },
     controllers: ['storage-version-migrator-controller'],
     settings: { apiserver: { encryption: { path }, runtimeConfig: ['storagemigration.k8s.io/v1beta1=true'] } },
   });

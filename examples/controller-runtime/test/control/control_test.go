@@ -93,7 +93,7 @@ var _ = It("runs a day of an hourly CronJob", func(ctx SpecContext) {
 		Schedule: "@every 1h", SuccessfulJobsHistoryLimit: new(int32(100)),
 	}}
 	backup.Spec.JobTemplate.Spec.Template.Spec = corev1.PodSpec{
-		RestartPolicy: corev1.RestartPolicyNever, Containers: []corev1.Container{{Name: "backup", Image: "backup"}},
+		RestartPolicy: corev1.RestartPolicyNever, Containers: []corev1.Container{{Name: "backup", Image: "backup", Command: []string{"echo", "done"}}},
 	}
 	Expect(admin.Create(ctx, backup)).To(Succeed())
 	Expect(cluster.Advance(ctx, 24*time.Hour+time.Minute)).To(Succeed())

@@ -6,6 +6,7 @@ import { featureGateWarnings } from './feature-gate-warnings.ts';
 import { featureGates } from './feature-gates.ts';
 import { defaultRelease, KubernetesRelease } from './kubernetes-release.ts';
 import { parseFeatureGates, parseKubernetesVersion, ReleaseChoiceError } from './release-choice.ts';
+import { storedReleaseChoice } from './versionless-data.ts';
 
 const releases = kubernetesVersions.map((kubernetesVersion) => KubernetesRelease.of({ kubernetesVersion }));
 
@@ -72,8 +73,22 @@ describe('feature gates', () => {
     expect(releases.flatMap(gatesOf).filter((gate) => !(gate in featureGates))).toEqual([]);
   });
 
-  it('disable no field or resource of a cluster that names no version', () => {
-    expect(gatesOf(defaultRelease).filter((gate) => defaultRelease.disabledGate(gate))).toEqual([]);
+  it('are those of 1.36 in a cluster that names no version', () => {
+    expect(defaultRelease).toBe(KubernetesRelease.of({ kubernetesVersion: '1.36' }));
+  });
+});
+
+describe('stored data', () => {
+  it('without a version keeps every field and resource of 1.36, without a warning', () => {
+    const choice = storedReleaseChoice({ featureGates: { Unknown: true } });
+    const release = KubernetesRelease.of(choice);
+    // That gate has only a field of lists, which is not stored.
+    expect(gatesOf(release).filter((gate) => release.disabledGate(gate))).toEqual(['ShardedListAndWatch']);
+    expect(featureGateWarnings(choice)).toEqual(['feature gate Unknown=true is ignored: Orrery has no such gate']);
+  });
+
+  it('with a version keeps its feature gates', () => {
+    expect(storedReleaseChoice({ kubernetesVersion: '1.36' })).toEqual({ kubernetesVersion: '1.36' });
   });
 });
 

@@ -1,8 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { KubernetesRelease } from '../release/kubernetes-release.ts';
+import { storedReleaseChoice } from '../release/versionless-data.ts';
 import { ResourceTable } from './resource-table.ts';
 import { RuntimeConfigError, servedRows } from './runtime-config.ts';
 
-const table = ResourceTable.builtIn();
+const table = ResourceTable.builtIn(KubernetesRelease.of(storedReleaseChoice({})));
 const versionsOf = (resource: string, ...settings: string[]): string[] =>
   servedRows(table, settings)
     .filter((row) => row.resource === resource)

@@ -5,11 +5,16 @@ import { applyDefaults } from '../defaulting/apply-defaults.ts';
 import { type FieldError, fieldErrorText } from '../errors/field-error.ts';
 import type { Pod } from '../generated/kinds.ts';
 import { applyMergePatch } from '../patch/merge-patch.ts';
+import { KubernetesRelease } from '../release/kubernetes-release.ts';
+import { storedReleaseChoice } from '../release/versionless-data.ts';
 import { parseApiVersion } from '../resource/group-version.ts';
 import { type ResourceInfo, ResourceTable } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import type { StrategyContext } from './strategy.ts';
 import { strategyOf } from './strategy-of.ts';
+
+/** The rules of a field apply only where its feature gate is on. */
+const withAllFields = KubernetesRelease.of(storedReleaseChoice({}));
 
 interface CaseFile {
   apiVersion: string;
@@ -43,7 +48,7 @@ function casesIn(kind: string) {
 
 function infoOf(apiVersion: string, resource: string): ResourceInfo {
   const { group, version } = parseApiVersion(apiVersion) ?? { group: '', version: '' };
-  const info = ResourceTable.builtIn().find(group, version, resource);
+  const info = ResourceTable.builtIn(withAllFields).find(group, version, resource);
   if (!info) throw new Error(`no resource ${apiVersion} ${resource}`);
   return info;
 }

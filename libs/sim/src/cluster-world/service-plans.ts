@@ -14,7 +14,14 @@ export async function servicePlans(
   version: string | undefined,
 ): Promise<ServicePlan[]> {
   const plans = planTestCluster(
-    { storageReplicas, apiServers, version, volumeProvisioner: true, settings: { storage, apiserver } },
+    {
+      storageReplicas,
+      apiServers,
+      version,
+      volumeProvisioner: true,
+      runStrict: false,
+      settings: { storage, apiserver },
+    },
     { nodes, certificates: await silentClusterCertificates(), apiPorts: [] },
   );
   return plans.flatMap((plan) => (electedServices.includes(plan.service) ? replicas(plan, candidates) : [plan]));

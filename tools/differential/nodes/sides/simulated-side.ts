@@ -9,6 +9,7 @@ export async function runSimulated(scenarios: readonly Scenario[]): Promise<Obse
   const cluster = await startCluster({
     version: comparedVersion,
     patience: '1h',
+    runStrict: false,
     settings: { kubelet: { runChecks: 'warn', podsOutliveRuntime: true } },
   });
   try {
