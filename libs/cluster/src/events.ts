@@ -1,2 +1,2 @@
 /** Formats events without loading any service, for `orrery events`. */
-export { type DecodedEvent, eventText, registryEventText } from './events/event-text.ts';
+export { type DecodedEvent, eventText, payloads, registryEventText } from './events/event-text.ts';
