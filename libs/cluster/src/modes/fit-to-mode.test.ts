@@ -75,8 +75,8 @@ it('a later choice displaces the fields that exclude it, unless it changes nothi
 it.each<[ClusterSpec, RegExp]>([
   [{ containers: 'simulated' }, /^undefined$/],
   [{ containers: 'simulated', controlApi: false }, /--control-api off/],
-  [{ containers: 'runc' }, /--control-api on/],
-  [{ containers: 'runc', controlApi: true }, /^undefined$/],
+  [{ containers: 'runc' }, /^undefined$/],
+  [{ containers: 'runc', controlApi: false }, /--control-api off/],
   [{ containers: 'simulated', topology: 'ha' }, /separate processes/],
 ])('what keeps the clock of %j from being adjusted matches %s', (spec, reason) => {
   expect(String(obstacleTo('clock', spec))).toMatch(reason);

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { type ClusterSpec, fitToMode, services } from '@orrery/cluster';
-import { fieldEntries, mapFields, withDefaults, withoutUsual } from '@orrery/cluster/basics';
+import { fieldEntries, mapFields, withoutRedundant } from '@orrery/cluster/basics';
 import { selfContained, withContents } from '@orrery/cluster/user-files';
 import type { Admission } from './server-requests.ts';
 
@@ -16,7 +16,7 @@ export function sharedSpecOf(own: ClusterSpec): SharedSpec {
 export function fieldDigests(own: ClusterSpec): () => Record<string, string> {
   const atStart = withContents(withoutOwnInstances(own), '.', ({ isReloaded }) => !isReloaded).spec;
   return () => {
-    const now = withoutUsual(withDefaults(withContents(atStart, '.').spec));
+    const now = withoutRedundant(withContents(atStart, '.').spec);
     const digests = fieldEntries.map(([field]) => [field, hash('sha256', canonical(now[field] ?? null)).slice(0, 16)]);
     return Object.fromEntries(digests);
   };
