@@ -21,7 +21,7 @@ export interface ExaminedInstance {
   readonly message: string;
   readonly lastExitCode?: number | undefined;
   readonly leader?: boolean | undefined;
-  /** Absent from launchers of earlier releases. */
+  /** Absent unless the launcher was asked to examine it. */
   readonly examination?: Examination | undefined;
 }
 

@@ -79,14 +79,8 @@ export class RemoteHistory implements History {
   }
 
   private async list(method: historyv1.Query_Method): Promise<unknown[]> {
-    try {
-      const { json } = await this.query({ method, revision: 0 });
-      return [jsonOf(json)].flat();
-    } catch (error) {
-      // A recorder of an older release has none.
-      if (error instanceof HistoryError && error.reason === 'invalid') return [];
-      throw error;
-    }
+    const { json } = await this.query({ method, revision: 0 });
+    return [jsonOf(json)].flat();
   }
 
   private async query(query: Partial<historyv1.Query>): Promise<historyv1.QueryResponse> {

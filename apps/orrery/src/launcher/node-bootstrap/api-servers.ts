@@ -85,7 +85,7 @@ export class ApiServers {
     return facts;
   }
 
-  /** Watches the list of servers until the process exits. Resolves when it has been read, which a cluster of an earlier release never allows. */
+  /** Watches the list of servers until the process exits. Resolves when it has been read. */
   async watch(credentials: () => NodeCredentials): Promise<void> {
     const { host } = this;
     this.credentials = credentials;
