@@ -18,7 +18,7 @@ const settings = {
         jsc: {
           parser: { syntax: 'typescript', decorators: true },
           transform: { legacyDecorator: true, decoratorMetadata: false },
-          target: 'es2024',
+          target: 'esnext',
         },
         module: { type: 'es6' },
       },

@@ -31,7 +31,8 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
+          check-latest: true
       - run: npm test
         env:
           ORRERY_TEST_SKIPS: fail
@@ -43,23 +44,20 @@ jobs:
       tier: system
 
   checkout:
-    name: npm run up on ${{ matrix.os }}, Node ${{ matrix.node }}, npm ${{ matrix.npm }}
+    name: npm run up on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
-        node: [20, 26]
-        include:
-          - { node: 20, npm: 10 }
-          - { node: 26, npm: 12 }
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
-      - run: npm install --global npm@${{ matrix.npm }}
+          node-version: 26
+          check-latest: true
+      - run: npm install --global npm@12
       - run: |
           npm run up
           npm run status
@@ -73,6 +71,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+          check-latest: true
       - run: npm run pack
       - uses: actions/upload-artifact@v7
         with:
@@ -81,7 +80,7 @@ jobs:
           if-no-files-found: error
 
   package:
-    name: the package on ${{ matrix.os }}, Node ${{ matrix.node }}
+    name: the package on ${{ matrix.os }}
     needs: pack
     runs-on: ${{ matrix.os }}
     timeout-minutes: 15
@@ -89,14 +88,14 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v7
         with:
           path: checkout
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
+          check-latest: true
       - uses: actions/download-artifact@v8
         with:
           name: package

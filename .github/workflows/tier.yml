@@ -33,6 +33,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+          check-latest: true
       - name: Allow user namespaces, for rootless clusters and local binaries
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       - name: Have setup install its versions of Go, Java, Helm and kubectl in place of the image's

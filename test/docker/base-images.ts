@@ -1,8 +1,6 @@
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { builtOnce } from '../../tools/test/built-once.ts';
-import { repository } from '../support/orrery-command.ts';
 import { dockerfile } from './dockerfile.ts';
 
 /** Where the base images look for Debian's packages: an address of the engine's network namespace. */
@@ -35,6 +33,15 @@ function baseImageFiles(): Promise<string> {
   );
 }
 
+/** A directory with the official build of this version of Node, as its image has it: `bin/node` and `LICENSE`. */
+function officialNode(): Promise<string> {
+  const name = `node-linux-${process.arch}@${process.versions.node}`;
+  const unpack = 'tar -xzf "$(npm pack --silent "$1")" --strip-components=1 package/{bin/node,LICENSE}; rm ./*.tgz';
+  return builtOnce({ kind: 'official-node', inputs: [], settings: [name] }, (cwd) =>
+    promisify(execFile)('bash', ['-ec', unpack, 'bash', name], { cwd }),
+  );
+}
+
 /** Runs a script as root on an engine's host. */
 type Shell = (script: string, ...args: string[]) => Promise<string>;
 
@@ -47,7 +54,7 @@ export async function loadBaseImages(shell: Shell): Promise<void> {
     await baseImageFiles(),
     dockerfile.debianImage,
     dockerfile.nodeImage,
-    join(repository, `node_modules/node/node_modules/node-linux-${process.arch}`),
+    await officialNode(),
   );
 }
 

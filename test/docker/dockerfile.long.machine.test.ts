@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { CertificateAuthority } from '@orrery/certificates';
-import { installNodes } from '../../tools/pack/other-nodes.ts';
 import { packedOnce } from '../../tools/pack/packed-once.ts';
 import { succeeded } from '../support/orrery-command.ts';
 import { aptServer, loadBaseImages, serveDebianPackages } from './base-images.ts';
@@ -17,11 +16,10 @@ jest.setTimeout(buildTimeoutMs);
 const engine = new DockerEngine();
 const { user } = engine;
 const onEngine = engine.host.shell.bind(engine.host);
-let node20: string;
 
-/** The installed package on Node 20. `env` has variables such as `NAME=value`. */
+/** The installed package. `env` has variables such as `NAME=value`. */
 function orrery(args: readonly string[], env: readonly string[] = []) {
-  const command = ['/usr/bin/env', ...env, node20, join(user.folder, 'my package/bin/orrery.mjs'), ...args];
+  const command = ['/usr/bin/env', ...env, process.execPath, join(user.folder, 'my package/bin/orrery.mjs'), ...args];
   return user.run(command, '', buildTimeoutMs);
 }
 
@@ -29,7 +27,6 @@ const up = (name: string, ...env: string[]) => orrery(['up', name, '--driver=doc
 const builtImage = () => engine.docker('images', '--format={{.Repository}}:{{.Tag}}', 'orrery-driver');
 
 beforeAll(async () => {
-  node20 = (await installNodes([20]))(20);
   await engine.start();
   await loadBaseImages(onEngine);
   // As a file system of Windows would have it.

@@ -14,14 +14,13 @@ import { bundleLauncher } from './bundle-launcher.ts';
 import { bundlePage } from './bundle-page.ts';
 import { commonOptions, requirePreamble } from './common-options.ts';
 import { checkout, type Destination, programsFolder } from './destination.ts';
-import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
 import { metadataBeforeDecorators, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading, requiredModules } from './quick-loading.ts';
 import { serviceProgram, servicePrograms } from './service-programs.ts';
 import { sourceCommit } from './source-commit.ts';
 
 const root = checkout.folder;
-const plugins = [completedNodeModules, quickLoading, onlyWhatIsUsed];
+const plugins = [quickLoading, onlyWhatIsUsed];
 /** A running cluster still loads parts of the build that it was started with. */
 const oldPartsKeptMs = 7 * 24 * 3600 * 1000;
 
@@ -82,7 +81,7 @@ function moduleOptions(destination: Destination) {
   return {
     ...commonOptions(destination, 'linked'),
     format: 'esm',
-    banner: { js: requirePreamble + builtInsPreamble(destination) },
+    banner: { js: requirePreamble },
   } satisfies BuildOptions;
 }
 

@@ -6,7 +6,6 @@ import { asciiSource } from './ascii-source.ts';
 import { commonOptions } from './common-options.ts';
 import { checkout, type Destination } from './destination.ts';
 import { eitherNest } from './either-nest.ts';
-import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
 import { compiledPath, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading } from './quick-loading.ts';
 import { replaceFile } from './replace-file.ts';
@@ -48,16 +47,14 @@ export async function bundleScript(
     outfile,
     write: false,
     format: 'cjs',
-    banner: {
-      js: `(function (exports, require, bundleUrl, bundleLoader) { 'use strict';${builtInsPreamble(destination)}`,
-    },
+    banner: { js: "(function (exports, require, bundleUrl, bundleLoader) { 'use strict';" },
     footer: { js: '})' },
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'bundleUrl' },
     // `module` is esbuild's default, which naming a condition would turn off.
     conditions: ['source', 'module'],
     tsconfig: join(root, 'tsconfig.base.json'),
-    plugins: [completedNodeModules, ...pluginsFor(destination, dirname(join(root, path)))],
+    plugins: pluginsFor(destination, dirname(join(root, path))),
     ...overrides,
   });
   for (const file of outputFiles) {

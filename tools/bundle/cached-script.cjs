@@ -69,8 +69,8 @@ exports.CachedScript = class CachedScript {
 /** Frees the bytes at once: they are megabytes, and a small server may not run a full garbage collection for minutes. */
 function withBytes(bytes, use) {
   const result = use(bytes);
-  // A short file shares Node's pool. Node 20 has no `transfer`.
-  if (bytes.length > Buffer.poolSize) bytes.buffer.transfer?.(0);
+  // A short file shares Node's pool.
+  if (bytes.length > Buffer.poolSize) bytes.buffer.transfer(0);
   return result;
 }
 

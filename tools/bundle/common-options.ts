@@ -20,7 +20,7 @@ export function commonOptions({ isRelease }: Destination, sourcemap: 'linked' | 
     absWorkingDir: checkout.folder,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     metafile: true,
     logLevel: 'error',
     ...(isRelease ? minified : { sourcemap }),

@@ -25,7 +25,7 @@ async function runLauncher() {
 /** Little of what a start runs is worth compiling in the background. `useCompilerTiers` lowers the first threshold once the cluster is ready. */
 function delayOptimization() {
   // Another V8 may not know the flags.
-  if (!/^1[34]\./.test(process.versions.v8)) return;
+  if (!/^14\./.test(process.versions.v8)) return;
   // First, because V8 rejects the code cache of Node's own modules under other flags.
   const used = 'cluster dns fs/promises http2 https perf_hooks readline timers/promises tty util worker_threads zlib';
   for (const name of used.split(' ')) process.getBuiltinModule(`node:${name}`);

@@ -7,11 +7,10 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { bundlePrograms } from '../bundle/bundle-programs.ts';
 import { checkout, releaseIn } from '../bundle/destination.ts';
-import { builtInsImport, bundleBuiltIns } from '../bundle/node-20/older-node.ts';
 
 /** Files of the checkout that modules or users look for, in the same places. */
 const files = [
-  'apps/orrery/bin/orrery.js',
+  'apps/orrery/bin',
   'apps/orrery/docker',
   'apps/orrery/go-clock',
   'k8s-manifests/examples/hello.yaml',
@@ -24,8 +23,6 @@ if (import.meta.main) await writeCommandFiles(resolve(process.argv[2] ?? 'dist')
 
 export async function writeCommandFiles(dist: string): Promise<void> {
   await bundlePrograms(releaseIn(dist));
-  await bundleBuiltIns(dist);
   for (const path of files) cpSync(join(checkout.folder, path), join(dist, path), { recursive: true });
-  const manifest = { type: 'module', imports: builtInsImport };
-  writeFileSync(join(dist, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
+  writeFileSync(join(dist, 'package.json'), `${JSON.stringify({ type: 'module' }, undefined, 2)}\n`);
 }

@@ -9,16 +9,14 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, expect, it } from '@jest/globals';
 import { ORRERY_VERSION } from '@orrery/service';
 import { declaredTests, passedTests } from './example-results.ts';
-import { installNodes } from './other-nodes.ts';
 import { packedOnce } from './packed-once.ts';
 import { checkout, UserProject } from './user-project.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-test-git-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it("installs from git on the oldest Node, with the tarball's files and its own commit", async () => {
-  const nodeOf = await installNodes([20]);
-  const project = new UserProject(join(folder, 'project'), nodeOf(20));
+it("installs from git, with the tarball's files and its own commit", async () => {
+  const project = new UserProject(join(folder, 'project'));
   const repository = join(folder, 'orrery.git');
   const commit = await commitWorkingTree(project, repository);
 

@@ -13,8 +13,6 @@ import { helperFiles, licenseFiles, manualFolder, writeManual } from './package-
 import { bundlePeerDoor, peer } from './peer-door.ts';
 
 const root = join(import.meta.dirname, '../..');
-/** The oldest versions of Node that `require` ES modules. */
-const oldestNode = '^20.19 || >=22.12';
 /** The checkout's `package.json` names this file too, as `orrery-cli`, for installations from git (docs/adr/0025). */
 const command = 'bin/orrery.mjs';
 /** What runs before a bundle is loaded. */
@@ -22,7 +20,6 @@ const loaderFiles = [
   import.meta.resolve('../bundle/load-product.cjs'),
   import.meta.resolve('../bundle/cached-script.cjs'),
   import.meta.resolve('../bundle/foreign-errors.cjs'),
-  import.meta.resolve('./node-version.cjs'),
 ].map((url) => fileURLToPath(url));
 /** What users import, below `dist`. */
 const script = `${programsFolder}/product.js`;
@@ -60,8 +57,8 @@ export async function makePackageFolder(folder: string): Promise<void> {
 }
 
 const doorHead = `'use strict';
-const { problem } = require('./dist/node-version.cjs');
-if (problem !== undefined) throw new Error('orrery cannot be loaded: ' + problem);
+const { problem } = require('./dist/apps/orrery/bin/node-version.cjs');
+if (problem !== undefined) throw new Error(problem);
 const bundle = require('node:path').join(__dirname, 'dist/${script}');
 const productEntry = (name) => require('./dist/load-product.cjs').loadEntry(bundle, name);
 `;
@@ -75,7 +72,7 @@ function doorFile(door: string, names: readonly string[]): string {
 }
 
 function installable(
-  { name, version, description, license }: Record<string, unknown>,
+  { name, version, description, license, engines }: Record<string, unknown>,
   doors: readonly string[],
 ): object {
   const exported = doors.map((door) => [`./${door}`, { types: `./${door}.d.ts`, default: `./${door}.js` }]);
@@ -85,7 +82,7 @@ function installable(
     description,
     license,
     keywords: ['kubernetes', 'testing', 'controller', 'operator', 'envtest'],
-    engines: { node: oldestNode },
+    engines,
     // Any version: a range would make npm refuse the package in projects that have an older one for other tests.
     peerDependencies: { [peer]: '*' },
     peerDependenciesMeta: { [peer]: { optional: true } },

@@ -44,7 +44,7 @@ export async function bundlePeerDoor(source: string): Promise<PeerDoor> {
     bundle: true,
     write: false,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     conditions: ['source'],
     external: [peer],

@@ -9,11 +9,8 @@ import { npmCommand } from '../setup/npm-command.mjs';
 const isDependency = process.env._PACOTE_NO_PREPARE_ !== undefined;
 
 if (isDependency) {
-  for (const args of [
-    ['run', '--silent', 'build'],
-    ['exec', '--', 'node', 'tools/pack/in-place.ts'],
-  ]) {
-    const { status } = spawnSync(...npmCommand(args), { stdio: ['ignore', 'inherit', 'inherit'] });
+  for (const command of [npmCommand(['run', '--silent', 'build']), [process.execPath, ['tools/pack/in-place.ts']]]) {
+    const { status } = spawnSync(...command, { stdio: ['ignore', 'inherit', 'inherit'] });
     if (status !== 0) process.exit(status ?? 1);
   }
 }

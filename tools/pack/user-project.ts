@@ -19,7 +19,7 @@ const manifestOf = (...folder: string[]): Manifest =>
   JSON.parse(readFileSync(join(checkout, ...folder, 'package.json'), 'utf8'));
 
 /** The examples that are npm projects. */
-export const npmExamples = readdirSync(join(checkout, 'examples')).filter((name) =>
+const npmExamples = readdirSync(join(checkout, 'examples')).filter((name) =>
   existsSync(join(checkout, 'examples', name, 'package.json')),
 );
 
@@ -39,13 +39,12 @@ export class UserProject {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
 
-  /** Everything in it runs with the program `node`. */
-  constructor(folder: string, node = process.execPath) {
+  constructor(folder: string) {
     this.folder = folder;
     mkdirSync(folder, { recursive: true });
     if (!existsSync(join(folder, 'package.json'))) writeFileSync(join(folder, 'package.json'), '{ "private": true }');
     const PATH = [
-      dirname(node),
+      dirname(process.execPath),
       join(folder, 'node_modules/.bin'),
       process.env.PATH,
       join(checkout, 'node_modules/.bin'),

@@ -1,8 +1,11 @@
-/** `npm run build`. Plain JavaScript: in `npm run up` it starts on the machine's Node, and its steps find the pinned one on `PATH`. */
+/** `npm run build`. Plain JavaScript, so that an older Node gets as far as the version check. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { exitOnOlderNode } from '../../apps/orrery/bin/node-version.cjs';
 import { returningFilesToCaller } from './sudo-caller.mjs';
+
+exitOnOlderNode();
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const steps = [

@@ -10,7 +10,6 @@ const debianPackages = [
     for: 'run',
     why: 'the message broker between the services',
   },
-  { name: 'libatomic1', for: 'run', why: 'the pinned Node loads it' },
   { name: 'runc', program: 'runc', for: 'run', why: 'starts containers' },
   { name: 'iptables', program: 'iptables', for: 'run', why: 'service addresses' },
   { name: 'conntrack', program: 'conntrack', for: 'run', why: 'moves UDP clients away from endpoints that are gone' },

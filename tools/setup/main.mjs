@@ -1,21 +1,23 @@
 /**
- * Brings a fresh machine to where Orrery builds and runs: npm packages, and as root the Debian packages that are missing. Runs on the
- * machine's own Node (20 or later) and before anything is installed, so it is plain JavaScript without dependencies.
+ * Brings a fresh machine to where Orrery builds and runs: npm packages, and as root the Debian packages that are missing. It runs before
+ * anything is installed, and must tell an older Node that it is too old, so it is plain JavaScript without dependencies.
  *
  *   node tools/setup/main.mjs [--npm-only | --tests [--long] [--no-npm]]
  */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { exitOnOlderNode } from '../../apps/orrery/bin/node-version.cjs';
 import { installDebianPackages, missingPackages } from './apt.mjs';
 import { provideCondaPackages } from './conda-packages.mjs';
 import { packagesOf } from './debian-packages.mjs';
 import { distribution } from './distribution.mjs';
 import { installNpmPackages } from './npm-packages.mjs';
 import { onPath } from './on-path.mjs';
-import { requirePinnedNode } from './pinned-node.mjs';
 import { say } from './run.mjs';
 import { returningFilesToCaller } from './sudo-caller.mjs';
 import { unpackFirewalls, unpackKernel, unpackNewerDocker, unpackOldKubectl } from './unpacked-packages.mjs';
+
+exitOnOlderNode();
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const purposes = {
@@ -28,7 +30,7 @@ const begin = performance.now();
 // Side by side: one waits for the network and the disk while the other computes.
 const outcomes = await returningFilesToCaller(root, () =>
   Promise.allSettled([
-    process.argv.includes('--no-npm') || installNpmPackages(root).then(() => requirePinnedNode(root)),
+    process.argv.includes('--no-npm') || installNpmPackages(root),
     purposes.test ? provideForTests() : provideDebianPackages(),
   ]),
 );

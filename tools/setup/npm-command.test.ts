@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { npmCommand } from './npm-command.mjs';
 
-const inScript = { npm_execpath: '/npm/bin/npm-cli.js', npm_node_execpath: '/machine/node' };
+const inScript = { npm_execpath: '/npm/bin/npm-cli.js' };
 
 it.each([
-  ['in an npm script', 'win32', inScript, ['/machine/node', '/npm/bin/npm-cli.js']],
+  ['in an npm script', 'win32', inScript, ['/nodejs/node', '/npm/bin/npm-cli.js']],
   ['on Windows', 'win32', {}, ['/nodejs/node', '/nodejs/node_modules/npm/bin/npm-cli.js']],
   ['in a script of pnpm', 'linux', { npm_execpath: '/pnpm/pnpm.cjs' }, ['npm']],
 ] as const)('runs npm without a shell %s', (_name, platform, env, command) => {

@@ -101,7 +101,7 @@ function fail(message: string): never {
 async function build(): Promise<StepOutcome[]> {
   const built = await runScript('build');
   if (built.failed > 0) return [built];
-  return [built, await runCheck('bundle', [...jestNode, 'tools/test/bundle.ts'], 'npx node tools/test/bundle.ts')];
+  return [built, await runCheck('bundle', [...jestNode, 'tools/test/bundle.ts'], 'node tools/test/bundle.ts')];
 }
 
 async function runRow(row: Plan['rows'][number]): Promise<StepOutcome[]> {

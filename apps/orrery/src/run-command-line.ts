@@ -21,7 +21,7 @@ export async function runCommandLine(commands: readonly Command[]): Promise<void
   }
 }
 
-/** Every user can read a process's arguments, and `--foreground` runs for long. `bin/orrery.js` does the same where it waits for another Node. */
+/** Every user can read a process's arguments, and `--foreground` runs for long. */
 function hideCredentials(): void {
   const shown = process.argv
     .join(' ')

@@ -1,11 +1,10 @@
 import { chownSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { installNodes } from '../../../tools/pack/other-nodes.ts';
 import { ShopProject } from '../../seeded/shop-project.ts';
 import { EngineUser, nobody } from '../engine-user.ts';
 import type { Engine } from './engine-table.ts';
 
-/** One host with an engine and its user, who has Node 20 and the seeded example with the installed package. */
+/** One host with an engine and its user, who has the seeded example with the installed package. */
 export class Laptop extends EngineUser {
   readonly shop: ShopProject;
 
@@ -21,9 +20,8 @@ export class Laptop extends EngineUser {
   override async start(): Promise<void> {
     await super.start();
     const [bin, runtime] = [join(this.folder, 'bin'), join(this.folder, 'run')];
-    const [node] = await Promise.all([installNodes([20]), this.shop.unpack()]);
-    for (const name of ['docker', 'node', 'orrery']) rmSync(join(bin, name));
-    symlinkSync(node(20), join(bin, 'node'));
+    await this.shop.unpack();
+    for (const name of ['docker', 'orrery']) rmSync(join(bin, name));
     symlinkSync(this.shop.path('node_modules/.bin/orrery'), join(bin, 'orrery'));
     this.install('env');
     mkdirSync(runtime, { mode: 0o700 });

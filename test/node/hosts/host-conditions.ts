@@ -1,8 +1,6 @@
-import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { cniPluginFolders } from '@orrery/runtime';
-import { installNodes } from '../../../tools/pack/other-nodes.ts';
 import { condaPackage, debianPackage } from './packaged-programs.ts';
 import type { ProbedHost } from './probed-host.ts';
 
@@ -16,17 +14,6 @@ export interface HostCondition {
 
 const prints = (script: string, pattern: RegExp) => async (host: ProbedHost) =>
   expect(await host.print(script)).toMatch(pattern);
-
-export function node(major: 20 | 22 | 24 | 26): HostCondition {
-  return {
-    name: `Node ${major}`,
-    async make({ machine }) {
-      const nodeOf = await installNodes(major === 26 ? [] : [major]);
-      symlinkSync(nodeOf(major), join(machine.folder, 'bin/node'));
-    },
-    verify: prints('orrery doctor', new RegExp(`^linux \\w+, Node ${major}\\.`)),
-  };
-}
 
 function runc(version: string, directory: (host: ProbedHost) => Promise<string>): HostCondition {
   return {

@@ -18,7 +18,6 @@ import {
   lockedFlags,
   newCni,
   newRunc,
-  node,
   noScript,
   oldCni,
   oldRunc,
@@ -34,16 +33,16 @@ interface Row {
 }
 
 const rows: readonly Row[] = [
-  { conditions: [node(20), oldRunc, oldCni, lockedFlags] },
-  { conditions: [node(22), oldRunc, defaultAcl] },
-  { conditions: [node(26), newRunc, newCni, strictUmask, lockedFlags] },
-  { conditions: [node(24), crun, legacyIptables] },
-  { conditions: [node(20), noScript], fails: { step: 'terminal', detail: /script/, fix: /apt-get install bsdutils/ } },
-  { conditions: [node(26), dataOnFuse], fails: { step: 'container', detail: /overlay/, fix: /--data/ } },
-  { conditions: [node(26), dataOnOverlay], fails: { step: 'host', detail: /overlayfs/, fix: /--data/ } },
+  { conditions: [oldRunc, oldCni, lockedFlags] },
+  { conditions: [oldRunc, defaultAcl] },
+  { conditions: [newRunc, newCni, strictUmask, lockedFlags] },
+  { conditions: [crun, legacyIptables] },
+  { conditions: [noScript], fails: { step: 'terminal', detail: /script/, fix: /apt-get install bsdutils/ } },
+  { conditions: [dataOnFuse], fails: { step: 'container', detail: /overlay/, fix: /--data/ } },
+  { conditions: [dataOnOverlay], fails: { step: 'host', detail: /overlayfs/, fix: /--data/ } },
 ];
 
-/** Node 20 once took many minutes over a container's sticky directory. */
+/** A removal that retries at each level of a container's sticky directory takes minutes. */
 const removalMsMax = 30_000;
 const allSteps = Object.keys(probeSteps);
 const files = 'find ~/disk ~/tmp ~/.cache ~/.local -name node-compile-cache -prune -o -print 2>/dev/null || :';

@@ -9,7 +9,6 @@ import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { cniPluginFolders, findProgram } from '@orrery/runtime';
 import { defaultAcl } from '../../../apps/orrery/src/data-directory/default-acl.fixture.ts';
-import { installNodes } from '../../../tools/pack/other-nodes.ts';
 import { repository, succeeded } from '../../support/orrery-command.ts';
 import { claim, RootlessMachine } from './rootless-machine.ts';
 
@@ -82,13 +81,12 @@ it("lets a user with fsGroup write, with a container's usual modes and groups", 
   );
 });
 
-it("removes another user's sticky directory without endless retries, on Node 20", async () => {
+it("removes another user's sticky directory without endless retries", async () => {
   const volume = 'left/nodes/node-1/runtime/containers/c/volumes/0';
   await machine.asRoot(
     `cd; mkdir -p ${volume}/sub; chown -R nobody: left; chown -R 200998 ${volume}; chmod 1777 ${volume}`,
   );
-  // The checkout's command would change to its own Node.
-  const command = [(await installNodes([20]))(20), join(repository, 'apps/orrery/dist/programs/orrery.js')];
+  const command = [process.execPath, join(repository, 'apps/orrery/bin/orrery.js')];
   succeeded(await machine.run(['timeout', '30', ...command, 'down', '--remove', '--data', 'left']));
   expect(existsSync(join(machine.folder, 'left/nodes/node-1'))).toBe(false);
 });

@@ -21,14 +21,14 @@ type Results = Record<string, unknown>;
 const versions = [
   ['10.4.22', '10.4.22', 'nats@2.29.3'],
   ['11.2.16', '11.2.12', 'nats@2.29.3'],
-  ['12.8.0', '12.6.3', '@nats-io/transport-node@3.4.0'],
+  ['12.8.0', '12.6.3', '@nats-io/transport-node@3.5.0'],
 ];
 const services = ['shop', 'bank', 'caller'];
 const without =
   '--without=scheduler,controller-manager,kubelet,container-runtime,kube-proxy,pod-network,dns,dashboard,recorder,log-collector,cloud-controller-manager,ingress-controller,metrics-server,volume-provisioner';
 
 async function projectWith(directory: string, nest: readonly string[]): Promise<UserProject> {
-  const packages = [...nest, '@nats-io/nats-core@3.4.0', 'reflect-metadata@0.2.2', 'rxjs@7.8.2'];
+  const packages = [...nest, '@nats-io/nats-core@3.5.0', 'reflect-metadata@0.2.2', 'rxjs@7.8.2'];
   const installed = await builtOnce({ kind: 'nests', inputs: [], settings: packages }, (into) =>
     new UserProject(into).install('--ignore-scripts', ...packages),
   );

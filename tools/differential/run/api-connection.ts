@@ -95,10 +95,7 @@ export function bodyText(body: unknown): string {
 }
 
 /** A value that `JSON.stringify` writes exactly as `text`, such as `2.0` or an integer beyond 53 bits. */
-export const { rawJSON: rawJson, isRawJSON: isRawJson } = JSON as unknown as {
-  rawJSON(text: string): unknown;
-  isRawJSON(value: unknown): value is { readonly rawJSON: string };
-};
+export const { rawJSON: rawJson, isRawJSON: isRawJson } = JSON;
 
 /** Integers beyond 53 bits become `rawJson`. */
 export function parsedJson(text: string): unknown {

@@ -2,7 +2,6 @@ import { open } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { ByteReader } from '@orrery/runtime/tar';
-import { zstdFrameParts } from './zstd-frames.ts';
 
 /** A file's content from `offset` on, unpacked where its first bytes say that it is compressed (gzip, zstd). The file is closed however the reading ends. */
 export async function* uncompressed(path: string, offset = 0): AsyncGenerator<Uint8Array> {
@@ -47,14 +46,11 @@ function compressionOf(start: Buffer): 'gzip' | 'zstd' | undefined {
 }
 
 async function* unpacked(source: Readable, compression: 'gzip' | 'zstd'): AsyncGenerator<Uint8Array> {
-  const unpacker = compression === 'gzip' ? createGunzip() : createZstdDecompress();
-  // Node's decompressor takes what follows a frame in the same piece for rubbish, and ends.
-  const pieces: Readable = compression === 'gzip' ? source : Readable.from(zstdFrameParts(source));
-  pieces.on('error', (error) => unpacker.destroy(error));
+  const unpacker = compression === 'gzip' ? createGunzip() : createZstdDecompress({ rejectGarbageAfterEnd: true });
+  source.on('error', (error) => unpacker.destroy(error));
   try {
-    yield* pieces.pipe(unpacker);
+    yield* source.pipe(unpacker);
   } finally {
-    pieces.destroy();
     source.destroy();
   }
 }

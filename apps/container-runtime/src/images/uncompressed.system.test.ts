@@ -38,7 +38,9 @@ describe('the content of a compressed file', () => {
 
   it('is refused where it is cut off or followed by something else', async () => {
     const packed = frame(whole);
-    await expect(read(packed.subarray(0, -7))).rejects.toMatchObject({ name: 'CutOffError' });
-    await expect(read(packed, Buffer.from('rubbish'))).rejects.toMatchObject({ name: 'ZstdFormatError' });
+    await expect(read(packed.subarray(0, -7))).rejects.toMatchObject({ code: 'Z_BUF_ERROR' });
+    await expect(read(packed, Buffer.from('rubbish'))).rejects.toMatchObject({
+      code: 'ERR_TRAILING_JUNK_AFTER_STREAM_END',
+    });
   });
 });

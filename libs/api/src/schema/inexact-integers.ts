@@ -9,7 +9,7 @@ export interface InexactInteger {
 Object.defineProperty(BigInt.prototype, 'toJSON', {
   configurable: true,
   value(this: bigint): unknown {
-    return (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(String(this));
+    return JSON.rawJSON(String(this));
   },
 });
 

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { type Auth, jwtAuthenticator, nkeyAuthenticator } from '@nats-io/nats-core';
+import { type Authenticator, jwtAuthenticator, nkeyAuthenticator } from '@nats-io/nats-core';
 import { decodeText } from '@orrery/runtime';
 import type { NatsAuth } from './nats-auth.ts';
 import { NatsSetupError } from './nats-setup-error.ts';
 
 /** Throws `NatsSetupError` at once for a file that cannot be used. */
-export function natsAuthenticator(auth: NatsAuth): (nonce?: string) => Auth {
+export function natsAuthenticator(auth: NatsAuth): Authenticator {
   let current = readCredentials(auth);
   return (nonce) => {
     try {
@@ -18,7 +18,7 @@ export function natsAuthenticator(auth: NatsAuth): (nonce?: string) => Auth {
   };
 }
 
-function readCredentials({ credsFile, nkeyFile, tokenFile, user, passwordFile }: NatsAuth): (nonce?: string) => Auth {
+function readCredentials({ credsFile, nkeyFile, tokenFile, user, passwordFile }: NatsAuth): Authenticator {
   if (credsFile) return jwtAuthenticator(lineOf(credsFile, /^\s*(eyJ[\w.-]+)\s*$/m, 'a user JWT'), seedIn(credsFile));
   if (nkeyFile) return nkeyAuthenticator(seedIn(nkeyFile));
   const oneLine = /^\s*(\S(?:.*\S)?)\s*$/;

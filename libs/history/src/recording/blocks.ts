@@ -9,7 +9,7 @@ const blockBytesMax = 16 * 1024 * 1024;
 const chunkBytes = blockBytes + 16 * 1024;
 const lengthBytes = 4;
 
-/** Versions of objects resemble each other so much that a fast level is enough. Node 20 has no Zstandard. */
+/** Versions of objects resemble each other so much that a fast level is enough. */
 const compression = { params: { [constants.BROTLI_PARAM_QUALITY]: 1 } };
 
 /** A frame of records, each behind its length, compressed together. */

@@ -9,7 +9,7 @@ const whole = { recursive: true, force: true };
 
 /**
  * Removes a directory in which an exiting process may still write or hold files. A missing one is no error. Use this instead of Node's `maxRetries`:
- * Node 20 applies that at each level of the tree and to denied permissions too, so the time grows exponentially with the depth.
+ * Node applies that at each level of the tree and to denied permissions too, so the time grows exponentially with the depth.
  */
 export async function removeTree(path: string): Promise<void> {
   for (let retry = 1; ; retry++) {

@@ -2,8 +2,8 @@ import { type IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
 /**
  * The `IncomingMessage` of every server that listens for `upgrade`. A request with a body, or one that offers h2c, is served as an ordinary request:
- * a server may ignore `Upgrade` (RFC 9110, section 7.8). Otherwise Node up to 24 leaves the body unparsed on the socket, and Node 26 passes a
- * stream that is no socket. `shouldUpgradeCallback` would do the same, but only from Node 24.9 on and not for HTTP/2 servers.
+ * a server may ignore `Upgrade` (RFC 9110, section 7.8). Otherwise Node passes a stream that is no socket.
+ * `shouldUpgradeCallback` would do the same, but not for HTTP/2 servers.
  */
 export class UpgradeAwareMessage extends IncomingMessage {
   declare private offersUpgrade: boolean | null;

@@ -4,10 +4,10 @@ import { setFlagsFromString } from 'node:v8';
  * A request runs a thousand functions once each, so a server gains more from V8's quick optimizing compiler early than from its thorough one, which would
  * take a tenth of a rollout's CPU time. Empty for a V8 that they were not measured on: it may not know them.
  */
-export const compilerTierFlags: readonly string[] = /^1[34]\./.test(process.versions.v8)
+export const compilerTierFlags: readonly string[] = /^14\./.test(process.versions.v8)
   ? [
-      // In V8 14, the lower threshold leaves up to 15 MB in a process, and saves no time.
-      `--invocation-count-for-maglev=${process.versions.v8.startsWith('13.') ? 100 : 400}`,
+      // A lower threshold leaves up to 15 MB in a process, and saves no time.
+      '--invocation-count-for-maglev=400',
       '--minimum-invocations-after-ic-update=50',
       // With so many functions compiled at once, inlining would leave 30 MB with the compiler's threads.
       '--no-maglev-inlining',

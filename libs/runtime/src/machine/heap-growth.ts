@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
  * are. Call it when `useCompilerTiers` may be called; it also leaves other versions of V8 alone.
  */
 export function collectByHeapGrowth(): void {
-  if (!/^1[34]\./.test(process.versions.v8)) return;
+  if (!/^14\./.test(process.versions.v8)) return;
   setFlagsFromString('--external-memory-accounted-in-global-limit');
   setFlagsFromString('--heap-growing-percent=50');
 }

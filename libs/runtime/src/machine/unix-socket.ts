@@ -8,7 +8,7 @@ export interface SocketAddress {
   release(): void;
 }
 
-/** Whether the path fits `sun_path`. Node 24 rejects a longer one; Node 20 and 22 truncate it, and so may reach another socket. */
+/** Whether the path fits `sun_path`. Node rejects a longer one. */
 export function fitsSocketAddress(path: string, platform = process.platform): boolean {
   return platform === 'win32' || Buffer.byteLength(path) <= (platform === 'linux' ? 107 : 103);
 }

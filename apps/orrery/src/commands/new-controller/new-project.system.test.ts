@@ -8,7 +8,6 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { startCluster } from '@orrery/testing';
 import { liveOnUpstream } from '../../../../../test/sdk/shipping/in-processes.ts';
-import { installNodes } from '../../../../../tools/pack/other-nodes.ts';
 import { UserProject } from '../../../../../tools/pack/user-project.ts';
 
 jest.setTimeout(300_000);
@@ -44,8 +43,7 @@ it('passes its test', async () => {
   expect(await run('npm', 'test')).toContain('1 passed');
 });
 
-it('shows why its test fails, on the oldest Node that it supports [1 in 4]', async () => {
-  const oldest = (await installNodes([20]))(20);
+it('shows why its test fails [1 in 4]', async () => {
   const test = readFileSync(join(project, 'src/reconciler.test.ts'), 'utf8');
   mkdirSync(join(project, 'src/failing'));
   writeFileSync(
@@ -53,9 +51,9 @@ it('shows why its test fails, on the oldest Node that it supports [1 in 4]', asy
     test.replaceAll("'./", "'../").replace('toBe(1)', 'toBe(7)'),
   );
   try {
-    await expect(run(oldest, 'node_modules/vitest/vitest.mjs', 'run', '--dir', 'src/failing')).rejects.toThrow(
-      /the check of "create" does not hold[\s\S]*expected 1 to be 7/,
-    );
+    await expect(
+      run(process.execPath, 'node_modules/vitest/vitest.mjs', 'run', '--dir', 'src/failing'),
+    ).rejects.toThrow(/the check of "create" does not hold[\s\S]*expected 1 to be 7/);
   } finally {
     rmSync(join(project, 'src/failing'), { recursive: true });
   }

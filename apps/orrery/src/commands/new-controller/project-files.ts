@@ -19,6 +19,7 @@ export function projectFiles(names: ProjectNames, archive: string, hasEvents = f
     name: names.operator,
     private: true,
     type: 'module',
+    engines: { node: '>=26.15' },
     scripts: {
       build,
       test: 'vitest run --dir src',
@@ -27,12 +28,11 @@ export function projectFiles(names: ProjectNames, archive: string, hasEvents = f
       undeploy: undeployScript(names),
     },
     dependencies: { ...nestDependencies, ...(hasEvents && eventDependencies), orrery: `file:${archive}` },
-    // Vitest 5 needs Node 22: on Node 20 its reporter crashes at the first failure.
     devDependencies: {
       ...(hasEvents && eventDevDependencies),
       '@types/node': '26.6.13',
       typescript: '7.1.2',
-      vitest: '4.1.12',
+      vitest: '5.1.2',
     },
   };
   return {
@@ -75,7 +75,7 @@ CMD ["node", "dist/main.js"]
 function readme({ kind, operator, image }: ProjectNames): string {
   return `# ${operator}
 
-Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what becomes of it in \`src/reconciler.ts\`, and the configuration in \`src/settings.ts\`. It needs Node 20.19, 22.12 or later.
+Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what becomes of it in \`src/reconciler.ts\`, and the configuration in \`src/settings.ts\`. It needs Node 26.15 or later.
 
     npm install
     npm test

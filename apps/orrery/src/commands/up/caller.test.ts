@@ -5,7 +5,6 @@ import { callerOf } from './caller.ts';
 it.each([
   [['pytest', '-bash'], 0],
   [['sh -c orrery up -d', 'npm exec orrery up -d', 'java -jar suite.jar'], 2],
-  [['node /p/node_modules/.bin/orrery up', 'pytest'], 1],
   [['node /usr/bin/pnpm exec orrery up', 'pytest'], 1],
   [['node /p/.yarn/releases/yarn-4.9.2.cjs run orrery up', 'node /usr/bin/yarn run orrery up', 'pytest'], 2],
   [['bash ci.sh', 'bash ci.sh', '-bash'], 1],

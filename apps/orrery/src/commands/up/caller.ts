@@ -2,8 +2,6 @@ import type { ProcessFacts } from '@orrery/cluster/basics';
 
 const npx = /^npm (exec|x)\b/;
 const packageRunner = /^(\S*node )?\S*\b(pnpm|yarn(-[\d.]+)?|bunx)(\.c?js)? (exec |run )?orrery\b/;
-/** `bin/orrery.js` where it has started another Node. */
-const ownStarter = /^\S*node .*bin\/orrery(\.js)? /;
 const shell = /^(\S*\/|-)?(ba|da|a|z|k)?sh( |$)/;
 /** A script that ends with the one command or pipeline that starts the cluster. */
 const singleCommand = /^\S+ -c (?!.*\$\()(?=.*orrery)(>&|[^;&`\n])*$/;
@@ -18,6 +16,6 @@ export function callerOf(parent: number, factsOf: (processId: number) => Process
   const { command } = facts;
   const isGoBetween = shell.test(command)
     ? singleCommand.test(command) || factsOf(facts.parent)?.command === command
-    : [npx, packageRunner, ownStarter].some((pattern) => pattern.test(command));
+    : [npx, packageRunner].some((pattern) => pattern.test(command));
   return isGoBetween ? callerOf(facts.parent, factsOf) : parent;
 }
