@@ -40,7 +40,7 @@ class Control:
     def now(self) -> datetime:
         """The cluster's time, in whole seconds."""
         clock = self._objects.get_cluster_custom_object(*API, "clocks", "cluster")
-        return datetime.fromisoformat(clock["status"]["now"].replace("Z", "+00:00"))
+        return datetime.fromisoformat(clock["status"]["now"])
 
     def advance(self, duration: str, *, wait_for_jobs: bool = False) -> None:
         """Lets a duration such as "6h" pass in the cluster, with its timers firing in order.

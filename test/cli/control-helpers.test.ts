@@ -1,4 +1,4 @@
-/** @needs linux, python3 */
+/** @needs linux, python3.15 */
 import { spawn } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,7 +39,7 @@ it('a kopf operator under pytest is reset, advanced by a day, given faults, and 
   writeFileSync(join(user.home, 'examples/kopf/test_zz_failing.py'), failingTest);
   const output = await inShell(`
     mkdir -p node_modules/.bin && ln -s "$ORRERY" node_modules/.bin/orrery && echo {} > package.json
-    python3 -m venv venv && cd examples/kopf
+    python3.15 -m venv venv && cd examples/kopf
     ../../venv/bin/pip install --no-compile -r requirements.txt
     ! ../../venv/bin/pytest`);
   expect(output).toContain('1 failed, 6 passed');

@@ -45,26 +45,29 @@ it("the guide's line runs examples/controller-runtime through a Makefile that as
   expect(output).toContain('orrery: make started 1 Orrery API server (Kubernetes 1.36)');
 });
 
-it('the Go helper compiles with controller-runtime 0.19, and changes no version [needs go] [1 of toolchains]', async () => {
-  const old = join(folder, 'old');
-  const inOld = (script: string) => project.run('sh', ['-ec', script], 'old');
-  const moduleFiles = () => ['go.mod', 'go.sum'].map((name) => readFileSync(join(old, name), 'utf8'));
+it('the Go helper compiles with controller-runtime 0.24, and changes no version [needs go] [1 of toolchains]', async () => {
+  const directory = join(folder, 'operator');
+  const inModule = (script: string) => project.run('sh', ['-ec', script], 'operator');
+  const moduleFiles = () => ['go.mod', 'go.sum'].map((name) => readFileSync(join(directory, name), 'utf8'));
   const imports = ['sigs.k8s.io/controller-runtime', 'k8s.io/client-go/rest', 'k8s.io/apimachinery/pkg/types'];
-  mkdirSync(old);
+  mkdirSync(directory);
   writeFileSync(
-    join(old, 'go.mod'),
-    'module example.com/old\ngo 1.22.0\nrequire sigs.k8s.io/controller-runtime v0.19.0\n',
+    join(directory, 'go.mod'),
+    'module example.com/operator\ngo 1.27.0\nrequire sigs.k8s.io/controller-runtime v0.24.1\n',
   );
-  writeFileSync(join(old, 'old.go'), `package old\n${imports.map((path) => `import _ "${path}"\n`).join('')}`);
-  await inOld('ln -s ../node_modules; go mod tidy');
+  writeFileSync(
+    join(directory, 'operator.go'),
+    `package operator\n${imports.map((path) => `import _ "${path}"\n`).join('')}`,
+  );
+  await inModule('ln -s ../node_modules; go mod tidy');
   const before = moduleFiles();
 
-  await inOld(`${commandIn('docs/guides/control-api.md', 'control.go')}\ngo mod tidy; go build ./test/control`);
+  await inModule(`${commandIn('docs/guides/control-api.md', 'control.go')}\ngo mod tidy; go build ./test/control`);
   expect(moduleFiles()).toEqual(before);
 
   // As a module, from a checkout.
-  writeFileSync(join(old, 'old_test.go'), 'package old\nimport _ "orrery.dev/control"\n');
-  await inOld(`go mod edit -replace "orrery.dev/control=${join(checkout, 'clients/go')}"; go mod tidy`);
+  writeFileSync(join(directory, 'operator_test.go'), 'package operator\nimport _ "orrery.dev/control"\n');
+  await inModule(`go mod edit -replace "orrery.dev/control=${join(checkout, 'clients/go')}"; go mod tidy`);
   expect(
     moduleFiles()[0]
       ?.replace(/.*orrery\.dev.*\n/g, '')

@@ -30,6 +30,6 @@ it('it passes in Go [needs go]', async () => {
   expect((await shop.go(2)).match(/^--- PASS/gm)).toHaveLength(3);
 });
 
-it('it passes in pytest [needs python3]', async () => {
+it('it passes in pytest [needs python3.15]', async () => {
   expect(await shop.pytest(2)).toMatch(/= 3 passed/);
 });

@@ -1,5 +1,5 @@
 /**
- * @needs slirp4netns, newuidmap, setpriv, pg_ctlcluster, python3
+ * @needs slirp4netns, newuidmap, setpriv, pg_ctlcluster, python3.15
  * @rotates seeded clusters, 90 CPU-seconds
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';

@@ -63,13 +63,11 @@ export class ShopProject {
     return this.shell(`cd go; RESETS=${resets} ./suite -test.v -test.parallel 2`);
   }
 
-  /** With Debian's Python, which any user may run. */
+  /** With the interpreter's real path: a version manager's link to it may be in root's home directory. */
   async pytest(resets: number): Promise<string> {
     const install = '-r python/requirements.txt ./node_modules/orrery/clients/python';
-    await this.project.run('sh', [
-      '-ec',
-      `/usr/bin/python3 -m venv venv; venv/bin/pip install --no-compile ${install}`,
-    ]);
+    const python = "$(python3.15 -c 'import os, sys; print(os.path.realpath(sys.executable))')";
+    await this.project.run('sh', ['-ec', `"${python}" -m venv venv; venv/bin/pip install --no-compile ${install}`]);
     return this.shell(`RESETS=${resets} venv/bin/pytest -n 2 -v python`);
   }
 

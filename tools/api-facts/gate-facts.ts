@@ -38,7 +38,7 @@ function livesIn({ kubernetes, libraries }: (typeof sources)[number]): Lives {
     const replacements = staged.map((name) => `replace ${name} => ${name} ${libraries}\n`).join('');
     writeFileSync(
       join(cwd, 'go.mod'),
-      `module gates\ngo 1.24.0\nrequire k8s.io/kubernetes ${kubernetes}\n${replacements}`,
+      `module gates\ngo 1.27.0\nrequire k8s.io/kubernetes ${kubernetes}\n${replacements}`,
     );
     copyFileSync(join(import.meta.dirname, 'gates.go'), join(cwd, 'main.go'));
     return JSON.parse(go('run', '-mod=mod', 'main.go'));

@@ -48,7 +48,7 @@ export function readGoApi(release: KubernetesVersion): GoApi {
   try {
     const modules = Object.keys(packagesByModule).map((name) => moduleIn(release, name));
     const required = modules.map((name) => `require ${name} v0.${release.split('.')[1]}.0\n`);
-    writeFileSync(join(cwd, 'go.mod'), `module facts\ngo 1.24.0\n${required.join('')}`);
+    writeFileSync(join(cwd, 'go.mod'), `module facts\ngo 1.27.0\n${required.join('')}`);
     copyFileSync(join(import.meta.dirname, 'go-types.go'), join(cwd, 'main.go'));
     go('mod', 'download', ...modules);
     const packages = Object.entries(packagesByModule).flatMap(([name, pattern]) => {

@@ -5,6 +5,7 @@ import { run, say } from './run.mjs';
 /** What the system tests need, and Debian 12 lacks or has in too old a version. */
 const condaPackages = [
   { name: 'go-nocgo=1.27', program: 'go', why: 'the operators and clients in Go' },
+  { name: 'python=3.15', program: 'python3.15', why: 'the Python helper and the kopf operator' },
   { name: 'maven', program: 'mvn', why: 'the example with the Java client; it brings the JDK' },
   { name: 'kubernetes-helm=4.2', program: 'helm', why: "renders Orrery's chart" },
   { name: 'kubernetes-client=1.34', program: 'kubectl', why: 'the tests with real kubectl' },

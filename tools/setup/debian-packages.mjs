@@ -60,7 +60,7 @@ const debianPackages = [
     for: 'test',
     why: 'scrapes test clusters, and runs the unit tests of the alert rules',
   },
-  { name: 'python3-venv', for: 'test', why: 'the kopf operator and the Python helper' },
+  { name: 'python3-venv', for: 'test', why: 'the test of Testcontainers for Python' },
   { name: 'git', program: 'git', for: 'test', why: 'the package is installed from a repository' },
   { name: 'procps', program: 'ps', for: 'test', why: 'lists processes, as on systems without /proc' },
   { name: 'nftables', program: 'nft', for: 'test', why: 'the proxy mode nftables' },

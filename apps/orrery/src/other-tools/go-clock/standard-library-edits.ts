@@ -1,7 +1,7 @@
 import { UsageError } from '@orrery/cluster/basics';
 
-/** Before adding one, run `test/go-clock` with it: the added files also rely on what no edit checks. */
-const goVersions = ['1.24', '1.25', '1.26', '1.27'];
+/** Before changing it, run `test/go-clock` with it: the added files also rely on what no edit checks. */
+const goVersion = '1.27';
 
 /** The text must occur exactly so many times. `$&` stands for it. No edit adds a line, so stack traces stay right. */
 type Edit = readonly [text: string, replacement: string, count?: number];
@@ -47,8 +47,8 @@ export const extendedFiles: readonly string[] = ['runtime/time.go', 'time/sleep.
 
 /** The edited files by path. `version` is `GOVERSION`. Throws `UsageError`. */
 export function editStandardLibrary(version: string, read: (path: string) => string): Record<string, string> {
-  if (!goVersions.includes(/^go(\d+\.\d+)\.\d/.exec(version)?.[1] ?? ''))
-    throw new UsageError(`orrery go-clock supports the releases of Go ${goVersions.join(', ')}, not ${version}`);
+  if (!version.startsWith(`go${goVersion}.`))
+    throw new UsageError(`orrery go-clock supports the releases of Go ${goVersion}, not ${version}`);
   const files: Record<string, string> = {};
   for (const [path, list] of Object.entries(edits)) {
     let source = read(path);
