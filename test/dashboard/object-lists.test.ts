@@ -1,6 +1,6 @@
 /** @needs chromium */
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { ConfigMap } from '@orrery/api/objects';
+import { ConfigMap, RoleBinding } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { checkScreen, press, useBrowser } from './browser.ts';
 import { configMap, deployment, expectRows, lastRevision, planet, planets } from './objects-fixture.ts';
@@ -158,4 +158,13 @@ it('lets a user work who may only read one namespace', async () => {
   expect(await page.getByRole('button', { name: 'Delete' }).isDisabled()).toBe(true);
   await page.goto(`${page.url()}?at=${beforePlanets}`);
   await page.getByText('History is for administrators').first().waitFor();
+
+  await page.goto(new URL('/objects/planets.example.com?namespace=shop', page.url()).href);
+  await expectRows(page, ['earth 2']);
+  await cluster.api.delete(RoleBinding, metadata);
+  await page.getByText('You may not list Planets in shop').waitFor();
+  await cluster.apply(planet('mars', 1, 'shop'));
+  await page.reload();
+  await page.getByText('You may not list Planets in shop').waitFor();
+  expect(await page.getByRole('link', { name: /earth|mars/ }).count()).toBe(0);
 });

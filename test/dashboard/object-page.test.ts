@@ -193,6 +193,24 @@ it("never sends a Secret's values, not in an error either, and never writes the 
   await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
+it('masks the last-applied annotation in an error that quotes the whole Secret', async () => {
+  const stringData = {
+    key: '-----BEGIN KEY-----\nplum\n',
+    json: '{"word":"quince"}',
+    url: 'https://db?user=a&word=medlar',
+  };
+  const applied = JSON.stringify({ stringData: { ...stringData, removed: 'damson' } }).replace('&', '\\u0026');
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': applied };
+  await cluster.api.create(Secret, { metadata: { ...key('keys'), annotations }, stringData });
+  const page = await open('secrets/default/keys');
+  await press(page, 'Edit');
+  const response = page.waitForResponse('**/api/objects.edit');
+  await edit(page, 'type: Opaque', 'stringData: {port: 5432}');
+  const text = await (await response).text();
+  expect(text).toContain('stringData');
+  expect(text).not.toMatch(/plum|quince|medlar|damson/);
+});
+
 it('renders hostile names, annotations, values and events as text', async () => {
   const name = '<img src=x onerror=alert(1)>?#&"';
   await cluster.apply({

@@ -24,6 +24,8 @@ const pageSize = 2000;
 const objectsMax = 200_000;
 /** For kinds that cannot be watched, and users who may only list. */
 const pollIntervalMs = 3000;
+/** The API server authorizes a watch only when it begins, so this bounds how long a user keeps access that has been revoked. */
+const watchAgeMaxMs = 5000;
 const backoff = { initialMs: 250, maxMs: 5000 };
 
 /** Lists and watches until `signal` aborts. */
@@ -69,17 +71,22 @@ async function watch<T>(api: Lister, timers: Timers, options: MirrorOptions<T>, 
   let resourceVersion = from;
   try {
     while (kind.verbs.includes('watch') && !signal.aborted) {
-      for await (const event of await api.watch<ApiObject>(kind, {
-        namespace,
-        fieldSelector,
-        resourceVersion,
-        signal,
-      })) {
-        if (event.type === 'ERROR') throw new ApiError(event.object);
-        resourceVersion = event.object.metadata.resourceVersion;
-        if (event.type !== 'BOOKMARK') options.changed(options.project(event.object), event.type === 'DELETED');
+      const aged = new AbortController();
+      const query = { namespace, fieldSelector, resourceVersion, signal: AbortSignal.any([signal, aged.signal]) };
+      const events = await api.watch<ApiObject>(kind, query);
+      const timer = timers.after(watchAgeMaxMs, () => aged.abort());
+      try {
+        for await (const event of events) {
+          if (event.type === 'ERROR') throw new ApiError(event.object);
+          resourceVersion = event.object.metadata.resourceVersion;
+          if (event.type !== 'BOOKMARK') options.changed(options.project(event.object), event.type === 'DELETED');
+        }
+      } catch (error) {
+        if (!aged.signal.aborted) throw error;
+      } finally {
+        timer.cancel();
       }
-      await sleepOrStop(timers, backoff.initialMs, signal);
+      if (!aged.signal.aborted) await sleepOrStop(timers, backoff.initialMs, signal);
     }
   } catch (error) {
     if (!isForbidden(error) && !isMethodNotAllowed(error)) throw error;
