@@ -20,8 +20,8 @@ const STREAMING = token<StreamingServer | undefined>('STREAMING');
     provide(NETWORK, [RUNTIME_CONFIG, CONTEXT], ({ driver, nodeName }, context) =>
       driver.kind === 'simulated' ? new NodeNetwork(driver, nodeName, context) : undefined,
     ),
-    provide(DRIVER, [RUNTIME_CONFIG, HOST, NETWORK], ({ driver }, host, network) =>
-      createDriver(driver, host, network),
+    provide(DRIVER, [RUNTIME_CONFIG, HOST, NETWORK], ({ driver, nodeName }, host, network) =>
+      createDriver(driver, host, nodeName, network),
     ),
     provide(STREAMING, [RUNTIME_CONFIG, DRIVER, HOST], async ({ streaming }, driver, host) => {
       if (!streaming) return undefined;

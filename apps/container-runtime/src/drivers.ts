@@ -11,6 +11,7 @@ import { SimulatedNetwork } from './simulated/simulated-network.ts';
 export async function createDriver(
   config: SimulatedDriverConfig | RuncDriverConfig,
   host: Host,
+  nodeName: string,
   { network, routing, remotePods }: NetworkParts = { network: new SimulatedNetwork() },
 ): Promise<RuntimeDriver> {
   if (config.kind === 'runc') {
@@ -18,6 +19,7 @@ export async function createDriver(
     return createRuncDriver(config, host);
   }
   const options = {
+    nodeName,
     podCidr: config.podCidr,
     network,
     routing,

@@ -10,12 +10,13 @@ function claim(spec: object) {
   return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' }, spec: own };
 }
 
-/** A simulated container reads only its own writes there. */
 async function expectUsableClaim(namespace: CaseNamespace): Promise<void> {
   const spec = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
   const volumeMounts = [{ name: 'data', mountPath: '/data', subPath: 'a/b' }];
   await namespace.create(job('writer', 'echo kept > /data/file; ls /data; cat /data/file', spec, { volumeMounts }));
   expect(await namespace.outcome('writer')).toEqual({ exitCode: 0, log: 'file\nkept\n' });
+  await namespace.create(job('reader', 'echo more >> /data/file; cat /data/file', spec, { volumeMounts }));
+  expect(await namespace.outcome('reader')).toEqual({ exitCode: 0, log: 'kept\nmore\n' });
   await namespace.until(PersistentVolumeClaim, 'data', ({ status }) => status.phase === 'Bound');
 }
 

@@ -124,6 +124,7 @@ export class SimulatedContainer {
   }
 
   private async resumeFiles(startedAt: Milliseconds): Promise<void> {
+    this.surroundings.files.kept?.beginReplay(startedAt);
     if (this.execWrites.isEmpty) return;
     this.repeatExecs = (ranFor = Number.POSITIVE_INFINITY) =>
       this.execWrites.repeat(this.run, this.surroundings.files, startedAt, startedAt + ranFor);
@@ -157,6 +158,7 @@ export class SimulatedContainer {
     if (check?.operator) this.warn(idleOperatorMessage(check));
     this.planExit(resumedFrom === undefined ? 0 : Math.max(0, this.ranFor));
     if (this.repeatExecs && this.command !== 'running') await this.repeatExecs();
+    if (this.command !== 'running') this.surroundings.files.kept?.endReplay();
     return undefined;
   }
 
@@ -338,7 +340,7 @@ export class SimulatedContainer {
     onCaughtUp?: () => void,
   ): Promise<Outcome | undefined> {
     const { command, args } = this.record.config;
-    const { network } = this.surroundings;
+    const { network, files } = this.surroundings;
     this.termination = new Termination();
     const world: ShellWorld = {
       ...this.world(),
@@ -352,7 +354,8 @@ export class SimulatedContainer {
     };
     const caughtUp = () => {
       network.isReplaying = false;
-      onCaughtUp?.();
+      if (onCaughtUp) onCaughtUp();
+      else files.kept?.endReplay();
     };
     network.isReplaying = elapsed > 0;
     const outcome = await performCommand([...command, ...args], world, this.runsToCompletion ? 'task' : 'server', {

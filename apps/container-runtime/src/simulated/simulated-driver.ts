@@ -23,6 +23,8 @@ import type {
 import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handlers.ts';
 import { ExecWrites } from './exec-writes.ts';
 import { type HostFolder, pathOnDisk } from './host-folder.ts';
+import { KeptFiles } from './kept-files.ts';
+import { KeptView } from './kept-view.ts';
 import { PodAddressPool } from './pod-address-pool.ts';
 import { type NetworkParts, PodNetworkView } from './pod-network-view.ts';
 import { SandboxOnNetwork } from './sandbox-on-network.ts';
@@ -38,6 +40,7 @@ import { memoryProblem } from './start-problem.ts';
 export interface SimulatedDriverOptions extends NetworkParts {
   /** Of this node; `undefined` until the control plane says it through CRI. */
   readonly podCidr: string | undefined;
+  readonly nodeName?: string | undefined;
   /** Whether the node has an image without pulling it; none when absent. */
   readonly isPreloaded?: (image: string) => boolean;
   /** Where container logs go; nowhere when absent. */
@@ -63,6 +66,7 @@ export class SimulatedDriver implements RuntimeDriver {
   private readonly containersOfSandbox = new Map<string, readonly string[]>();
   private readonly podEffects = new Map<string, PodEffects & { readonly execWrites: ExecWrites }>();
   private readonly faults = new SimulatedFaults();
+  private readonly keptFiles: KeptFiles;
   private addresses: PodAddressPool | undefined;
   /** Beside the pool, which may not exist yet when they are taken. */
   private readonly resumedIps = new Set<string>();
@@ -72,6 +76,7 @@ export class SimulatedDriver implements RuntimeDriver {
     protected readonly options: SimulatedDriverOptions,
   ) {
     this.images = new SimulatedImages(host, options.isPreloaded);
+    this.keptFiles = new KeptFiles(host, options.nodeName ?? '');
     if (options.podCidr) this.addresses = new PodAddressPool(options.podCidr);
   }
 
@@ -146,7 +151,14 @@ export class SimulatedDriver implements RuntimeDriver {
     };
     this.podEffects.set(sandbox.id, effects);
     if (resumed) await effects.execWrites.load();
-    const files = new SimulatedFiles(plan.config, sandbox, this.options.volumes, effects, this.noteChange);
+    const files = new SimulatedFiles(
+      plan.config,
+      sandbox,
+      this.options.volumes,
+      effects,
+      this.noteChange,
+      new KeptView(this.keptFiles, plan.id),
+    );
     const world = { hostname: hostnameOf(sandbox), files, network: this.networkOf(sandbox) };
     this.containers.set(
       plan.id,

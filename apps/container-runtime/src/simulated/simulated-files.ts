@@ -3,6 +3,7 @@ import { permissionBits, readFileAccess } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { type HostFolder, pathOnDisk, type RealFile } from './host-folder.ts';
+import type { KeptView } from './kept-view.ts';
 import { type Absence, NotUnderstood, type ShellFiles } from './shell/shell-world.ts';
 
 /** Of what one container writes; a script that writes more is not understood. */
@@ -33,6 +34,8 @@ interface Place {
   readonly path: string | undefined;
   /** Other containers see what is written there. */
   readonly keepsWrites: boolean;
+  /** On the node, for a PV or hostPath whose files outlive the pod. */
+  readonly keptPath: string | undefined;
 }
 
 /** The files of a simulated container: what is mounted, what its scripts have written, and three files of /etc. */
@@ -47,6 +50,7 @@ export class SimulatedFiles implements ShellFiles {
     private readonly volumes: HostFolder | undefined,
     private readonly pod: PodEffects,
     private readonly onWrite?: () => void,
+    readonly kept?: KeptView,
   ) {}
 
   /** Whether a local binary shares one of its volumes. */
@@ -80,7 +84,8 @@ export class SimulatedFiles implements ShellFiles {
   async read(path: string): Promise<Uint8Array | undefined> {
     const own = this.written.get(path);
     if (own instanceof Uint8Array) return own;
-    const onDisk = this.placeOf(path)?.path;
+    const { path: onDisk, keptPath } = this.placeOf(path) ?? {};
+    if (keptPath !== undefined) return own === 'unknown' ? undefined : this.kept?.read(keptPath);
     const isFile = onDisk !== undefined && (await this.namesOnDisk(onDisk)).length === 0;
     const content = isFile ? await this.volumes?.disk.readFile(onDisk).catch(() => undefined) : undefined;
     const text = content || own ? undefined : etcFile(path, this.sandbox);
@@ -98,8 +103,10 @@ export class SimulatedFiles implements ShellFiles {
     const shown = onDisk.filter((name) =>
       place?.kind === 'payload' ? !name.startsWith('..') : name !== directoryMarker,
     );
-    const names = [...new Set([...below, ...shown])].sort();
-    if (below.length + onDisk.length > 0 || this.withRealFile(path, (file) => file.kind()) === 'folder') return names;
+    const kept = place?.keptPath === undefined ? undefined : await this.kept?.list(place.keptPath);
+    const names = [...new Set([...below, ...shown, ...(kept ?? [])])].sort();
+    if (kept || below.length + onDisk.length > 0 || this.withRealFile(path, (file) => file.kind()) === 'folder')
+      return names;
     return known.includes(path) && this.written.get(path) !== 'unknown' && !(await this.read(path)) ? [] : undefined;
   }
 
@@ -118,6 +125,7 @@ export class SimulatedFiles implements ShellFiles {
     if (content.length > fileBytesMax) throw new NotUnderstood('a large file');
     const place = this.placeOf(path);
     if (this.isReadOnly(path)) return false;
+    if (place?.keptPath !== undefined) return this.keep(path, place.keptPath, 'file', content).then(() => true);
     const onDisk = place?.keepsWrites ? place.path : undefined;
     this.note(path, onDisk === undefined ? content : 'onDisk');
     if (onDisk === undefined) return true;
@@ -131,6 +139,8 @@ export class SimulatedFiles implements ShellFiles {
 
   async makeDirectory(path: string): Promise<void> {
     const place = this.placeOf(path);
+    if (place?.keptPath !== undefined && !place.isReadOnly)
+      return (await this.read(path)) ? undefined : this.keep(path, place.keptPath, 'directory');
     this.note(path, 'directory');
     if (place?.isReadOnly || !place?.keepsWrites) return;
     if (this.withRealFile(path, () => true)) this.withRealFile(path, (file) => file.makeDirectory());
@@ -143,6 +153,7 @@ export class SimulatedFiles implements ShellFiles {
     if (place?.isReadOnly || this.mounts.some(({ containerPath }) => containerPath === path)) return;
     for (const name of this.written.keys()) if (name.startsWith(`${path}/`)) this.written.set(name, 'removed');
     this.note(path, 'removed');
+    if (place?.keptPath !== undefined) await this.kept?.write(place.keptPath, 'removed');
     if (place?.keepsWrites && place.path !== undefined) await this.volumes?.disk.remove(place.path).catch(() => {});
   }
 
@@ -150,6 +161,12 @@ export class SimulatedFiles implements ShellFiles {
     if (path !== undefined) this.note(path, 'unknown');
     this.hasUnknownWrites ||= path === undefined;
     this.pod.hasUnknownWrites ||= path === undefined || this.placeOf(path) !== undefined;
+  }
+
+  private async keep(path: string, keptPath: string, kind: 'file' | 'directory', content?: Uint8Array): Promise<void> {
+    this.note(path, 'onDisk');
+    await this.kept?.write(keptPath, kind, content);
+    this.onWrite?.();
   }
 
   private note(path: string, state: NonNullable<ReturnType<typeof this.written.get>>): void {
@@ -186,7 +203,9 @@ export class SimulatedFiles implements ShellFiles {
     const onDisk = this.volumes && pathOnDisk(this.volumes, mount.hostPath + below);
     const kind = isPayload ? 'payload' : onDisk !== undefined && plugin === 'empty-dir' ? 'pod' : 'shared';
     const keepsWrites = kind === 'pod' || (onDisk !== undefined && this.volumes?.disk.realFile?.(onDisk) !== undefined);
-    return { kind, isReadOnly: isPayload || mount.readonly, path: onDisk, keepsWrites };
+    const isKept = this.kept && this.volumes && !mount.image && !mount.hostPath.startsWith(this.volumes.folder);
+    const keptPath = isKept ? posix.resolve('/', mount.hostPath + below) : undefined;
+    return { kind, isReadOnly: isPayload || mount.readonly, path: onDisk, keepsWrites, keptPath };
   }
 }
 

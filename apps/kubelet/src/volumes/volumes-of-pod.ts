@@ -12,6 +12,7 @@ import {
 } from '@orrery/runtime';
 import { ClaimedVolumes } from './claimed-volumes.ts';
 import type { VolumeUsage } from './mounter.ts';
+import type { PodFolders } from './pod-folders.ts';
 import type { StorageOperations } from './storage-operations.ts';
 import { VolumeError, VolumePendingError, VolumeStepError } from './volume-error.ts';
 import {
@@ -192,7 +193,8 @@ export class VolumesOfPod {
     const empty = isInMemory ? plugin.setUpEmpty?.(order) : undefined;
     const ready = await this.operations.measure([plugin.name], 'volume_mount', () => empty ?? plugin.setUp(order));
     const made = { plugin, volume, claimed: order.claimed, unread: (await empty)?.path };
-    this.ready.set(volume.name, localVolumes?.mount(order, ready) ?? ready);
+    const lasting = driver.links ? ready : outsideOfPod(order, ready, this.tools.folders);
+    this.ready.set(volume.name, localVolumes?.mount(order, lasting) ?? lasting);
     this.made.set(volume.name, made);
     if (made.unread) this.fillOnRead(made, made.unread);
   }
@@ -253,6 +255,12 @@ export class VolumesOfPod {
     }
     this.measureAt = clock.now() + statsAgeMax;
   }
+}
+
+/** A simulated node mounts nothing, so a PV gets a path of its own, below which the runtime keeps its files for the next pod. */
+function outsideOfPod({ pod, claimed }: VolumeOrder, volume: ReadyVolume, folders: PodFolders): ReadyVolume {
+  if (!claimed || volume.kind !== 'folder' || !volume.path.startsWith(folders.pod(pod.metadata.uid))) return volume;
+  return { ...volume, path: `/persistent-volumes/${encodeURIComponent(claimed.volume.metadata.name)}` };
 }
 
 /** The fields of containers that name the volume. One that none names is not set up. */
