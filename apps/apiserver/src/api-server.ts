@@ -68,6 +68,7 @@ function partsInOrder(parts: ApiServerParts, logger: Logger): Part[] {
       start: () => void authentication.issuers.start(),
       stop: () => authentication.issuers.stop(),
     },
+    authentication.signer,
     // Before the cache: `/readyz` answers meanwhile.
     https,
     cache,

@@ -68,6 +68,7 @@ export const apiServerService: BuiltInService<ApiServerConfig> = {
     marksOperators: true,
     controlApi: true,
     serviceAccount: true,
+    serviceAccountSigningEndpoint: true,
     authentication: true,
     authorization: true,
     localWebhooks: true,

@@ -7,11 +7,13 @@ import type { AuthenticationConfiguration } from './jwt/authentication-configura
 import { ConfiguredIssuers } from './jwt/configured-issuers.ts';
 import { configurationOfFlags } from './jwt/oidc-flags.ts';
 import { defaultSigningAlgorithms, signingAlgorithms } from './jwt/signing-algorithms.ts';
+import { issuerOf, unverifiedClaims } from './jwt/token-claims.ts';
 import type { AnonymousAccess } from './request/anonymous-access.ts';
 import { AuthenticatingProxy } from './request/authenticating-proxy.ts';
 import { proxyTrustProblems } from './request/proxy-trust-problems.ts';
 import { RequestAuthenticator } from './request/request-authenticator.ts';
 import type { BoundObjects } from './service-account/bound-objects.ts';
+import { ExternalSigner } from './service-account/external-signer.driver.ts';
 import { type LabelSecret, ServiceAccountAuthenticator } from './service-account/service-account-authenticator.ts';
 import { VerificationKeys } from './service-account/verification-keys.ts';
 import type { TokenAuthenticator } from './token-authenticator.ts';
@@ -28,6 +30,8 @@ export interface AuthenticationDependencies {
   readonly labelSecret: LabelSecret;
   /** Reaches identity providers and the webhook. */
   readonly exchange: HttpExchange;
+  /** The socket of an external token signer, whose keys replace the configured ones. */
+  readonly signingEndpoint?: string | undefined;
 }
 
 /** Everything that finds out who asks. */
@@ -40,6 +44,8 @@ export interface Authentication {
   readonly proxyAuthorities: TrustedAuthorities | undefined;
   /** All that service account tokens may be signed with: what issuer discovery publishes. */
   readonly serviceAccountKeys: VerificationKeys | undefined;
+  /** To be started before the first request. */
+  readonly signer: ExternalSigner | undefined;
 }
 
 const webhookCacheMs = 120_000;
@@ -52,7 +58,7 @@ export function createAuthentication(
   dependencies: AuthenticationDependencies,
 ): Authentication {
   checkConfig(config);
-  const { host, certificateClock, exchange } = dependencies;
+  const { host, certificateClock, exchange, signingEndpoint } = dependencies;
   const { clientCertificateAuthority, proxy, serviceAccounts } = config;
   const disallowedIssuers = serviceAccounts?.issuers ?? [];
   const apiAudiences = config.apiAudiences?.length ? config.apiAudiences : disallowedIssuers;
@@ -64,19 +70,21 @@ export function createAuthentication(
   const clientAuthorities = authoritiesOf(clientCertificateAuthority, certificateClock);
   const proxyAuthorities = authoritiesOf(proxy?.certificateAuthority, certificateClock);
   const serviceAccountKeys = serviceAccounts && new VerificationKeys(serviceAccounts.keys);
+  const signer =
+    signingEndpoint && serviceAccountKeys ? new ExternalSigner(signingEndpoint, serviceAccountKeys, host) : undefined;
   const requests = new RequestAuthenticator(
     {
       ...(proxy && proxyAuthorities && { proxy: new AuthenticatingProxy(proxy, proxyAuthorities) }),
       ...(clientAuthorities && { authorities: clientAuthorities }),
       tokens: new TokenChain(
-        tokenAuthenticators(config, dependencies, { apiAudiences, issuers, keys: serviceAccountKeys }),
+        tokenAuthenticators(config, dependencies, { apiAudiences, issuers, keys: serviceAccountKeys, signer }),
       ),
       apiAudiences,
       anonymous: anonymousAccess(config, configuration),
     },
     (reasons) => host.logger.info('request not authenticated', { reasons }),
   );
-  return { requests, issuers, clientAuthorities, proxyAuthorities, serviceAccountKeys };
+  return { requests, issuers, clientAuthorities, proxyAuthorities, serviceAccountKeys, signer };
 }
 
 interface TokenParts {
@@ -84,13 +92,14 @@ interface TokenParts {
   readonly issuers: ConfiguredIssuers;
   /** Of service accounts. */
   readonly keys: VerificationKeys | undefined;
+  readonly signer: ExternalSigner | undefined;
 }
 
 /** Local ones first, in upstream's order: identity providers come behind service accounts, whose tokens are JWTs as well. */
 function tokenAuthenticators(
   { tokenFile, serviceAccounts, bootstrapTokens, webhook }: AuthenticationConfig,
   { host, objects, labelSecret, exchange }: AuthenticationDependencies,
-  { apiAudiences, issuers, keys }: TokenParts,
+  { apiAudiences, issuers, keys, signer }: TokenParts,
 ): TokenAuthenticator[] {
   const { clock, logger } = host;
   const members: TokenAuthenticator[] = [];
@@ -99,7 +108,15 @@ function tokenAuthenticators(
   }
   if (serviceAccounts && keys) {
     const settings = { issuers: serviceAccounts.issuers, apiAudiences };
-    members.push(new ServiceAccountAuthenticator(settings, keys, objects, labelSecret, clock));
+    const accounts = new ServiceAccountAuthenticator(settings, keys, objects, labelSecret, clock);
+    const isOfNewKey = (token: string) =>
+      !keys.hasKeyOf(token) && settings.issuers.includes(issuerOf(unverifiedClaims(token)));
+    members.push({
+      authenticate: (token, audiences) =>
+        signer && isOfNewKey(token)
+          ? signer.refreshKeys().then(() => accounts.authenticate(token, audiences))
+          : accounts.authenticate(token, audiences),
+    });
   }
   if (bootstrapTokens) {
     members.push(new BootstrapTokens((namespace, name) => objects.secret(namespace, name), apiAudiences, clock));

@@ -51,15 +51,16 @@ export class ServiceAccountTokens {
   }
 
   /** `warnAfterSeconds`: when the use of the token begins to be noted, see `tokenLife`. */
-  issue(
-    subject: TokenSubject,
-    audiences: readonly string[],
-    lifeSeconds: number,
-    warnAfterSeconds?: number,
-  ): { token: string; expiresAtMs: number } {
+  issue(...asked: Parameters<ServiceAccountTokens['claims']>): { token: string; expiresAtMs: number } {
+    const claims = this.claims(...asked);
+    return { token: this.signer.sign(claims), expiresAtMs: claims.exp * 1000 };
+  }
+
+  /** For another signer. */
+  claims(subject: TokenSubject, audiences: readonly string[], lifeSeconds: number, warnAfterSeconds?: number): Claims {
     const now = Math.floor(this.clock.now() / 1000);
     const { namespace, serviceAccount, pod, node, secret } = subject;
-    const claims: Claims = {
+    return {
       aud: audiences.length > 0 ? [...audiences] : [this.config.issuer],
       exp: now + lifeSeconds,
       iat: now,
@@ -76,6 +77,5 @@ export class ServiceAccountTokens {
       nbf: now,
       sub: `system:serviceaccount:${namespace}:${serviceAccount.name}`,
     };
-    return { token: this.signer.sign(claims), expiresAtMs: claims.exp * 1000 };
   }
 }

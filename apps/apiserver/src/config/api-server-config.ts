@@ -39,6 +39,8 @@ export interface ApiServerConfig extends ReleaseChoice {
   /** Serves `control.orrery.dev`, to which the cluster's launcher responds. Default false. */
   readonly controlApi?: boolean;
   readonly serviceAccount: ServiceAccountConfig;
+  /** The Unix socket of an external signer of ServiceAccount tokens. Only its keys are then trusted. */
+  readonly serviceAccountSigningEndpoint?: string;
   /** More ways to authenticate than client certificates and service account tokens, which are always there. */
   readonly authentication?: AuthenticationConfig;
   readonly authorization?: AuthorizationConfig;

@@ -38,6 +38,7 @@ export const AUTHENTICATION = token<Authentication>('AUTHENTICATION');
             labelSecret: secretLabels(table, writer, host),
             certificateClock: new SystemClock(),
             exchange: httpExchange(host.timers),
+            signingEndpoint: config.serviceAccountSigningEndpoint,
           },
         );
       },

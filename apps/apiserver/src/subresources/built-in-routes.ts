@@ -69,7 +69,7 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
     new ReviewHandler(authorizer, authentication.requests, decoder, fields, host.clock),
     admission,
   );
-  const token = new TokenRequestHandler(reader, cache, table, decoder, tokens, admission, host);
+  const token = new TokenRequestHandler(reader, cache, table, decoder, tokens, admission, host, authentication.signer);
   const findLease = (name: string) =>
     lookup.cached(table.mustFind(Lease), 'kube-system', name)?.object as Lease | undefined;
   const renewals = new LeaseRenewals(cache, host.clock, componentLeases).start();

@@ -2,6 +2,7 @@ import {
   type ApiObject,
   badRequest,
   conflict,
+  internal,
   invalid,
   invalidValue,
   Node,
@@ -15,8 +16,9 @@ import {
   type TokenRequestSpec,
 } from '@orrery/api';
 import { readObjectFacts } from '@orrery/registry-log';
-import { awaited, formatTime, type Host, type Task } from '@orrery/runtime';
+import { awaited, type Eventually, errorMessage, formatTime, type Host, type Task } from '@orrery/runtime';
 import type { AdmissionChain } from '../admission/admission.ts';
+import type { ExternalSigner } from '../authentication/service-account/external-signer.driver.ts';
 import { tokenLife } from '../authentication/service-account/token-life.ts';
 import type {
   BoundReference,
@@ -51,6 +53,7 @@ export class TokenRequestHandler {
     private readonly tokens: ServiceAccountTokens,
     private readonly admission: AdmissionChain,
     private readonly host: Pick<Host, 'clock' | 'real'>,
+    private readonly signer: ExternalSigner | undefined,
   ) {}
 
   *handle(context: ResourceContext): Task<ApiResponse> {
@@ -81,9 +84,10 @@ export class TokenRequestHandler {
       isPodBound: subject.pod !== undefined,
       audiences,
       apiAudiences: [this.tokens.issuer],
+      secondsMax: this.signer?.lifeSecondsMax,
     });
     for (const warning of warnings) context.notes.warn(warning);
-    const { token, expiresAtMs } = this.tokens.issue(subject, audiences, lifeSeconds, warnAfterSeconds);
+    const { token, expiresAtMs } = yield* awaited(this.issue(subject, audiences, lifeSeconds, warnAfterSeconds));
     // Tokens expire in real time, but a kubelet on the bus plans their renewal by the cluster's clock.
     const readsOwnClock = this.host.real === undefined || request.credentials.busUser === undefined;
     const issuedAtMs = readsOwnClock ? expiresAtMs - lifeSeconds * 1000 : this.host.clock.now();
@@ -100,6 +104,17 @@ export class TokenRequestHandler {
         status: { token, expirationTimestamp: formatTime(issuedAtMs + toldSeconds * 1000) },
       },
       201,
+    );
+  }
+
+  private issue(
+    ...asked: Parameters<ServiceAccountTokens['issue']>
+  ): Eventually<{ token: string; expiresAtMs: number }> {
+    if (!this.signer) return this.tokens.issue(...asked);
+    const claims = this.tokens.claims(...asked);
+    return this.signer.sign(claims).then(
+      (token) => ({ token, expiresAtMs: claims.exp * 1000 }),
+      (error: unknown) => Promise.reject(internal(`failed to generate token: ${errorMessage(error)}`)),
     );
   }
 

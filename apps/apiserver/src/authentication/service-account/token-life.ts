@@ -33,5 +33,10 @@ export function tokenLife(wanted: WantedToken): TokenLife {
   if (!extend || !isPodBound || toldSeconds !== injectedSeconds || !isForApi) {
     return { toldSeconds, lifeSeconds: toldSeconds, warnings };
   }
-  return { toldSeconds, lifeSeconds: extendedSeconds, warnAfterSeconds: toldSeconds, warnings };
+  return {
+    toldSeconds,
+    lifeSeconds: Math.min(extendedSeconds, secondsMax || extendedSeconds),
+    warnAfterSeconds: toldSeconds,
+    warnings,
+  };
 }

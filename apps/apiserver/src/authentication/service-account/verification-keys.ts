@@ -25,21 +25,35 @@ const algorithms: ReadonlyMap<string, { readonly key: string; readonly hash: str
 
 /** The keys that may have signed service account tokens: the one that signs now, and those that did before or will. */
 export class VerificationKeys {
-  private readonly byId: ReadonlyMap<string, KeyObject>;
-  private readonly known = new BoundedMap<string, Claims>(rememberedMax);
+  private byId: ReadonlyMap<string, KeyObject>;
+  private unpublished: readonly string[] = [];
+  private known = new BoundedMap<string, Claims>(rememberedMax);
 
   /** `pems`: public or private keys or certificates, several in one text where need be. Throws `VerificationKeyError`. */
   constructor(pems: readonly string[]) {
     this.byId = new Map(pems.flatMap(keysOf).map((key) => [keyId(key), key]));
   }
 
+  /** Tokens of a key that is left out are no longer valid. */
+  replace(keys: readonly { id: string; key: KeyObject; isPublished: boolean }[]): void {
+    this.byId = new Map(keys.map(({ id, key }) => [id, key]));
+    this.unpublished = keys.filter(({ isPublished }) => !isPublished).map(({ id }) => id);
+    this.known = new BoundedMap(rememberedMax);
+  }
+
+  hasKeyOf(token: string): boolean {
+    return this.known.get(token) !== undefined || this.candidates(headerOf(token)?.kid).length > 0;
+  }
+
   /** For others who check tokens by themselves: JSON Web Keys. */
   publicJwks(): PublicJwk[] {
-    return [...this.byId].map(([kid, key]) => {
-      const kind = kindOf(key);
-      const alg = [...algorithms].find(([, algorithm]) => algorithm.key === kind)?.[0] ?? '';
-      return { use: 'sig', kid, alg, ...key.export({ format: 'jwk' }) };
-    });
+    return [...this.byId]
+      .filter(([kid]) => !this.unpublished.includes(kid))
+      .map(([kid, key]) => {
+        const kind = kindOf(key);
+        const alg = [...algorithms].find(([, algorithm]) => algorithm.key === kind)?.[0] ?? '';
+        return { use: 'sig', kid, alg, ...key.export({ format: 'jwk' }) };
+      });
   }
 
   /** The claims of a token whose signature has been checked before. */
@@ -52,7 +66,7 @@ export class VerificationKeys {
     const known = this.known.get(token);
     if (known !== undefined) return known;
     const [head = '', body = '', signature = ''] = token.split('.');
-    const header = claimsOf(Buffer.from(head, 'base64url'));
+    const header = headerOf(token);
     const candidates = this.candidates(header?.kid);
     if (candidates.length === 0) return 'invalid signature, no keys found';
     const signed = Buffer.from(`${head}.${body}`);
@@ -69,6 +83,10 @@ export class VerificationKeys {
     const key = this.byId.get(id);
     return key === undefined ? [] : [key];
   }
+}
+
+function headerOf(token: string): Claims | undefined {
+  return claimsOf(Buffer.from(token.split('.', 1).join(), 'base64url'));
 }
 
 function keysOf(pem: string): KeyObject[] {
