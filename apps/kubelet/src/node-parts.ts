@@ -92,7 +92,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
   };
   const sockets = config.volumes.sockets ?? new MemoryPluginSockets();
   const equipment = await startEquipment(startup, { ...shared, machine, sockets, nodeName });
-  const upkeep = await startUpkeep({ config, host, cri, events, objects, startup });
+  const upkeep = await startUpkeep({ config, host, api, cri, events, objects, startup });
   const volumes = new PodVolumes(
     { ...shared, nodeName, node, driver: config.volumes, localVolumes: config.localVolumes, signal: startup.signal },
     base.metrics,

@@ -1,8 +1,8 @@
 import { usagePagePath } from '@orrery/api/metrics';
-import { KubernetesRelease, missingGateWarnings } from '@orrery/api/objects';
+import { deepEqual, KubernetesRelease, missingGateWarnings } from '@orrery/api/objects';
 import { timeLeft } from '@orrery/certificates';
-import type { Host } from '@orrery/runtime';
-import { type CertificateHolder, type MetricsPages, ZPages } from '@orrery/service';
+import { type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
+import { type CertificateHolder, type MetricsPages, type Startup, ZPages } from '@orrery/service';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 import type { NodeBase } from './node-parts.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
@@ -13,12 +13,14 @@ import { KubeletApi } from './server/kubelet-api.ts';
 import { kubeletConfiguration } from './server/kubelet-configuration.ts';
 import type { KubeletServer } from './server/kubelet-server.driver.ts';
 import { ServicePodLogs } from './server/service-pod-logs.ts';
+import type { TlsFiles } from './server/tls-files.driver.ts';
 import { registerNodeGauges } from './stats/kubelet-metrics.ts';
 import { NodeStats } from './stats/node-stats.ts';
 import { usagePage } from './stats/usage-page.ts';
 import { UsageReader } from './stats/usage-reader.ts';
 import { NodeLogFolder } from './volumes/node-log-folder.ts';
 
+const tlsFilesInterval: Milliseconds = 10_000;
 const servingCertificateTtl = {
   name: 'kubelet_certificate_manager_server_ttl_seconds',
   help: 'Time until the serving certificate expires',
@@ -27,6 +29,7 @@ const servingCertificateTtl = {
 /** The kubelet's own API: logs, exec, stats and metrics, over HTTPS where that is configured. */
 export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'>>, MetricsPages {
   private https: KubeletHttpsConfig | undefined;
+  private files: TlsFiles = {};
   private server: KubeletServer | undefined;
   private api: KubeletApi | undefined;
 
@@ -35,8 +38,8 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
   }
 
   renewCertificates({ https }: Pick<KubeletConfig, 'https'>): void {
-    this.https = https;
-    if (https) this.server?.renewCertificates(https);
+    this.https = https && { ...https, ...this.files };
+    if (this.https) this.server?.renewCertificates(this.https);
   }
 
   async readMetricsPage(path: string): Promise<string | undefined> {
@@ -98,10 +101,26 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
     );
     this.api = kubeletApi;
     const access = new ClientAccess(api, host.clock, host.logger, config.nodeName);
+    if (this.https && config.configuration) await this.watchTlsFiles(config, host, startup);
     const server = this.https && (await kubeletServer(this.https, kubeletApi, config, host, access));
     this.server = server;
     if (server) await startup.run(server);
     return { port: server?.port, usage: new UsageReader(source) };
+  }
+
+  private async watchTlsFiles({ configuration }: KubeletConfig, host: Host, startup: Startup): Promise<void> {
+    const read = (await import('./server/tls-files.driver.ts')).tlsFileReader(configuration);
+    if (!read) return;
+    const load = async () => {
+      const files = await read();
+      if (deepEqual(files, this.files)) return true;
+      this.files = files;
+      this.renewCertificates({ https: this.https });
+      return true;
+    };
+    await load();
+    const options = { name: 'reloading TLS files', interval: tlsFilesInterval, retryDelay: tlsFilesInterval };
+    await startup.run(new WorkLoop(load, options, (host.real ?? host).timers, host.logger));
   }
 }
 

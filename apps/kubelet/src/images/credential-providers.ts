@@ -1,5 +1,12 @@
+import type { Pod } from '@orrery/api/objects';
 import type { ImageReference } from '@orrery/cri';
 import { type Host, type Milliseconds, type Processes, parseDuration } from '@orrery/runtime';
+import {
+  checkTokenAttributes,
+  type ProviderToken,
+  type ProviderTokens,
+  type TokenAttributes,
+} from './provider-tokens.ts';
 import { isInScope, type Login, loginsOf } from './registry-logins.ts';
 
 /** An entry of a `CredentialProviderConfig`. */
@@ -11,6 +18,7 @@ export interface CredentialProvider {
   readonly defaultCacheDuration: string;
   readonly args?: readonly string[];
   readonly env?: readonly { readonly name: string; readonly value: string }[];
+  readonly tokenAttributes?: TokenAttributes;
 }
 
 const timeout: Milliseconds = 60_000;
@@ -28,7 +36,7 @@ export function providersOf(
       throw new Error(`provider "${name}": its name is that of a program, without a folder`);
     if (!apiVersion || !Array.isArray(matchImages) || parseDuration(defaultCacheDuration) === undefined)
       throw new Error(`provider "${name}": it needs apiVersion, matchImages and defaultCacheDuration`);
-    if ('tokenAttributes' in provider) throw new Error(`provider "${name}": tokenAttributes are not supported`);
+    if (provider.tokenAttributes !== undefined) checkTokenAttributes(name, provider.tokenAttributes);
   }
   return document.providers;
 }
@@ -43,23 +51,38 @@ export class CredentialProviders {
     private readonly processes: Processes,
     private readonly host: Pick<Host, 'clock' | 'timers' | 'logger'>,
     private readonly environment: Readonly<Record<string, string>>,
+    private readonly tokens: ProviderTokens,
   ) {}
 
+  /** The `account` that the pod's logins for this image may have. */
+  async accountOf(pod: Pod, image: ImageReference): Promise<string | undefined> {
+    return this.matching(image).some(({ tokenAttributes }) => tokenAttributes) ? this.tokens.accountOf(pod) : undefined;
+  }
+
   /** A provider that fails gives none. */
-  async logins(image: ImageReference): Promise<Login[]> {
-    const asked = this.providers
-      .filter(({ matchImages }) => matchImages.some((scope) => isInScope(scope, image)))
-      .map((provider) =>
-        this.ask(provider, image).catch((error: unknown) => {
-          this.host.logger.error('credential provider failed', { provider: provider.name, error });
-          return [];
-        }),
-      );
+  async logins(pod: Pod, image: ImageReference): Promise<Login[]> {
+    const asked = this.matching(image).map((provider) =>
+      this.ask(provider, pod, image).catch((error: unknown) => {
+        this.host.logger.error('credential provider failed', { provider: provider.name, error });
+        return [];
+      }),
+    );
     return (await Promise.all(asked)).flat();
   }
 
-  private async ask(provider: CredentialProvider, { registry, repository }: ImageReference): Promise<Login[]> {
-    const { name, defaultCacheDuration } = provider;
+  private matching(image: ImageReference): CredentialProvider[] {
+    return this.providers.filter(({ matchImages }) => matchImages.some((scope) => isInScope(scope, image)));
+  }
+
+  private async ask(
+    provider: CredentialProvider,
+    pod: Pod,
+    { registry, repository }: ImageReference,
+  ): Promise<Login[]> {
+    const { tokenAttributes, defaultCacheDuration } = provider;
+    const token = tokenAttributes && (await this.tokens.tokenFor(pod, tokenAttributes));
+    if (token === 'skip') return [];
+    const name = `${provider.name} ${token?.cacheKey}`;
     const now = this.host.clock.now();
     const image = `${registry}/${repository}`;
     const keys = new Map([
@@ -69,12 +92,22 @@ export class CredentialProviders {
     ]);
     const known = [...keys.values()].map((key) => this.answers.get(key)).find((answer) => answer && answer.until > now);
     if (known) return known.logins;
-    const { kind, cacheKeyType = '', cacheDuration = defaultCacheDuration, auth } = await this.run(provider, image);
+    const {
+      kind,
+      cacheKeyType = '',
+      cacheDuration = defaultCacheDuration,
+      auth,
+    } = await this.run(provider, image, token);
     const key = keys.get(cacheKeyType);
     if (kind !== 'CredentialProviderResponse' || !key)
       throw new Error('its answer is no CredentialProviderResponse with a cacheKeyType');
     if (this.answers.size >= answersMax) this.answers.clear();
-    const logins = loginsOf(auth);
+    const logins = loginsOf(auth).map((login) => ({ ...login, account: token?.account }));
+    if (
+      tokenAttributes?.cacheType === 'ServiceAccount' &&
+      logins.some(({ password }) => password === token?.request.serviceAccountToken)
+    )
+      throw new Error("it has returned the pod's token as a password, which needs the cacheType Token");
     this.answers.set(key, { logins, until: now + (parseDuration(cacheDuration) ?? 0) });
     return logins;
   }
@@ -82,12 +115,13 @@ export class CredentialProviders {
   private async run(
     { name, apiVersion, args = [], env = [] }: CredentialProvider,
     image: string,
+    token: ProviderToken | undefined,
   ): Promise<{ kind?: string; cacheKeyType?: string; cacheDuration?: string; auth?: unknown }> {
     const late = new AbortController();
     const timer = this.host.timers.after(timeout, () => late.abort());
     const { exitCode, stdout, stderr } = await this.processes
       .run(`${this.binFolder}/${name}`, args, {
-        input: JSON.stringify({ kind: 'CredentialProviderRequest', apiVersion, image }),
+        input: JSON.stringify({ kind: 'CredentialProviderRequest', apiVersion, image, ...token?.request }),
         env: { ...this.environment, ...Object.fromEntries(env.map((variable) => [variable.name, variable.value])) },
         signal: late.signal,
       })

@@ -28,7 +28,9 @@ export class ImageAccess {
   async mayUse(pod: Pod, image: string, imageId: string): Promise<boolean> {
     const proven = await this.records.loginsOf(imageId);
     if (proven.includes(everyPod) || !this.policy.needsCredentials(image, proven.length === 0)) return true;
-    return (await this.loginsOf(pod, image)).some((login) => proven.includes(hashOf(login)));
+    if ((await this.loginsOf(pod, image)).some((login) => proven.includes(hashOf(login)))) return true;
+    const account = await this.providers?.accountOf(pod, parseImageReference(image));
+    return account !== undefined && proven.includes(account);
   }
 
   /**
@@ -42,8 +44,9 @@ export class ImageAccess {
     isFallback: (pulled: T) => boolean,
   ): Promise<T> {
     const reference = parseImageReference(image);
-    const own = await this.loginsOf(pod, image);
-    const all = [...own, ...loginsFor((await this.providers?.logins(reference)) ?? [], reference)];
+    const provided = loginsFor((await this.providers?.logins(pod, reference)) ?? [], reference);
+    const own = [...(await this.loginsOf(pod, image)), ...provided.filter(({ account }) => account)];
+    const all = [...own, ...provided.filter(({ account }) => !account)];
     const tryAll = async (openId?: string): Promise<T> => {
       let failure: unknown;
       let fallback: T | undefined;
@@ -78,7 +81,7 @@ export class ImageAccess {
     if (!login) return this.records.record(imageId, verifiesPreloaded ? [everyPod] : []);
     const proven = await this.records.recordOf(imageId);
     if (proven.includes(everyPod) || (wasUnrecorded && !verifiesPreloaded)) return;
-    await this.records.record(imageId, [...new Set([...proven, hashOf(login)])].slice(-loginsKeptMax));
+    await this.records.record(imageId, [...new Set([...proven, login.account ?? hashOf(login)])].slice(-loginsKeptMax));
   }
 
   private async loginsOf(pod: Pod, image: string): Promise<Login[]> {

@@ -30,7 +30,7 @@ export class PullRecords {
     private readonly find: FindImage,
   ) {}
 
-  /** The hashes of its logins; none for an image without a record. */
+  /** The hashes of its logins, or the uids of their ServiceAccounts; none for an image without a record. */
   async loginsOf(imageId: string): Promise<readonly string[]> {
     await this.recovered();
     // The pull may end during the search, so the record is read last.

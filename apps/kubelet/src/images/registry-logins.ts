@@ -6,6 +6,8 @@ export interface Login {
   readonly scope: string;
   readonly username: string;
   readonly password: string;
+  /** The uid of the ServiceAccount for whose token a credential provider has returned it. */
+  readonly account?: string | undefined;
 }
 
 /** The logins of a pull secret, in either of Docker's forms. Other secrets, and broken ones, have none. */

@@ -1,3 +1,4 @@
+import type { ApiClient } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type { Host } from '@orrery/runtime';
 import type { Startup } from '@orrery/service';
@@ -14,6 +15,7 @@ import { readUpkeepPolicy } from './upkeep-policy.ts';
 export interface UpkeepParts {
   readonly config: Pick<KubeletConfig, 'configuration' | 'machine'>;
   readonly host: Host;
+  readonly api: ApiClient;
   readonly cri: Cri;
   readonly events: PodEvents;
   readonly objects: ObjectSource;
@@ -24,6 +26,7 @@ export interface UpkeepParts {
 export async function startUpkeep({
   config,
   host,
+  api,
   cri,
   events,
   objects,
@@ -35,7 +38,7 @@ export async function startUpkeep({
     named &&
     (await (
       await import('../images/credential-providers.driver.ts')
-    ).loadCredentialProviders(named.file, named.binFolder, host));
+    ).loadCredentialProviders(named.file, named.binFolder, host, api));
   const find = async (image: string) => (await cri.imageStatus({ image: imageSpec(image), verbose: false })).image;
   const records = new PullRecords(host.disk, find);
   const access = new ImageAccess(objects, events, records, policy.verification, providers);

@@ -20,7 +20,9 @@ const alwaysOn = `
   ServiceAccountNodeAudienceRestriction ServiceAccountTokenJTI ServiceAccountTokenNodeBinding
   ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo StatefulSetSemanticRevisionComparison
   StorageVersionHash StructuredAuthenticationConfiguration StructuredAuthorizationConfiguration TopologyAwareHints
-  TranslateStreamCloseWebsocketRequests UnauthenticatedHTTP2DOSMitigation WebhookRoundTripLoadBalancing`;
+  TranslateStreamCloseWebsocketRequests UnauthenticatedHTTP2DOSMitigation WebhookRoundTripLoadBalancing
+  ExternalServiceAccountTokenSigner KubeletServiceAccountTokenForCredentialProviders ReloadKubeletClientCAFile
+  ReloadKubeletServerCertificateFile`;
 /** They choose between two ways in which upstream's own code gets the same result. */
 const internal = `
   AllocatorPoolBufferCap AtomicFIFO BtreeWatchCache ClientsAllowCARotation ClientsAllowConnectionPool
