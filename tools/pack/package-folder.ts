@@ -9,7 +9,7 @@ import { billOfMaterials } from './bill-of-materials.ts';
 import { writeCommandFiles } from './command-files.ts';
 import { writeDeclarations } from './declarations.ts';
 import { exampleArchives } from './example-archives.ts';
-import { helperFiles, licenseFiles, manualFolder, writeManual } from './package-manual.ts';
+import { changelog, helperFiles, licenseFiles, manualFolder, writeManual } from './package-manual.ts';
 import { bundlePeerDoor, peer } from './peer-door.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -93,6 +93,7 @@ function installable(
     files: [
       'bin',
       'dist',
+      changelog,
       manualFolder,
       ...helperFiles,
       ...licenseFiles,

@@ -7,6 +7,7 @@ const fileLink = /\[([^\]]*)\]\((?![a-z]+:|#)([^)#\s]+)[^)]*\)/g;
 
 /** What the package holds to be read. npm always adds `README.md`. */
 export const manualFolder = 'docs';
+export const changelog = 'CHANGELOG.md';
 /**
  * The control API's helpers. Go's tools and controller-gen descend into `node_modules`: a `go.mod` there breaks kubebuilder's
  * `make manifests`, and a `.go` file would join the user's module.
@@ -25,7 +26,7 @@ export const licenseFiles = ['LICENSE', 'NOTICE'];
 export function writeManual(folder: string): void {
   const readme = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
   writeFileSync(join(folder, 'README.md'), readme.replaceAll('](../../', ']('));
-  for (const path of [...licenseFiles, manualFolder, ...helperFiles]) {
+  for (const path of [...licenseFiles, changelog, manualFolder, ...helperFiles]) {
     const [from, to] = [join(root, path.replace(/\.txt$/, '')), join(folder, path)];
     if (relative(from, to) !== '') cpSync(from, to, { recursive: true });
   }
@@ -38,5 +39,5 @@ export function writeManual(folder: string): void {
 }
 
 function isPacked(path: string): boolean {
-  return path.split(sep)[0] === manualFolder || helperFiles.includes(path.replaceAll(sep, '/'));
+  return path.split(sep)[0] === manualFolder || path === changelog || helperFiles.includes(path.replaceAll(sep, '/'));
 }

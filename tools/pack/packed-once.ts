@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { sourceCommit } from '../bundle/source-commit.ts';
 import { builtOnce, productInputs } from '../test/built-once.ts';
-import { licenseFiles, manualFolder } from './package-manual.ts';
+import { changelog, licenseFiles, manualFolder } from './package-manual.ts';
 
 const root = join(import.meta.dirname, '../..');
 const inputs = [
@@ -12,6 +12,7 @@ const inputs = [
   'examples/controller-runtime',
   'examples/seeded-shop',
   'tools/pack',
+  changelog,
   manualFolder,
   ...licenseFiles,
 ];
