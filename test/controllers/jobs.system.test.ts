@@ -54,6 +54,7 @@ describe('jobs', () => {
   });
 
   it('ends where nothing is known of the program, as a Job is meant to', async () => {
+    await cluster.simulate({ match: { image: 'sum' }, allowSimulated: true });
     await create(job({}, {}));
     expect(await ended()).toMatchObject({ succeeded: 1 });
   });
