@@ -2,7 +2,7 @@ import type { ProjectNames } from './project-names.ts';
 
 export const eventDependencies = {
   '@bufbuild/protobuf': '2.17.0',
-  '@nestjs/microservices': '12.8.0',
+  '@nestjs/microservices': '12.9.0',
 };
 export const eventDevDependencies = { '@bufbuild/buf': '1.76.0', 'ts-proto': '2.23.11' };
 

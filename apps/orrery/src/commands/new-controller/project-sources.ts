@@ -115,7 +115,7 @@ spec:
 `,
     'tsconfig.json': `{
   "compilerOptions": {
-    "target": "ES2022",
+    "target": "ES2026",
     "module": "NodeNext",
     "strict": true,
     "experimentalDecorators": true,
