@@ -22,8 +22,9 @@ export interface KnownBug {
 }
 
 /** `make` is called for each life, so what it keeps is lost with the process. */
-export function reconcilerOf(make: () => SyncingReconciler<Note>): ReconcilerSource {
+export function reconcilerOf(make: () => SyncingReconciler<Note>, cacheTimeout?: number): ReconcilerSource {
   @Reconciler({
+    cacheTimeout,
     for: Note,
     owns: [ConfigMap, Secret],
     rights: [may('update', ConfigMap), may('patch', Note, 'status')],
@@ -156,18 +157,21 @@ export const knownBugs = {
         },
       })),
   },
-  'believes its cache that nothing exists': {
+  'waits for its cache only briefly, and believes it that nothing exists': {
     fault: 'stale-cache',
     test: testOf(create('one')),
     reconciler: (isBuggy) =>
-      reconcilerOf(() => ({
-        async sync(note, { api, cached, setStatus }) {
-          const existing = isBuggy ? cached(ConfigMap).ownedBy(note) : await configMaps(api);
-          if (existing.length === 0) await api.create(ConfigMap, generated(note));
-          await repair(api, existing, note);
-          setStatus({ done: 'yes' });
-        },
-      })),
+      reconcilerOf(
+        () => ({
+          async sync(note, { api, cached, setStatus }) {
+            const existing = isBuggy ? cached(ConfigMap).ownedBy(note) : await configMaps(api);
+            if (existing.length === 0) await api.create(ConfigMap, generated(note));
+            await repair(api, existing, note);
+            setStatus({ done: 'yes' });
+          },
+        }),
+        5000,
+      ),
   },
   'expects to see every generation': {
     fault: 'missed-states',

@@ -8,9 +8,12 @@ import { FeedInformer } from './feed-informer.ts';
 class QuietFeed implements ChangeFeed<ConfigMap> {
   refusal: Error | undefined;
   listCount = 0;
+  /** Holds back the response to a list. */
+  listed: Promise<void> | undefined;
 
   async list(): Promise<ObjectList<ConfigMap>> {
     this.listCount += 1;
+    await this.listed;
     return { metadata: { resourceVersion: '1' }, items: [] } as unknown as ObjectList<ConfigMap>;
   }
 
@@ -55,6 +58,20 @@ describe('an informer that may list but not follow', () => {
     await host.time.advance('5m');
     expect(feed.listCount - before).toBeGreaterThanOrEqual(10);
     expect(feed.listCount - before).toBeLessThanOrEqual(20);
+  });
+
+  it('reports a list only if it was requested after the question', async () => {
+    const listed = Promise.withResolvers<void>();
+    const before = informer.relistedSinceNow();
+    feed.listed = listed.promise;
+    await host.time.advance('1m');
+    const during = informer.relistedSinceNow();
+    expect([before(), during()]).toEqual([false, false]);
+    listed.resolve();
+    await host.time.advance(1);
+    expect([before(), during()]).toEqual([true, false]);
+    await host.time.advance('1m');
+    expect(during()).toBe(true);
   });
 
   it('works again when it may follow, also where nothing changes', async () => {
