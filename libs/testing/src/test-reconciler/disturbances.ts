@@ -59,7 +59,7 @@ export class Disturbances {
 
   /** An operator may protect its objects with a webhook instead of repairing them. */
   private noteDenial(error: unknown): void {
-    if (!(error instanceof ApiError) || error.status.code >= 500) throw error;
+    if (!(error instanceof ApiError) || (error.status.code ?? 500) >= 500) throw error;
     this.trial.record.note('test', `that is denied: ${error.message}`);
   }
 
