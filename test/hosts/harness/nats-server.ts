@@ -3,7 +3,7 @@ import { run, succeeded } from '../../support/orrery-command.ts';
 
 /** A directory with a `nats-server` that several servers can use. Debian 12's is too old, and conda-forge has none. */
 export function recentNatsServer(): Promise<string> {
-  return builtNatsServer('2.15.3');
+  return builtNatsServer('2.15.4');
 }
 
 /** A directory with that release's `nats-server`. */
