@@ -8,22 +8,21 @@ import type { Jsz } from './jet-stream-report.ts';
 /** Not the global one, which goes through the environment's proxy under `NODE_USE_ENV_PROXY`. */
 const agent = new Agent({ keepAlive: true });
 
-/** From a server's monitoring port; `undefined` where it does not respond in time. */
-export function readJsz(port: number, withConsumers: boolean, timeoutMs: Milliseconds): Promise<Jsz | undefined> {
-  return readPage(port, `/jsz?streams=true&consumers=${withConsumers}`, timeoutMs);
+/** From a server's `monitoringUrl`; `undefined` where it does not respond in time. */
+export function readJsz(url: string, withConsumers: boolean, timeoutMs: Milliseconds): Promise<Jsz | undefined> {
+  return readPage(`${url}/jsz?streams=true&consumers=${withConsumers}`, timeoutMs);
 }
 
 /** Whether a server is connected to another; `undefined` where it has no others, or does not respond in time. */
-export async function hasRoutes(port: number, timeoutMs: Milliseconds): Promise<boolean | undefined> {
-  const varz = await readPage<{ routes?: number; cluster?: { name?: string } }>(port, '/varz', timeoutMs);
+export async function hasRoutes(url: string, timeoutMs: Milliseconds): Promise<boolean | undefined> {
+  const varz = await readPage<{ routes?: number; cluster?: { name?: string } }>(`${url}/varz`, timeoutMs);
   return varz?.cluster?.name ? (varz.routes ?? 0) > 0 : undefined;
 }
 
-function readPage<Page>(port: number, path: string, timeoutMs: Milliseconds): Promise<Page | undefined> {
+function readPage<Page>(url: string, timeoutMs: Milliseconds): Promise<Page | undefined> {
   return new Promise((resolve) => {
     const fail = (): void => resolve(undefined);
-    const options = { host: '127.0.0.1', port, path, agent };
-    get({ ...options, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
+    get(url, { agent, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
       json(response).then((page) => resolve(page as Page), fail);
     }).on('error', fail);
   });

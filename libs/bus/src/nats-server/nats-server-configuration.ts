@@ -53,8 +53,8 @@ export interface NatsServerConfigurationOptions {
   readonly maxPayloadBytes?: number;
   /** Left out: the server is the whole broker. */
   readonly member?: BrokerMember;
-  /** It serves its monitoring endpoints on a free port of 127.0.0.1. */
-  readonly isMonitored?: boolean;
+  /** It serves its monitoring endpoints on a free port of 127.0.0.1, and only below this path segment. They take neither passwords nor client certificates. */
+  readonly monitoringSecret?: string;
   /** It serves them on this port of `host` instead, without credentials. */
   readonly httpPort?: number;
 }
@@ -86,9 +86,9 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
   ].join('\n');
 }
 
-function httpLines({ httpPort, isMonitored }: NatsServerConfigurationOptions, host: string): string[] {
+function httpLines({ httpPort, monitoringSecret }: NatsServerConfigurationOptions, host: string): string[] {
   if (httpPort !== undefined) return [`http: ${quoted(`${host}:${httpPort}`)}`];
-  return isMonitored ? ['http: "127.0.0.1:-1"'] : [];
+  return monitoringSecret ? ['http: "127.0.0.1:-1"', `http_base_path: ${quoted(`/${monitoringSecret}`)}`] : [];
 }
 
 function nameOf(member: BrokerMember | undefined): string {

@@ -47,7 +47,7 @@ describe('NatsServer', () => {
     await systemProcesses.run('chmod', ['+x', `${folder}/slow`]);
     const timers = new VirtualTime();
     const parts = { ...host, folder, port: 0, users: [], processes: systemProcesses, timers };
-    const server = new NatsServer({ ...parts, command: `${folder}/slow`, isMonitored: true });
+    const server = new NatsServer({ ...parts, command: `${folder}/slow`, monitoringSecret: 'secret' });
     const started = server.start();
     while (server.processId === undefined) await host.timers.sleep(5);
     await timers.advance(240_000);

@@ -50,8 +50,8 @@ export interface NatsServerOptions {
   readonly logger: Logger;
   /** Called when the server has ended although nobody stopped it. */
   readonly onEnded?: (exit: ProcessExit) => void;
-  /** Needed for `report`. */
-  readonly isMonitored?: boolean;
+  /** Needed for `report`. A random path segment, which keeps other local users from its monitoring endpoints. */
+  readonly monitoringSecret?: string;
   /** Called when `storeFailure` is set. */
   readonly onStoreFailure?: () => void;
   /** Default `nats-server`, found by PATH. */
@@ -110,9 +110,10 @@ export class NatsServer {
     return this.child?.pid;
   }
 
-  /** Of its monitoring endpoints, on 127.0.0.1; `undefined` while it does not run, and without `isMonitored`. */
-  get httpPort(): number | undefined {
-    return this.child && this.monitoringPort;
+  /** The base of its monitoring endpoints, which must not be logged; `undefined` while it does not run, and without `monitoringSecret`. */
+  get monitoringUrl(): string | undefined {
+    const port = this.child && this.monitoringPort;
+    return port === undefined ? undefined : `http://127.0.0.1:${port}/${this.options.monitoringSecret}`;
   }
 
   /** A write error of the running server, from which only a restart recovers. */
@@ -122,9 +123,9 @@ export class NatsServer {
 
   /** `undefined` where the server does not respond in time. */
   async report(timeoutMs: Milliseconds): Promise<JetStreamReport | undefined> {
-    const port = this.httpPort;
+    const url = this.monitoringUrl;
     const hasEvents = await this.hasEventStreams();
-    const jsz = port === undefined ? undefined : await (await probes()).readJsz(port, hasEvents, timeoutMs);
+    const jsz = url === undefined ? undefined : await (await probes()).readJsz(url, hasEvents, timeoutMs);
     return jsz && jetStreamReport(jsz, this.options.member?.name);
   }
 
@@ -252,7 +253,7 @@ export class NatsServer {
   }
 
   private async writeConfiguration(port: number): Promise<void> {
-    const { disk, folder, host, maxPayloadBytes, isMonitored } = this.options;
+    const { disk, folder, host, maxPayloadBytes, monitoringSecret } = this.options;
     const storeFolder = `${folder}/jetstream`;
     if (this.certificates) await writeCertificates(disk, this.certificates);
     const tls = this.certificates && serverTls(folder);
@@ -266,7 +267,7 @@ export class NatsServer {
       tls,
       maxPayloadBytes,
       member: member && this.isIsolated ? { ...member, password: `${member.password}-${member.name}` } : member,
-      isMonitored,
+      monitoringSecret,
     });
     await disk.writeFile('nats-server.conf', Buffer.from(text));
   }

@@ -39,7 +39,8 @@ export class PrivateServers {
     const { timers, logger, ids } = parts.host;
     const password = Buffer.from(ids.bytes(24)).toString('base64url');
     this.user = { name: 'rebuild', password, publish: ['>'], subscribe: ['>'] };
-    const shared = { port: 0, users: [this.user], processes: parts.processes, timers, logger, isMonitored: true };
+    const monitoringSecret = ids.uuid();
+    const shared = { port: 0, users: [this.user], processes: parts.processes, timers, logger, monitoringSecret };
     this.servers = places.map((place) => new NatsServer({ ...shared, ...place, disk: new FileDisk(place.folder) }));
   }
 

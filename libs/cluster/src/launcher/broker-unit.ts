@@ -67,8 +67,8 @@ export class BrokerUnit implements Unit {
     return stopAge < (crashAges.at(-1) ?? crashMemory) ? [stopAge] : crashAges;
   }
 
-  get httpPort(): number | undefined {
-    return this.server.httpPort;
+  get monitoringUrl(): string | undefined {
+    return this.server.monitoringUrl;
   }
 
   /** Nobody has stopped it. */

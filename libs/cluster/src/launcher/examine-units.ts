@@ -40,8 +40,8 @@ export async function examineUnits(launcher: Launcher, host: Pick<Host, 'clock'>
     return [unit, isPrompt ? [first] : [first, await round(patientTimeout)]] as const;
   });
   const routed = launcher.allUnits.map(
-    async ({ instance, httpPort }) =>
-      [instance, httpPort ? await hasRoutes(httpPort, probeTimeout) : undefined] as const,
+    async ({ instance, monitoringUrl }) =>
+      [instance, monitoringUrl ? await hasRoutes(monitoringUrl, probeTimeout) : undefined] as const,
   );
   // Before the launcher has a bus, all that there is to say is in its status.
   const [units, all, routes] = await Promise.all([

@@ -54,6 +54,15 @@ afterEach(async () => {
   await disk.remove('');
 });
 
+it('serves its monitoring endpoints only below a secret path', async () => {
+  await broker.start();
+  const url = String(broker.units[0]?.monitoringUrl);
+  const pages = ['/', '/varz', '/connz', '/subsz', '/jsz'];
+  const statuses = (base: string) => Promise.all(pages.map(async (page) => (await fetch(base + page)).status));
+  expect(await statuses(new URL(url).origin)).toEqual(pages.map(() => 404));
+  expect((await fetch(`${url}/varz`)).status).toBe(200);
+});
+
 describe('stopping the broker', () => {
   it.each([
     ['keeps the data of a healthy server', 0, 20, true],

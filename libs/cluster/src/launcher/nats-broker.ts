@@ -195,7 +195,7 @@ export class NatsBroker {
       processes: privately(childProcesses),
       timers,
       logger,
-      isMonitored: true,
+      monitoringSecret: this.newPassword(),
       onEnded: (exit) => void unit.ended(exit),
       onStoreFailure: () => this.care.notice('storeFailure'),
     });

@@ -35,8 +35,8 @@ export type UnitHealth = Pick<UnitStatus, 'healthy' | 'message' | 'hasLostEvents
 export interface Unit {
   readonly service: string;
   readonly instance: string;
-  /** Of a running NATS server: where it serves its monitoring endpoints, on 127.0.0.1. */
-  readonly httpPort?: number | undefined;
+  /** Of a running NATS server: the base of its monitoring endpoints, which is a secret. */
+  readonly monitoringUrl?: string | undefined;
   /** Milliseconds since each crash of the last minute, the oldest first. */
   readonly crashAges?: readonly number[];
   /** Resolves when the unit is ready for work. */

@@ -9,7 +9,7 @@ export async function exportNats({ operands: [port = '', ...addresses], terminal
   const servers = new Map(addresses.map(serverAt).map((server) => [`/metrics/${server.host}`, server]));
   const listener = await servePages({ port: wholeNumber('port', port, 1, 65_535) }, async (path, { signal }) => {
     const server = servers.get(path);
-    return server && scrapeNats(server.host, server.port, signal);
+    return server && scrapeNats(`http://${server.host}:${server.port}`, signal);
   });
   const stopped = new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
   terminal.note(`serving ${[...servers.keys()].join(', ')} on port ${port}`);

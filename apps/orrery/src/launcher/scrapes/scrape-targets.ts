@@ -61,8 +61,8 @@ function serviceTarget(launcher: ClusterLauncher, { service, instance, unit, rol
 function natsTarget(unit: Unit): ScrapeTarget {
   const { service, instance } = unit;
   const read = async (_: string, signal: AbortSignal): Promise<string> => {
-    if (unit.httpPort === undefined) throw new Error(`${instance} is not running`);
-    return scrapeNats('127.0.0.1', unit.httpPort, signal);
+    if (unit.monitoringUrl === undefined) throw new Error(`${instance} is not running`);
+    return scrapeNats(unit.monitoringUrl, signal);
   };
   return { service, instance, read };
 }
