@@ -11,7 +11,7 @@ export interface ServiceFile<Settings> {
    * `user` and `passwordFile`. Left out: a bus inside the process, for a service that works on
    * another cluster's API and is asked by nobody.
    */
-  readonly bus?: Pick<NatsBusOptions, 'servers' | 'user' | 'password' | 'auth' | 'tls'>;
+  readonly bus?: Pick<NatsBusOptions, 'servers' | 'user' | 'password' | 'auth' | 'tls' | 'requestsSyncs'>;
   /** The cluster's `id` and `place`. The service starts only if its NATS account is fully configured, and is no other cluster's. Left out: no such check. */
   readonly accountOwner?: AccountOwner;
   /** The service's own folder, absolute. */

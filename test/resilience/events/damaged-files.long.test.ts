@@ -13,7 +13,7 @@ const plans = Array.from({ length: Number(process.env.ORRERY_RUNS ?? 24) }, (_, 
 describe.each([
   ['on PATH', undefined],
   ['2.10.27', '2.10.27'],
-  ['2.15.3', '2.15.3'],
+  ['2.15.4', '2.15.4'],
 ])('with nats-server %s, every acknowledged event is delivered', (_, version) => {
   it.concurrent.each(plans)('seed $seed: $damageKind in blocks and $fileKind, while $situation', async (plan) => {
     await runDamage(plan, version && (await builtNatsServer(version)));

@@ -1,11 +1,23 @@
 /** @needs nats-server */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { NatsBus, StreamProducer } from '@orrery/bus';
 import { MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import { freePort } from '@orrery/testing';
+import { leaveCluster } from '../../../libs/cluster/src/launcher/host-broker/store-migration.ts';
 import { NatsBroker } from '../../../libs/cluster/src/launcher/nats-broker.ts';
 import { RevisionHistory } from '../../../libs/cluster/src/launcher/revision-history.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -110,6 +122,45 @@ it('a stream whose end is cut off reports that, and its consumer skips no new ev
   await emit('d');
   expect(await consume(3)).toEqual(['1a', '2b', '4d']);
 });
+
+it('a consumer whose position is on disk without its events skips no new event', async () => {
+  const position = 'jetstream/jetstream/$G/streams/c_events_orders/obs';
+  cpSync(path('one'), path('later'), { recursive: true });
+  await start('later');
+  for (const name of 'xy') await emit(name);
+  await consume(4);
+  await stop();
+  cpSync(path('later', position), path('one', position), { recursive: true });
+  await start('one');
+  for (const name of 'def') await emit(name);
+  expect(await consume(1)).toEqual(['4d']);
+  expect(await statusMessage()).toBe('');
+});
+
+it('a server that leaves its cluster keeps the events that only its Raft log has', async () => {
+  cpSync(path('one'), path('three/nats-1'), { recursive: true });
+  await start('three', 3);
+  const producer = new StreamProducer(bus.streams, host, key, 1 << 20);
+  // NATS compresses the long ones.
+  const lines = Array.from(
+    { length: 3_000 },
+    (_, line) => `${line ** 2 % 977}${'-'.repeat(line % 300 === 0 ? line : 1)}`,
+  );
+  const events = ['d', lines.join(), 'e'.repeat(200_000), 'f'];
+  for (const event of events) await producer.append('long', Buffer.from(event));
+  const block = path('three/nats-2', messages, '1.blk');
+  const hasAll = async () => (await broker.units[1]?.observe())?.report?.eventReplicas?.[0]?.lastSequence === 7;
+  await eventually('the server has all events', hasAll);
+  await broker.units[1]?.server.kill();
+  await stop();
+  truncateSync(block, readFileSync(block).indexOf('c.events.orders.long'));
+  writeFileSync(path('three/nats-2/clustered'), 'nats-2\n');
+  await leaveCluster(path('three/nats-2'));
+  await start('three/nats-2');
+  const stored = await bus.streams.read(key, 0, 9);
+  expect(stored.map(({ data }) => Buffer.from(data).toString())).toEqual([...'abc', ...events]);
+  expect([await statusMessage(), await emit('g')]).toEqual(['', 8]);
+}, 180_000);
 
 it('copies that have made room and disagree are merged, and an unreadable one is kept', async () => {
   for (const [server, names] of Object.entries({ 'nats-1': 'de', 'nats-2': 'x', 'nats-3': '' })) {

@@ -50,6 +50,7 @@ export class EventBroker {
       users: (password) => [{ name: 'tester', password: password('tester'), publish: ['>'], subscribe: ['>'] }],
       certificates: undefined,
       routePorts: this.routePorts,
+      declared: [keyOf('orders')],
       predecessor: undefined,
       host: this.host,
       childProcesses: {

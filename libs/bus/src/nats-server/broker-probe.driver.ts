@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { open, statfs } from 'node:fs/promises';
+import { statfs } from 'node:fs/promises';
 import { Agent, get } from 'node:http';
 import { buffer, json } from 'node:stream/consumers';
 import type { Milliseconds } from '@orrery/runtime';
@@ -32,12 +32,6 @@ function readPage<Page>(url: string, timeoutMs: Milliseconds): Promise<Page | un
 export async function freeBytesIn(folder: string): Promise<number | undefined> {
   const stats = await statfs(folder).catch(() => undefined);
   return stats && stats.bavail * stats.bsize;
-}
-
-/** Of a file that its server may have deleted. */
-export async function syncFile(path: string): Promise<void> {
-  const file = await open(path, 'r+').catch(() => undefined);
-  await file?.datasync().finally(() => file.close());
 }
 
 /** The end of a file that its server may be deleting; empty where it cannot be read. */

@@ -1,7 +1,9 @@
 import { basename } from 'node:path';
 import { type Disk, formatTime } from '@orrery/runtime';
+import { applyRaftLogs } from '../stream-files/apply-raft-logs.ts';
 import { listStored } from '../stream-files/block-directory.ts';
 import { live } from '../stream-files/live-path.ts';
+import { type ConsumerPosition, encodeConsumerPosition } from '../stream-files/unchecked-files.ts';
 import { isEventStream } from '../streams/stream-subjects.ts';
 
 /** Like the live data, all below `jetstream`, which may be a mount point: a rename there needs no free space. */
@@ -61,6 +63,16 @@ export class JetStreamStore {
     const path = `${streamPath(await this.newDamagedPath(time), stream)}/${file}`;
     await this.disk.rename(`${streamPath(live, stream)}/${file}`, path);
     return path;
+  }
+
+  /** The consumer continues after `floor`. */
+  writePosition(stream: string, consumer: string, position: ConsumerPosition): Promise<void> {
+    return this.disk.writeFile(`${streamPath(live, stream)}/obs/${consumer}/o.dat`, encodeConsumerPosition(position));
+  }
+
+  /** Before a cluster's data is set aside for good, since a rebuild does not read Raft logs. */
+  async applyRaftLogs(): Promise<void> {
+    for (const stream of await this.eventStreams()) await applyRaftLogs(this.disk, stream);
   }
 
   /** `fill` writes all blocks of a stream, for `useRepairedBlocks`. */

@@ -46,6 +46,8 @@ export interface NatsServerConfigurationOptions {
   readonly storeFolder: string;
   /** What its streams may reserve. Left out: three quarters of the space that is free at its start. */
   readonly storeBytesMax?: number;
+  /** It syncs every write of every stream before it acknowledges it, as it does with `member.ofHost`. Needs nats-server 2.10. */
+  readonly syncsWrites?: boolean;
   readonly users: readonly BusUser[];
   /** Paths of its authority, and of a file with its certificate and key. Left out: it speaks without TLS. */
   readonly tls?: { readonly caFile: string; readonly certFile: string };
@@ -73,7 +75,7 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     `  store_dir: ${quoted(storeFolder)}`,
     ...(options.storeBytesMax ? [`  max_file_store: ${options.storeBytesMax}`] : []),
     // A host that loses power must not forget its votes, or what it has acknowledged.
-    ...(member?.ofHost ? ['  sync_interval: always'] : []),
+    ...(member?.ofHost || options.syncsWrites ? ['  sync_interval: always'] : []),
     '}',
     ...(tls ? tlsBlock(tls) : []),
     ...(member ? clusterBlock(member, host, tls) : []),

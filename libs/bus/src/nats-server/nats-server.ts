@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
   type ChildProcess,
@@ -10,7 +11,10 @@ import {
   type Timers,
 } from '@orrery/runtime';
 import type { NatsTls } from '../nats/nats-tls.driver.ts';
-import type { BlockFiles } from '../stream-rebuild/replica-audit.ts';
+import type { BlockFiles } from '../stream-files/block-follower.ts';
+import { live } from '../stream-files/live-path.ts';
+import { ReplicaSync } from '../stream-sync/replica-sync.ts';
+import { SyncedTree } from '../stream-sync/synced-tree.driver.ts';
 import { type BrokerCertificates, clientTls, serverTls, writeCertificates } from './broker-certificates.ts';
 import { type JetStreamReport, jetStreamReport } from './jet-stream-report.ts';
 import { blocksPath, JetStreamStore } from './jet-stream-store.ts';
@@ -26,6 +30,9 @@ const STOP_TIMEOUT_MS = 5_000;
 const LOG_LINES_MAX = 20;
 /** What a server logs when it gives up a stream or JetStream until its next start. */
 const STORE_FAILURE = /\[ERR\] .*?([Cc]ritical write error.*|JetStream out of .*will be DISABLED)/;
+
+/** Of a stream. nats-server rebuilds the indexes, and an older position of a consumer only repeats events. */
+const essentialFiles = /\.(blk|inf|sum)$/;
 
 /** Loaded by those who supervise a server, not by every service. */
 const probes = () => import('./broker-probe.driver.ts');
@@ -71,6 +78,7 @@ export class NatsServer {
   private failedWrite: string | undefined;
   private storeBytesMax: number | undefined;
   private readonly lastLines: string[] = [];
+  private readonly streamSyncs = new Map<string, ReplicaSync>();
   private certificates: BrokerCertificates | undefined;
   private users: readonly BusUser[];
   private member: BrokerMember | undefined;
@@ -143,10 +151,25 @@ export class NatsServer {
     };
   }
 
-  /** Resolves when what these blocks hold survives a power failure. */
-  async syncBlocks(stream: string, blocks: readonly number[]): Promise<void> {
-    for (const block of blocks)
-      await (await probes()).syncFile(`${this.options.folder}/${blocksPath(stream)}/${block}.blk`);
+  /** It syncs each write before it acknowledges it. */
+  get syncsWrites(): boolean {
+    return this.member?.ofHost !== undefined;
+  }
+
+  /** Resolves with the sequence up to which its copy of that stream survives a power failure. */
+  syncStream(stream: string): Promise<number> {
+    let replica = this.streamSyncs.get(stream);
+    if (!replica) {
+      const files = new SyncedTree(this.options.folder, dirname(blocksPath(stream)), essentialFiles);
+      replica = new ReplicaSync(this.blockFiles(stream), () => files.sync());
+      this.streamSyncs.set(stream, replica);
+    }
+    return replica.sync();
+  }
+
+  /** After a stop: resolves when all its data survives a power failure. */
+  syncStore(): Promise<void> {
+    return new SyncedTree(this.options.folder, live).sync();
   }
 
   async hasEventStreams(): Promise<boolean> {

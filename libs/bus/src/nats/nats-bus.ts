@@ -2,6 +2,7 @@ import type { Clock, Ids, Logger, Random, Timers } from '@orrery/runtime';
 import type { Log, LogOptions } from '../bus.ts';
 import { SharedFeed } from '../messaging/shared-feed.ts';
 import { WireBus, type WireBusParts } from '../messaging/wire-bus.ts';
+import { syncThrough } from '../stream-sync/sync-requests.ts';
 import type { Streams } from '../streams/streams.ts';
 import { subjectToken } from '../subjects.ts';
 import { JetStreamApi } from './jet-stream-api.ts';
@@ -39,6 +40,8 @@ export interface NatsBusOptions {
   readonly connectTimeoutMs?: number;
   /** The user may read whole logs: all its readers with a filter then share one JetStream consumer. Default: each has its own. */
   readonly sharesConsumer?: boolean;
+  /** A launcher syncs the streams of events on request, and emits wait for it. Default: only the server syncs them. */
+  readonly requestsSyncs?: boolean;
 }
 
 /** A bus on one NATS server or a cluster of them, 2.9 or later, with JetStream. */
@@ -59,7 +62,8 @@ export class NatsBus extends WireBus {
     super(parts);
     this.jetStream = new JetStreamApi(this.requester, parts.timers, options.random, natsWire);
     this.pollRounds = new PollRounds(options);
-    this.streams = new NatsStreams(natsWire, this.jetStream, parts.timers, this.closed.signal);
+    const sync = options.requestsSyncs ? syncThrough(this.requester, options) : undefined;
+    this.streams = new NatsStreams(natsWire, this.jetStream, parts.timers, this.closed.signal, sync);
   }
 
   /**

@@ -49,6 +49,7 @@ export class NatsStreams implements Streams {
     private readonly api: JetStreamApi,
     private readonly timers: Timers,
     private readonly closed: AbortSignal,
+    readonly sync: Streams['sync'],
   ) {
     wire.onRefusal((refused) => {
       for (const [fail, subject] of this.pulls) if (subject === refused) fail(new NotPermittedError(subject));

@@ -74,6 +74,33 @@ export function erasedRecord(sequence: number, time: bigint): Buffer {
   return record;
 }
 
+/** Of an event. */
+export interface StoredFields {
+  readonly sequence: number;
+  readonly time: bigint;
+  readonly subject: Buffer;
+  readonly headers: Buffer;
+  readonly data: Buffer;
+}
+
+/** It still lacks its checksum. */
+export function eventRecord({ sequence, time, subject, headers, data }: StoredFields): Buffer {
+  const headersLength = Buffer.alloc(headers.length > 0 ? 4 : 0);
+  if (headers.length > 0) headersLength.writeUInt32LE(headers.length);
+  const parts = [Buffer.alloc(prefixBytes), subject, headersLength, headers, data, Buffer.alloc(checksumBytes)];
+  const record = Buffer.concat(parts);
+  record.writeUInt32LE(record.length + (headers.length > 0 ? hasHeadersBit : 0), 0);
+  record.writeUIntLE(sequence, 4, 6);
+  record.writeBigInt64LE(time, 12);
+  record.writeUInt16LE(subject.length, 20);
+  return record;
+}
+
+/** Of a record without headers, as those of Raft logs are. */
+export function dataOf(record: Buffer): Buffer {
+  return record.subarray(subjectEnd(record), -checksumBytes);
+}
+
 /** Each block has its own key, so the records get new checksums. */
 export function encodeBlock(records: readonly Buffer[], checksum: Checksum): Buffer {
   const block = Buffer.concat(records);

@@ -76,11 +76,6 @@ export class StreamFiles {
     return [];
   }
 
-  /** Those with events after that sequence, at the last scan. */
-  blocksAfter(sequence: number): number[] {
-    return [...this.ends].flatMap(([block, end]) => (end > sequence ? [block] : []));
-  }
-
   /** After its blocks have been replaced. */
   forget(): void {
     this.ends.clear();

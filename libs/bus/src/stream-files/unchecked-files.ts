@@ -2,6 +2,7 @@
 import { type BlockRecord, timeOf } from './message-block.ts';
 
 const magic = 22;
+const positionVersion = 2;
 
 export interface ConsumerPosition {
   /** It has acknowledged all events up to this sequence. */
@@ -28,6 +29,13 @@ export function consumerPositionIn(data: Buffer): ConsumerPosition | undefined {
   return isWhole && isAccountedFor ? { floor, delivered, deliveries } : undefined;
 }
 
+/** An `o.dat` of a consumer that has acknowledged all that it was given. */
+export function encodeConsumerPosition({ floor, deliveries }: Omit<ConsumerPosition, 'delivered'>): Buffer {
+  const [pendingCount, redeliveredCount] = [0, 0];
+  const numbers = [deliveries, floor, deliveries, floor, pendingCount, redeliveredCount];
+  return Buffer.from([magic, positionVersion, ...numbers.flatMap(varintOf)]);
+}
+
 /** It has advanced by more sequences than it has had deliveries. */
 export function hasJumped(now: ConsumerPosition, before: ConsumerPosition | undefined): boolean {
   if (before === undefined) return false;
@@ -47,6 +55,10 @@ export function contradictsBlock(index: Buffer, records: readonly BlockRecord[])
   const has = (sequence: bigint, time: bigint) =>
     records.some((one) => one.sequence === Number(sequence) && (one.isDeletion || timeOf(one.bytes) === time >> 1n));
   return !has(first, firstTime) || !has(last, lastTime) || count + deleted < last - first + 1n;
+}
+
+function varintOf(value: number): number[] {
+  return value < 0x80 ? [value] : [0x80 + (value % 0x80), ...varintOf(Math.floor(value / 0x80))];
 }
 
 function varintsIn(data: Buffer): { value: bigint; end: number }[] {

@@ -82,6 +82,11 @@ export class PrivateServers {
     );
   }
 
+  /** After `stop`. */
+  async sync(): Promise<void> {
+    await Promise.all(this.servers.map((server) => server.syncStore()));
+  }
+
   /** Throws where one of them could not write. */
   checkWrites(): void {
     const failure = this.servers.find(({ storeFailure }) => storeFailure)?.storeFailure;

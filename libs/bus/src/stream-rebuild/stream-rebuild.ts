@@ -61,6 +61,7 @@ export class StreamRebuild {
       await servers.stop();
     }
     servers.checkWrites();
+    await servers.sync();
     await parts.onRestored(restored);
     for (const source of sources) await this.finish(source);
   }

@@ -116,6 +116,8 @@ export class StreamConsumer {
     const { deliveriesMax = 10, backoffMs = 1_000, key, handle, giveUp } = this.work;
     const { event, sequence, attempt } = delivery;
     const fields = { stream: key.name, event, sequence, attempt };
+    // A power failure could take an unsynced event back, and give its sequence to another one.
+    if (this.streams.sync) await this.streams.sync(key, sequence);
     let reason = 'its last delivery was never acknowledged, as after a crash of the service';
     if (attempt <= deliveriesMax) {
       try {

@@ -17,8 +17,10 @@ export const brokerBackoff = { initialMs: 50, maxMs: 1_000 };
 /** Appends to one stream in the order of the calls, and retries while the broker is away. */
 export class StreamProducer {
   private isEnsured = false;
-  /** Settles after the latest append. Only one is in flight, since a later one could overtake its retry. */
+  /** Settles when the broker has the latest append. Only one is in flight, since a later one could overtake its retry, but many wait for one sync. */
   private queue: Promise<unknown> = Promise.resolve();
+  /** Settles after the latest append's sync. */
+  private latest: Promise<unknown> = Promise.resolve();
   private waiting = 0;
   /** Since when every attempt has failed, and the latest error. */
   private outage: { readonly since: Milliseconds; readonly error: unknown } | undefined;
@@ -30,23 +32,26 @@ export class StreamProducer {
     private readonly bytesMax: number,
   ) {}
 
-  /** Resolves with the event's sequence. After a timeout, it may or may not have been stored. */
+  /** Resolves with the event's sequence once it is on disk. After a timeout, it may or may not have been stored. */
   append(event: string, data: Uint8Array, failure?: Failure, metadata?: string): Promise<number> {
     if (this.waiting >= waitingMax) return Promise.reject(new OverloadedError(waitingMax));
     const [id, calledAt] = [this.host.ids.suffix(20), this.host.clock.monotonic()];
     const attempt = () => this.streams.append(this.key, event, data, id, failure, metadata);
     const stored = this.queue.then(() => this.retrying(attempt, calledAt));
+    const { sync } = this.streams;
+    const synced = sync ? stored.then((sequence) => sync(this.key, sequence).then(() => sequence)) : stored;
     const leave = () => this.waiting--;
     this.waiting++;
-    this.queue = stored.then(leave, leave);
-    return stored;
+    this.queue = stored.catch(() => undefined);
+    this.latest = synced.then(leave, leave);
+    return synced;
   }
 
   /** Before the bus closes: gives the appends that nobody awaits five seconds to finish. */
   async flush(): Promise<void> {
     if (this.waiting === 0) return;
     const done = new AbortController();
-    void this.queue.then(() => done.abort());
+    void this.latest.then(() => done.abort());
     await sleepOrStop(this.host.timers, flushTimeout, done.signal);
   }
 

@@ -17,6 +17,11 @@ export function isEventStream(jetStream: string): boolean {
   return jetStream.includes(infix);
 }
 
+/** The launcher takes a sequence there, as text, and responds with the one up to which that stream is on disk. */
+export function syncSubject(jetStream: string): string {
+  return `_SYNC.${jetStream}`;
+}
+
 /** What a client publishes to for each operation on a stream. Both brokers check these against its permissions. */
 export const streamSubjects = {
   event: ({ cluster, name }: StreamKey, event: string) => `${cluster}.events.${name}.${event}`,
@@ -34,7 +39,7 @@ export function parseAckSubject(subject: string): { attempt: number; sequence: n
 }
 
 function readerSubjects(key: StreamKey): string[] {
-  return ['INFO', 'MSG.GET'].map((verb) => streamSubjects.stream(key, verb));
+  return [...['INFO', 'MSG.GET'].map((verb) => streamSubjects.stream(key, verb)), syncSubject(jetStreamName(key))];
 }
 
 export function producerSubjects(key: StreamKey): string[] {

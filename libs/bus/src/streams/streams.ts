@@ -87,6 +87,8 @@ export interface Streams {
     failure?: Failure,
     metadata?: string,
   ): Promise<number>;
+  /** Resolves once the events up to that sequence are on disk, and retries for a minute. Absent where nobody but the broker syncs. */
+  readonly sync?: ((stream: StreamKey, sequence: number) => Promise<void>) | undefined;
   /** A new consumer begins with the oldest event. */
   ensureConsumer(consumer: ConsumerKey, ackWaitMs: number): Promise<void>;
   /** Waits for a delivery. `undefined` when `signal` aborts, or the broker has had none for a while. */
@@ -120,10 +122,12 @@ export function streamsThrough(
   streams: Streams | undefined,
   around: <T>(call: () => Promise<T>) => Promise<T>,
 ): Streams | undefined {
+  const sync = streams?.sync;
   return (
     streams && {
       ensure: (...args) => around(() => streams.ensure(...args)),
       append: (...args) => around(() => streams.append(...args)),
+      sync: sync && ((...args) => around(() => sync(...args))),
       ensureConsumer: (...args) => around(() => streams.ensureConsumer(...args)),
       next: (...args) => around(() => streams.next(...args)),
       acknowledge: (...args) => around(() => streams.acknowledge(...args)),

@@ -7,15 +7,19 @@ import {
   busUserName,
   mergedRights,
   NatsServer,
+  rightsOf,
   type StreamKey,
+  Subjects,
 } from '@orrery/bus';
 import { FileDisk, type Host, type Processes } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
+import { clusterName } from '../cluster-plan/cluster-name.ts';
 import { BrokerCopy } from './broker-copy.ts';
 import { BrokerFaults } from './broker-faults.ts';
 import type { BrokerCare } from './broker-health/broker-care.ts';
 import { LocalCare } from './broker-health/local-care.ts';
 import { BrokerUnit } from './broker-unit.ts';
+import { EventSyncer, syncUser } from './event-syncer.ts';
 import { type HostPlacement, memberOf, streamKeeper } from './host-broker/host-placement.ts';
 import { PeerCare } from './host-broker/peer-care.ts';
 import { leaveCluster } from './host-broker/store-migration.ts';
@@ -54,6 +58,7 @@ export class NatsBroker {
   faults: ReadonlyMap<string, BrokerFaults> = new Map();
   private readonly users: readonly BusUser[];
   private readonly systemUser: Pick<BusUser, 'name' | 'password'>;
+  private readonly syncer = new EventSyncer(() => this.units.map(({ server }) => server));
   private certificates: BrokerCertificates | undefined;
   private placement: HostPlacement | undefined;
   private care: BrokerCare;
@@ -63,7 +68,9 @@ export class NatsBroker {
 
   constructor(private readonly parts: NatsBrokerParts) {
     const { users: formerUsers = [], brokerPorts = [] } = parts.predecessor ?? {};
-    this.users = parts.users((user) => formerUsers.find(({ name }) => name === user)?.password ?? this.newPassword());
+    const password = (user: string) => formerUsers.find(({ name }) => name === user)?.password ?? this.newPassword();
+    const syncRights = rightsOf(new Subjects(clusterName), syncUser);
+    this.users = [...parts.users(password), { name: syncUser.name, password: password(syncUser.name), ...syncRights }];
     this.systemUser = { name: 'orrery:system', password: this.newPassword() };
     this.certificates = parts.certificates;
     this.placement = parts.placement;
@@ -71,14 +78,14 @@ export class NatsBroker {
   }
 
   async start(): Promise<void> {
-    const { predecessor } = this.parts;
     await this.startServers();
-    const server = this.units[0]?.server;
-    if (server?.clientTls) await predecessor?.bridgeTo({ port: server.port, tls: server.clientTls });
+    if (this.hasStreams && !this.isStopped)
+      await this.syncer.start({ ...this.parts.host, ...this.credentials(syncUser.name) });
   }
 
   async stop(): Promise<void> {
     this.isStopped = true;
+    await this.syncer.stop();
     await this.care.stop();
   }
 
@@ -133,7 +140,12 @@ export class NatsBroker {
       user,
       password: this.users.find(({ name }) => name === user)?.password ?? '',
       tls: servers[0]?.clientTls,
+      ...(this.hasStreams && { requestsSyncs: true }),
     };
+  }
+
+  private get hasStreams(): boolean {
+    return (this.parts.declared?.length ?? 0) > 0;
   }
 
   private async startServers(): Promise<void> {

@@ -1,4 +1,4 @@
-import type { BusUser, NatsTls } from '@orrery/bus';
+import type { BusUser } from '@orrery/bus';
 
 /** The cluster of an earlier launcher, whose processes run on until an upgrade has replaced each of them. */
 export interface Predecessor {
@@ -10,8 +10,6 @@ export interface Predecessor {
   processOf(unit: string): number | undefined;
   /** Ends the process of a unit in good order. */
   end(unit: string): Promise<void>;
-  /** Lets services that know no TLS reach the broker, until `endAll`. */
-  bridgeTo(broker: { readonly port: number; readonly tls: NatsTls }): Promise<void>;
   /** Ends all that is left. */
   endAll(): Promise<void>;
   /** Told of each unit that is healthy in the new version. */

@@ -6,7 +6,6 @@ import type { ServiceFile } from '@orrery/service';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import type { LauncherProcess } from '../become-launcher.driver.ts';
 import { tellParent } from '../launcher-messages.ts';
-import { openPlainBridge } from './plain-bridge.driver.ts';
 
 /** The cluster that runs cannot be upgraded. Nothing of it was stopped. */
 export class UpgradeError extends Error {
@@ -51,8 +50,6 @@ async function takeOver(disk: Disk, records: ProcessRecords, isServer: boolean):
           brokers.includes('nats') || isServer ? 'nats/nats-server.conf' : 'nats/nats-1/nats-server.conf',
         ),
       );
-  // Both kinds are there where an earlier upgrade did not come to its end.
-  const [plainPort] = portsOf(accesses.find(({ tls }) => tls === undefined));
   const brokerPorts = portsOf(accesses.find(({ tls }) => tls !== undefined));
 
   // First, or it would kill the services with their launcher. The new launcher's reaper adopts them.
@@ -73,19 +70,14 @@ async function takeOver(disk: Disk, records: ProcessRecords, isServer: boolean):
     await endings.get(record);
     running.delete(unit);
   };
-  let closeBridge: (() => void) | undefined;
   return {
     brokerPorts,
     users,
     onReplaced: (upgraded) => tellParent({ upgraded }),
     end,
     processOf: (unit) => (running.has(unit) ? records.processOf(recordOf(unit)) : undefined),
-    bridgeTo: async (broker) => {
-      if (plainPort !== undefined) closeBridge = await openPlainBridge(plainPort, broker);
-    },
     endAll: async () => {
       await Promise.all([...running].map(end));
-      closeBridge?.();
     },
   };
 }

@@ -35,9 +35,11 @@ export class KnownStreams {
   private saved = '{}';
   private saving = Promise.resolve();
 
+  /** `syncStream` comes before each save: a power failure must not take back an event that the file has counted. */
   constructor(
     private readonly disk: Disk,
     private readonly logger: Logger,
+    private readonly syncStream?: (stream: string) => Promise<unknown>,
   ) {}
 
   /** By the name of the stream. */
@@ -110,6 +112,7 @@ export class KnownStreams {
     const text = JSON.stringify(Object.fromEntries(this.streams));
     if (text === this.saved) return;
     try {
+      await Promise.all([...this.streams.keys()].map((stream) => this.syncStream?.(stream)));
       await this.disk.writeFile(file, Buffer.from(text));
       this.saved = text;
     } catch (error) {

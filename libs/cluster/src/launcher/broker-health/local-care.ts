@@ -7,6 +7,7 @@ import { BrokerSupervisor, type BrokerSupervisorParts } from './broker-superviso
 import { EventKeeper, type EventKeeperParts } from './event-keeper.ts';
 import { KnownStreams } from './known-streams.ts';
 import { ServerCopy } from './server-copy.ts';
+import { UnsyncedMark } from './unsynced-mark.ts';
 
 /** A cluster's start does not wait longer for JetStream data of its last run: writing the log again is quicker. */
 const recoveryTimeout: Milliseconds = 30_000;
@@ -22,11 +23,17 @@ export class LocalCare implements BrokerCare {
   private readonly units: readonly BrokerUnit[];
   private readonly supervisor: BrokerSupervisor;
   private readonly keeper: EventKeeper;
+  private readonly unsynced: UnsyncedMark;
+  /** This run has set `unsynced`. */
+  private isMarked = false;
   private isStopped = false;
 
   constructor(private readonly parts: LocalCareParts) {
     this.units = parts.units;
-    this.known = new KnownStreams(new FileDisk(parts.folder), parts.host.logger);
+    const disk = new FileDisk(parts.folder);
+    const sync = (stream: string) => Promise.allSettled(parts.units.map(({ server }) => server.syncStream(stream)));
+    this.known = new KnownStreams(disk, parts.host.logger, sync);
+    this.unsynced = new UnsyncedMark(disk);
     const { known, copies } = this;
     for (const [index, unit] of parts.units.entries()) {
       const folder = parts.places[index]?.folder ?? parts.folder;
@@ -40,6 +47,7 @@ export class LocalCare implements BrokerCare {
 
   async start(): Promise<void> {
     await this.known.load();
+    if (this.units.length > 1) await this.recoverFromPowerFailure();
     try {
       await this.startOnEarlierData();
     } catch (error) {
@@ -62,6 +70,7 @@ export class LocalCare implements BrokerCare {
     await this.supervisor.saveSequences();
     if (this.supervisor.isTroubled && !(await this.keeper.hasEvents())) await this.discardData();
     else await Promise.all(this.units.map((unit) => unit.stop()));
+    if (this.isMarked) await this.syncAll();
   }
 
   admit(unit: BrokerUnit, request: StartRequest): Promise<void> {
@@ -75,6 +84,24 @@ export class LocalCare implements BrokerCare {
   /** After a start, new events would soon hide that a stream has lost its end. */
   notice(event: 'started' | 'storeFailure'): void {
     if (event === 'storeFailure' || this.known.all.size > 0) this.supervisor.check();
+  }
+
+  /** Several servers on one host lose their unsynced Raft logs together, and could then elect a leader that lacks events. */
+  private async recoverFromPowerFailure(): Promise<void> {
+    if ((await this.unsynced.hasLostWrites()) && (await this.keeper.hasEvents()))
+      await this.keeper.rebuild('the host has lost power');
+    await this.unsynced.set();
+    this.isMarked = true;
+  }
+
+  /** Of stopped servers. */
+  private async syncAll(): Promise<void> {
+    try {
+      if (await this.keeper.hasEvents()) await Promise.all(this.units.map(({ server }) => server.syncStore()));
+      await this.unsynced.clear();
+    } catch (error) {
+      this.parts.host.logger.warn('JetStream data not synced', { error });
+    }
   }
 
   /** Worth a try: after a restore of storage, only the old log knows which revisions clients have seen. */

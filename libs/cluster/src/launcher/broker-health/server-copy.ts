@@ -185,7 +185,7 @@ export class ServerCopy implements PeerCopy {
         this.damaged.set(stream, 'it does not catch up');
       if (suspicion || this.damaged.has(stream)) continue;
       // Otherwise a power failure would look like a shortened file, although the Raft log has the rest.
-      await unit.server.syncBlocks(stream, this.filesOf(stream).blocksAfter(checked?.last ?? 0));
+      await unit.server.syncStream(stream);
       const first = Math.max(1, replica.firstSequence ?? 1);
       this.checked.streams.set(stream, { first, last: scan.last, consumers: believedPositions(scan, checked) });
     }

@@ -48,12 +48,13 @@ export class StreamRepair {
             error instanceof DiskFullError && !proof ? undefined : Promise.reject(error),
           );
     for (const consumer of findings.damagedConsumers) await this.dropPosition(consumer);
-    if (!rewritten && findings.damagedConsumers.length === 0) return undefined;
+    const rewound = await this.rewindPositions(inspection, findings.damagedConsumers);
+    if (!rewritten && findings.damagedConsumers.length + rewound.length === 0) return undefined;
     const trusted = Object.entries(checked?.consumers ?? {}).filter(
       ([name]) => !findings.damagedConsumers.includes(name),
     );
     const { first = findings.first, last = scan.last } = rewritten ?? {};
-    return { first, last, consumers: Object.fromEntries(trusted) };
+    return { first, last, consumers: Object.fromEntries([...trusted, ...rewound]) };
   }
 
   private async rewrite(
@@ -92,6 +93,26 @@ export class StreamRepair {
       recovered,
     });
     return { first: events[0]?.from ?? last + 1, last };
+  }
+
+  /**
+   * After a power failure, a consumer's position may be on disk without the stream's end, and the consumer would skip the next events. In a cluster, a
+   * copy may only be behind the others.
+   */
+  private async rewindPositions({ scan }: Inspection, dropped: readonly string[]) {
+    const { stream, checked, known, unit, host } = this.parts;
+    // A stream that has lost events continues after them.
+    const end = Math.max(scan.last, checked?.last ?? 0, known.all.get(stream)?.lastSequence ?? 0);
+    const rewound: [string, CheckedStream['consumers'][string]][] = [];
+    for (const [consumer, position] of unit.server.isClustered ? [] : scan.consumers) {
+      if (!position || position.delivered <= end || dropped.includes(consumer)) continue;
+      const floor = Math.min(position.floor, end);
+      const repaired = { ...position, floor, delivered: floor };
+      await unit.server.store.writePosition(stream, consumer, repaired);
+      host.logger.warn('consumer position rewound', { stream: streamKeyOf(stream).name, consumer, to: floor });
+      rewound.push([consumer, repaired]);
+    }
+    return rewound;
   }
 
   /** Its Raft log has the position too. Without one, the consumer gets all events again. */

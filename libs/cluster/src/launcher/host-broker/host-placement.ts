@@ -1,4 +1,4 @@
-import { type BrokerMember, type BusService, type BusUser, Subjects } from '@orrery/bus';
+import { type BrokerMember, type BusService, type BusUser, Subjects, syncSubject } from '@orrery/bus';
 import { clusterName } from '../../cluster-plan/cluster-name.ts';
 import type { PeerCopy } from '../broker-health/peer-copy.ts';
 
@@ -41,6 +41,7 @@ const localSubjects = [
   subjects.dashboard(),
   subjects.fork(),
   subjects.controlApi(),
+  syncSubject('*'),
 ];
 
 /** `undefined` without peers: JetStream has no cluster of one. */

@@ -34,7 +34,9 @@ export async function enterCluster(
 export async function leaveCluster(folder: string): Promise<void> {
   const disk = new FileDisk(folder);
   if (!(await disk.readFile(markFile))) return;
-  await new JetStreamStore(disk).setAside();
+  const store = new JetStreamStore(disk);
+  await store.applyRaftLogs();
+  await store.setAside();
   await disk.remove(markFile);
 }
 
