@@ -1,5 +1,14 @@
 /** @rotates users' services, 100 CPU-seconds */
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
@@ -42,6 +51,9 @@ it('the scaffolded services lose no event while their consumer and NATS are kill
     );
     expect(await orrery('events events.website-ledger-dead')).toBe('');
     await orrery('deployment write inner --service dist/ledger.js');
+    expect(readFileSync(join(project.folder, 'inner/nats/config/nats.conf'), 'utf8')).toContain(
+      'sync_interval: always',
+    );
     copyFileSync(join(project.folder, 'dist/load.js'), join(project.folder, 'dist/more.js'));
     await expect(orrery('deployment images inner')).rejects.toThrow('has changed: run orrery deployment write again');
   } finally {

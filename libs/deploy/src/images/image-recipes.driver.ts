@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { heapVariables, services } from '@orrery/cluster';
 import { UsageError } from '@orrery/cluster/basics';
 import { buildImages, busyboxFiles, type ImageRecipe } from '@orrery/container-runtime';
+import { systemProcesses } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
 import { bundleFileOf, readState } from '../directory/deployment-state.driver.ts';
 import { projectFilesOf } from '../directory/project-files.driver.ts';
@@ -55,7 +56,7 @@ export async function imageRecipes(
   const node = [base, await machineProgramFiles(process.execPath)];
   const service = [...node, bundleFiles(programs)];
   const layersOf = async (program: string): Promise<Files[]> => {
-    if (program === 'nats') return [base, await toolFiles(['nats-server'])];
+    if (program === 'nats') return [base, await natsFiles(deployment)];
     if (program === 'orrery') return [...service, shell];
     const tools = await toolFiles(components.find(({ name }) => name === program)?.tools ?? []);
     if (program === nodeHost) {
@@ -73,6 +74,18 @@ export async function imageRecipes(
     recipes.push({ ...recipeOf(program, own ? [...node, ...own.layers] : await layersOf(program)), ...own?.image });
   }
   return recipes;
+}
+
+/** Throws for a server that cannot sync the deployment's events. */
+async function natsFiles(deployment: string | undefined): Promise<Files> {
+  const path = find('nats-server', [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']);
+  const configurations = deployment === undefined ? [] : globSync('nats*/config/nats.conf', { cwd: deployment });
+  const syncs = configurations.some((file) => readFileSync(join(deployment ?? '', file)).includes('sync_interval'));
+  if (syncs && /v2\.\d\./.test((await systemProcesses.run(path, ['--version'])).stdout))
+    throw new UsageError(
+      `${path} cannot sync your services' events to disk; put nats-server 2.10 or later first on PATH: https://github.com/nats-io/nats-server/releases`,
+    );
+  return machineProgramFiles(path);
 }
 
 /** What the images of a deployment's `--service` have of their own, by name. */

@@ -113,11 +113,15 @@ export interface DeployedService {
   readonly bundle?: string;
 }
 
+/** A user's service emits or consumes events. */
+export function hasEvents({ services }: Choices): boolean {
+  return services.some(({ definition }) => definition.streams?.length);
+}
+
 /** Orrery's components, and the user's. */
 export function componentsOf(choices: Choices): Component[] {
   // The registry log can be written again, but users' events cannot.
-  const hasEvents = choices.services.some(({ definition }) => definition.streams?.length);
-  const own = components.map((one) => (hasEvents && one.name === 'nats' ? { ...one, isDurable: true } : one));
+  const own = components.map((one) => (hasEvents(choices) && one.name === 'nats' ? { ...one, isDurable: true } : one));
   const fitted = choices.addOns && choices.containers === 'simulated' ? own.map(withSimulatedAddOns) : own;
   return [...fitted, ...choices.services.map(({ component }) => component)];
 }

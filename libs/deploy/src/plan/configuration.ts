@@ -25,6 +25,7 @@ import {
   configFileOf,
   configFolder,
   dataFolder,
+  hasEvents,
   nodeHost,
   nodesFolder,
   nodesOf,
@@ -155,6 +156,8 @@ function brokerFile(choices: Choices, secrets: Secrets): string {
     port: ports.bus,
     httpPort: ports.busMonitoring,
     storeFolder: dataFolder,
+    // No launcher syncs the events here.
+    syncsWrites: hasEvents(choices),
     users,
     tls,
   };
