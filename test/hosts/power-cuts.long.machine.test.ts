@@ -6,14 +6,14 @@ import { runPowerCuts } from './power-cuts/power-cuts.ts';
 jest.setTimeout(1_800_000);
 
 describe.each([
-  ['on PATH', async () => undefined],
-  ['of the latest release', recentNatsServer],
-])('with nats-server %s, no acknowledged event is lost or skipped', (_, binaries) => {
+  { release: 'on PATH', binaries: async (): Promise<string | undefined> => undefined },
+  { release: 'of the latest release', binaries: recentNatsServer },
+])('with nats-server $release, no acknowledged event is lost or skipped', ({ binaries }) => {
   it.each([
-    [20, 'one process', []],
-    [3, 'separate processes', ['--processes']],
-    [3, 'three NATS servers', ['--topology=ha']],
-  ])('in %d power cuts of a host with %s', async (cuts, _mode, flags) => {
+    { cuts: 20, mode: 'one process', flags: [] },
+    { cuts: 3, mode: 'separate processes', flags: ['--processes'] },
+    { cuts: 3, mode: 'three NATS servers', flags: ['--topology=ha'] },
+  ])('in $cuts power cuts of a host with $mode', async ({ cuts, flags }) => {
     await runPowerCuts({ cuts, flags, binaries: await binaries() });
   });
 });

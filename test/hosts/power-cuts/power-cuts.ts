@@ -11,7 +11,7 @@ const without = 'dashboard,recorder,log-collector,metrics-server,ingress-control
 /** As the kernel may do at any time: the consumer's position reaches the disk before the events do. */
 const syncPositions = `while :; do sync $(find .orrery/nats -path '*_events_*' -name o.dat); done`;
 
-export interface PowerCuts {
+interface PowerCuts {
   readonly cuts: number;
   /** Of `orrery up`. */
   readonly flags?: readonly string[];
@@ -57,7 +57,8 @@ export async function runPowerCuts({ cuts, flags = [], binaries }: PowerCuts): P
     const stored = new Set([...listed.matchAll(/^#(\d+) .*"id":"(.*)"/gm)].map(([, at, id]) => `${at} ${id}`));
     expect({ lost: acknowledged.filter((event) => !stored.has(event)) }).toEqual({ lost: [] });
     await eventually('every stored event is handled', async () => {
-      expect({ skipped: [...stored.difference(new Set(journal('handled')))] }).toEqual({ skipped: [] });
+      const handled = new Set(journal('handled'));
+      expect({ skipped: [...stored].filter((event) => !handled.has(event)) }).toEqual({ skipped: [] });
       return true;
     });
     const bySequence = Map.groupBy(new Set(journal('handled')), (event) => Number.parseInt(event, 10));
