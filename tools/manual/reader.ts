@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { ORRERY_VERSION } from '@orrery/service';
 import { type Outcome, run, succeeded } from '../../test/support/orrery-command.ts';
@@ -56,7 +56,7 @@ export class Reader {
     const variables = {
       HOME: this.home,
       TMPDIR: this.home,
-      PATH: [dirname(process.execPath), ...path].join(delimiter),
+      PATH: path.join(delimiter),
       NODE_OPTIONS: '',
       npm_config_userconfig: process.env.npm_config_userconfig ?? join(homedir(), '.npmrc'),
       npm_config_cache: process.env.npm_config_cache ?? join(homedir(), '.npm'),

@@ -3,7 +3,7 @@
  * @rotates seeded clusters, 70 CPU-seconds
  */
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { RootlessMachine } from '../../test/node/rootless/rootless-machine.ts';
 import { shopImage } from '../../test/seeded/shop-image.ts';
@@ -22,11 +22,12 @@ it('the path with a seeded database prints what it shows', async () => {
   // In place of the page's commands that need a registry.
   const bin = join(reader.home, 'bin');
   mkdirSync(bin);
+  symlinkSync(process.execPath, join(bin, 'node'));
   symlinkSync(join(repository, 'node_modules/.bin/jest'), join(bin, 'jest'));
   cpSync(await shopImage(), join(reader.directory, 'shop.tar'));
   await machine.asRoot(`chown -R nobody '${reader.home}'`);
   const env = {
-    PATH: [bin, dirname(process.execPath), '/usr/sbin', '/usr/bin', '/bin'].join(delimiter),
+    PATH: [bin, '/usr/sbin', '/usr/bin', '/bin'].join(delimiter),
     npm_config_userconfig: join(reader.home, '.npmrc'),
     npm_config_cache: join(reader.home, '.npm'),
   };

@@ -52,8 +52,7 @@ it('tells an older Node in one sentence what it needs: the command, an import, a
       env: project.env,
       encoding: 'utf8',
     });
-  const sentence = `Orrery needs Node ${engines.node.replace('>=', '')} or later, and this is Node 20.19.0.
-`;
+  const sentence = `Orrery needs Node ${engines.node.replace('>=', '')} or later, and this is Node 20.19.0.\n`;
 
   const scripts = ['tools/setup/main.mjs', 'tools/setup/build.mjs'].map((path) => join(checkout, path));
   for (const program of ['node_modules/.bin/orrery', ...scripts])

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, delimiter, dirname, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { npmCommand } from '../setup/npm-command.mjs';
 import { builtOnce } from '../test/built-once.ts';
@@ -43,12 +43,9 @@ export class UserProject {
     this.folder = folder;
     mkdirSync(folder, { recursive: true });
     if (!existsSync(join(folder, 'package.json'))) writeFileSync(join(folder, 'package.json'), '{ "private": true }');
-    const PATH = [
-      dirname(process.execPath),
-      join(folder, 'node_modules/.bin'),
-      process.env.PATH,
-      join(checkout, 'node_modules/.bin'),
-    ].join(delimiter);
+    const PATH = [join(folder, 'node_modules/.bin'), process.env.PATH, join(checkout, 'node_modules/.bin')].join(
+      delimiter,
+    );
     this.env = { ...process.env, PATH, NODE_OPTIONS: '', NODE_COMPILE_CACHE: undefined, NO_COLOR: '1' };
   }
 

@@ -11,6 +11,9 @@ import { type BootFiles, writeBootFiles } from './boot-files.ts';
 /** On ext4, and empty at boot. */
 export const guestFolder = '/var/lib/guest';
 
+/** Has only a link to this Node, whose own directory may have other binaries that would hide Debian's. */
+const nodeFolder = '/run/node';
+
 /** By the guest's clock. */
 const scriptTimeoutMs = 600_000;
 
@@ -62,7 +65,7 @@ export class Guest {
     this.qemu.stdin.on('error', () => {});
     this.lines = createInterface({ input: this.qemu.stdout })[Symbol.asyncIterator]();
     await once(this.qemu, 'spawn');
-    await this.run('true');
+    await this.run(`mkdir -p ${nodeFolder}; ln -sf '${process.execPath}' ${nodeFolder}/node`);
   }
 
   /** The output of a script that must succeed. */
@@ -72,7 +75,7 @@ export class Guest {
 
   /** Runs a script with `sh -e`, as root in the repository. Scripts run one after the other. Throws where the guest has ended. */
   async attempt(script: string, input = ''): Promise<Outcome> {
-    const path = [dirname(process.execPath), dirname(kubectlPath()), '/usr/sbin:/usr/bin:/sbin:/bin'].join(':');
+    const path = [nodeFolder, dirname(kubectlPath()), '/usr/sbin:/usr/bin:/sbin:/bin'].join(':');
     const env = { PATH: path, HOME: guestFolder, TMPDIR: guestFolder };
     this.qemu?.stdin.write(`${JSON.stringify({ script, input, env, cwd: repository, timeout: scriptTimeoutMs })}\n`);
     const line = await this.lines?.next();
