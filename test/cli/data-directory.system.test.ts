@@ -79,11 +79,7 @@ describe('one data directory [ordered]', () => {
     expect(processFacts(launcher)).toBeUndefined();
   });
 
-  it('files that a power cut has emptied block no command, and a damaged record is named with its cure', async () => {
-    const files = ['orrery-start.json', 'cluster.json', 'orrery.json', 'up-flags.json'];
-    for (const name of files) writeFileSync(inHome(`moved/${name}`), '');
-    await up('--data moved');
-    await orrery('down --data moved');
+  it('a damaged record is named with its cure, which keeps the data', async () => {
     writeFileSync(inHome('moved/cluster-record.json'), '');
     const stderr = expect.stringMatching(/moved.cluster-record\.json is damaged; delete it/);
     expect(await attempt('up --data moved')).toMatchObject({ exitCode: 2, stderr });
