@@ -41,11 +41,3 @@ export function failureOf(request: VerbRequest, status: number | undefined, mess
   if (message === unknownVerbMessage(pathOf(request))) return new AdminError(tooOldMessage);
   return new AdminError(message ?? `the launcher responded with ${status}`);
 }
-
-/** For `catch`: `fallback` is what holds for a launcher without the verb. Its failures stay failures. */
-export function ifUnknown<T>(fallback: T): (error: unknown) => T {
-  return (error) => {
-    if (error instanceof UnknownVerbError) return fallback;
-    throw error;
-  };
-}

@@ -90,7 +90,7 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
     routesServices: containers === 'runc' && !rootless && units.some(({ service }) => service === 'kube-proxy'),
     operations: operationsThroughLauncher(place, host.logger),
     user: 'kubernetes-admin',
-    clusterNow: () => clusterNow(place, host),
+    clusterNow: () => clusterNow(place),
   };
   return {
     cluster: await acrossHosts(own, new ClusterHosts(place.root)),

@@ -2,7 +2,6 @@ import type { ApiOptions } from '@orrery/cluster/runtime-config';
 import { type History, resolveMoment } from '@orrery/history';
 import { errorMessage, type Host, MemoryLogger, systemHost } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
-import { ifUnknown } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import type { Call } from '../../command-line/command.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
@@ -32,7 +31,7 @@ export async function withHistory<T>(
   const { history, isLive, api } = source;
   // Clients get errors in their responses; the terminal is theirs.
   const host = systemHost({ dataFolder: '.', logger: new MemoryLogger([], {}, loggedMax) });
-  const nowMs = isLive ? await clusterNow(chosenCluster(call.values), host) : undefined;
+  const nowMs = isLive ? await clusterNow(chosenCluster(call.values)) : undefined;
   const revisionOf = (when: string) => resolveMoment(history, when, nowMs);
   const decrypted = await decrypt(call, source, host);
   try {
@@ -56,7 +55,6 @@ async function decrypt({ values, terminal }: Call<typeof readFlags>, source: His
 }
 
 /** The time of a running cluster. */
-export function clusterNow({ adminSocket }: Cluster, host: Host): Promise<number> {
-  // The cluster of a launcher without the verb has the real time.
-  return askAdmin(adminSocket, ['now'], responseTimeoutMs).catch(ifUnknown(host.clock.now()));
+export function clusterNow({ adminSocket }: Cluster): Promise<number> {
+  return askAdmin(adminSocket, ['now'], responseTimeoutMs);
 }
