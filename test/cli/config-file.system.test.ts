@@ -176,11 +176,9 @@ it('a fork with --same-config=false names what it drops, and encrypts its snapsh
   const snapshotLeaks = () => leaks().filter((path) => path.includes('snapshots'));
   expect(snapshotLeaks()).toHaveLength(1);
 
-  const [{ resources, providers = [] } = {}] = config.encryptionProviderConfig.resources;
-  write('later.json', {
-    ...config.encryptionProviderConfig,
-    resources: [{ resources, providers: [...providers, { identity: {} }] }],
-  });
+  const { resources, ...header } = config.encryptionProviderConfig;
+  const reading = resources.map((rule) => ({ ...rule, providers: [...rule.providers, { identity: {} }] }));
+  write('later.json', { ...header, resources: reading });
   for (const line of [
     'down plain',
     'up plain --encryption-provider-config later.json',

@@ -47,7 +47,7 @@ describe('a cluster with a name [ordered]', () => {
     await events.prints(/apiserver-1 ← kv(\.storage-1)? .*txn.succeeded=true/);
     await events.prints(/MODIFIED pods default\/web-\S+ .*spec.nodeName/);
     expect((await events.stop()).stdout).not.toContain(btoa('sesame'));
-    await json.prints(/"resource":"pods"/);
+    await json.prints(/"kind":"Deployment"/);
     const { stdout } = await json.stop();
     expect(stdout).toContain(`"data":{"word":"${btoa('(masked)')}"}`);
     expect(stdout).not.toContain(btoa('sesame'));

@@ -39,6 +39,13 @@ describe('orrery status', () => {
     expect(succeeded(await cluster.orrery('status', '--check'))).toMatch(/^storage .* healthy .* leader +\d+$/m);
   });
 
+  it('takes an advanced or paused clock for no skew', async () => {
+    for (const operation of [['advance', '1m'], ['pause'], ['resume']]) {
+      succeeded(await cluster.orrery('time', ...operation));
+      succeeded(await cluster.orrery('status', '--check'));
+    }
+  });
+
   it('reports a frozen broker, and exits with 1 only under --check', async () => {
     const { processId } = await broker();
     // A signal to process 0 would reach the test itself.

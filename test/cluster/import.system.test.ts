@@ -92,8 +92,10 @@ describe('an imported cluster', () => {
   });
 
   it('masks the values of environment variables unless asked, and no workload rolls out for that', async () => {
-    const env = '"env":[{"name":"PASSWORD","value":"hunter2"}],';
-    const objects: Json[] = JSON.parse(JSON.stringify(foreignWorkloads()).replace(/(?<="containers":\[\{)/g, env));
+    const env = [{ name: 'PASSWORD', value: 'hunter2' }];
+    const objects: Json[] = JSON.parse(JSON.stringify(foreignWorkloads()), (key, value) =>
+      key === 'containers' ? value.map((container: Json) => ({ ...container, env })) : value,
+    );
     const [deployment] = objects.filter(({ kind }) => kind === 'Deployment');
     deployment.metadata.annotations = { ...deployment.metadata.annotations, applied: JSON.stringify(deployment) };
     expect(textOf(imported(objects, { keepEnv: true }))).toContain('hunter2');

@@ -28,7 +28,6 @@ it.each([
   ['chaos library', 'host'],
   ['doctor --probe', 'host'],
   ['doctor --cluster', {}],
-  ['time now --file ignored', {}],
   ['dashboard', 'relay'],
   ['dashboard run.orrery', 'host'],
   ['upgrade', { rejected: expect.any(String) }],

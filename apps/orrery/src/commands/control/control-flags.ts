@@ -54,6 +54,7 @@ export const importFlags = {
   'keep-secrets': { about: 'import the values of Secrets and of environment variables' },
   'keep-env': { about: 'import only the values of environment variables' },
   'keep-webhooks': { about: 'import webhooks and APIServices; those with a URL are called' },
+  'run-strict': clusterFlags['run-strict'],
   ...releaseFlags,
   'kubernetes-version': { value: 'VERSION', about: "such as 1.33 or 1.38 (default: the nearest to the original's)" },
   ...timeoutFlag('15m'),

@@ -38,6 +38,7 @@ export async function importCluster({ values, operands, terminal }: Call<typeof 
   const options = {
     ...release,
     kubernetesVersion,
+    runStrict: values['run-strict'],
     imported: true,
     addOns: true,
   };
