@@ -170,8 +170,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
     new GarbageCollectorReconciler(from.graph, events(from, 'garbage-collector-controller')),
   'pod-garbage-collector-controller': ({ informers, host, config }) =>
     new PodGarbageCollectorReconciler(informers, host.clock, config.terminatedPodGcThreshold),
-  'kube-apiserver-serving-clustertrustbundle-publisher-controller': ({ informers, config }) =>
-    new TrustBundleReconciler(informers, config.certificateAuthority),
+  'kube-apiserver-serving-clustertrustbundle-publisher-controller': ({ informers, config, api }) =>
+    new TrustBundleReconciler(informers, config.certificateAuthority, api),
   'podcertificaterequest-cleaner-controller': ({ informers, host }) =>
     new PodCertificateCleanerReconciler(informers, host.clock),
   'podgroup-protection-controller': ({ informers }) => new PodGroupProtectionReconciler(informers),

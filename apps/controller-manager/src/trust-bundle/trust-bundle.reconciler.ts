@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { ClusterTrustBundle, isNotFound, keyOf, type ObjectKey } from '@orrery/api/objects';
-import type { Informers, Lister } from '@orrery/client';
+import { ClusterTrustBundle, keyOf, type ObjectKey } from '@orrery/api/objects';
+import type { DynamicClient, Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, watch } from '@orrery/controller';
 
 const signerName = 'kubernetes.io/kube-apiserver-serving';
@@ -19,6 +19,7 @@ export class TrustBundleReconciler {
     informers: Informers,
     /** PEM. */
     private readonly certificateAuthority: string,
+    private readonly discovery: Pick<DynamicClient, 'discover'>,
   ) {
     this.bundles = informers.for(ClusterTrustBundle).lister;
   }
@@ -33,17 +34,22 @@ export class TrustBundleReconciler {
     const name = `${signerName.replace('/', ':')}:${digest}`;
     const current = this.bundles.get({ namespace: '', name });
     if (current === undefined) {
-      await api.create(ClusterTrustBundle, { metadata: { name }, spec }).catch((error: unknown) => {
-        // Before 1.37, the feature gate can be on while `--runtime-config` leaves the beta API off.
-        if (!isNotFound(error)) throw error;
-      });
+      if (await this.isServed()) await api.create(ClusterTrustBundle, { metadata: { name }, spec });
     } else if (current.spec.trustBundle !== spec.trustBundle)
       await api.update(ClusterTrustBundle, { ...current, spec });
     // Older bundles go last, so that clients always find one.
     for (const bundle of this.bundles.list()) {
       const isOutdated = bundle.spec.signerName === signerName && bundle.metadata.name !== name;
-      if (isOutdated && !signal.aborted) await api.delete(ClusterTrustBundle, isNotFound, keyOf(bundle));
+      if (isOutdated && !signal.aborted) await api.delete(ClusterTrustBundle, keyOf(bundle));
     }
     return done();
+  }
+
+  /** Before 1.37, the feature gate can be on while `--runtime-config` leaves the beta API off. */
+  private async isServed(): Promise<boolean> {
+    const { resources } = await this.discovery.discover();
+    return resources.some(
+      ({ group, resource }) => group === ClusterTrustBundle.group && resource === ClusterTrustBundle.resource,
+    );
   }
 }
