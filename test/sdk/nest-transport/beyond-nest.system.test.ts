@@ -1,4 +1,4 @@
-/** What Nest's transport cannot judge: acknowledgements, our timeout, checks at startup, and peers of Orrery 0.3. */
+/** What Nest's transport cannot judge: acknowledgements, our timeout, and checks at startup. */
 import { inspect } from 'node:util';
 import { isNativeError } from 'node:util/types';
 import { describe, expect, it } from '@jest/globals';
@@ -66,8 +66,6 @@ async function start(ofOffice: OperatorServiceOptions, ofCaller: OperatorService
   return {
     cluster,
     client,
-    bus,
-    subject: `${subjects.cluster}.requests.mail.ask`,
     send: (text: string) => cluster.settle(lastValueFrom(client.send('mail.ask', { text }).pipe(toArray()))),
     sendAsync: (text: string) => cluster.settle(client.sendAsync('mail.ask', { text })),
     deadLetters: () =>
@@ -99,11 +97,9 @@ describe('a request', () => {
   it('delivers the name and message of an unexpected exception with masksErrors: false', async () => {
     const { send, sendAsync } = await start({ ...office, masksErrors: false });
     expect(await sendAsync('last')).toEqual({ text: 'last' });
-    for (const call of [send, sendAsync]) {
-      await expect(call('error')).rejects.toThrow('RangeError: too far');
-      const { name, remoteMessage, code } = await call('rpc').catch((error) => error);
-      expect([name, remoteMessage, code]).toEqual(['RemoteError', 'nope', 404]);
-    }
+    for (const call of [send, sendAsync]) await expect(call('error')).rejects.toThrow('RangeError: too far');
+    const { name, remoteMessage, code } = await sendAsync('rpc').catch((error) => error);
+    expect([name, remoteMessage, code]).toEqual(['RemoteError', 'nope', 404]);
   });
 
   it('emits every response, and fails with the object of an RpcException', async () => {
@@ -115,21 +111,6 @@ describe('a request', () => {
 
   it('fails when its caller is too far behind', async () => {
     await expect((await start(office)).send('flood')).rejects.toThrow('bytes of responses behind');
-  });
-
-  it('may come from a caller of Orrery 0.3, which uses bus.request', async () => {
-    const { cluster, bus, subject } = await start(office);
-    const request = (text: string) => cluster.settle(bus.request(subject, Buffer.from(text)));
-    for (const text of ['', 'last', long]) expect(TextType.decode(await request(text))).toEqual({ text });
-    await expect(request('rpc')).rejects.toMatchObject({ remoteName: 'Error', remoteMessage: 'nope' });
-    await expect(request('never')).rejects.toThrow('within 5000 ms');
-  });
-
-  it('may go to a responder of Orrery 0.3, which uses bus.serve', async () => {
-    const { cluster, bus, subject, send, sendAsync } = await start({});
-    await cluster.settle(bus.serve(subject, ({ data }) => data));
-    for (const text of ['', 'short', long])
-      expect([await send(text), await sendAsync(text)]).toEqual([[{ text }], { text }]);
   });
 });
 

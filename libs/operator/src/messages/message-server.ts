@@ -101,7 +101,7 @@ export class MessageServer {
       if (demandsStream) queue.push(() => chunkOf(response, last?.data));
     });
     const { masksErrors = true } = this.roles;
-    if (failure) throw responderError(this.nest, failure, { masksErrors, readsRejections: metadata !== undefined });
+    if (failure) throw responderError(this.nest, failure, masksErrors);
     if (!demandsStream) queue.push(() => response.encode(last?.data).finish());
     else if (!last) queue.push(() => chunkOf(response, undefined));
   }

@@ -1,9 +1,9 @@
-/** The formats of responses and errors between a `MessageClient` and a `MessageServer`, either of which may be of Orrery 0.3. */
+/** The formats of responses and errors between a `MessageClient` and a `MessageServer`. */
 import { type HandlerFailure, RemoteError } from '@orrery/bus';
 import type { MessageType } from './define-messages.ts';
 import type { NestClasses } from './nest-classes.ts';
 
-/** A chunk of a streamed reply begins with one of these, which no protobuf message does. Orrery 0.3 sends one bare message. */
+/** A chunk of a streamed reply begins with one of these. */
 const valueMark = Buffer.from('\0orrery value\0');
 const nullMark = Buffer.from('\0orrery null\0');
 
@@ -31,9 +31,7 @@ export function chunkOf(type: MessageType, value: unknown): Uint8Array | undefin
 
 export async function* responsesIn(type: MessageType, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<unknown> {
   for await (const chunk of chunks) {
-    if (nullMark.equals(chunk)) yield null;
-    else if (valueMark.equals(chunk.subarray(0, valueMark.length))) yield type.decode(chunk.subarray(valueMark.length));
-    else return yield type.decode(chunk);
+    yield nullMark.equals(chunk) ? null : type.decode(chunk.subarray(valueMark.length));
   }
 }
 
@@ -45,19 +43,18 @@ export function readableError(nest: NestClasses, thrown: unknown): Error {
   return new Error(String(text), { cause: thrown });
 }
 
-/** What the responder throws. Only a caller that `readsRejections` is sent more than a name and a message. */
+/** What the responder throws. */
 export function responderError(
   nest: NestClasses,
   { error, isFiltered }: HandlerFailure,
-  { masksErrors, readsRejections }: { readonly masksErrors: boolean; readonly readsRejections: boolean },
+  masksErrors: boolean,
 ): unknown {
   const isExpected = isFiltered || error instanceof nest.RpcException;
-  if (!masksErrors && !(isExpected && readsRejections)) return error;
+  if (!masksErrors && !isExpected) return error;
   const reply = isFiltered ? error : defaultReply(nest, error);
   const told = masksErrors ? reply : error;
   const { name = 'Error' } = Object(told);
   const { message } = readableError(nest, told);
-  if (!readsRejections) return { name, message };
   return { name: rejectionName, message: JSON.stringify({ name, message, reply } satisfies Rejection, withoutBigInts) };
 }
 
@@ -70,16 +67,11 @@ export function promiseError(error: unknown): unknown {
   return Object.assign(remote, Object.fromEntries(fields), { cause: reply });
 }
 
-/** For `send`: what Nest delivers. An object also has the fields of a `RemoteError`, hidden, which programs for Orrery 0.3 read. */
+/** For `send`: what Nest delivers. */
 export function observableError(error: unknown): unknown {
   if (!isRejection(error)) return error;
   const remote = promiseError(error) as RemoteError;
-  const { cause: reply, name, subject, remoteName, remoteMessage } = remote;
-  if (!reply || typeof reply !== 'object') return reply || remote;
-  const hidden = { name, subject, remoteName, remoteMessage, toString: () => String(remote) };
-  for (const [key, value] of Object.entries(hidden))
-    if (!Object.hasOwn(reply, key)) Object.defineProperty(reply, key, { value, writable: true, configurable: true });
-  return reply;
+  return remote.cause || remote;
 }
 
 /** The bus cuts a message that is too long for it. */
