@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { after, test } from 'node:test';
 import { Session } from './session.mts';
@@ -31,7 +31,7 @@ test('a snapshot is replaced and restored, and the history has the change', asyn
 test('a backup is restored with its configuration', async () => {
   await user.orrery('backup saved');
   await user.orrery('restore saved --name again --same-config');
-  assert.match(await user.orrery('config view again'), /dashboard/);
+  assert.match(readFileSync(at('state/orrery/again/cluster.yaml'), 'utf8'), /dashboard/);
 });
 
 // Stored data: release 0.2.0 wrote this text, with the path of its command.
