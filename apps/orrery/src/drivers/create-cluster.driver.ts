@@ -14,6 +14,7 @@ import type { Cluster } from '../data-directory/known-clusters.driver.ts';
 import { removedIfKilled } from '../data-directory/owner.driver.ts';
 import { lifetimeWith, readRecord, recordFile, updateRecord } from '../data-directory/record-file.driver.ts';
 import { removeEntries } from '../data-directory/remove-data.driver.ts';
+import { checkFormat } from '../data-directory/stored-spec.driver.ts';
 import { interruptible } from '../terminal/interruption.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { StartError } from './native/launch.driver.ts';
@@ -73,6 +74,8 @@ export async function createCluster(
 ): Promise<number | undefined> {
   const { root } = cluster;
   const { way, found, ephemeral, fill, launch, afterFailure } = creation;
+  // Before the first update of the record, which would migrate the directory.
+  checkFormat(root);
   const isNewDirectory = !existsSync(root);
   makeDataFolder(root);
   return whileLocked(root, partnersIn(root), async () => {
