@@ -76,7 +76,7 @@ describe('orrery up', () => {
       expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
       expect(stderr).toBe(
         `orrery: the data directory ${data} has format 7; this version of orrery reads format 1. Start the version that wrote it, ` +
-          `choose another directory with --data, or start over with orrery down --remove --data ${data}\n${doctor}`,
+          `choose another directory with --data, or start over with orrery down --remove --data ${data}\n`,
       );
       expect(readFileSync(join(data, 'orrery.json'), 'utf8')).toBe('{"format":7}\n');
       expect(await processes()).toEqual([]);
