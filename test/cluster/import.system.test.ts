@@ -96,7 +96,7 @@ describe('an imported cluster', () => {
     const objects: Json[] = JSON.parse(JSON.stringify(foreignWorkloads()), (key, value) =>
       key === 'containers' ? value.map((container: Json) => ({ ...container, env })) : value,
     );
-    const [deployment] = objects.filter(({ kind }) => kind === 'Deployment');
+    const deployment = objects.find(({ kind }) => kind === 'Deployment') as Json;
     deployment.metadata.annotations = { ...deployment.metadata.annotations, applied: JSON.stringify(deployment) };
     expect(textOf(imported(objects, { keepEnv: true }))).toContain('hunter2');
     expect(textOf(imported(objects))).not.toContain('hunter2');
@@ -105,7 +105,7 @@ describe('an imported cluster', () => {
     await cluster.time.advance('1m');
     const pods = await shopPods();
     expect(factsOf(pods)).toEqual(factsOf(podsIn(objects)));
-    expect(pods[0].spec.containers[0].env).toEqual([{ name: 'PASSWORD', value: '(masked 1)' }]);
+    expect(pods[0]?.spec.containers[0]?.env).toEqual([{ name: 'PASSWORD', value: '(masked 1)' }]);
   });
 
   it('has no values of Secrets and no webhooks, unless asked', async () => {

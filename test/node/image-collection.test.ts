@@ -17,7 +17,7 @@ it('removes as many unused images as the disk needs, the oldest first, and no yo
   const host = virtualHost({ seed: 1, time });
   const cri = new CriService(
     host,
-    await createDriver({ kind: 'simulated', podCidr: '10.244.0.0/24' }, host),
+    await createDriver({ kind: 'simulated', podCidr: '10.244.0.0/24' }, host, 'node-1'),
     undefined,
   );
   const collector = new ImageCollector(

@@ -280,7 +280,8 @@ describe('repeated headers', () => {
   it('stay separate for an endpoint of HTTP/2', async () => {
     const server = http2.createServer(({ rawHeaders }, out) => {
       const vary = rawHeaders.filter((_, at) => rawHeaders[at - 1] === 'accept');
-      out.writeHead(200, { vary }).end();
+      out.setHeader('vary', vary);
+      out.end();
     });
     const call = streamTo(await proxyTo([await listening(server)]), { ...grpc, accept: ['a', 'b'] }, true);
     expect((await once(call, 'response'))[2].join(' ')).toContain('vary a vary b');
