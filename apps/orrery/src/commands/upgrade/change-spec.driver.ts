@@ -110,9 +110,8 @@ async function sharedSpecIn(root: string, file: string, running: StoredOptions, 
   const { nodeIps = [], nodeNames } = running;
   const flags = { config: file, 'node-ip': nodeIps.join(), ...(nodeNames && { 'node-names': nodeNames.join() }) };
   const asked = await askedOptions(upCall(flags, terminal), rememberedFlags(root) ?? {}, false);
-  const shared = sharedSpecOf(
-    withoutDefaults(specOf(withKept({ ...asked, ...only(running, keptFields) }, keptSpec(readRecord(root))))),
-  );
+  // A field that restates its default stays, since it overrides what a server of an earlier release keeps.
+  const shared = sharedSpecOf(specOf(withKept({ ...asked, ...only(running, keptFields) }, keptSpec(readRecord(root)))));
   for (const warning of shared.warnings) terminal.warn(warning);
   const before = sharedSpecOf(withoutDefaults(specOf(running))).spec;
   const dropped = fieldEntries.filter(([field]) => field in before && !(field in shared.spec));
