@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
+import { checkHostPortIsClosed } from '../support/closed-host-port.ts';
 import { doctorCluster, doctorNamespaces, failuresOf } from '../support/doctor-cluster.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
@@ -57,6 +58,11 @@ describe('two nodes with real containers', () => {
 
   it('let pods find a service by its name', async () => {
     for (const pod of ['one', 'two']) expect(await machine.inPod(pod, 'wget -qO- http://web')).toBe('two');
+  });
+
+  it("leave the host's other ports to its firewall, and open none on an outside address", async () => {
+    await checkHostPortIsClosed(machine, 'one', '10.243.0.254');
+    expect(await machine.shell('ss -Hlntu')).not.toMatch(/(0\.0\.0\.0|\*|\[::\]):\d/);
   });
 
   it('keep their pods in cgroups of their own', async () => {
@@ -130,7 +136,8 @@ describe('services', () => {
     // One socket asks until it is answered, before and after the name server has moved to other ports.
     const question = String.raw`\0\1\0\0\0\1\0\0\0\0\0\0\7cluster\5local\0\0\6\0\1`;
     const ask = retried(`printf '${question}' >&3; timeout 0.3 cat <&3 | grep -ac hostmaster >&2`);
-    const script = `exec 3<>/dev/udp/10.96.0.10/53; ${ask}; "$@" stop dns-1; timeout 0.1 cat <&3 >&2 || true; "$@" start dns-1; ${ask}; echo answered`;
+    const takePort = `"$1" -e "dgram.createSocket('udp4').bind(62000, '10.243.0.254')" & trap "kill $!" EXIT; ${retried('ss -Hlnu | grep -q :62000')}`;
+    const script = `exec 3<>/dev/udp/10.96.0.10/53; ${ask}; "$@" stop dns-1; ${takePort}; timeout 0.1 cat <&3 >&2 || true; "$@" start dns-1; ${ask}; echo answered`;
     expect(await machine.shell(script, ...machine.orreryCommand)).toBe('answered');
   });
 });

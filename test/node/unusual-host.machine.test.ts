@@ -5,9 +5,10 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { defaultAcl } from '../../apps/orrery/src/data-directory/default-acl.fixture.ts';
 import { hasTurn } from '../../tools/test/rotation.ts';
+import { checkHostPortIsClosed } from '../support/closed-host-port.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
-import { closeInput, retried, TestMachine } from '../support/test-machine.ts';
+import { closeInput, retried, TestMachine, unanswered } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(420_000);
@@ -100,6 +101,23 @@ describe("an image's VOLUME", () => {
 it('forwards a port to a server that listens on ::1 only', async () => {
   const forward = `"$1" port-forward layered 7000:8080 >&2 & trap "kill $!" EXIT; ${retried('curl -fs 127.0.0.1:7000')}`;
   expect(await machine.shell(forward, kubectlPath())).toBe('six');
+});
+
+it('listens on no outside address', async () => {
+  const listeners = await machine.shell(`ss -Hlntu | awk '{ sub(/:[0-9]+$/, "", $5); print $5 }' | sort -u`);
+  expect(listeners.split('\n')).toEqual(['10.244.0.1', '127.0.0.1']);
+});
+
+it("lets pods reach the cluster's ports of the host, and leaves the others to its firewall", async () => {
+  await inPod('for port in 6443 10250 10256 10257 10259; do nc -w 5 10.244.0.1 $port -e true; done');
+  await checkHostPortIsClosed(machine, 'web', '10.244.0.1');
+});
+
+it('lets no pod reach another by its link-local address', async () => {
+  const digits = await machine.inPod('layered', "awk '/^fe80/ { print $1 }' /proc/net/if_inet6");
+  const address = `[${digits.replace(/(....)(?=.)/g, '$1:')}%eth0]:7001`;
+  await inPod(`httpd -p 7001 -h /data; ${retried(`wget -qO /dev/null 'http://${address}/'`)}`);
+  await machine.inPod('web', unanswered(`'http://${address}/'`));
 });
 
 it('lets pods reach cluster DNS through an INPUT policy of DROP, and filters only its own bridge', async () => {

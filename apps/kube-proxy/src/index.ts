@@ -1,4 +1,4 @@
-import { type BuiltInService, packetFilterTools, serviceModule } from '@orrery/service';
+import { type BuiltInService, inEachFamily, packetFilterTools, serviceModule } from '@orrery/service';
 import { type KubeProxyConfig, statusPorts } from './kube-proxy-config.ts';
 
 export { cleanupKubeProxy } from './iptables-rules/iptables-plane.ts';
@@ -26,6 +26,8 @@ export const kubeProxyService: BuiltInService<KubeProxyConfig> = {
       clusterCidr: network.clusterCidr,
       ...(network.ipv6 && { secondClusterCidr: network.ipv6.clusterCidr }),
       ...statusPorts,
+      ...(!own &&
+        !network.spansMachines && { healthzBindAddress: ['127.0.0.1', ...inEachFamily(network, 'gatewayIp')].join() }),
       ...(network.announcesLoadBalancers && { announcedCidr: network.loadBalancerCidr }),
       ...(network.announcesWithoutQuorum && { announcesWithoutQuorum: true }),
       ...(own && { networkNamespace: own.namespaces.network, tunesConntrack: true }),
@@ -43,6 +45,7 @@ export const kubeProxyService: BuiltInService<KubeProxyConfig> = {
     networkNamespace: true,
     packetFilter: true,
     kubeconfig: true,
+    healthzBindAddress: true,
     healthzPort: true,
     metricsPort: true,
     tunesConntrack: true,

@@ -21,7 +21,9 @@ export interface KubeProxyConfig {
   readonly packetFilter?: PacketFilter;
   /** Path of the kubeconfig of another cluster. Default: the cluster on the bus. */
   readonly kubeconfig?: string;
-  /** `/healthz` and `/livez`, on all addresses. Default: no port. */
+  /** Where the health checks listen, with commas between the addresses. Default: on all addresses. */
+  readonly healthzBindAddress?: string;
+  /** `/healthz` and `/livez`. Default: no port. */
   readonly healthzPort?: number;
   /** `/metrics` and `/proxyMode`, on loopback. Default: no port. */
   readonly metricsPort?: number;

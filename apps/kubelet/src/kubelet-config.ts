@@ -73,6 +73,7 @@ export interface KubeletConfig extends ReleaseChoice {
 
 /** All PEM. Certificates of `clientCertificateAuthority` name the users of clients. */
 export interface KubeletHttpsConfig {
+  /** One address, or several with commas between them. */
   readonly bindAddress: string;
   /** 0: a free one, which the node object then tells. */
   readonly port: number;

@@ -1,7 +1,14 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
 import { UnixSocketCriEndpoint } from '@orrery/cri';
 import { FileDisk, type Host, NodeRoot, type NodeRootSettings } from '@orrery/runtime';
-import { type NodeMount, type PlannedCluster, plannedRunChecks, resolvableNodes } from '@orrery/service';
+import {
+  type NodeMount,
+  nodeServicePorts,
+  type PlannedCluster,
+  plannedBindAddress,
+  plannedRunChecks,
+  resolvableNodes,
+} from '@orrery/service';
 import { defaultEvictionHard } from './configuration/eviction-policy.ts';
 import { SimulatedProbeNetwork } from './execution/simulated-probe-network.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
@@ -55,8 +62,6 @@ export interface KubeletSettings
   readonly ownHostPaths?: OwnHostPathsSettings;
 }
 
-const port = 10_250;
-
 /** An external runtime also holds the user's own images, which garbage collection and disk pressure would delete. */
 const keepingImages = {
   imageGCHighThresholdPercent: 100,
@@ -105,8 +110,8 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
     serviceLogsFolder: layout.logs,
     ...(keyPair && {
       https: {
-        bindAddress: real ? '0.0.0.0' : '127.0.0.1',
-        port: real ? port : 0,
+        bindAddress: plannedBindAddress(cluster, node),
+        port: real ? nodeServicePorts.kubelet : 0,
         ...keyPair,
         clientCertificateAuthority: certificates.authority.certificate,
       },

@@ -3,6 +3,7 @@ import type { PodNetworkConfig } from './pod-network-config.ts';
 import { configurePodNetwork, type PodNetworkSettings, podNetworkSettings } from './pod-network-settings.ts';
 
 export { cniFile } from './cni-configuration/cni-configuration.ts';
+export { hostAccessMatches } from './masquerading/host-access.ts';
 export { IpNodeNetwork } from './node-network/ip-node-network.ts';
 export { forwarding, KernelParameters } from './node-network/kernel-parameters.ts';
 export { routeProtocol } from './node-network/tunnel-commands.ts';
@@ -48,6 +49,8 @@ export const podNetworkService: BuiltInService<PodNetworkConfig, PodNetworkSetti
     kubeconfig: true,
     loadBalancerCidr: true,
     strictArp: true,
+    hostAccess: true,
+    proxyMode: true,
     nodeHost: true,
     cniConfigFolder: true,
   },

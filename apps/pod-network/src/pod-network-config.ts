@@ -1,5 +1,7 @@
 import type { PacketFilter } from '@orrery/packet-filter';
 import type { Disk } from '@orrery/runtime';
+import type { ProxyMode } from '@orrery/service';
+import type { HostAccess } from './masquerading/host-access.ts';
 import type { NodeNetwork } from './node-network/node-network.ts';
 
 /** Configuration of the network agent of one node. */
@@ -32,6 +34,10 @@ export interface PodNetworkConfig {
   readonly loadBalancerCidr?: string;
   /** Sets `arp_ignore`. With IPVS every node has the load balancers' addresses, and would respond to ARP requests for them. */
   readonly strictArp?: boolean;
+  /** The ports of the node that pods reach whatever its firewall says. Default: none. */
+  readonly hostAccess?: HostAccess;
+  /** In the modes `ipvs` and `userspace`, traffic to Services passes the node's INPUT rules, and is accepted too. */
+  readonly proxyMode?: ProxyMode;
   /** Where the node is a network namespace of the machine that this process runs on. Default: the node is the machine. */
   readonly nodeHost?: {
     /** File of the namespace. */

@@ -1,5 +1,5 @@
 import { FileDisk } from '@orrery/runtime';
-import type { PlannedCluster } from '@orrery/service';
+import { inEachFamily, type PlannedCluster, portsForPods } from '@orrery/service';
 import type { PodNetworkConfig } from './pod-network-config.ts';
 
 /** The configuration as plain data: folders by their absolute paths. */
@@ -12,9 +12,10 @@ export const sinkDevice = 'orrery-sink';
 
 /** The settings of the agent of a node with real pods; also says what is to be taken away when the cluster ends. */
 export function podNetworkSettings(
-  { layout, network, proxyMode }: Pick<PlannedCluster, 'layout' | 'network' | 'proxyMode'>,
+  cluster: Pick<PlannedCluster, 'layout' | 'proxyMode'> & Parameters<typeof portsForPods>[0],
   node: string,
 ): PodNetworkSettings {
+  const { layout, network, proxyMode } = cluster;
   const own = network.hosts?.[node];
   return {
     nodeName: node,
@@ -30,6 +31,8 @@ export function podNetworkSettings(
     ...(network.ipv6 && { ipv6: network.ipv6 }),
     ...(network.spansMachines && { tunnels: true }),
     ...(network.alwaysTunnels && { alwaysTunnels: true }),
+    ...(proxyMode && { proxyMode }),
+    ...(!own && { hostAccess: { addresses: inEachFamily(network, 'gatewayIp'), ...portsForPods(cluster) } }),
     ...(own && {
       nodeHost: {
         networkNamespace: own.namespaces.network,

@@ -3,6 +3,7 @@ import { createInformers } from '@orrery/client';
 import { type IpFamily, IptablesPacketFilter, type PacketFilter } from '@orrery/packet-filter';
 import { type Host, inNetwork, systemProcesses } from '@orrery/runtime';
 import { CONFIG, Durations, HOST, Manager, provide, provideManager, type Token, token } from '@orrery/service';
+import { LinkLocalGuard } from './network-policy/link-local-guard.ts';
 import { PolicyEnforcer } from './network-policy/policy-enforcer.ts';
 import { IpNodeNetwork } from './node-network/ip-node-network.ts';
 import { type AgentParts, PodNetworkAgent } from './pod-network-agent/pod-network-agent.ts';
@@ -47,6 +48,7 @@ const POD_ROUTES = token<PodRoutes | undefined>('POD_ROUTES');
           host,
           durations,
           createInformers({ api, host }),
+          config.packetFilter ? undefined : linkLocalGuardOf(config, host),
         );
       },
     ),
@@ -58,6 +60,18 @@ const POD_ROUTES = token<PodRoutes | undefined>('POD_ROUTES');
   ],
 })
 export class PodNetworkModule {}
+
+function linkLocalGuardOf(
+  { bridge, nodeHost }: PodNetworkConfig,
+  { processes = systemProcesses }: Host,
+): LinkLocalGuard {
+  const filter = new IptablesPacketFilter(processes, inNetwork(nodeHost?.networkNamespace), 'IPv6');
+  return new LinkLocalGuard(
+    filter,
+    bridge,
+    async () => (await processes.run('ls', ['/proc/sys/net/ipv6'])).exitCode === 0,
+  );
+}
 
 function networksOf(config: PodNetworkConfig, { processes = systemProcesses }: Host): Networks {
   const onNode = inNetwork(config.nodeHost?.networkNamespace);

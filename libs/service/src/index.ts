@@ -11,6 +11,7 @@ export type {
   SupervisedProcess,
 } from './cluster/local-pods.ts';
 export * from './cluster/planned-cluster.ts';
+export * from './cluster/planned-listeners.ts';
 export * from './cluster/service-deployment.ts';
 export * from './exec-writes.ts';
 export { type ActiveFault, ActiveFaults } from './faults/active-faults.ts';

@@ -103,6 +103,7 @@ export interface AuditConfig extends AuditBackendsConfig {
 }
 
 export interface HttpsConfig {
+  /** One address, or several with commas between them. */
   readonly bindAddress: string;
   /** 0 takes a free port. */
   readonly port: number;

@@ -1,9 +1,13 @@
 import { releaseChoiceOf } from '@orrery/api/objects';
-import { frontProxyName, inEachFamily, type PlannedCluster, plannedRunChecks } from '@orrery/service';
+import {
+  frontProxyName,
+  inEachFamily,
+  kindApiPort,
+  type PlannedCluster,
+  plannedBindAddress,
+  plannedRunChecks,
+} from '@orrery/service';
 import type { ApiServerConfig } from './api-server-config.ts';
-
-/** Inside every kind cluster. NetworkPolicies name it. */
-const kindApiPort = 6443;
 
 /** The settings of the API server of a planned cluster, but for what a person may choose. */
 export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
@@ -22,8 +26,7 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
   return {
     ...releaseChoiceOf(cluster),
     https: {
-      // Pods reach the API through the pod bridge; simulated ones do not reach anything.
-      bindAddress: cluster.containers === 'runc' ? '0.0.0.0' : '127.0.0.1',
+      bindAddress: plannedBindAddress(cluster),
       port: apiPort,
       ...(cluster.hasKindNetwork &&
         apiPort !== kindApiPort && {

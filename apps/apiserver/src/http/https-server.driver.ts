@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex, Readable, Writable } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { badRequest, tooLarge } from '@orrery/api';
-import type { Logger, Timers } from '@orrery/runtime';
+import { type Logger, listenAt, type Timers } from '@orrery/runtime';
 import { serverCloser, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import { presentedCertificate } from '../authentication/certificates/presented-certificate.driver.ts';
@@ -106,9 +106,8 @@ export class HttpsServer {
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.upgrade(request, socket, head).catch(() => socket.destroy());
     });
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', (error: NodeJS.ErrnoException) => reject(listenError(error, bindAddress, port)));
-      server.listen(port, bindAddress, resolve);
+    await listenAt(server, { bindAddress, port }).catch((error: NodeJS.ErrnoException & { address?: string }) => {
+      throw listenError(error, error.address ?? bindAddress, port);
     });
     // A broken connection is its client's business, never the server's.
     server.on('error', () => undefined);

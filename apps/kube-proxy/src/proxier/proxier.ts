@@ -131,7 +131,7 @@ export class Proxier implements TrafficCarrier {
 
   private wantedPorts(): HttpPort[] {
     const { healthzPort = 0, metricsPort = 0 } = this.config;
-    const bindAddress = this.planes.has('IPv6') ? '::' : '0.0.0.0';
+    const bindAddress = this.config.healthzBindAddress ?? (this.planes.has('IPv6') ? '::' : '0.0.0.0');
     const isHealthy = () => this.sync.problem === undefined;
     const ports: HttpPort[] = [
       {

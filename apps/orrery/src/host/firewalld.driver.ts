@@ -4,9 +4,6 @@ import { join } from 'node:path';
 import type { Firewall } from './firewall-rules.ts';
 import { machineBridge } from './machine-claim.driver.ts';
 
-/** firewalld rejects in an nftables table of its own, which no iptables rule overrides. */
-export const firewalldFix = `firewall-cmd --permanent --zone=trusted --add-interface=${machineBridge} && firewall-cmd --reload`;
-
 /** Only root can ask iptables. */
 export function activeFirewall(): Firewall | undefined {
   const dropsInput = () =>
@@ -25,9 +22,11 @@ function firewallService(root = '/'): 'firewalld' | 'ufw' | undefined {
   }
 }
 
-/** Whether firewalld runs and does not trust the cluster's bridge. Users other than root cannot read its zones, and get `true` while it runs. */
+/** Whether firewalld runs and has the cluster's bridge in no zone that admits pods. Users other than root cannot read its zones, and get `true` while it runs. */
 export function firewalldBlocksPods(root = '/'): boolean {
   if (firewallService(root) !== 'firewalld') return false;
-  const trusted = join(root, 'etc/firewalld/zones/trusted.xml');
-  return !(existsSync(trusted) && readFileSync(trusted, 'utf8').includes(`<interface name="${machineBridge}"`));
+  const zones = ['orrery', 'trusted'].map((zone) => join(root, `etc/firewalld/zones/${zone}.xml`));
+  return !zones.some(
+    (zone) => existsSync(zone) && readFileSync(zone, 'utf8').includes(`<interface name="${machineBridge}"`),
+  );
 }

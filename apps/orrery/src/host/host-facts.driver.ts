@@ -1,7 +1,8 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, readSync, statfsSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { cniPluginFolders, findProgram, hasCapability, needsDynamicLoader, unfitForOverlay } from '@orrery/runtime';
-import { firewalldBlocksPods, firewalldFix } from './firewalld.driver.ts';
+import { firewalldRules } from './firewall-rules.ts';
+import { firewalldBlocksPods } from './firewalld.driver.ts';
 import type { HostFacts } from './host-facts.ts';
 import { packageManagers, programs } from './packages.ts';
 import { rootlessFacts } from './rootless-facts.driver.ts';
@@ -33,7 +34,7 @@ export function hostFacts(dataFolder: string): HostFacts {
     programs: found,
     isBusyboxDynamic: found.busybox !== undefined && needsDynamicLoader(headOf(found.busybox)),
     hasDocker: findProgram('docker') !== undefined,
-    firewalldFix: firewalldBlocksPods() ? firewalldFix : undefined,
+    firewalldFix: firewalldBlocksPods() ? firewalldRules() : undefined,
     packageManager: packageManagers.find((name) => findProgram(name)),
     rootless: process.platform === 'linux' && process.getuid?.() !== 0 ? rootlessFacts() : undefined,
   };

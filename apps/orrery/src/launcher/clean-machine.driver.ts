@@ -74,7 +74,7 @@ async function cleanSingleNode(
 ): Promise<void> {
   const packetFilter = new IptablesPacketFilter(systemProcesses);
   await removeServiceRules(systemProcesses);
-  const ipv6Filter = network.ipv6 && new IptablesPacketFilter(systemProcesses, [], 'IPv6');
+  const ipv6Filter = new IptablesPacketFilter(systemProcesses, [], 'IPv6');
   const { cniConfigFolder, ...settings } = podNetworkSettings({ layout, network }, node);
   await cleanupPodNetwork(
     { ...settings, cniConfig: new FileDisk(cniConfigFolder) },

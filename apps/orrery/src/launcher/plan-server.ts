@@ -10,7 +10,14 @@ import {
   shapeOf,
 } from '@orrery/cluster';
 import type { Logger } from '@orrery/runtime';
-import type { ClusterCertificates, ClusterNetwork, MonitoringPorts } from '@orrery/service';
+import {
+  type ClusterCertificates,
+  type ClusterNetwork,
+  type HostPorts,
+  type MonitoringPorts,
+  portsForPods,
+} from '@orrery/service';
+import { byHandVariable } from '../channels/container-link/container-layout.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
 import type { Mode } from '../options/mode-choice.ts';
 import { type PodApi, podApiOf } from '../options/pod-api.ts';
@@ -44,7 +51,24 @@ export async function planner(
     monitoringPorts: monitoringPorts(options),
     ...(!hasRecorder && { recorder: undefined }),
   };
-  return (certificates, serverNumber) => planCluster({ ...shape, serverNumber }, layout, certificates, userServices);
+  return (certificates, serverNumber) => {
+    const plans = planCluster({ ...shape, serverNumber }, layout, certificates, userServices);
+    return process.env[byHandVariable] && !options.topology ? plans.map(withPublishableApi) : plans;
+  };
+}
+
+/** The engine forwards a published port to the container's own address. */
+function withPublishableApi(plan: ServicePlan): ServicePlan {
+  if (plan.service !== 'apiserver' || plan.settings.https === undefined) return plan;
+  return { ...plan, settings: { ...plan.settings, https: { ...plan.settings.https, bindAddress: '0.0.0.0' } } };
+}
+
+/** The host's ports for the pods of the cluster that is starting in `root`. */
+export function recordedPorts(root: string, network: ClusterNetwork): HostPorts {
+  const options = readRecord(root).resolved;
+  if (!options) return portsForPods({ network });
+  const own = { monitoringPorts: monitoringPorts(options), hasKindNetwork: hasKindNetwork(root, options) };
+  return portsForPods({ network, apiPort: options.port, ...own });
 }
 
 /** A fork has no note. */
@@ -53,7 +77,7 @@ export function hasKindNetwork(root: string, { likeKind }: Pick<RunOptions, 'lik
 }
 
 /** Upstream's ports where a cluster is more than an experiment in one process, unless others were asked for. */
-export function monitoringPorts(options: RunOptions): MonitoringPorts {
+export function monitoringPorts(options: UpOptions): MonitoringPorts {
   const isServed = options.containers === 'runc' || options.processes;
   const { controllerManagerPort: manager = isServed ? 10_257 : 0, schedulerPort: scheduler = isServed ? 10_259 : 0 } =
     options;

@@ -24,9 +24,14 @@ export const loopbackRules = `*filter\n:${inputChain} - [0:0]\n${loopbackGuard}\
  * Rules as `iptables-restore --noflush` input: pods may be forwarded to, and leave the cluster with the node's address. Packets from other hosts to
  * loopback addresses are dropped, because `route_localnet` would let them in (CVE-2020-8558). Packets that kube-proxy refuses are not accepted here,
  * because its chains may come later: invalid ones, and those to a service without endpoints, which are on their way to the `sink`.
- * Pods on the `bridge` reach their node whatever its INPUT policy is: cluster DNS and the API server listen there, and IPVS takes its packets there.
+ * Packets from the `bridge` that match one of `accepted` reach the node whatever its INPUT rules are, and all others go on to those rules.
  */
-export function masqueradingRules(podCidr: string, clusterCidr: string, sink: string, bridge: string): string {
+export function masqueradingRules(
+  podCidr: string,
+  clusterCidr: string,
+  { sink, bridge }: { readonly sink: string; readonly bridge: string },
+  accepted: readonly string[],
+): string {
   const ofFamily =
     familyOf(podCidr) === 'IPv4'
       ? [loopbackGuard]
@@ -34,8 +39,7 @@ export function masqueradingRules(podCidr: string, clusterCidr: string, sink: st
   return `*filter
 :${inputChain} - [0:0]
 :${forwardChain} - [0:0]
-${ofFamily.join('\n')}
--A ${inputChain} -i ${bridge} -j ACCEPT
+${[...ofFamily, ...accepted.map((match) => `-A ${inputChain} -i ${bridge} ${match} -j ACCEPT`)].join('\n')}
 -A ${forwardChain} -o ${sink} -j RETURN
 -A ${forwardChain} -m conntrack --ctstate INVALID -j RETURN
 -A ${forwardChain} -s ${clusterCidr} -j ACCEPT

@@ -8,6 +8,7 @@ import type { TrafficCarrier } from '@orrery/service';
 import { type Durations, Startup } from '@orrery/service';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
 import { builtInPorts, internalIpOf } from './built-in-ports.ts';
+import type { LinkLocalGuard } from './link-local-guard.ts';
 import type { PolicyPlace } from './policy-rules.ts';
 import { PolicyWriter } from './policy-writer.ts';
 
@@ -35,7 +36,8 @@ export class PolicyEnforcer implements TrafficCarrier {
     private readonly host: Host,
     durations: Durations,
     /** For what the service does not consume from the registry log. */
-    private readonly watches = informers,
+    private readonly watches: Informers,
+    private readonly linkLocal: LinkLocalGuard | undefined,
   ) {
     this.policies = informers.for(NetworkPolicy);
     this.node = informers.for(Node, { fieldSelector: `metadata.name=${config.nodeName}` });
@@ -50,6 +52,7 @@ export class PolicyEnforcer implements TrafficCarrier {
     for (const informer of [this.policies, this.node]) await startup.run(informer.onChange(() => sync.request()));
     const check = (): void => {
       if (this.peers) for (const writer of this.writers) writer.doubt();
+      this.linkLocal?.doubt();
       sync.request();
     };
     await startup.open(
@@ -75,6 +78,7 @@ export class PolicyEnforcer implements TrafficCarrier {
   private async apply(): Promise<void> {
     const isolations = await this.isolations();
     for (const writer of this.writers) await writer.write(isolations);
+    await this.linkLocal?.write(isolations !== undefined);
   }
 
   /** `undefined` in a cluster without policies. */

@@ -52,14 +52,8 @@ export function policyRules(isolations: readonly Isolation[], place: PolicyPlace
 }
 
 /** Rules that hold whatever the policies say. */
-function firstRules({ bridge, nodeHost }: PolicyPlace, family: IpFamily): string[] {
-  if (family === 'IPv6') {
-    return [
-      ...neighbourDiscovery.map((discovery) => `${discovery} -j RETURN`),
-      // No policy names the link-local addresses of pods, so they would lead past all.
-      ...['-s', '-d'].map((side) => `-i ${bridge} ${side} fe80::/10 -j DROP`),
-    ];
-  }
+function firstRules({ nodeHost }: PolicyPlace, family: IpFamily): string[] {
+  if (family === 'IPv6') return neighbourDiscovery.map((discovery) => `${discovery} -j RETURN`);
   // The kubelet's probes come from the machine. So do the ingress controller's requests, to which it applies the policies itself.
   return nodeHost ? [`-s ${nodeHost.machineAddress} -i eth0 -j RETURN`] : [];
 }

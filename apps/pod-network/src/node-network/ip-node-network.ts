@@ -29,16 +29,8 @@ export class IpNodeNetwork implements NodeNetwork {
     await this.ip('link', 'set', name, 'up');
   }
 
-  async filterBridge(name: string, family: IpFamily): Promise<void> {
-    await this.ip(
-      'link',
-      'set',
-      name,
-      'type',
-      'bridge',
-      family === 'IPv4' ? 'nf_call_iptables' : 'nf_call_ip6tables',
-      '1',
-    );
+  async filterBridge(name: string): Promise<void> {
+    await this.ip('link', 'set', name, 'type', 'bridge', 'nf_call_iptables', '1', 'nf_call_ip6tables', '1');
     // The kernel accepts the option without the module too.
     await this.run(['ls', '/proc/sys/net/bridge']);
   }

@@ -5,7 +5,9 @@ import type { Host } from '@orrery/runtime';
 import { type Durations, inEachFamily, Startup } from '@orrery/service';
 import { gatewayInterface, gatewayOf, inFamily } from '../addresses/addresses.ts';
 import { cniConfiguration, cniFile } from '../cni-configuration/cni-configuration.ts';
+import { hostAccessMatches } from '../masquerading/host-access.ts';
 import { loopbackRules, masqueradingKeeper, masqueradingRules } from '../masquerading/masquerading.ts';
+import { linkLocalKeeper } from '../network-policy/link-local-rules.ts';
 import { policyKeeper } from '../network-policy/policy-rules.ts';
 import { forwarding, KernelParameters } from '../node-network/kernel-parameters.ts';
 import {
@@ -44,6 +46,7 @@ const externalParameters: typeof optionalParameters = {
   IPv6: { 'net/bridge/bridge-nf-call-ip6tables': noBridgeFilter },
 };
 const ethernetMtu = 1500;
+const nodePortRange = '30000:32767';
 
 /** The node as the agent has connected it. */
 interface Connection extends TunnelEnd {
@@ -121,9 +124,22 @@ export class PodNetworkAgent {
   }
 
   private rulesFor(podCidr: string): string {
-    const { mode, sink, bridge } = this.config;
-    if (mode === 'external') return familyOf(podCidr) === 'IPv4' ? loopbackRules : '';
-    return masqueradingRules(podCidr, this.rangesOf(familyOf(podCidr)).clusterCidr, sink, bridge);
+    const family = familyOf(podCidr);
+    if (this.config.mode === 'external') return family === 'IPv4' ? loopbackRules : '';
+    return masqueradingRules(podCidr, this.rangesOf(family).clusterCidr, this.config, this.acceptedIn(family));
+  }
+
+  private acceptedIn(family: IpFamily): string[] {
+    const { hostAccess, proxyMode } = this.config;
+    const address = inFamily(hostAccess?.addresses ?? [], family);
+    if (!hostAccess || !address) return [];
+    const own = hostAccessMatches(address, hostAccess);
+    // The relay's ports are the targets of kube-proxy's translations.
+    if (proxyMode === 'userspace') return [...own, '-m conntrack --ctstate DNAT'];
+    if (proxyMode !== 'ipvs') return own;
+    const { serviceCidr, loadBalancerCidr = [] } = this.rangesOf(family);
+    const nodePorts = ['tcp', 'udp'].map((protocol) => `-d ${address} -p ${protocol} --dport ${nodePortRange}`);
+    return [...own, ...[serviceCidr, loadBalancerCidr].flat().map((cidr) => `-d ${cidr}`), ...nodePorts];
   }
 
   private rangesOf(family: IpFamily): Pick<PodNetworkConfig, 'clusterCidr' | 'serviceCidr' | 'loadBalancerCidr'> {
@@ -153,9 +169,7 @@ export class PodNetworkAgent {
     const isOurs = mode === 'bridge';
     if (isOurs) {
       await network.ensureBridge(bridge, gatewayInterface(podCidr));
-      await network
-        .filterBridge?.(bridge, family)
-        .catch((error: unknown) => host.logger.warn(noBridgeFilter, { error }));
+      await network.filterBridge?.(bridge).catch((error: unknown) => host.logger.warn(noBridgeFilter, { error }));
     }
     const source = isOurs ? gatewayOf(podCidr) : inFamily(addresses, family);
     if (source)
@@ -174,23 +188,29 @@ export class PodNetworkAgent {
 
 /** Takes away everything that an agent with this configuration has made; `host.disk` is the agent's own folder. */
 export async function cleanupPodNetwork(
-  config: Pick<PodNetworkConfig, 'bridge' | 'sink' | 'cniConfig'>,
+  config: Pick<PodNetworkConfig, 'bridge' | 'sink' | 'cniConfig' | 'ipv6'>,
   {
     network,
     packetFilter,
     ipv6Filter,
     host,
-  }: Pick<AgentParts, 'network' | 'host'> & { packetFilter: PacketFilter; ipv6Filter?: PacketFilter | undefined },
+  }: Pick<AgentParts, 'network' | 'host'> & { packetFilter: PacketFilter; ipv6Filter: PacketFilter },
 ): Promise<void> {
   for (const [family, filter] of [
     ['IPv4', packetFilter],
-    ['IPv6', ipv6Filter],
+    ['IPv6', config.ipv6 && ipv6Filter],
   ] as const) {
     if (!filter) continue;
     await masqueradingKeeper(filter).write('');
     await policyKeeper(filter).write('');
     for (const [cidr] of (await network.routes?.(family)) ?? []) await network.removeRoute(cidr);
   }
+  await linkLocalKeeper(ipv6Filter)
+    .write('')
+    .catch((error: unknown) => {
+      // A cluster without IPv6 also runs where ip6tables does not work.
+      if (config.ipv6) throw error;
+    });
   for (const link of [config.bridge, config.sink, tunnelDevice]) await network.removeLink(link);
   await config.cniConfig.remove(cniFile);
   await new KernelParameters(network, host.disk).restore();

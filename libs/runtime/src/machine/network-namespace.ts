@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { Server, Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 
 /** The words before a command that run it in the network namespace bound to the file `namespace`. None for this process' own. */
 export function inNetwork(namespace: string | undefined): string[] {
@@ -19,6 +19,7 @@ export class NamespaceSocketError extends Error {
 
 /** Where a server listens. */
 export interface ListenAddress {
+  /** One address, or several with commas between them. */
   readonly bindAddress: string;
   readonly port: number;
   /** File of a network namespace. Default: this process' own. */
@@ -44,7 +45,29 @@ export function connectIn(namespace: string, host: string, port: number, timeout
 }
 
 /** Resolves when the server listens. Throws `NamespaceSocketError` for another namespace, and Node's own errors for this one. */
-export async function listenAt(server: Server, { bindAddress, port, networkNamespace }: ListenAddress): Promise<void> {
+export async function listenAt(server: Server, address: ListenAddress): Promise<void> {
+  const [first = '', ...others] = address.bindAddress.split(',');
+  await listenAtOne(server, { ...address, bindAddress: first });
+  const { port } = server.address() as AddressInfo;
+  try {
+    for (const bindAddress of others) await listenAtOne(feederOf(server), { ...address, bindAddress, port });
+  } catch (error) {
+    server.close();
+    throw error;
+  }
+}
+
+/** A server has one address, so another one accepts connections for it, and closes with it. */
+function feederOf(server: Server): Server {
+  const { allowHalfOpen, noDelay } = server as ServerOpts;
+  const feeder = createServer({ allowHalfOpen, noDelay }, (socket) =>
+    server.listening ? server.emit('connection', socket) : socket.destroy(),
+  );
+  server.once('close', () => feeder.close());
+  return feeder;
+}
+
+async function listenAtOne(server: Server, { bindAddress, port, networkNamespace }: ListenAddress): Promise<void> {
   const target =
     networkNamespace === undefined
       ? { host: bindAddress, port }

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { AccessReviews, type ClientUser, certificateUser } from '@orrery/client';
-import type { Host } from '@orrery/runtime';
+import { type Host, listenAt } from '@orrery/runtime';
 import { serverCloser } from '@orrery/runtime/http';
 import { HealthEndpoints } from '../health/health-endpoints.ts';
 import { healthMetrics } from '../health/health-metrics.ts';
@@ -52,10 +52,7 @@ export class MonitoringServer {
     const tls = { ...secureContext(this.config), requestCert: true, rejectUnauthorized: false };
     const server = createServer(tls, (request, response) => void this.answer(request, response));
     this.close = serverCloser(server);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(port, bindAddress, resolve);
-    });
+    await listenAt(server, { bindAddress, port });
     this.server = server;
     this.host.death?.addEventListener('abort', () => void this.stop());
   }

@@ -8,6 +8,7 @@ import type { ZPagesComponent } from './z-pages.ts';
 
 /** Where a service is watched over HTTPS. Keys and certificates are PEM; those of `clientCertificateAuthority` name the users of clients. */
 export interface MonitoringConfig {
+  /** One address, or several with commas between them. */
   readonly bindAddress: string;
   readonly port: number;
   readonly certificate: string;

@@ -21,7 +21,9 @@ it('a range whose ports are all taken is named with the flag', async () => {
     const listening = onFreePort({ first: taken, last: taken }, (port) =>
       listenAt(server, { bindAddress: '127.0.0.1', port }),
     );
-    await expect(listening).rejects.toThrow(`from ${taken} to ${taken} are in use; free one, or give --server-ports`);
+    await expect(listening).rejects.toThrow(
+      `from ${taken} to ${taken} are in use; free one, or with --node-ip give --server-ports`,
+    );
   } finally {
     holder.close();
   }

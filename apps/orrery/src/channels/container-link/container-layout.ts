@@ -6,6 +6,8 @@ export const containerApiPort = 6443;
 export const linkSocket = '/run/orrery/link.sock';
 /** Where the cluster's processes reach the host's relay. */
 export const relaySocket = '/run/orrery/host.sock';
+/** Set for the launcher of a container that was started without the driver, whose clients come through published ports. */
+export const byHandVariable = 'ORRERY_CONTAINER_BY_HAND';
 /** Printed by the entrypoint, and by nothing else. */
 export const readyLine = 'Orrery is ready';
 

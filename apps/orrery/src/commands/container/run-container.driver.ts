@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { terminateSelf } from '@orrery/cluster/basics';
-import { readyLine } from '../../channels/container-link/container-layout.ts';
+import { byHandVariable, readyLine } from '../../channels/container-link/container-layout.ts';
 import { LinkServer } from '../../channels/container-link/link-server.driver.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import type { Call } from '../../command-line/command.ts';
@@ -26,6 +26,7 @@ export async function runContainer(call: UpCall): Promise<void> {
   const isRestart = existsSync(startedFile);
   // Its data went when it stopped.
   if (link && isRestart && ephemeral) return;
+  if (!link) process.env[byHandVariable] = '1';
   await link?.start();
   const start = async (): Promise<void> => {
     if (link && !isRestart) await link.started;

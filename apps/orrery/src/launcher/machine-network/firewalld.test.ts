@@ -8,10 +8,10 @@ import { firewalldBlocksPods } from '../../host/firewalld.driver.ts';
 const root = mkdtempSync(join(tmpdir(), 'orrery-firewalld-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
-it('reports firewalld while it runs without the bridge in its trusted zone', () => {
+it('reports firewalld while it runs without the bridge in a zone that admits pods', () => {
   const [units, zones] = [join(root, 'run/systemd/units'), join(root, 'etc/firewalld/zones')];
   for (const folder of [units, zones]) mkdirSync(folder, { recursive: true });
-  const trust = (name: string) => writeFileSync(join(zones, 'trusted.xml'), `<zone><interface name="${name}"/></zone>`);
+  const trust = (name: string) => writeFileSync(join(zones, 'orrery.xml'), `<zone><interface name="${name}"/></zone>`);
   expect(firewalldBlocksPods(root)).toBe(false);
   symlinkSync('0123456789abcdef', join(units, 'invocation:firewalld.service'));
   expect(firewalldBlocksPods(root)).toBe(true);

@@ -6,6 +6,7 @@ import { type ClusterNetwork, inEachFamily } from '@orrery/service';
 import { claimMachine, machineBridge } from '../../host/machine-claim.driver.ts';
 import { ipBatch, mustRun } from '../../host/network-commands.ts';
 import { CommandError } from '../../terminal/terminal.ts';
+import { recordedPorts } from '../plan-server.ts';
 import { connectNode, ensureNamespaces } from './node-namespaces.driver.ts';
 import { openUplink } from './node-uplink.ts';
 
@@ -64,7 +65,7 @@ async function connectHosts(processes: Processes, root: string, network: Cluster
         ]
       : []),
   ]);
-  await openUplink(processes, new FileDisk(root), network);
+  await openUplink(processes, new FileDisk(root), network, recordedPorts(root, network));
   await forEachBounded(hosts, nodesAtOnceMax, async ([node, host]) => {
     await ensureNamespaces(processes, node, host);
     await connectNode(processes, host);

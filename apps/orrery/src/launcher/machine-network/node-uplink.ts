@@ -7,9 +7,9 @@ import {
   type Jump,
   removeChains,
 } from '@orrery/packet-filter';
-import { forwarding, IpNodeNetwork, KernelParameters } from '@orrery/pod-network';
+import { forwarding, hostAccessMatches, IpNodeNetwork, KernelParameters } from '@orrery/pod-network';
 import type { Disk, Processes } from '@orrery/runtime';
-import type { ClusterNetwork } from '@orrery/service';
+import type { ClusterNetwork, HostPorts } from '@orrery/service';
 import { machineBridge } from '../../host/machine-claim.driver.ts';
 
 const chain = 'ORRERY-NODES';
@@ -19,9 +19,11 @@ const jumps: readonly Jump[] = [
   { table: 'filter', chain: 'FORWARD', rule },
   { table: 'nat', chain: 'POSTROUTING', rule },
 ];
-const rules = (nodes: string) => `*filter
+/** Forwarded packets have a unicast destination; of those to the host itself, only the `accepted` ones pass its firewall. */
+const rules = (nodes: string, accepted: readonly string[]) => `*filter
 :${chain} - [0:0]
--A ${chain} -i ${machineBridge} -j ACCEPT
+-A ${chain} -i ${machineBridge} -m addrtype --dst-type UNICAST -j ACCEPT
+${accepted.map((match) => `-A ${chain} -i ${machineBridge} ${match} -j ACCEPT`).join('\n')}
 -A ${chain} -o ${machineBridge} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
 COMMIT
 *nat
@@ -34,12 +36,18 @@ COMMIT
 /** Spreads connections, not only clients, over the nodes of a load balancer. */
 const multipathByPorts = 'net/ipv4/fib_multipath_hash_policy';
 
-/** Lets nodes reach each other and the machine whatever its INPUT and FORWARD policies are, and other machines with this one's address. */
-export async function openUplink(processes: Processes, dataFolder: Disk, network: ClusterNetwork): Promise<void> {
+/** Lets nodes reach each other and the machine's `ports` whatever its INPUT and FORWARD policies are, and other machines with this one's address. */
+export async function openUplink(
+  processes: Processes,
+  dataFolder: Disk,
+  network: ClusterNetwork,
+  ports: HostPorts,
+): Promise<void> {
   const families = familiesOf(network);
   for (const family of families) {
     const filter = new IptablesPacketFilter(processes, [], family);
-    await filter.restore(rules(family === 'IPv4' ? nodeCidr : nodeCidrIpv6));
+    const { gatewayIp } = (family === 'IPv6' && network.ipv6) || network;
+    await filter.restore(rules(family === 'IPv4' ? nodeCidr : nodeCidrIpv6, hostAccessMatches(gatewayIp, ports)));
     await ensureJumps(filter, jumps);
   }
   await parametersOf(processes, dataFolder).enable(

@@ -44,6 +44,6 @@ it('names the pair, the step, and one cure for each cause', () => {
   expect([ok, cures.length]).toEqual([false, 2]);
   expect(text).toContain('failed    dns: from b to a (192.0.2.1:4000): timed out');
   expect(text).not.toContain(steps.dns);
-  expect(text).toContain('for source in 10.244.0.0/16 192.0.2.1 192.0.2.2; do firewall-cmd');
+  expect(text).toContain('for source in 192.0.2.1 192.0.2.2; do firewall-cmd');
   expect(text).toContain('mtu 1280');
 });

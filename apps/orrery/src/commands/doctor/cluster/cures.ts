@@ -1,5 +1,4 @@
-import { firewallRules } from '../../../host/firewall-rules.ts';
-import { firewalldFix } from '../../../host/firewalld.driver.ts';
+import { type ChosenPorts, firewalldRules, firewallRules } from '../../../host/firewall-rules.ts';
 import type { Cause, CheckResult } from './check-result.ts';
 import { testImage } from './test-objects.ts';
 
@@ -8,6 +7,7 @@ export interface ClusterAddresses {
   readonly podCidr: string;
   /** Of all nodes. */
   readonly nodeIps: readonly string[];
+  readonly ports?: ChosenPorts;
 }
 
 /** A likely cause, with fixes that are alternatives. */
@@ -36,6 +36,8 @@ const restart = 'orrery down, and the orrery up or orrery join that started it';
 
 function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit<Cure, 'cause'>> {
   const firewall = firewallFixes(addresses);
+  const { podCidr, nodeIps, ports } = addresses;
+  const firewalldFix = ports?.servers ? firewallRules(podCidr, nodeIps, ports).firewalld : firewalldRules(ports);
   return {
     'objects-rejected': {
       explanation: 'The API server is unavailable, or admission rejects the test objects.',
@@ -113,8 +115,8 @@ function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit
   };
 }
 
-function firewallFixes({ podCidr, nodeIps }: ClusterAddresses): Fix[] {
-  const { firewalld, ufw, iptables } = firewallRules(podCidr, nodeIps);
+function firewallFixes({ podCidr, nodeIps, ports }: ClusterAddresses): Fix[] {
+  const { firewalld, ufw, iptables } = firewallRules(podCidr, nodeIps, ports);
   return [
     { text: "with firewalld, on each host; Orrery's rules return within 30 seconds of the reload", command: firewalld },
     { text: 'with ufw, on each host', command: ufw },
