@@ -242,7 +242,7 @@ export const rules: readonly Rule[] = [
     ids: ['1.3.7', '1.4.2'],
     name: 'controller manager and scheduler: ports not open to others',
     holds: 'partly',
-    how: 'With real containers they listen on all addresses, for a Prometheus in a pod: by TLS, and for clients with permission to read metrics. `--controller-manager-port 0` and `--scheduler-port 0` close them.',
+    how: 'With real containers they also listen on the gateway of the pods, for a Prometheus in a pod, and with `--node-ip` on all addresses: by TLS, and for clients with permission to read metrics. `--controller-manager-port 0` and `--scheduler-port 0` close them.',
     test: ['test/cluster/services/monitoring.test.ts', 'shows them to no client that is unknown or has no right'],
   },
   {

@@ -4,7 +4,7 @@ import type { IpFamily } from '@orrery/packet-filter';
 export interface NodeNetwork {
   /** A bridge that is up and has this address (`10.244.0.1/24`). */
   ensureBridge(name: string, address: string): Promise<void>;
-  /** Passes the packets of that family on one bridge through the packet filter. Fails without the kernel module br_netfilter. */
+  /** Passes the IPv4 and IPv6 packets on one bridge through the packet filter. Fails without the kernel module br_netfilter. */
   filterBridge?(name: string): Promise<void>;
   /** A device that is up, leads nowhere and takes the traffic for `cidrs`, sent from the address `source` by processes of this node. */
   ensureSink(name: string, cidrs: readonly string[], source: string): Promise<void>;
