@@ -92,9 +92,6 @@ it('draws what leads to what, in the past too', async () => {
   expect(await page.locator('.graph path').count()).toBe(11);
   expect(await page.content()).not.toContain(btoa(password));
   await checkScreen(page, 'application-graph');
-
-  await go(page, '/?select=node/node-1');
-  await page.getByRole('heading', { name: 'Orrery', level: 1 }).waitFor();
 });
 
 it("shows a Service's pods, and a Node's pods and capacity", async () => {

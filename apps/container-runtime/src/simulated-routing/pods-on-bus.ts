@@ -1,5 +1,5 @@
 import { NoResponderError, NotPermittedError, type Subscription } from '@orrery/bus';
-import { networkv1, statusv1 } from '@orrery/proto';
+import { networkv1 } from '@orrery/proto';
 import type { ServiceContext } from '@orrery/service';
 import type { ClusterRouting, PodReference, RemotePods, Sighting } from '../simulated/cluster-routing.ts';
 import type { SimulatedNetwork } from '../simulated/simulated-network.ts';
@@ -44,7 +44,6 @@ export class PodsOnBus implements RemotePods {
   async find(ip: string, { uid, node }: PodReference): Promise<Sighting> {
     const { bus, subjects, host } = this.context;
     const request = networkv1.PodRequest.encode({ ip, uid }).finish();
-    let hasStarted = false;
     for (let attempt = 1; ; attempt++) {
       try {
         const response = await bus.request(subjects.simulatedPods(node), request, { timeoutMs });
@@ -52,22 +51,11 @@ export class PodsOnBus implements RemotePods {
       } catch (error) {
         if (error instanceof NotPermittedError) return { is: 'unknown' };
         const isUnserved = error instanceof NoResponderError;
-        if (isUnserved && hasStarted) return { is: 'unknown' };
         if (isUnserved && attempt === 1 && !(await this.routing.isSimulatedNode(node))) return { is: 'foreign' };
         if (attempt === attemptsMax) return { is: isUnserved ? 'exited' : 'unreachable' };
-        hasStarted = isUnserved && (await this.hasStarted(node));
-        if (isUnserved && !hasStarted) await host.timers.sleep(backoffMs);
+        if (isUnserved) await host.timers.sleep(backoffMs);
       }
     }
-  }
-
-  /** A runtime that has started serves its subject, unless it is of an earlier release. */
-  private async hasStarted(node: string): Promise<boolean> {
-    const { bus, subjects } = this.context;
-    return bus.request(subjects.status('container-runtime', node), new Uint8Array(), { timeoutMs }).then(
-      (response) => !statusv1.StatusResponse.decode(response).starting,
-      () => false,
-    );
   }
 
   private respond(data: Uint8Array): Uint8Array {

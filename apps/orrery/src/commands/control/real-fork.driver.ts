@@ -21,7 +21,7 @@ export function checkRealFork({ rootless, containers }: UpOptions): void {
   if (isInDriverContainer() && containers === 'runc') return;
   if (!rootless || process.getuid?.() === 0)
     throw new UsageError(
-      'a fork with volumes needs a rootless cluster: start it with --containers runc --control-api on, as a user other than root or with --driver docker',
+      'a fork with volumes needs a rootless cluster: start it with --containers runc, as a user other than root or with --driver docker',
     );
 }
 

@@ -101,7 +101,7 @@ function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit
     },
     'input-blocked': {
       explanation:
-        "A server's firewall, or a security group, blocks the other hosts. Allow the hosts' addresses. A security group can instead open the range of --server-ports, without which cluster DNS and Ingress listen on random ports.",
+        "A server's firewall, or a security group, blocks the other hosts. Allow the hosts' addresses. A security group can instead open the range of --server-ports, by default 6460-6499, for cluster DNS and Ingress.",
       fixes: firewall,
     },
     'instance-unresponsive': {
