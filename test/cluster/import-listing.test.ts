@@ -46,7 +46,7 @@ const server = createServer((request, response) => void forward(request, respons
 async function forward({ url = '', headers }: IncomingMessage, response: ServerResponse): Promise<void> {
   if (proxy.intercept?.(url, response)) return;
   const path = url.replace(/(secrets\?limit=)500/, '$12');
-  const { status, text } = await cluster.raw.get(path, { accept: headers.accept, ...proxy });
+  const { status, text } = await cluster.raw.get(path, { accept: proxy.accept ?? headers.accept, user: proxy.user });
   response.writeHead(status, { 'content-encoding': headers['accept-encoding'] }).end(gzipSync(text));
 }
 

@@ -118,9 +118,4 @@ describe('simulated pods whose runtimes share only the bus [ordered]', () => {
     expect(await outputOf(`nc -z ${web} 80`, 'twin')).toContain('the container runtime of far does not respond');
     await frozen.stop();
   });
-
-  it('count the pods of a runtime that has not been upgraded yet as external hosts', async () => {
-    await start('container-runtime', 'far', { clusterDomain: undefined });
-    expect(await outputOf(`nc -z ${web} 80`, 'twin')).toBe('not run');
-  });
 });

@@ -30,7 +30,7 @@ export function simulatedRuntimeOnBus(nodes: readonly string[]): Pick<BusService
     user: simulatedRuntimeUser,
     follows,
     rights: (subjects, node = '') => ({
-      publish: [subjects.simulatedPodsOfAll(), `${subjects.cluster}.status.${service}.*`, ...replies],
+      publish: [subjects.simulatedPodsOfAll(), ...replies],
       subscribe: [subjects.simulatedPods(node)],
     }),
   };

@@ -36,8 +36,10 @@ it("the digest changes with the image's files, and not with the host's", () => {
   expect(contextDigest(dist())).not.toBe(first);
 });
 
-it('the image has the Node that the tests run on', () => {
+it('the image has the Node that the package requires', () => {
   const read = (path: string) => readFileSync(join(import.meta.dirname, path), 'utf8');
-  const { node } = JSON.parse(read('../../../../../package.json')).devDependencies;
-  expect(read('../../../docker/Dockerfile')).toContain(`ARG NODE_IMAGE=docker.io/library/node:${node}-`);
+  const { node } = JSON.parse(read('../../../../../package.json')).engines;
+  expect(read('../../../docker/Dockerfile')).toContain(
+    `ARG NODE_IMAGE=docker.io/library/node:${node.replace(/^>=(\d+\.\d+).*/, '$1')}.`,
+  );
 });
