@@ -134,7 +134,6 @@ it('rejects what it cannot start, and leaves nothing', async () => {
     'the limit is 64 GiB': ['up', 'new', '--from=huge'],
     '--from and --nodes exclude': ['up', 'new', '--from=base.orrery', '--nodes=3'],
     'is not empty': ['up', 'dev', '--from=base.orrery'],
-    'is for orrery image load, and is ignored': ['up', 'dev', '--from=docker'],
     '--force replaces it': ['snapshot', 'export', 'base', 'base.orrery', '--name=dev'],
   };
   for (const [message, args] of Object.entries(cases)) expect((await outcome(...args)).stderr).toContain(message);

@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs';
 import { UsageError } from '@orrery/cluster/basics';
 import { oneOf, timeoutOf } from '../../command-line/option-values.ts';
 import { type Cluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
@@ -21,8 +20,7 @@ export type UpPlan = (
 ) => Promise<Pick<Started, 'pid' | 'dashboard' | 'run' | 'snapshot' | 'container'>>;
 
 /** `orrery up` with the driver that the flag, the data directory or else the environment chooses. Throws `UsageError`. */
-export async function up(typed: UpCall): Promise<void> {
-  const call = withoutImageSource(typed);
+export async function up(call: UpCall): Promise<void> {
   const { values } = call;
   if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
   if (values.reattach && values.ephemeral) throw new UsageError('--reattach and --ephemeral exclude each other');
@@ -63,6 +61,7 @@ async function bringUp(
   const create = (steps: Omit<Creation, 'way'>) =>
     createCluster(cluster, { way: wayOf(call), ephemeral, timeoutMs, ...steps }, terminal);
   const started = await plan(cluster, { owner, timeoutMs, create });
+  if (values.reset) await (await import('./reset-own-config.driver.ts')).resetOwnConfig(cluster.root, values.reset);
   const tookMs = Math.round(performance.now() - begun);
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
   const ending = await announce(
@@ -71,12 +70,4 @@ async function bringUp(
     terminal,
   );
   if (ending === 'signal') await (await import('../down/down-command.driver.ts')).down(cluster.root, false, terminal);
-}
-
-/** Scripts pass one set of flags to all their commands, and `image load` has a `--from` too. */
-function withoutImageSource(call: UpCall): UpCall {
-  const { from = '' } = call.values;
-  if (!/^(docker|podman)$/.test(from) || statSync(from, { throwIfNoEntry: false })?.isFile()) return call;
-  call.terminal.warn(`--from ${from} is for orrery image load, and is ignored`);
-  return { ...call, values: { ...call.values, from: undefined }, given: { ...call.given, from: undefined } };
 }
