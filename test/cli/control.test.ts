@@ -44,7 +44,7 @@ afterAll(() => user.leave());
 
 describe('the control commands [ordered]', () => {
   it('advance the clock, as kubectl does, and a restore resets objects and time', async () => {
-    await kubectl('create', 'cronjob', 'tick', '--image=tick', '--schedule=@every 5m');
+    await kubectl('create', 'cronjob', 'tick', '--image=tick', '--schedule=@every 5m', '--', 'true');
     await kubectl('delete', 'deployment', 'web');
     expect(await dev('time', 'pause')).toMatch(/^2031-01-01T00:0.* \(paused\)/);
     await dev('time', 'advance', '6m');

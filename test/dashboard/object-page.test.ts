@@ -205,7 +205,9 @@ it('masks the last-applied annotation in an error that quotes the whole Secret',
   const page = await open('secrets/default/keys');
   await press(page, 'Edit');
   const response = page.waitForResponse('**/api/objects.edit');
-  await edit(page, 'type: Opaque', 'stringData: {port: 5432}');
+  await page.getByRole('textbox', { name: 'YAML' }).press('Control+End');
+  await page.keyboard.insertText('\nstringData: {port: 5432}');
+  await press(page, 'Review changes');
   const text = await (await response).text();
   expect(text).toContain('stringData');
   expect(text).not.toMatch(/plum|quince|medlar|damson/);

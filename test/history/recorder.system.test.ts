@@ -192,6 +192,7 @@ it('exports which environment variables have changed, but not their values', asy
       spec: { containers: [{ name, image: 'a', env }] },
     });
   };
+  await cluster.apply('{apiVersion: v1, kind: ServiceAccount, metadata: {name: default}}');
   await podWith('a', 'hunter2');
   const revision = Number((await podWith('b', 'hunter3')).metadata.resourceVersion);
   const valuesIn = async (file: string) => {

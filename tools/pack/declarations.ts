@@ -63,9 +63,9 @@ function declarationsOfPackages(): Map<string, string> {
     folders
       .filter((folder) => existsSync(join(folder, 'package.json')))
       .flatMap((folder) => {
-        const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
+        const { name, exports = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
           name: string;
-          exports: Record<string, { types: string }>;
+          exports?: Record<string, { types: string }>;
         };
         return Object.entries(exports).map(([path, { types }]): [string, string] => [
           name + path.slice(1),
