@@ -117,7 +117,7 @@ it('lets no pod reach another by its link-local address', async () => {
   const digits = await machine.inPod('layered', "awk '/^fe80/ { print $1 }' /proc/net/if_inet6");
   const address = `[${digits.replace(/(....)(?=.)/g, '$1:')}%eth0]:7001`;
   await inPod(`httpd -p 7001 -h /data; ${retried(`wget -qO /dev/null 'http://${address}/'`)}`);
-  await machine.inPod('web', unanswered(`'http://${address}/'`));
+  await machine.inPod('web', `${unanswered(`'http://${address}/'`)} || exit 1`);
 });
 
 it('lets pods reach cluster DNS through an INPUT policy of DROP, and filters only its own bridge', async () => {
