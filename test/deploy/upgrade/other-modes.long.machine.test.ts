@@ -75,7 +75,8 @@ it('upgrades two running servers and a worker in turn, and keeps their pods', as
 
   for (const host of network.hosts) {
     await host.shell(`${both}new upgrade`);
-    await type(retried('new status --check > /dev/null'));
+    // The whole check fails while the servers run two releases.
+    await type(retried(`new status --check ${host === worker ? '' : '--all=false'} > /dev/null`));
     await type(`kubectl create configmap after-${host.nodeName}; kubectl exec on-${host.nodeName} -- true`);
     expect(await host.shell('ps -eww -o args')).not.toContain(released);
   }

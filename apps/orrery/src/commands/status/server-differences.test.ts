@@ -43,3 +43,9 @@ it('an edited file counts at once if the API server reloads it, and otherwise fr
     'encryptionProviderConfig',
   ]);
 });
+
+it('servers of two releases differ only in that', () => {
+  const { node, report } = server('b', { podTraffic: 'routed' });
+  const upgraded = { node, report: { ...report, build: { ...build, version: '0.6.0' } } };
+  expect(sentences(server('a', {}), upgraded)).toEqual(['The server b runs Orrery 0.6.0, unlike a with 0.5.0']);
+});

@@ -32,6 +32,8 @@ export function serverDifferences(servers: readonly ComparedServer[]): Differenc
       versionOf('Kubernetes', one, ' --kubernetes-version'),
     ),
   ];
+  // Releases have other defaults, so equal behaviour has other specifications.
+  if (new Set(servers.map(({ report }) => report.build.version)).size > 1) return versions;
   const settings = Object.entries(subjects).flatMap(([subject, fields]) =>
     fields.flatMap((field) =>
       outliers(servers, ({ fieldDigests }) => fieldDigests?.[field]).map(({ node, others }) => ({
