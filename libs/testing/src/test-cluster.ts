@@ -283,7 +283,10 @@ export class TestCluster {
    * gone, as with a broker that had not synced them; of a NATS server's log all that came since its last start.
    */
   async crashBroker(options: { readonly lostEntriesMax?: number } = {}): Promise<void> {
-    checkOptions('cluster.crashBroker', options, { lostEntriesMax: rule.integer(0) });
+    const isCount = (value: unknown) => typeof value === 'number' && value >= 0 && Math.floor(value) === value;
+    checkOptions('cluster.crashBroker', options, {
+      lostEntriesMax: rule.that('an integer of at least 0, or Infinity', isCount),
+    });
     return this.parts.broker.crash(options.lostEntriesMax ?? 0);
   }
 
