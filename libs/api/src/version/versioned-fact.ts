@@ -1,9 +1,6 @@
-import { type KubernetesVersion, kubernetesVersions } from '@orrery/runtime';
+import { defaultKubernetesVersion, type KubernetesVersion, kubernetesVersions } from '@orrery/runtime';
 
-export { type KubernetesVersion, kubernetesVersions };
-
-/** The version that upstream's conformance suite has judged. */
-export const defaultKubernetesVersion: KubernetesVersion = '1.36';
+export { defaultKubernetesVersion, type KubernetesVersion, kubernetesVersions };
 
 /** The first and the last version that has something. Absent: the oldest, and the newest. */
 export interface VersionRange {

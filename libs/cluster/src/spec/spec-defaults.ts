@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion } from '@orrery/api/basics';
+import { defaultKubernetesVersion } from '@orrery/runtime';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { mapFields } from './spec-fields.ts';
 
