@@ -10,7 +10,7 @@ import { type Observations, runStages } from './run-stages.ts';
 
 /** Simulated pods in real time, with each service in its own process. */
 export async function runInProcesses(scenarios: readonly Scenario[]): Promise<Observations> {
-  const { cluster, access } = await upInProcesses([]);
+  const { cluster, access } = await upInProcesses([], '--node-processes=separate', '--run-strict=false');
   const host = systemHost({ dataFolder: cluster.data, logger: new MemoryLogger() });
   const api = new HttpApiClient(access, host.timers);
   let killKubelet = async () => {};
