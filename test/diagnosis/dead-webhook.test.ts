@@ -73,3 +73,22 @@ it('names a webhook with a URL while its calls fail, and not after a response or
   expect(await recorded()).toEqual([]);
   expect(await listed()).toEqual([]);
 });
+
+it('names a webhook whose Service does not exist at once, since it blocks writes at once', async () => {
+  await cluster.apply({
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'ValidatingWebhookConfiguration',
+    metadata: { name: 'left-behind' },
+    webhooks: [
+      {
+        name: 'gone.example.org',
+        clientConfig: { service: { namespace: 'default', name: 'gone' } },
+        rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['secrets'] }],
+        admissionReviewVersions: ['v1'],
+        sideEffects: 'None',
+      },
+    ],
+  });
+  const problems = await webhookProblems({ api: cluster.api, nowMs: cluster.time.now(), requestLogs: async () => [] });
+  expect(problems).toMatchObject([{ reason: 'WebhookBlocksWrites', sentence: expect.stringContaining('left-behind') }]);
+});

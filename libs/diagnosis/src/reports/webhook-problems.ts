@@ -36,7 +36,9 @@ const backendTypes: readonly ResourceType<ApiObject>[] = [
   StatefulSet,
   DaemonSet,
 ];
-const blockingReasons = new Set(['WebhookFailing', 'BackendNotFound', 'BackendPortNotFound', 'BackendUnavailable']);
+/** These block writes from the first moment, also while `why` still waits for the Service to appear. */
+const danglingReasons = new Set(['BackendNotFound', 'BackendPortNotFound']);
+const blockingReasons = new Set(['WebhookFailing', 'BackendUnavailable', ...danglingReasons]);
 
 /** The admission and conversion webhooks that make requests fail. It lists only what they refer to, and throws if it cannot. */
 export async function webhookProblems({ api, nowMs, requestLogs }: WebhookSource): Promise<ServiceProblem[]> {
@@ -69,6 +71,11 @@ export async function webhookProblems({ api, nowMs, requestLogs }: WebhookSource
   });
   return owners
     .map((owner) => diagnose(view, idOf(owner)))
-    .filter(({ health, chain }) => health === 'problem' && blockingReasons.has(chain[0]?.reason ?? ''))
+    .filter(({ health, chain }) => {
+      const reason = chain[0]?.reason ?? '';
+      return health === 'problem'
+        ? blockingReasons.has(reason)
+        : health === 'progressing' && danglingReasons.has(reason);
+    })
     .map(({ sentence }) => ({ reason: 'WebhookBlocksWrites', instances: [], isCause: true, ageMs: 0, sentence }));
 }
