@@ -68,11 +68,13 @@ const keepingImages = {
   evictionHard: { 'memory.available': defaultEvictionHard['memory.available'] },
 };
 
+const cniPaths = ['/etc/cni', '/opt/cni', '/var/lib/cni'];
 const externalRuntimePaths = [
+  ...cniPaths,
   ...['/run/containerd', '/run/crio', '/run/docker', '/run/docker.sock'],
   ...['/var/lib/containerd', '/var/lib/containers', '/var/lib/docker'],
 ];
-const networkPluginPaths = ['/run/calico', '/run/cilium', '/run/flannel', '/var/lib/calico'];
+const networkPluginPaths = [...cniPaths, '/run/calico', '/run/cilium', '/run/flannel', '/var/lib/calico'];
 
 /** The settings of the kubelet of a planned node. */
 export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletSettings {

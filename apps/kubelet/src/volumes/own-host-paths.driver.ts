@@ -5,15 +5,12 @@ import { unlessMissing } from './machine-files.driver.ts';
 import { VolumeError } from './volume-error.ts';
 
 export interface OwnHostPathsSettings {
-  /** What this node's kubelet and runtime use on the host, beside the kernel's and CNI's standard paths. */
+  /** What this node's kubelet and runtime use on the host, beside the kernel's paths. */
   readonly shared: readonly string[];
 }
 
-/** A node shares these with the kernel and with the programs that set up its network. */
-const alwaysShared = [
-  ...['/proc', '/sys', '/dev', '/lib/modules', '/usr/lib/modules'],
-  ...['/etc/cni', '/opt/cni', '/var/lib/cni', '/run/netns', '/run/xtables.lock'],
-];
+/** The kernel's interfaces, and the handles of its namespaces and its packet filter. They store no files. */
+const alwaysShared = ['/proc', '/sys', '/dev', '/run/netns', '/run/xtables.lock'];
 
 /** What kind's node image provides. Pods read the host's, where it has them. */
 const system = /^\/(usr(?!\/local(\/|$))|s?bin|lib(64)?|boot|etc\/(ssl|pki|ca-certificates))(\/|$)/;
