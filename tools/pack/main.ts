@@ -4,7 +4,7 @@
  *   node tools/pack/main.ts [FOLDER]      where to; the current folder unless one is given
  */
 import { execFileSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { npmCommand } from '../setup/npm-command.mjs';
 import { makePackageFolder } from './package-folder.ts';
@@ -14,6 +14,7 @@ const target = resolve(process.argv[2] ?? '.');
 // One for each run, so that two do not get in each other's way.
 const folder = join(root, `node_modules/.cache/orrery/package-${process.pid}`);
 try {
+  mkdirSync(target, { recursive: true });
   await makePackageFolder(folder);
   const packed = execFileSync(...npmCommand(['pack', '--json', '--pack-destination', target, folder]), {
     encoding: 'utf8',
