@@ -36,7 +36,6 @@ jobs:
       - run: npm test
         env:
           ORRERY_TEST_SKIPS: fail
-          ORRERY_TEST_ROTATION: "off"
 
   system:
     uses: ./.github/workflows/tier.yml

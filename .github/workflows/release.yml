@@ -30,7 +30,6 @@ jobs:
       - run: npm test
         env:
           ORRERY_TEST_SKIPS: fail
-          ORRERY_TEST_ROTATION: "off"
       - name: Pack, with checksums
         run: |
           mkdir "$RUNNER_TEMP/release"

@@ -1,5 +1,5 @@
 # NOT YET RUN on GitHub: checked by actionlint only.
-# One tier of the tests as root: in shards, without rotation, and with no test skipped.
+# One tier of the tests as root, or one part of it, with no test skipped.
 name: tier
 
 on:
@@ -9,21 +9,20 @@ on:
         description: system or long
         type: string
         required: true
+      part:
+        description: Of the long tier
+        type: string
       seed:
-        description: The commit's by default
+        description: 1 by default
         type: string
 
 permissions:
   contents: read
 
 jobs:
-  shard:
+  tests:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.tier == 'long' && 360 || 90 }}
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3, 4, 5, 6]
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
         with:
@@ -43,15 +42,13 @@ jobs:
       - env:
           TIER: ${{ inputs.tier }}
           SEED: ${{ inputs.seed }}
-          SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
-          # The long tier runs every file whole in its first step, and repeats shares in the others.
-          ROTATION: ${{ inputs.tier == 'long' && 'on' || 'off' }}
+          PART: ${{ inputs.part }}
         run: >-
-          sudo env "PATH=$PATH" ORRERY_TEST_SKIPS=fail "ORRERY_TEST_ROTATION=$ROTATION"
+          sudo env "PATH=$PATH" ORRERY_TEST_SKIPS=fail
           "ORRERY_TEST_REPORTS=$RUNNER_TEMP/reports" ${SEED:+"ORRERY_TEST_SEED=$SEED"}
-          npm run "test:$TIER" -- "--shard=$SHARD"
+          npm run "test:$TIER" -- ${PART:+"--part=$PART"}
       - if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: reports-${{ matrix.shard }}
+          name: reports-${{ inputs.part || inputs.tier }}
           path: ${{ runner.temp }}/reports

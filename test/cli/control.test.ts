@@ -94,7 +94,7 @@ describe('the control commands [ordered]', () => {
     expect(await kubectl(...pods)).toBe(savedPods);
   });
 
-  it('fork a saved snapshot, with the add-ons of the original [1 in 3]', async () => {
+  it('fork a saved snapshot, with the add-ons of the original [long]', async () => {
     const inFork = `--kubeconfig=${JSON.parse(await dev('fork', 'saved', '--snapshot=base', '--json')).kubeconfig}`;
     await kubectl(inFork, 'create', 'service', 'loadbalancer', 'web', '--tcp=80');
     await user.orrery('settle', '--name=saved');
@@ -121,7 +121,7 @@ describe('the control commands [ordered]', () => {
     await user.orrery('down', 'copy', '--remove');
   });
 
-  it('import a dump, which survives a restart and a fork, and reject a truncated one [1 in 3]', async () => {
+  it('import a dump, which survives a restart and a fork, and reject a truncated one [long]', async () => {
     writeFileSync(join(user.home, 'dump.json'), asList(foreignWorkloads()));
     writeFileSync(join(user.home, 'cut.json'), asList(foreignWorkloads()).slice(0, 9000));
     expect(await failure('import', 'prod', 'cut.json')).toContain('cut.json, document 1: invalid or truncated JSON');
@@ -186,7 +186,7 @@ describe('the control commands [ordered]', () => {
     expect(await dev('time', 'now')).toMatch(/^2031-01-01T00:1/);
   });
 
-  it('reset separate processes, and say why their clock cannot be changed [needs nats-server] [1 in 3]', async () => {
+  it('reset separate processes, and say why their clock cannot be changed [needs nats-server] [long]', async () => {
     const inApart = `--kubeconfig=${JSON.parse(await user.orrery('up', 'apart', '--processes', '--containers=simulated', '--json')).kubeconfig}`;
     const apart = (...args: string[]) => user.orrery(...args, '--name=apart');
     expect(await failure('time', 'advance', '1h', '--name=apart')).toContain('its services are separate processes');

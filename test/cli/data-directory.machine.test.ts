@@ -1,4 +1,3 @@
-/** @rotates unusual hosts, 15 CPU-seconds */
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { succeeded } from '../support/orrery-command.ts';
 import { TestMachine } from '../support/test-machine.ts';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, expect, it } from '@jest/globals';
-import { hasTurn } from '../../tools/test/rotation.ts';
+import { share } from '../../tools/test/variations.ts';
 import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster, repository, succeeded } from '../support/orrery-command.ts';
 
@@ -45,7 +45,7 @@ async function launcherMetrics(): Promise<string> {
   return (await fetch(`http://127.0.0.1:${port}/instances/launcher/metrics`, { headers })).text();
 }
 
-const modes = ['--bus=nats', ...['--bus=memory', '--processes'].filter((mode) => hasTurn(`consumers ${mode}`, 4))];
+const modes = share(['--bus=nats', '--bus=memory', '--processes'], 1);
 
 it.each(modes)(
   'commands show backlogs, replay dead letters, delete a consumer and acknowledge a loss, with %s',

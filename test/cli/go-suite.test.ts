@@ -1,7 +1,4 @@
-/**
- * @needs linux, go
- * @rotates Go operators, 300 CPU-seconds
- */
+/** @needs linux, go */
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { User } from '../support/command-user.ts';

@@ -1,4 +1,3 @@
-/** @rotates unusual hosts, 50 CPU-seconds */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';

@@ -111,7 +111,7 @@ describe("a user's services on the in-memory bus", () => {
     expect(await orrery('logs', 'tickets')).not.toMatch(/crashed|AbortedError/);
   });
 
-  it('run in a fork [1 in 3]', async () => {
+  it('run in a fork [long]', async () => {
     const { kubeconfig } = JSON.parse(await orrery('fork', 'copy', '--json'));
     await expectWork(`--kubeconfig=${kubeconfig}`);
     await orrery('down', 'copy', '--remove');
@@ -133,7 +133,7 @@ describe("a user's services on the in-memory bus", () => {
   });
 });
 
-describe('remembered, as processes on NATS [1 in 3]', () => {
+describe('remembered, as processes on NATS [long]', () => {
   beforeAll(async () => {
     await orrery('down');
     await up(

@@ -147,7 +147,7 @@ describe('the services of orrery up as mirror pods [ordered]', () => {
   });
 });
 
-describe('mirror pods of services that are processes [needs nats-server] [1 in 3]', () => {
+describe('mirror pods of services that are processes [needs nats-server] [long]', () => {
   const session = new Session();
 
   beforeAll(() => session.up('--bus=nats', '--processes'));

@@ -6,7 +6,7 @@ import { Node, Pod, Secret, Service } from '@orrery/api';
 import { ClusterSnapshot, type ImportOptions, type TestCluster } from '@orrery/testing';
 import * as fc from 'fast-check';
 import { stringify } from 'yaml';
-import { repetitions } from '../../tools/test/rotation.ts';
+import { repetitions } from '../../tools/test/variations.ts';
 import { asList, foreignObject, foreignWorkloads, type Json, nodeName } from '../support/foreign-dump.ts';
 import { startQuietCluster } from '../support/quiet-cluster.ts';
 

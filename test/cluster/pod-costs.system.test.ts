@@ -1,4 +1,3 @@
-/** @rotates large clusters, 30 CPU-seconds */
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { run, succeeded } from '../support/orrery-command.ts';
 

@@ -33,7 +33,7 @@ describe('a cluster in virtual time', () => {
     expect(await live(7)).toEqual(first);
   });
 
-  it('takes other decisions with another seed [1 in 3]', async () => {
+  it('takes other decisions with another seed [long]', async () => {
     expect(placements(await live(8))).not.toEqual(placements(await live(7)));
   });
 });

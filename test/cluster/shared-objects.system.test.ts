@@ -61,7 +61,7 @@ describe('objects that are passed by reference', () => {
     expect(byReference.history).toEqual(overProtobuf.history);
   });
 
-  it('are also shared by lists of several messages, and in a fork [1 in 3]', async () => {
+  it('are also shared by lists of several messages, and in a fork [long]', async () => {
     const cluster = await clusterThatShares(true);
     await cluster.api.create(Deployment, deployment('hello', 100));
     await cluster.waitFor(Deployment, key, (object) => object?.status.readyReplicas === 100);

@@ -13,7 +13,7 @@ import {
 } from '@orrery/api/objects';
 import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
 import * as fc from 'fast-check';
-import { repetitions } from '../../tools/test/rotation.ts';
+import { repetitions } from '../../tools/test/variations.ts';
 import { startQuietCluster } from '../support/quiet-cluster.ts';
 
 jest.setTimeout(180_000);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { launchChromium } from '../../tools/screenshot/chromium.ts';
-import { hasTurn } from '../../tools/test/rotation.ts';
+import { isLong } from '../../tools/test/variations.ts';
 
 const root = join(import.meta.dirname, '../..');
 const timeoutMs = 45_000;
@@ -80,10 +80,12 @@ export async function waitInPage(page: Page, value: string, condition = 'Boolean
   })()`);
 }
 
-/** Expects no axe violations in either theme; a run checks a quarter of the screens. With `ORRERY_SCREENSHOTS=DIR` it saves `DIR/NAME-light.png` and `DIR/NAME-dark.png`. */
+let screensSeen = 0;
+
+/** Expects no axe violations in either theme; CI checks every fourth screen of a file. With `ORRERY_SCREENSHOTS=DIR` it saves `DIR/NAME-light.png` and `DIR/NAME-dark.png`. */
 export async function checkScreen(page: Page, name: string): Promise<void> {
   const directory = process.env.ORRERY_SCREENSHOTS;
-  if (!directory && !hasTurn(name, 4)) return;
+  if (!directory && !isLong() && screensSeen++ % 4 > 0) return;
   if (await page.evaluate('typeof axe === "undefined"'))
     await page.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
   const violations: string[] = [];

@@ -1,4 +1,3 @@
-/** @rotates deployments, 150 CPU-seconds */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { repository, succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';

@@ -69,7 +69,7 @@ describe('kind with the Docker driver [ordered]', () => {
     expect(readFileSync(join(user.folder, 'logs/orrery/container/orrery.log'), 'utf8')).toContain('kubelet');
   });
 
-  it('still exports logs when its container has stopped, and resumes under the same context [1 in 4]', async () => {
+  it('still exports logs when its container has stopped, and resumes under the same context [long]', async () => {
     await user.shell('docker kill $(docker ps --quiet)');
     expect(await kind('export', 'logs', 'stopped')).toContain('cluster "e2e" is not running');
     await user.shell('orrery up kind-e2e');

@@ -30,7 +30,7 @@ const loose = {
   ],
 };
 
-it('generates an update from a sample without a schema, strikes it, and replays that [1 in 3]', async () => {
+it('generates an update from a sample without a schema, strikes it, and replays that [long]', async () => {
   const report = await user.report(loose, '--only', 'field,api-error', ...publisher, 'reports-early', 'first-footer');
   expect(titlesOf(report)).toEqual([
     'ConfigMap default/hello data.footer does not follow an update, after a change of footer',
@@ -87,12 +87,12 @@ it('reports writes that trigger each other slowly, and a hidden variable, as con
   });
 });
 
-it('takes the same writes for no loop if a timer makes them [1 in 3]', async () => {
+it('takes the same writes for no loop if a timer makes them [long]', async () => {
   const report = await user.report({ steps }, ...baselineOnly, ...publisher, 'heartbeat');
   expect(report).toMatchObject({ findings: [], unconfirmed: [], trials: { length: 3 } });
 });
 
-it('completes the core plan of a correct operator, and says so first [1 in 6]', async () => {
+it('completes the core plan of a correct operator, and says so first [long]', async () => {
   const { stdout, exitCode } = await user.explore(
     {},
     '--require-core',

@@ -48,7 +48,7 @@ it('restarts the operator of a chart in parallel trials, and does not compare it
   expect(report.stderr).not.toContain('one at a time');
 });
 
-it("reports a crash in plain mode, where the user's flag replaces the pod's [1 in 3]", async () => {
+it("reports a crash in plain mode, where the user's flag replaces the pod's [long]", async () => {
   writeFileSync(join(user.home, 'my values.yaml'), `port: ${await freePort()}`);
   const flags = [
     '--deploy',
@@ -82,7 +82,7 @@ it('chooses config/default, and tries the host if the operator does not start th
   expect(exitCode).toBe(2);
 });
 
-it('runs on the host where neither kustomize nor kubectl is installed [1 in 3]', async () => {
+it('runs on the host where neither kustomize nor kubectl is installed [long]', async () => {
   writeFileSync(join(user.home, 'quorum.yaml'), JSON.stringify(stepsOf(quorum)));
   const command = [
     process.execPath,

@@ -33,7 +33,7 @@ it('finds an operator that does not recover from one reverted change, fails for 
   expect(untracked.trim()).toBe('orrery-findings/notes.txt');
 });
 
-it('finds an operator that does not recover, or breaks what worked [1 in 8]', async () => {
+it('finds an operator that does not recover, or breaks what worked [long]', async () => {
   const { findings, exitCode } = await explore();
   expect(findings.map(({ title }) => title).sort()).toEqual([
     'Namespace hello is still missing when the spec is corrected, after a change of spec.text',
@@ -45,7 +45,7 @@ it('finds an operator that does not recover, or breaks what worked [1 in 8]', as
   expect(exitCode).toBe(1);
 });
 
-it('finds none of that once the operator is fixed [1 in 8]', async () => {
+it('finds none of that once the operator is fixed [long]', async () => {
   const { findings, unconfirmed, trials } = await explore('fixed');
   expect([...findings, ...unconfirmed]).toEqual([]);
   expect(trials.filter(({ status }) => status === 'passed').map(({ name }) => name)).toEqual(

@@ -16,7 +16,7 @@ import type { BusApiClient } from '@orrery/client';
 import { collectionPath } from '@orrery/client';
 import { SeededRandom } from '@orrery/runtime';
 import type { TestCluster } from '@orrery/testing';
-import { repetitions } from '../../tools/test/rotation.ts';
+import { repetitions } from '../../tools/test/variations.ts';
 import { cronTabDefinition } from '../support/cron-tab-definition.ts';
 import { deployment } from '../support/deployment.fixture.ts';
 import { startQuietCluster } from '../support/quiet-cluster.ts';

@@ -1,6 +1,5 @@
 /**
  * @needs go, haproxy, curl, mkfs.ext4, losetup, perl
- * @rotates cluster campaigns, 70 CPU-seconds
  * @ordered
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';

@@ -100,7 +100,7 @@ describe('the collector as a process', () => {
     collector = undefined;
   }
 
-  it('loses none of 100,000 lines across rotation, kill -9 and an outage of the destination [1 in 3]', async () => {
+  it('loses none of 100,000 lines across rotation, kill -9 and an outage of the destination [long]', async () => {
     const { metadata } = await cluster.api.create(Pod, podOf('counter', 'seq 100000'));
     const log = new RotatedLog(join(folder, `pods/default_counter_${metadata.uid}/app/0.log`));
     const burst = () => {

@@ -1,7 +1,4 @@
-/**
- * @ordered
- * @rotates unusual hosts, 50 CPU-seconds
- */
+/** @ordered */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';

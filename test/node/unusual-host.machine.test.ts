@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { defaultAcl } from '../../apps/orrery/src/data-directory/default-acl.fixture.ts';
-import { hasTurn } from '../../tools/test/rotation.ts';
+import { repetitions } from '../../tools/test/variations.ts';
 import { checkHostPortIsClosed } from '../support/closed-host-port.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
@@ -16,7 +16,7 @@ jest.setTimeout(420_000);
 /** One node on a machine with a strict umask, a default ACL, signs of SELinux, a closed firewall, unfiltered bridges and a current `mount`. */
 const machine = new TestMachine();
 /** Each layer is unpacked by a process of its own. */
-const layerCount = hasTurn('layers', 4) ? 100 : 3;
+const layerCount = repetitions(3, 100);
 const bridgeFilter = '/proc/sys/net/bridge/bridge-nf-call-iptables';
 /** A container with an SELinux label would not start, because the kernel rejects the label. */
 const pretendSelinux = `mkdir ~/fs; mount -t tmpfs tmpfs ~/fs; mkdir ~/fs/{selinux,cgroup}; echo 1 > ~/fs/selinux/enforce

@@ -1,7 +1,4 @@
-/**
- * @needs slirp4netns, newuidmap, setpriv, pg_ctlcluster, python3.15
- * @rotates seeded clusters, 90 CPU-seconds
- */
+/** @needs slirp4netns, newuidmap, setpriv, pg_ctlcluster, python3.15 */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { RootlessMachine } from '../node/rootless/rootless-machine.ts';
 import { ShopProject, suiteTimeoutMs } from './shop-project.ts';

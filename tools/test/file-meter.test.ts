@@ -26,6 +26,6 @@ it('a file costs the CPU time of its worker and of the children that it has wait
   rmSync(directory, { recursive: true });
 
   expect(costs.get('busy.test.ts')?.cpuSeconds).toBeGreaterThan(0.25);
-  expect(costs.get('busy.test.ts')?.rotatedCount).toBe(2);
+  expect(costs.get('busy.test.ts')?.variationCount).toBe(2);
   expect(costs.get('idle.test.ts')?.cpuSeconds).toBeLessThan(0.25);
 });

@@ -12,8 +12,8 @@ const sampleIntervalMs = 200;
 
 export interface FileCost {
   readonly cpuSeconds: number;
-  /** How many of its tests were left to other seeds. */
-  readonly rotatedCount: number;
+  /** How many of its tests were left to the long tier. */
+  readonly variationCount: number;
 }
 
 /** A worker writes one before each file, and one with the cost after it. */
@@ -24,7 +24,7 @@ interface LogEntry {
 }
 
 /** In a worker, before a test file. The result is called after it. */
-export function meterFile(testPath: string): (rotatedCount: number) => void {
+export function meterFile(testPath: string): (variationCount: number) => void {
   const log = process.env[logVariable];
   const append = (cost?: FileCost): void => {
     const entry: LogEntry = { worker: String(process.pid), path: relative('.', testPath), cost };
@@ -32,7 +32,7 @@ export function meterFile(testPath: string): (rotatedCount: number) => void {
   };
   const before = workerSeconds();
   append();
-  return (rotatedCount) => append({ cpuSeconds: workerSeconds() - before, rotatedCount });
+  return (variationCount) => append({ cpuSeconds: workerSeconds() - before, variationCount });
 }
 
 function workerSeconds(): number {

@@ -61,7 +61,7 @@ export function readJestReport(
   const failed = json.numFailedTests + json.numRuntimeErrorTestSuites;
   const files = json.testResults.map(({ name, startTime, endTime, assertionResults }) => ({
     path: relative(process.cwd(), name),
-    ...(costs.get(relative(process.cwd(), name)) ?? { cpuSeconds: 0, rotatedCount: 0 }),
+    ...(costs.get(relative(process.cwd(), name)) ?? { cpuSeconds: 0, variationCount: 0 }),
     seconds: Math.max(0, endTime - startTime) / 1000,
     skipped: assertionResults.filter(({ status }) => status === 'pending' || status === 'todo'),
   }));

@@ -30,9 +30,6 @@ export const workers = workersFor(availableParallelism(), memoryBytes());
 /** System tests wait for other processes and for real time, during which a core would be idle. */
 export const systemWorkers = workersFor(Math.ceil(1.5 * availableParallelism()), memoryBytes());
 
-/** Go's programs compile for much longer than they run, and share compiled packages only where their flags are the same. */
-const goFlags = "'-gcflags=all=-N -l -dwarf=false' '-ldflags=-s -w' -buildvcs=false";
-
 const commands = { quick: 'npm test', system: 'npm run test:system', any: 'npm run check' };
 
 /** One run of Jest. */
@@ -70,7 +67,6 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
     ORRERY_TEST_BUNDLED: '1',
     ORRERY_TEST_STEP: name,
     ORRERY_TEST_TIER: tier,
-    GOFLAGS: `${goFlags} ${process.env.GOFLAGS ?? ''}`,
     ...(tier === 'quick' && nodeOnlyEnvironment(directory)),
     ...variables,
   };
@@ -94,10 +90,9 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
 
 /** Of a whole file, because its tests may be the steps of a scenario. */
 export function rerunCommand({ tier, variables }: Pick<JestStep, 'tier' | 'variables'>, path?: string): string {
-  const { ORRERY_TEST_SEED, ORRERY_TEST_ROTATION, ORRERY_TEST_ORDER } = process.env;
+  const { ORRERY_TEST_SEED, ORRERY_TEST_ORDER } = process.env;
   const assignments = Object.entries({
     ORRERY_TEST_SEED,
-    ...(ORRERY_TEST_ROTATION && { ORRERY_TEST_ROTATION }),
     ...(ORRERY_TEST_ORDER && { ORRERY_TEST_ORDER }),
     ...variables,
   });

@@ -2,7 +2,10 @@
  * Builds, runs checks and tests, repeats the failures, and ends with one line, `N passed, N failed`.
  *
  *   node tools/test/main.ts --quick | --system | --long     a whole tier (`tiers.ts`)
- *   node tools/test/main.ts TIER --shard=2/4                the second quarter of it
+ *   node tools/test/main.ts --quick | --system --record-costs   the tier, and it records what each file has cost (`costs.ts`)
+ *   node tools/test/main.ts --long --part=NAME …            those parts of the long tier (`long-parts.ts`)
+ *   node tools/test/main.ts --long --affected[=BASE]        the parts that the change since BASE affects, by default since main
+ *   node tools/test/main.ts --long --list …                 only prints the names of the parts
  *   node tools/test/main.ts [TIER] PATTERN … [JEST-OPTION …]   the files whose paths match, without checks
  *   node tools/test/main.ts                                 the two tiers of CI
  *   node tools/test/main.ts --project DIRECTORY             what CI runs of that directory's tests, on the product as it is built: Nx's `test` target
@@ -14,8 +17,10 @@ import { useCondaPackages } from '../setup/conda-packages.mjs';
 import { npmCommand } from '../setup/npm-command.mjs';
 import { returningFilesToCaller } from '../setup/sudo-caller.mjs';
 import { changedFiles } from './changed-files.ts';
+import { outgrown, recordCosts, recordedCosts } from './costs.ts';
 import { jestNode, runJest, workers } from './jest-step.ts';
-import { type Plan, planOfFiles, planOfTier, shardOf } from './plans.ts';
+import { affectedParts, longPartNames, planOfPart } from './long-parts.ts';
+import { type Plan, planOfFiles, planOfTier, type Step } from './plans.ts';
 import { provideSeed } from './seed.ts';
 import { provideShortTmpdir } from './short-tmpdir.ts';
 import { runCheck, type StepOutcome } from './step.ts';
@@ -24,6 +29,8 @@ import { isTooCostlyForQuick, testFiles, tiersOfFile } from './tiers.ts';
 
 // Fewer collections in the Go programs that end soon: the compiler, esbuild, kubectl.
 process.env.GOGC ??= '400';
+// Go's programs compile for much longer than they run, and share compiled packages only where their flags are the same.
+process.env.GOFLAGS = `'-gcflags=all=-N -l -dwarf=false' '-ldflags=-s -w' -buildvcs=false ${process.env.GOFLAGS ?? ''}`;
 // Nx sets it, and tests compare what commands print.
 delete process.env.FORCE_COLOR;
 useCondaPackages(process.cwd());
@@ -33,39 +40,57 @@ const words = process.argv.slice(2);
 const project = words[0] === '--project' ? words.splice(0, 2)[1] : undefined;
 const tier = (['quick', 'system', 'long'] as const).find((name) => words[0] === `--${name}`);
 if (tier !== undefined) words.shift();
-const shardAt = words.findIndex((word) => word.startsWith('--shard'));
-const [shard] = shardAt < 0 ? [] : words.splice(shardAt, 1);
+const [parts, [base], [listing], [recording]] = [take('part'), take('affected'), take('list'), take('record-costs')];
 const firstOption = words.findIndex((word) => word.startsWith('-'));
 const jestOptions = firstOption < 0 ? [] : words.splice(firstOption);
 
-const plans = chosenPlans(words).map(chosenShard);
+if (tier !== 'long' && (parts.length > 0 || base !== undefined || listing !== undefined))
+  fail('only npm run test:long has parts');
+if (recording !== undefined && (tier === undefined || tier === 'long' || words.length + jestOptions.length > 0))
+  fail('--record-costs needs a whole tier of CI');
+if (listing !== undefined) {
+  for (const name of chosenParts()) process.stdout.write(`${name}\n`);
+  process.exit();
+}
+
+const plan = chosenPlan(words);
 process.stderr.write(`seed ${provideSeed()}, ${workers} workers\n`);
 const outcomes = await returningFilesToCaller(process.cwd(), async () => {
   const done = project === undefined && !process.env.ORRERY_TEST_BUILT ? await build() : [];
   // Without the product there is nothing to test, and one cause would be reported a thousand times.
   if (done.some(({ failed }) => failed > 0)) return done;
-  for (const plan of plans) done.push(...(await Promise.all(plan.rows.map(runRow))).flat());
+  for (const stage of plan) done.push(...(await Promise.all(stage.map(runRow))).flat());
   return done;
 });
 const steps = process.env.ORRERY_TEST_SKIPS === 'fail' ? outcomes.map(withSkipsAsFailures) : outcomes;
 if (tier === 'quick')
   process.stdout.write('\nNot run: what needs root, other binaries or more CPU time. Use npm run test:system.\n');
-if (shard !== undefined) process.stdout.write(`\nNot run: the files outside ${shard}.\n`);
+// A file's cost is that of its tier's own steps. CI's repetitions on etcd and over protobuf have other ones.
+const ownFiles = steps.filter(({ name }) => /^(tests|system)/.test(name)).flatMap(({ files }) => files);
+const isWholeCiTier = (tier === 'quick' || tier === 'system') && words.length === 0;
+if (isWholeCiTier && recording !== undefined) recordCosts(tier, ownFiles);
 const notes = {
-  rotatedFiles: plans.flatMap((plan) => plan.rotatedFiles),
+  outgrown: isWholeCiTier ? outgrown(ownFiles, recordedCosts(tier)) : [],
   isTooCostly: tier === 'quick' ? isTooCostlyForQuick : undefined,
 };
 process.stdout.write(`\n${summary(steps, notes)}\n`);
 process.exitCode = steps.some(({ failed }) => failed > 0) ? 1 : 0;
 
-function chosenPlans(patterns: readonly string[]): Plan[] {
+/** Removes each `--NAME` and `--NAME=VALUE` from the arguments, and returns their values. */
+function take(name: string): string[] {
+  const found = words.filter((word) => word === `--${name}` || word.startsWith(`--${name}=`));
+  for (const word of found) words.splice(words.indexOf(word), 1);
+  return found.map((word) => word.slice(`--${name}=`.length));
+}
+
+function chosenPlan(patterns: readonly string[]): Plan {
   const all = testFiles();
   if (project !== undefined)
-    return [planOfFiles(all.filter((path) => path.startsWith(`${project}/`) && !tiersOfFile(path).includes('long')))];
+    return planOfFiles(all.filter((path) => path.startsWith(`${project}/`) && !tiersOfFile(path).includes('long')));
+  if (patterns.length === 0 && tier === 'long') return chosenParts().flatMap((name) => planOfPart(name, all));
   if (patterns.length === 0)
-    return (tier ? [tier] : (['quick', 'system'] as const)).map((one) =>
-      planOfTier(one, all, one === 'system' ? change() : []),
-    );
+    return (['quick', 'system'] as const).flatMap((one) => (one === (tier ?? one) ? planOfTier(one, all) : []));
+  if (parts.length > 0 || base !== undefined) fail('name either parts or files');
   const files = patterns.flatMap((pattern) => {
     const expression = new RegExp(pattern.replace(/^\.\//, ''));
     const found = all.filter((path) => expression.test(path));
@@ -74,23 +99,18 @@ function chosenPlans(patterns: readonly string[]): Plan[] {
       fail(`${pattern} is in another tier; use npm run check -- ${pattern}`);
     return found;
   });
-  return [planOfFiles([...new Set(files)], tier)];
+  return planOfFiles([...new Set(files)], tier);
 }
 
-function change(): string[] {
-  const changed = changedFiles(process.cwd(), process.env.ORRERY_TEST_BASE);
-  process.stderr.write(changed ? `${changed.length} files changed\n` : 'no git history, so no subject is preferred\n');
-  return changed ?? [];
-}
-
-function chosenShard(plan: Plan): Plan {
-  if (shard === undefined) return plan;
-  const [, index = 0, count = 0] = /^--shard=(\d+)\/(\d+)$/.exec(shard)?.map(Number) ?? [];
-  if (index < 1 || index > count) fail(`${shard} names no shard; the second of four is --shard=2/4`);
-  const own = shardOf(plan, index, count);
-  if (own.rows.flat().every((step) => typeof step !== 'string' && step.files.length === 0))
-    fail(`${shard} has no test file; use fewer shards`);
-  return own;
+function chosenParts(): readonly string[] {
+  const unknown = parts.find((name) => !longPartNames.includes(name));
+  if (unknown !== undefined) fail(`no part is named "${unknown}"; npm run test:long -- --list names them`);
+  if (base === undefined) return parts.length > 0 ? parts : longPartNames;
+  try {
+    return [...new Set([...parts, ...affectedParts(changedFiles(process.cwd(), base || 'main'))])];
+  } catch (error) {
+    return fail((error as Error).message);
+  }
 }
 
 function fail(message: string): never {
@@ -104,11 +124,11 @@ async function build(): Promise<StepOutcome[]> {
   return [built, await runCheck('bundle', [...jestNode, 'tools/test/bundle.ts'], 'node tools/test/bundle.ts')];
 }
 
-async function runRow(row: Plan['rows'][number]): Promise<StepOutcome[]> {
+async function runRow(row: readonly Step[]): Promise<StepOutcome[]> {
   const done: StepOutcome[] = [];
   for (const step of row) {
     if (typeof step === 'string') done.push(await runScript(step));
-    else if (step.files.length > 0) done.push(await runJest(step, jestOptions));
+    else done.push(await runJest(step, jestOptions));
   }
   return done;
 }

@@ -27,6 +27,11 @@ export function sharesHost(path: string, text: string): boolean {
   );
 }
 
+/** A file with `@alone` in the comment at its very top judges faults in real time, so no other file runs beside it. */
+export function runsAlone(text: string): boolean {
+  return /@alone\b/.test(topComment(text));
+}
+
 export function pragmaNeeds(text: string): string[] {
   return [...topComment(text).matchAll(/@needs ([^*\n]+)/g)].flatMap(([, list = '']) => names(list));
 }

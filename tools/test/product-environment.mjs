@@ -11,9 +11,9 @@ import { meterFile } from './file-meter.ts';
 import { hostLack } from './host.ts';
 import { needsOfFile, sharesHost, skipUnmet } from './needs.ts';
 import { takeLock } from './process-lock.ts';
-import { rotateTests } from './rotation.ts';
 import { orderTests } from './test-order.ts';
 import { keepTier, tiersOfFile } from './tiers.ts';
+import { dropVariations } from './variations.ts';
 
 const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
   Promise, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap, WeakSet`;
@@ -56,14 +56,14 @@ export default class ProductEnvironment extends TestEnvironment {
   async teardown() {
     this.releaseHost?.();
     await super.teardown();
-    this.meter(this.rotatedCount ?? 0);
+    this.meter(this.variationCount ?? 0);
   }
 
   handleTestEvent({ name, test }, state) {
     if (name === 'run_start') {
       const tier = process.env.ORRERY_TEST_TIER;
       if (tier !== undefined) keepTier(state.rootDescribeBlock, tier, this.tiers);
-      this.rotatedCount = rotateTests(state.rootDescribeBlock);
+      this.variationCount = dropVariations(state.rootDescribeBlock);
       skipUnmet(state.rootDescribeBlock, this.needs, hostLack);
       orderTests(state.rootDescribeBlock, this.text);
     }

@@ -59,7 +59,11 @@ describe('the summary of a test run', () => {
     ).toBe('1 passed, 4 failed');
   });
 
-  const files = Array.from({ length: 12 }, (_, index) => ({ seconds: 12 - index, cpuSeconds: index, rotatedCount: 1 }));
+  const files = Array.from({ length: 12 }, (_, index) => ({
+    seconds: 12 - index,
+    cpuSeconds: index,
+    variationCount: 1,
+  }));
   const steps = ['one', 'two'].map((name) => ({
     ...nothing,
     name,
@@ -79,12 +83,16 @@ describe('the summary of a test run', () => {
     expect([listed?.[0], listed?.at(-1)]).toEqual(['    11.0     1.0  one/file-11', '     2.0    10.0  two/file-2']);
   });
 
-  it('names the files that are too costly for their tier, and what is left to other seeds', () => {
-    const text = summary(steps, { rotatedFiles: ['yarn.test.ts'], isTooCostly: ({ cpuSeconds }) => cpuSeconds > 10 });
+  it('names the files that are too costly for their tier or their record, and what is left to the long tier', () => {
+    const text = summary(steps, {
+      outgrown: steps[0]?.files.slice(3, 4),
+      isTooCostly: ({ cpuSeconds }) => cpuSeconds > 10,
+    });
     expect(sectionOf(text, 'Too costly')?.map((line) => line.split(' ').at(-1))).toEqual([
       'one/file-11',
       'two/file-11',
     ]);
-    expect(sectionOf(text, 'Left to other seeds')).toEqual(['  yarn.test.ts', '  24 tests of files that ran']);
+    expect(sectionOf(text, 'Outgrew')).toEqual(['     3.0     9.0  one/file-3']);
+    expect(sectionOf(text, 'Left to')).toEqual(['  24 tests of files that ran']);
   });
 });

@@ -6,17 +6,17 @@ const costliestMax = 20;
 const detailLinesMax = 12;
 
 export interface SummaryNotes {
-  /** The files that were left to other seeds. */
-  readonly rotatedFiles?: readonly string[];
+  /** Those that cost much more than their record. */
+  readonly outgrown?: readonly TestFile[];
   /** Those that cost more than their tier allows. */
   readonly isTooCostly?: ((file: TestFile) => boolean) | undefined;
 }
 
 /** What everything cost, what did not run, what failed, and last the line that counts: `N passed, N failed`. */
-export function summary(steps: readonly StepOutcome[], { rotatedFiles = [], isTooCostly }: SummaryNotes = {}): string {
+export function summary(steps: readonly StepOutcome[], { outgrown = [], isTooCostly }: SummaryNotes = {}): string {
   const files = steps.flatMap((step) => step.files).toSorted((one, other) => other.cpuSeconds - one.cpuSeconds);
   const cost = ({ path, seconds, cpuSeconds }: TestFile) => timed(cpuSeconds, timed(seconds, path));
-  const rotatedCount = files.reduce((count, file) => count + file.rotatedCount, 0);
+  const variationCount = files.reduce((count, file) => count + file.variationCount, 0);
   const skipped = steps.flatMap((step) => step.skipped);
   const sum = (count: 'passed' | 'failed'): number => steps.reduce((total, step) => total + step[count], 0);
   return [
@@ -29,10 +29,8 @@ export function summary(steps: readonly StepOutcome[], { rotatedFiles = [], isTo
       'Too costly for npm test; make them cheaper, or name them *.system.test.ts',
       files.filter((file) => isTooCostly?.(file)).map(cost),
     ),
-    ...section('Left to other seeds; ORRERY_TEST_ROTATION=off runs them', [
-      ...rotatedFiles,
-      ...(rotatedCount > 0 ? [`${rotatedCount} tests of files that ran`] : []),
-    ]),
+    ...section('Outgrew their recorded costs; make them cheaper, or run .ci/run --record-costs', outgrown.map(cost)),
+    ...section('Left to npm run test:long', variationCount > 0 ? [`${variationCount} tests of files that ran`] : []),
     ...section(`Skipped (${skipped.length})`, byReason(skipped)),
     ...section('Failures', steps.flatMap(({ failures }) => failures).flatMap(failureLines)),
     `${sum('passed')} passed, ${sum('failed')} failed`,

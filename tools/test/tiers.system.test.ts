@@ -6,8 +6,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import { runFixtures } from './jest.fixture.ts';
 import { nodeOnlyEnvironment } from './node-only.ts';
-import { type Plan, planOfTier, shardOf } from './plans.ts';
-import { seedOf } from './seed.ts';
+import { type Plan, planOfFiles, planOfTier } from './plans.ts';
 import { testFiles, tiersOfFile } from './tiers.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'orrery-tiers-'));
@@ -26,40 +25,22 @@ describe('the tiers', () => {
     expect(tiersOfFile(path, text)).toEqual(tiers);
   });
 
-  it('of CI run or rotate every file but the long ones, the long tier runs all, and no step is empty', () => {
+  const stepsOf = (plan: Plan) => plan.flat(2).filter((step) => typeof step !== 'string');
+
+  it('of CI run every file but the long ones, and no step is empty', () => {
     const all = testFiles();
-    const [quick, system, long] = [planOfTier('quick', all), planOfTier('system', all), planOfTier('long', all)];
-    const stepsOf = (...plans: Plan[]) =>
-      plans.flatMap(({ rows }) => rows.flat()).filter((step) => typeof step !== 'string');
-    const filesOf = (...plans: Plan[]) => stepsOf(...plans).flatMap(({ files }) => files);
-    const inCi = new Set([...filesOf(quick, system), ...quick.rotatedFiles, ...system.rotatedFiles]);
+    const steps = stepsOf([...planOfTier('quick', all), ...planOfTier('system', all)]);
+    const inCi = new Set(steps.flatMap(({ files }) => files));
     expect([...inCi].sort()).toEqual(all.filter((path) => !path.includes('.long.')));
-    expect([...new Set(filesOf(long))].sort()).toEqual(all);
-    expect(stepsOf(quick, system, long).filter(({ files }) => files.length === 0)).toEqual([]);
+    expect(steps.filter(({ files }) => files.length === 0)).toEqual([]);
   });
 
-  it("choose their files by the commit's seed where none is given", () => {
-    const script = `import { planOfTier } from './tools/test/plans.ts';
-      import { provideSeed } from './tools/test/seed.ts';
-      import { testFiles } from './tools/test/tiers.ts';
-      const plan = () => JSON.stringify(planOfTier('system', testFiles()));
-      const first = plan();
-      provideSeed();
-      console.log(first === plan());`;
-    const env = { PATH: process.env.PATH };
-    const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', script], { env, encoding: 'utf8' });
-    expect(stdout).toBe('true\n');
-  });
-
-  it.each(['quick', 'system', 'long'] as const)('have shards, which together run each part of %s once', (tier) => {
-    const plan = planOfTier(tier, testFiles());
-    const partsOf = ({ rows }: Plan) =>
-      rows
-        .flat()
-        .flatMap((step) => (typeof step === 'string' ? step : step.files.map((path) => `${step.name} ${path}`)));
-    const shards = [1, 2, 3].map((index) => partsOf(shardOf(plan, index, 3)));
-    expect(shards.flat().sort()).toEqual(partsOf(plan).sort());
-    for (const { length } of shards) expect(Math.abs(length - partsOf(plan).length / 3)).toBeLessThan(1);
+  it('run a file with @alone after the others, with nothing beside it', () => {
+    const [alone, other] = ['alone', 'other'].map((name) => join(directory, `${name}.system.test.ts`));
+    writeFileSync(alone, '/** @alone */');
+    writeFileSync(other, '');
+    for (const plan of [planOfTier('system', [alone, other]), planOfFiles([alone, other], 'long')])
+      expect(plan.at(-1)).toMatchObject([[{ files: [other] }, { files: [alone], workers: 1 }]]);
   });
 
   it.each([
@@ -68,9 +49,7 @@ describe('the tiers', () => {
   ] as const)('divide a file: %s runs its own tests, and says how to rerun them', (tier, command, words) => {
     const { failures, skipped, stdout } = runFixtures('two-tiers', tier);
     const subject = 'tools/test/testdata/two-tiers.fixture.ts';
-    const variables = ['ORRERY_TEST_SEED', 'ORRERY_TEST_ROTATION', 'ORRERY_TEST_ORDER'].filter(
-      (name) => process.env[name],
-    );
+    const variables = ['ORRERY_TEST_SEED', 'ORRERY_TEST_ORDER'].filter((name) => process.env[name]);
     const rerun = `${variables.map((name) => `${name}=${process.env[name]}`).join(' ')} ${command} -- ${subject}`;
     expect(failures).toEqual([
       { subject, rerun, details: words.map((word) => expect.stringContaining(`ran ${word}`)) },
@@ -85,9 +64,11 @@ describe('the tiers', () => {
 
   it.each([
     ['no-such-file', 'no test file matches no-such-file'],
-    ['--shard=99999/99999', '--shard=99999/99999 has no test file; use fewer shards'],
-    ['--shard=5/4', '--shard=5/4 names no shard; the second of four is --shard=2/4'],
-    ['test/node/crun', 'test/node/crun is in another tier; use npm run check -- test/node/crun'],
+    ['--part=api', 'only npm run test:long has parts'],
+    [
+      'test/node/unusual-host',
+      'test/node/unusual-host is in another tier; use npm run check -- test/node/unusual-host',
+    ],
   ])('reject npm test -- %s instead of passing no test', (pattern, message) => {
     const outcome = spawnSync(process.execPath, ['tools/test/main.ts', '--quick', pattern], { encoding: 'utf8' });
     expect(outcome).toMatchObject({ status: 2, stderr: `${message}\n` });
@@ -101,11 +82,9 @@ it('the quick tier finds no other binary of the host, and has an empty home', ()
   expect(readdirSync(env.HOME ?? '')).toEqual([]);
 });
 
-it("a property without a seed gets the run's, which differs between commits", async () => {
+it("a property without a seed gets the run's", async () => {
   const failing = fc.property(fc.nat(), () => false);
   await expect(fc.assert(failing)).rejects.toThrow(`seed: ${process.env.ORRERY_TEST_SEED},`);
-  expect(seedOf('abc')).toBe(1 + (0xba7816bf % 1_000_000));
-  expect(seedOf('abd')).not.toBe(seedOf('abc'));
 });
 
 it.each([

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { repetitions } from '../../../tools/test/rotation.ts';
+import { repetitions } from '../../../tools/test/variations.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { type Exchange, exchange } from '../../support/https-exchange.ts';
 

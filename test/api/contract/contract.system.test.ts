@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
-import { share } from '../../../tools/test/rotation.ts';
+import { share } from '../../../tools/test/variations.ts';
 import { allApis } from '../../support/all-apis.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { Coverage } from './coverage.ts';

@@ -1,6 +1,6 @@
 /** @needs dockerd, docker, podman, rootlesskit, newuidmap, setpriv, socat, tini, pg_ctlcluster, npm */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { share } from '../../../tools/test/rotation.ts';
+import { share } from '../../../tools/test/variations.ts';
 import { suiteTimeoutMs } from '../../seeded/shop-project.ts';
 import { driverImage } from '../docker-engine.ts';
 import { importArguments } from '../driver-image.ts';
@@ -12,7 +12,7 @@ jest.setTimeout(suiteTimeoutMs);
 const variables = ['ORRERY_DRIVER=docker', `ORRERY_DRIVER_IMAGE=${driverImage}`];
 const flags = ['--driver=docker', `--driver-image=${driverImage}`];
 
-describe.each(share(engines, 1, 'engines'))('$name [ordered]', (engine) => {
+describe.each(share(engines, 1))('$name [ordered]', (engine) => {
   const laptop = new Laptop(engine, variables);
   const { described, refusal } = engine;
 
@@ -71,7 +71,7 @@ describe.each(share(engines, 1, 'engines'))('$name [ordered]', (engine) => {
     expect(built).toBe('755\n755');
   });
 
-  it("keeps the data of an ephemeral cluster's lasting fork through a restart [1 in 4]", async () => {
+  it("keeps the data of an ephemeral cluster's lasting fork through a restart [long]", async () => {
     const kept = await laptop.shell(
       `orrery up brief --ephemeral --detach --owner $$ --bus memory "$@" >&2; clusters=~/.local/state/orrery
       kubectl --kubeconfig $clusters/brief/kubeconfig create configmap kept >&2

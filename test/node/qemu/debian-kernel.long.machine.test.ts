@@ -210,7 +210,7 @@ it("passes kube-proxy's packet test in ipvs mode", async () => {
   const report = `${guestFolder}/packets.json`;
   // The Jest that runs this file has bundled the product already.
   await guest.run(`modprobe br_netfilter
-    ORRERY_TEST_BUNDLED=1 ORRERY_TEST_ROTATION=off node --experimental-vm-modules node_modules/jest/bin/jest.js --runInBand \\
+    ORRERY_TEST_BUNDLED=1 ORRERY_TEST_LONG=1 node --experimental-vm-modules node_modules/jest/bin/jest.js --runInBand \\
       --testTimeout=120000 --json --outputFile=${report} --testNamePattern='^ipvs over' apps/kube-proxy/src/modes/packets`);
   const [{ assertionResults }] = JSON.parse(await guest.run(`cat ${report}`)).testResults;
   const passed = assertionResults.filter(({ status }: { status: string }) => status === 'passed');

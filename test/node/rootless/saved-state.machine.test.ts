@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Event, Pod } from '@orrery/api/objects';
 import { writeTar } from '@orrery/runtime/tar';
-import { repetitions, share } from '../../../tools/test/rotation.ts';
+import { repetitions, share } from '../../../tools/test/variations.ts';
 import { eventually } from '../../support/eventually.ts';
 import { kubectlPath } from '../../support/kubectl-versions.ts';
 import { succeeded } from '../../support/orrery-command.ts';
@@ -18,7 +18,7 @@ jest.setTimeout(300_000);
 
 const seed = Number(process.env.ORRERY_TEST_SEED ?? 1);
 const pods = (await podShapes(seed, repetitions(2, 5))).map((shape, at) => ({ name: `pod-${at}`, shape }));
-const modes = share([['--bus=memory'], ['--processes'], ['--bus=memory', '--nodes=2']], 1, 'modes');
+const modes = share([['--bus=memory'], ['--processes'], ['--bus=memory', '--nodes=2']], 1);
 
 /** With the file ~/slow, the next copy takes longer than a probe waits. */
 class SlowDiskMachine extends RootlessMachine {
@@ -150,7 +150,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
       expect(await state()).toEqual(saved);
     });
 
-    it('are no longer frozen or unattended after a save that failed [1 in 3]', async () => {
+    it('are no longer frozen or unattended after a save that failed [long]', async () => {
       const outcome = await machine.shell(
         'touch slow; orrery snapshot save late --volumes --timeout 1s --data "$1" 2>&1 || :',
         machine.data,
@@ -161,7 +161,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
       expect(await state()).toEqual(saved);
     });
 
-    it('are the same in a fork [1 in 3]', async () => {
+    it('are the same in a fork [long]', async () => {
       const { kubeconfig } = JSON.parse(
         succeeded(await machine.orrery('fork', 'copy', '--volumes', '--snapshot=seeded', '--json')),
       );
@@ -169,7 +169,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
       await machine.shell('orrery down copy --remove');
     });
 
-    it('run their init containers again after a reboot, as upstream does [1 in 3]', async () => {
+    it('run their init containers again after a reboot, as upstream does [long]', async () => {
       succeeded(await machine.orrery('down'));
       await machine.up();
       const runs = () =>

@@ -129,7 +129,7 @@ it('resets the cluster to the snapshot, also after a plain restart [1 of crashes
   expect(await stateOf('daemon', 'copy')).toBe(saved);
 });
 
-it('moves to root and back through pipes [1 in 3]', async () => {
+it('moves to root and back through pipes [long]', async () => {
   await machine.handOver('seed.orrery', 'nobody', 'root');
   await machine.as('root', 'cat seed.orrery | orrery up copy --from -');
   expect(await stateOf('root', 'copy')).toBe(saved);

@@ -87,7 +87,7 @@ describe('volumes of real containers [ordered]', () => {
     expect(await machine.inPod('diary-0', 'cat /data/a/b/note')).toBe('part');
   });
 
-  describe('after a restart with --processes [1 in 3]', () => {
+  describe('after a restart with --processes [long]', () => {
     it('leave the machine with their cluster, and return with it', async () => {
       succeeded(await machine.orrery('down'));
       expect(await machine.shell('grep -F "$HOME/" /proc/mounts || true')).toBe('');

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, jest } from '@jest/globals';
-import { share } from '../../../tools/test/rotation.ts';
+import { share } from '../../../tools/test/variations.ts';
 import { isSince, lastRelease, releases } from '../releases.ts';
 import { type Session, until } from '../session.ts';
 import { assertLenientObjects, lenientRelease } from './lenient-objects.ts';
@@ -17,7 +17,7 @@ let session: Session;
 afterEach(() => session.close());
 
 // One test for each release, because the steps share a cluster and the later ones change it.
-it.each([...share(releases.slice(0, -1), 1, 'directories'), lastRelease])(
+it.each([...share(releases.slice(0, -1), 1), lastRelease])(
   'starts the data directory of release %s, with all that it stored',
   async (release) => {
     session = openSample(release);

@@ -1,7 +1,4 @@
-/**
- * @needs dockerd, docker, setpriv, socat, tini
- * @rotates stored formats, 25 CPU-seconds
- */
+/** @needs dockerd, docker, setpriv, socat, tini */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, jest } from '@jest/globals';

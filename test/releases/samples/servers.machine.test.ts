@@ -1,7 +1,4 @@
-/**
- * @needs go, mkfs.ext4, losetup, perl
- * @rotates stored formats, 25 CPU-seconds
- */
+/** @needs go, mkfs.ext4, losetup, perl */
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { HostNetwork } from '../../hosts/harness/host-network.ts';
 import { succeeded } from '../../support/orrery-command.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type Fault, matrixGaps, type SweepRow, sweep, sweepCells, sweepMatrix, sweepPage } from '@orrery/chaos';
 import { startCluster, type TestClusterOptions } from '@orrery/testing';
 import * as fc from 'fast-check';
-import { repetitions } from '../../../tools/test/rotation.ts';
+import { repetitions } from '../../../tools/test/variations.ts';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
 import { forgetsAfterRestart, neverRetries, replaced, sabotaged } from './sabotage.ts';
 

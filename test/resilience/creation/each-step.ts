@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { share } from '../../../tools/test/rotation.ts';
+import { isLong } from '../../../tools/test/variations.ts';
 import { type Outcome, repository, succeeded } from '../../support/orrery-command.ts';
 import type { TestMachine } from '../../support/test-machine.ts';
 
@@ -31,7 +31,9 @@ export async function failuresAtSteps({ machine, args, check, remove, power }: W
   await remove();
   const steps = stepsOf(whole).map((_, index) => index + 1);
   const failures = steps.length > 3 ? [] : ['the hook has seen hardly any step'];
-  for (const at of share(steps, 1, args[0])) {
+  // CI tries the step in the middle, at which most is half done.
+  const tried = isLong() ? steps : [Math.ceil(steps.length / 2)];
+  for (const at of tried) {
     const crashed = await hooked(`CRASH_AT=${at}`, `CRASH_DISK=${power?.disk ?? ''}`);
     const step = stepsOf(crashed)[at - 1];
     try {
@@ -46,6 +48,6 @@ export async function failuresAtSteps({ machine, args, check, remove, power }: W
       throw new Error([...failures, `${step}: the cluster was not removed: ${cause}`].join('\n'));
     });
   }
-  process.stderr.write(`orrery ${args[0]}: ${share(steps, 1, args[0]).length} of ${steps.length} steps\n`);
+  process.stderr.write(`orrery ${args[0]}: ${tried.length} of ${steps.length} steps\n`);
   return failures;
 }

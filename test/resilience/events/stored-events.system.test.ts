@@ -8,7 +8,7 @@ const seed = campaignSeed();
 
 it.each([
   ['ha', ''],
-  ['single', ' [1 in 3]'],
+  ['single', ' [long]'],
 ] as const)(
   'on the %s topology, every acknowledged event is delivered after all disks were full, and one more fault%s',
   async (topology, _) => {

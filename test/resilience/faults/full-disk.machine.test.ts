@@ -1,7 +1,4 @@
-/**
- * @rotates cluster campaigns, 60 CPU-seconds
- * @ordered
- */
+/** @ordered */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

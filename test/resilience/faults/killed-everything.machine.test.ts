@@ -1,7 +1,6 @@
-/** @rotates cluster campaigns, 30 CPU-seconds */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
-import { repetitions } from '../../../tools/test/rotation.ts';
+import { repetitions } from '../../../tools/test/variations.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ProcessCluster } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';

@@ -69,7 +69,7 @@ describe('orrery backup and orrery restore [ordered]', () => {
     30_000,
   );
 
-  it('bring a lost cluster back on three machines, for the same clients and with its encrypted Secrets [1 in 3]', async () => {
+  it('bring a lost cluster back on three machines, for the same clients and with its encrypted Secrets [long]', async () => {
     await user.orrery('down', 'first');
     expect(await refusal('up', 'first', '--topology=ha')).toContain('was made without --topology ha');
     await user.orrery('down', 'first', '--remove');

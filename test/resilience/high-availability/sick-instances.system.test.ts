@@ -137,7 +137,7 @@ it('a lost quorum is named, with who is missing', async () => {
   succeeded(await orrery('start storage-1'));
 });
 
-it('a frozen launcher is named [1 in 4]', async () => {
+it('a frozen launcher is named [long]', async () => {
   await whileFrozen(processIds['load-balancer'], async () => {
     for (const outcome of await Promise.all([orrery('why'), orrery('status')]))
       expect(outcome).toMatchObject({

@@ -1,4 +1,4 @@
-import { repetitions } from '../../../tools/test/rotation.ts';
+import { repetitions } from '../../../tools/test/variations.ts';
 import { inTestClusters } from './random-sequences.ts';
 import { restoresAsForks } from './restore-as-fork.ts';
 import { seeds } from './steps.ts';

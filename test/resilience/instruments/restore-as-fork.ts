@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { SeededRandom } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { share } from '../../../tools/test/rotation.ts';
+import { share } from '../../../tools/test/variations.ts';
 import { closingAfterEach } from '../../support/closing-after-each.ts';
 import { execInPod } from '../../support/exec-in-pod.ts';
 
@@ -74,7 +74,7 @@ export function restoresAsForks(seeds: readonly number[]): void {
         sleeper: { phase: 'Succeeded', restartCount: 0 },
         plain: { restartCount: 0 },
       });
-      for (const [detour, take] of share(Object.entries(detours), 2, 'detours')) {
+      for (const [detour, take] of share(Object.entries(detours), 2)) {
         await take(cluster);
         await cluster.restore(snapshot);
         expect({ detour, future: await futureOf(cluster) }).toEqual({ detour, future: expected });

@@ -1,5 +1,5 @@
 /**
- * The same Nest modules on Nest's own NATS transport and on the installed package. `ORRERY_TEST_ROTATION=off` runs every version and mode.
+ * The same Nest modules on Nest's own NATS transport and on the installed package. The long tier runs every version and mode.
  * @needs nats-server
  */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { NatsServer } from '@orrery/bus';
 import { MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import { UserProject } from '../../../tools/pack/user-project.ts';
 import { builtOnce } from '../../../tools/test/built-once.ts';
-import { share } from '../../../tools/test/rotation.ts';
+import { share } from '../../../tools/test/variations.ts';
 import { eventually } from '../../support/eventually.ts';
 import { cases } from './cases.fixture.ts';
 
@@ -83,7 +83,7 @@ describe.each(versions)('Nest %s [1 of versions]', (version, ofMicroservices, cl
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  describe.each(share(['--processes', '--bus=memory'], 1, 'modes'))('and Orrery with %s', (mode) => {
+  describe.each(share(['--processes', '--bus=memory'], 1))('and Orrery with %s', (mode) => {
     let actual: Results;
     let status: string;
 

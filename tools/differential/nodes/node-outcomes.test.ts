@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { share } from '../../test/rotation.ts';
+import { share } from '../../test/variations.ts';
 import { readRecord } from '../controllers/record.ts';
 import { verdictOf } from './compare/verdict.ts';
 import { recorded } from './recorded.ts';
@@ -26,7 +26,7 @@ const constant = [
 
 /** So many of the constant scenarios, and so many of all. */
 function batches(constantCount: number, otherCount: number): [number, Scenario[]][] {
-  const chosen = new Set([...share(constant, constantCount, 'constant'), ...share(all, otherCount, 'nodes')]);
+  const chosen = new Set([...share(constant, constantCount), ...share(all, otherCount)]);
   return [...Map.groupBy(chosen, (_, index) => Math.floor(index / batchSize))];
 }
 

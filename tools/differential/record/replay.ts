@@ -1,4 +1,4 @@
-import { share } from '../../test/rotation.ts';
+import { share } from '../../test/variations.ts';
 import { causesText } from '../compare/causes.ts';
 import { differingAspects } from '../compare/comparison.ts';
 import { runScripts } from '../run/run-scripts.ts';
@@ -26,7 +26,7 @@ export async function replay(
   const verdicts = new Map<string, Verdict>();
   const unfinished: string[] = [];
   const all = suite.scripts(recordedRun.scale);
-  const scripts = share(all, Math.ceil(all.length / sharesCount), suite.name);
+  const scripts = share(all, Math.ceil(all.length / sharesCount));
   const leftOut = all.filter((script) => !scripts.includes(script)).map(({ name }) => `${suite.name}/${name}: `);
   const recorded = [...record.verdicts.keys()].filter((name) => !leftOut.some((prefix) => name.startsWith(prefix)));
 

@@ -46,7 +46,7 @@ describe('the API over the bus', () => {
   afterEach(() => face.stop());
 
   it(
-    'lists 200 MB of objects, and needs little memory beside the objects themselves [1 in 3]',
+    'lists 200 MB of objects, and needs little memory beside the objects themselves [long]',
     async () => {
       const item = Buffer.from(JSON.stringify({ metadata: { name: 'a' }, data: { text: 'x'.repeat(megabyte) } }));
       const held: number[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { repetitions } from '../../../../tools/test/rotation.ts';
+import { repetitions } from '../../../../tools/test/variations.ts';
 import { SAFETY_MS } from '../storage/storage-scenario.ts';
 import type { SeedReport } from './seed-report.ts';
 import { runCampaign } from './seed-workers.driver.ts';
@@ -19,7 +19,7 @@ async function lived(seeds: readonly number[], safetyMs: number): Promise<SeedRe
 
 describe('the simulated storage cluster', () => {
   it(
-    'lives the same history with the same seed, and another one with another [1 in 3]',
+    'lives the same history with the same seed, and another one with another [long]',
     async () => {
       const [one, again, other] = [await lived([7], 60_000), await lived([7], 60_000), await lived([8], 60_000)];
       expect(one[0]?.violation).toBeUndefined();

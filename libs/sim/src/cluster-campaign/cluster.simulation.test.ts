@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { repetitions, share } from '../../../../tools/test/rotation.ts';
+import { repetitions, share } from '../../../../tools/test/variations.ts';
 import { clusterMutations } from '../mutations/cluster-mutations.ts';
 import type { ClusterCampaign } from './cluster-order.ts';
 import { findPlantedBugs } from './find-planted-bugs.ts';

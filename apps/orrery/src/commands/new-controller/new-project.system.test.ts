@@ -43,7 +43,7 @@ it('passes its test', async () => {
   expect(await run('npm', 'test')).toContain('1 passed');
 });
 
-it('shows why its test fails [1 in 4]', async () => {
+it('shows why its test fails [long]', async () => {
   const test = readFileSync(join(project, 'src/reconciler.test.ts'), 'utf8');
   mkdirSync(join(project, 'src/failing'));
   writeFileSync(

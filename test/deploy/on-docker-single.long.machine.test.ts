@@ -1,0 +1,48 @@
+/**
+ * @needs dockerd, kubectl
+ * @ordered
+ */
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { TestMachine } from '../support/test-machine.ts';
+import { DeployedCluster } from './deployed-cluster.ts';
+import { DockerHost } from './docker-host.ts';
+
+jest.setTimeout(600_000);
+
+let machine: TestMachine;
+let cluster: DeployedCluster;
+let host: DockerHost;
+
+beforeAll(async () => {
+  machine = new TestMachine();
+  cluster = new DeployedCluster(machine);
+  host = new DockerHost(machine);
+  await machine.start();
+  await cluster.prepare();
+  await Promise.all([host.start(), cluster.buildImages()]);
+  await host.run(cluster);
+});
+
+afterAll(async () => {
+  await host.stop();
+  await machine.remove();
+});
+
+it('runs the example with each service in a container of its own, also after storage is killed', async () => {
+  cluster.address = host.addressOf('apiserver-1');
+  await cluster.applyExample();
+  expect(await cluster.scaleExample(3)).toBe(3);
+  await host.docker('restart', '--time=0', host.containers.get('storage-1')?.getId() ?? 'storage-1');
+  expect(await cluster.scaleExample(4)).toBe(4);
+});
+
+it('takes faults in its containers', async () => {
+  const chaos = (...words: string[]) => cluster.chaos(host.addressOf('nats-1'), ...words);
+  expect(await chaos('list')).toEqual({ faults: [], silent: [] });
+  const { verdict, rounds } = await chaos('run', 'api-errors');
+  expect([verdict, rounds[0].strikes > 0]).toEqual(['Passed', true]);
+  const scheduler = host.containers.get('scheduler-1')?.getId() ?? '';
+  await host.docker('update', '--restart=no', scheduler);
+  await chaos('inject', 'kill', 'service=scheduler');
+  expect(await host.docker('wait', scheduler)).toBe('137');
+});
