@@ -22,7 +22,8 @@ export async function testCluster({ values, terminal }: Call): Promise<void> {
   const cluster = chosenCluster(values);
   if (!(await isRunning(cluster.adminSocket)))
     throw new NotRunningError(`no cluster is running in ${cluster.root}; orrery up starts it`);
-  const { joined, spec, port } = lastOptions(cluster) ?? {};
+  const options = lastOptions(cluster);
+  const { joined, spec } = options ?? {};
   if (joined) throw new UsageError('this host is a worker; run orrery doctor --cluster on a server');
   const timers = new SystemTimers();
   const api = new HttpApiClient(readKubeconfigFile(cluster.kubeconfig), timers, { environment: {} });
@@ -44,8 +45,7 @@ export async function testCluster({ values, terminal }: Call): Promise<void> {
       results.push(...(await runAndRemove(test, chosen).finally(() => terminal.progress(''))));
     }
     const nodeIps = nodes.flatMap(internalIps).filter((ip) => /^[\d.]+$/.test(ip));
-    const ports = { api: port, servers: spec?.nodeIps && (spec.serverPorts ?? 'random') };
-    const report = clusterReport(results, { podCidr: clusterCidr, nodeIps, ports });
+    const report = clusterReport(results, { podCidr: clusterCidr, nodeIps, options });
     terminal.result(report, ...reportLines(report, terminal.paint));
     if (!report.ok) process.exitCode = 1;
   } finally {

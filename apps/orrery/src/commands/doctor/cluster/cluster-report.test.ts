@@ -1,5 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { Node } from '@orrery/api/objects';
+import { type ClusterSpec, withDefaults } from '@orrery/cluster/basics';
+import { optionsOfSpec } from '../../../options/up-options.ts';
 import { type CheckResult, failed, passed, type Step, steps } from './check-result.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { clusterReport, reportLines } from './cluster-report.ts';
@@ -11,8 +13,9 @@ const node = (name: string, status: string, containerRuntimeVersion = 'orrery://
   }) as Node;
 const allPassed = (Object.keys(steps) as Step[]).map((step) => passed({ step }));
 
-function reported(results: readonly CheckResult[]) {
-  const report = clusterReport(results, { podCidr: '10.244.0.0/16', nodeIps: ['192.0.2.1', '192.0.2.2'] });
+function reported(results: readonly CheckResult[], spec: ClusterSpec = {}) {
+  const options = withDefaults(optionsOfSpec({ containers: 'runc', nodeIps: ['192.0.2.1'], ...spec }));
+  const report = clusterReport(results, { podCidr: '10.244.0.0/16', nodeIps: ['192.0.2.1', '192.0.2.2'], options });
   return { ...report, text: reportLines(report, (_, text) => text).join('\n') };
 }
 
@@ -46,4 +49,13 @@ it('names the pair, the step, and one cure for each cause', () => {
   expect(text).not.toContain(steps.dns);
   expect(text).toContain('for source in 192.0.2.1 192.0.2.2; do firewall-cmd');
   expect(text).toContain('mtu 1280');
+});
+
+it.each([
+  [undefined, '6460:6499'],
+  ['7000-7039', '7000:7039'],
+  ['random', '32768:60999'],
+])('with --server-ports %s, a cure opens the ports %s', (serverPorts, range) => {
+  const { text } = reported([failed({ step: 'dns' }, 'input-blocked', 'timed out')], { serverPorts });
+  expect(text).toContain(`ufw allow proto udp from $source to any port 4789,${range};`);
 });

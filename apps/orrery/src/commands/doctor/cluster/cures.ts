@@ -1,4 +1,5 @@
 import { type ChosenPorts, firewalldRules, firewallRules } from '../../../host/firewall-rules.ts';
+import type { UpOptions } from '../../../options/up-options.ts';
 import type { Cause, CheckResult } from './check-result.ts';
 import { testImage } from './test-objects.ts';
 
@@ -7,7 +8,8 @@ export interface ClusterAddresses {
   readonly podCidr: string;
   /** Of all nodes. */
   readonly nodeIps: readonly string[];
-  readonly ports?: ChosenPorts;
+  /** As the launcher runs them, with their defaults. */
+  readonly options?: UpOptions | undefined;
 }
 
 /** A likely cause, with fixes that are alternatives. */
@@ -36,8 +38,9 @@ const restart = 'orrery down, and the orrery up or orrery join that started it';
 
 function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit<Cure, 'cause'>> {
   const firewall = firewallFixes(addresses);
-  const { podCidr, nodeIps, ports } = addresses;
-  const firewalldFix = ports?.servers ? firewallRules(podCidr, nodeIps, ports).firewalld : firewalldRules(ports);
+  const { podCidr, nodeIps, options } = addresses;
+  const ports = portsOf(options);
+  const firewalldFix = ports.servers ? firewallRules(podCidr, nodeIps, ports).firewalld : firewalldRules(ports);
   return {
     'objects-rejected': {
       explanation: 'The API server is unavailable, or admission rejects the test objects.',
@@ -115,8 +118,13 @@ function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit
   };
 }
 
-function firewallFixes({ podCidr, nodeIps, ports }: ClusterAddresses): Fix[] {
-  const { firewalld, ufw, iptables } = firewallRules(podCidr, nodeIps, ports);
+/** A launcher of release 0.5.0 records no range where its ports are random. */
+function portsOf(options: UpOptions | undefined): ChosenPorts {
+  return { api: options?.port, servers: options?.nodeIps && (options.serverPorts ?? 'random') };
+}
+
+function firewallFixes({ podCidr, nodeIps, options }: ClusterAddresses): Fix[] {
+  const { firewalld, ufw, iptables } = firewallRules(podCidr, nodeIps, portsOf(options));
   return [
     { text: "with firewalld, on each host; Orrery's rules return within 30 seconds of the reload", command: firewalld },
     { text: 'with ufw, on each host', command: ufw },
