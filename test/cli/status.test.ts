@@ -1,9 +1,12 @@
 /** @needs nats-server */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, request } from 'node:http';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap, ValidatingWebhookConfiguration } from '@orrery/api/objects';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
+import { clusterLayout } from '@orrery/cluster/basics';
 import { SystemTimers } from '@orrery/runtime';
 import { freePort } from '@orrery/testing';
 import { eventually } from '../support/eventually.ts';
@@ -43,6 +46,31 @@ describe('orrery status', () => {
     for (const operation of [['advance', '1m'], ['pause'], ['resume']]) {
       succeeded(await cluster.orrery('time', ...operation));
       succeeded(await cluster.orrery('status', '--check'));
+    }
+  });
+
+  it('fails the check if the request for the event streams gets no response', async () => {
+    const { adminSocket } = clusterLayout(cluster.data);
+    const socketPath = join(adminSocket, '../moved');
+    renameSync(adminSocket, socketPath);
+    const proxy = createServer((incoming, outgoing) => {
+      const { method, url: path, headers } = incoming;
+      if (path?.startsWith('/event-survey')) return void outgoing.destroy();
+      const onward = request({ socketPath, method, path, headers, agent: false }, (response) =>
+        response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers)),
+      );
+      incoming.pipe(onward);
+    });
+    try {
+      await once(proxy.listen(adminSocket), 'listening');
+      expect(await cluster.orrery('status', '--check')).toMatchObject({
+        exitCode: 1,
+        stderr: expect.stringMatching(/Events were not checked.*not healthy: the event streams; --all=false/s),
+      });
+      succeeded(await cluster.orrery('status', '--check', '--all=false'));
+    } finally {
+      await once(proxy.close(), 'close');
+      renameSync(socketPath, adminSocket);
     }
   });
 

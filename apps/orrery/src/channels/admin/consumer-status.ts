@@ -8,6 +8,8 @@ export interface ConsumerStatus {
   readonly problems: readonly string[];
   /** Those of the sentences that name a stream that cannot be read. */
   readonly unreadable: readonly string[];
+  /** The launcher has not reported, so no stream is known to be readable. */
+  readonly isBlind?: true;
 }
 
 /** The consumers of the users' events. Asks twice if a stream is unreadable. Never rejects. */
@@ -21,6 +23,7 @@ export async function consumerStatus(adminSocket: string, timeoutMs: Millisecond
     const ofConsumers = consumers.flatMap(({ problems }) => problems.map((text) => plain(text)));
     return { consumers, problems: [...unreadable, ...ofConsumers], unreadable };
   } catch (error) {
-    return { consumers: [], problems: [`Events were not checked: ${errorMessage(error)}.`], unreadable: [] };
+    const problems = [`Events were not checked: ${errorMessage(error)}.`];
+    return { consumers: [], problems, unreadable: [], isBlind: true };
   }
 }

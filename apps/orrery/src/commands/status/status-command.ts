@@ -44,7 +44,7 @@ export const statusCommand = onRunningCluster({
     const warnOfServices = async () => {
       for (const line of (await checked).warnings) terminal.warn(line);
     };
-    const [reported, { consumers, problems, unreadable }, surveyed] = await Promise.all([
+    const [reported, { consumers, problems, unreadable, isBlind }, surveyed] = await Promise.all([
       askAdmin(adminSocket, ['status'], responseTimeoutMs).catch(async (error: unknown) => {
         if (error instanceof AdminTimeoutError) await warnOfServices();
         throw error;
@@ -79,7 +79,8 @@ export const statusCommand = onRunningCluster({
     const hasOwnNats = units.some(({ service }) => service === 'nats');
     const failsAnyway = !hasServices || usual.some(({ healthy }) => !healthy) || (hasOwnNats && unreadable.length > 0);
     if (coversAll) unhealthy.push(...(await checked).names);
-    if (unreadable.length > 0 && (coversAll || hasOwnNats)) unhealthy.push('the event streams');
+    const isUnchecked = isBlind && coversAll && hasServices;
+    if (isUnchecked || (unreadable.length > 0 && (coversAll || hasOwnNats))) unhealthy.push('the event streams');
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy, failsAnyway);
   },
 });
