@@ -37,6 +37,15 @@ describe('the command line', () => {
     });
   });
 
+  it.each([
+    [[], undefined],
+    [['--strict=false'], false],
+    [['--strict=false', '--strict'], true],
+    [['--strict', '--strict=false'], false],
+  ])('lets the last of %j decide a switch that is on by default', (flags, strict) => {
+    expect(parseCommandLine(['explore', ...flags, '--', 'manager'], commands).values).toMatchObject({ strict });
+  });
+
   it('takes what an API server is to serve, admit and write down', () => {
     const args = ['--runtime-config', 'api/beta=true,v1=true', '--enable-admission-plugins', 'AlwaysPullImages'];
     expect(understood(['up', ...args, '--audit-policy', 'policy.yaml'])).toMatchObject({

@@ -84,10 +84,10 @@ function parse(args: readonly string[], flags: Flags, { name, flags: own }: Comm
     // `parseArgs` takes no value for a switch.
     const stated = skim(args, flags)
       .tokens.filter((token) => token.kind === 'option')
-      .filter(({ name, value }) => flags[name]?.isOnByDefault && (value === 'true' || value === 'false'));
+      .filter(({ name, value = 'true' }) => flags[name]?.isOnByDefault && (value === 'true' || value === 'false'));
     const rest = args.filter((_, at) => !stated.some(({ index }) => index === at));
     const { values } = parseArgs({ args: rest, options: optionsOf(flags), allowPositionals: true });
-    return { ...values, ...Object.fromEntries(stated.map(({ name, value }) => [name, value === 'true'])) };
+    return { ...values, ...Object.fromEntries(stated.map(({ name, value }) => [name, value !== 'false'])) };
   } catch (cause) {
     const reason = (cause as Error).message.replace(/\. To specify a positional.*|\.$/s, '');
     const unknown = Object.keys(skim(args, flags).values).find((flag) => flag.length > 1 && !(flag in flags));
