@@ -1,8 +1,9 @@
 import { expect, it } from '@jest/globals';
-import { type ClusterSpec, specHeader, withDefaults } from '@orrery/cluster/basics';
+import { type ClusterSpec, specHeader, withDefaults, withoutDefaults } from '@orrery/cluster/basics';
+import { offerOf, sharedSpecOf } from '../launcher/servers/shared-spec.ts';
 import { optionsOfSpec } from '../options/up-options.ts';
 import type { ClusterRecord } from './cluster-record.ts';
-import { backedUpOptions, keptSpec, withKept } from './earlier-defaults.ts';
+import { backedUpOptions, joinedSpec, keptSpec, withKept } from './earlier-defaults.ts';
 import { marking } from './stored-spec.driver.ts';
 
 const kubernetesVersion = '1.35';
@@ -62,4 +63,21 @@ it('only a released backup gets the earlier defaults', () => {
     expect(backedUpOptions(backup).spec).toMatchObject({ ...real, hostPaths: 'host', featureGates: gates });
   const current = { ...options, spec: { ...specHeader, ...real } };
   expect(backedUpOptions(current)).toEqual(current);
+});
+
+it('a server that joins a released cluster gets the earlier defaults', () => {
+  const joined = { ...joinedSpec(sharedSpecOf(hosts).spec, ['192.0.2.2']), ...real, nodeIps: ['192.0.2.2'] };
+  expect(withDefaults(joined)).toMatchObject(keptSpec(released(hosts)));
+});
+
+it('a server that joins a new cluster is told its defaults, and gets no earlier one', () => {
+  const { spec, warnings } = offerOf(withoutDefaults(withDefaults(hosts)));
+  expect(warnings).toEqual([]);
+  expect(spec).toMatchObject({
+    hostPaths: 'node',
+    podTraffic: 'tunneled',
+    serverPorts: '6460-6499',
+    announceWithoutQuorum: true,
+  });
+  expect(joinedSpec(spec, ['192.0.2.2'])).toEqual(spec);
 });

@@ -49,3 +49,8 @@ export function backedUpOptions(options: StoredOptions): StoredOptions {
   if (spec.apiVersion === specHeader.apiVersion) return options;
   return { ...options, spec: withKept(spec, earlierDefaults(options)) };
 }
+
+/** What a new server takes over from the cluster's. Only those before 0.6.0 offer a specification that leaves these fields open. */
+export function joinedSpec(offered: ClusterSpec, nodeIps: readonly string[]): ClusterSpec {
+  return withKept(offered, earlierDefaults({ ...offered, containers: 'runc', nodeIps }));
+}

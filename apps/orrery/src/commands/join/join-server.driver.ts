@@ -16,6 +16,7 @@ import { hostApiPort } from '../../channels/hosts/host-ports.ts';
 import { remoteLauncher } from '../../channels/hosts/other-host.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/option-values.ts';
+import { joinedSpec } from '../../data-directory/earlier-defaults.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { ownServer } from '../../data-directory/server-list.ts';
@@ -75,7 +76,7 @@ export async function enrollServer(
   checkCopiedSpec(spec);
   const { keys, note } = await withPortsOpen(address, spec.port, () => untilGranted(() => ask(false), terminal));
   await storeSharedKeys(new FileDisk(root), keys);
-  const copied = await withReloadedFiles(root, { spec, paths }, terminal);
+  const copied = await withReloadedFiles(root, { spec: joinedSpec(spec, nodeIps), paths }, terminal);
   await writeOwnConfig(root, { ...copied, ...withAbsolutePaths(own, '.'), nodeIps, nodeNames: [node] });
   await updateRecord(root, { ...marking(spec.kubernetesVersion), server: note });
 }

@@ -12,7 +12,7 @@ import { admissionProblem, changeUnderWay, natsProblem, withApplicant } from './
 import { natsNameOf } from './server-placement.ts';
 import type { Admission, AdmissionRequest } from './server-requests.ts';
 import type { ServerRoster } from './server-roster.ts';
-import { sharedSpecOf } from './shared-spec.ts';
+import { offerOf } from './shared-spec.ts';
 
 export interface AdmittingServer {
   readonly network: ClusterNetwork;
@@ -31,7 +31,7 @@ export async function admitServer(
   await checkToken(roster, String(request.token));
   checkNodeName(request.node);
   rejectIf(nodeAddressProblem([request.address], { ...server.network, ipv6: undefined }));
-  const offer = sharedSpecOf(server.spec);
+  const offer = offerOf(server.spec);
   const ownName = ownServer(roster.note)?.node ?? '';
   rejectIf(natsProblem((await server.processes.run('nats-server', ['--version'])).stdout, ownName));
   const checked = await roster.read();

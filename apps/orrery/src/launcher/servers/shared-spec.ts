@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { type ClusterSpec, fitToMode, services } from '@orrery/cluster';
-import { fieldEntries, mapFields, withoutRedundant } from '@orrery/cluster/basics';
+import { fieldEntries, mapFields, withDefaults, withoutRedundant } from '@orrery/cluster/basics';
 import { selfContained, withContents } from '@orrery/cluster/user-files';
 import type { Admission } from './server-requests.ts';
 
@@ -10,6 +10,11 @@ export type SharedSpec = Pick<Admission, 'spec' | 'paths' | 'warnings'>;
 /** Throws `UsageError`. */
 export function sharedSpecOf(own: ClusterSpec): SharedSpec {
   return { ...fitToMode('server', withoutOwnInstances(selfContained(own, '.'))), paths: reloadedPathsOf(own) };
+}
+
+/** For a joining server. It states the defaults too, because that host may have a release with other ones. Throws `UsageError`. */
+export function offerOf(own: ClusterSpec): SharedSpec {
+  return sharedSpecOf(withDefaults(own));
 }
 
 /** For `orrery status`, a digest of each field. The function reads the files that the API server reloads anew at each call. */
