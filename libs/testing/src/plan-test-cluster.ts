@@ -1,5 +1,12 @@
 import type { EtcdConfig } from '@orrery/apiserver';
-import { type ClusterCertificates, clusterLayout, planCluster, type ServicePlan, shapeOf } from '@orrery/cluster';
+import {
+  type ClusterCertificates,
+  clusterLayout,
+  defaultsOf,
+  planCluster,
+  type ServicePlan,
+  shapeOf,
+} from '@orrery/cluster';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 import { testRetention } from './test-recording.ts';
 import { testSpecOf } from './test-spec.driver.ts';
@@ -21,7 +28,8 @@ export function planTestCluster(
   { nodes, certificates, apiPorts, etcd, root }: TestClusterFacts,
 ): ServicePlan[] {
   const { apiServers = 1, addOns, volumeProvisioner } = options;
-  const specified = shapeOf({ ...testSpecOf(options), containers: root === undefined ? 'simulated' : 'runc' });
+  const containers = root === undefined ? 'simulated' : 'runc';
+  const specified = shapeOf({ ...testSpecOf(options), containers, hostPaths: defaultsOf({ containers }).hostPaths });
   const hasLogCollector = options.logCollector || options.services?.includes('log-collector');
   const shape = {
     ...specified,
