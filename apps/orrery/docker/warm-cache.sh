@@ -3,7 +3,7 @@
 set -eu
 cd "$(mktemp -d)"
 export HOME="$PWD"
-orrery up --containers simulated --bus nats --control-api on --timeout 2m >/dev/null
+orrery up --containers simulated --bus nats --timeout 2m >/dev/null
 orrery down >/dev/null
 rm -rf "$PWD"
 
