@@ -62,7 +62,8 @@ export async function runWorker(root: string, spec: ClusterSpec, helper: HelperP
     .catch((error: unknown) => host.logger.error('API servers not watched', { error }));
   await warnOfSkew(servers.url, stored, facts, host);
   const logCollector = logShippingOf(spec, facts);
-  const hostPaths = keptSpec(readRecord(root)).hostPaths ?? facts.hostPaths ?? 'node';
+  // Only servers of 0.5.0 leave it open, and their cluster keeps the host's files through its upgrade.
+  const hostPaths = keptSpec(readRecord(root)).hostPaths ?? facts.hostPaths ?? 'host';
   const prepare = async ({ credentials, addresses }: typeof identity) => {
     await disk.writeFile(servicesKubeconfig, kubeconfigOf({ ...credentials, server: servers.url }));
     return planNode({ ...facts, hostPaths }, credentials, addresses, layout, logCollector);

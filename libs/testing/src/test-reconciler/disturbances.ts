@@ -59,8 +59,10 @@ export class Disturbances {
 
   /** An operator may protect its objects with a webhook instead of repairing them. */
   private noteDenial(error: unknown): void {
-    if (!(error instanceof ApiError) || (error.status.code ?? 500) >= 500) throw error;
-    this.trial.record.note('test', `that is denied: ${error.message}`);
+    const code = error instanceof ApiError ? (error.status.code ?? 500) : 500;
+    // A missing or changed object denies nothing: that fault has not struck.
+    if (code >= 500 || code === 404 || code === 409) throw error;
+    this.trial.record.note('test', `that is denied: ${(error as ApiError).message}`);
   }
 
   /** What the controller has created and should repair. */

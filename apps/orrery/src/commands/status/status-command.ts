@@ -30,7 +30,7 @@ export const statusCommand = onRunningCluster({
     all: {
       isOnByDefault: true,
       about:
-        "--check covers all that status warns of (default)\nwith --all=false, only the rows of the table, without a single server's workers",
+        "--check also covers workers, webhooks, clocks, failing work and event streams (default)\nwith --all=false, only the rows of the table, without a single server's workers",
     },
   },
   run: async ({ values, operands, terminal }) => {
