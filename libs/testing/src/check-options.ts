@@ -47,7 +47,7 @@ function clusterRules(): OptionRules<TestClusterOptions> {
     moreServices: rule.array(rule.any),
     addOns: rule.boolean,
     volumeProvisioner: rule.boolean,
-    simulatedBackends: rule.oneOf(['healthy', 'unreachable']),
+    simulatedBackends: rule.oneOf(['auto', 'healthy', 'unreachable']),
     run: rule.record("like { 'controller:latest': 'bin/manager' }", aCommand),
     runEnv: rule.record("like { GOCOVERDIR: 'coverage' }", rule.string),
     runStrict: rule.boolean,

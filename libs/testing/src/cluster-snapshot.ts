@@ -27,7 +27,7 @@ export class ClusterSnapshot {
     const dump = readUnpackedDump(path);
     const { snapshot } = planImport(dump.sources, options, dump);
     const [version, featureGates] = [snapshot.kubernetesVersion, options?.featureGates];
-    return new ClusterSnapshot(snapshot, { simulatedBackends: 'healthy', version, featureGates });
+    return new ClusterSnapshot(snapshot, { simulatedBackends: 'auto', version, featureGates });
   }
 
   /** The content of a snapshot file, without `options`. Secrets are in plain text. */

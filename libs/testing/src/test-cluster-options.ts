@@ -49,15 +49,15 @@ export interface TestClusterOptions {
   /** Services of your own, beside Orrery's: each describes itself as they do. Default: none. */
   readonly moreServices?: readonly AnyService[];
   /**
-   * What `orrery up` has for whole applications: the default StorageClass, addresses for load balancers and Ingresses, healthy `simulatedBackends`, and
+   * What `orrery up` has for whole applications: the default StorageClass, addresses for load balancers and Ingresses, stubs for `simulatedBackends`, and
    * placeholders for Secrets that simulated pods would create. Default no.
    */
   readonly addOns?: boolean;
   /** The cluster has the default StorageClass, and its claims get (empty) volumes. Default: only with `addOns`. */
   readonly volumeProvisioner?: boolean;
   /**
-   * Webhooks and APIServices whose pods are simulated. `healthy`: they allow everything and serve no resources. `unreachable`: calls fail. Default
-   * `unreachable`, with `addOns` `healthy`.
+   * Webhooks and APIServices whose pods are simulated. `healthy`: they allow everything and serve no resources. `unreachable`: calls fail. `auto`: only
+   * calls to admission webhooks fail, unless their pods are allowed to be simulated. Default `unreachable`, with `addOns` `auto`.
    */
   readonly simulatedBackends?: SimulatedBackendMode;
   /**

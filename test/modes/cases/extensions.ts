@@ -68,8 +68,17 @@ export const extensions: Cases = {
     await namespace.untilAll(ConfigMap, (all) => all.every(({ metadata }) => metadata.name !== 'string'));
   },
 
-  async 'a webhook in a simulated pod allows everything, with a warning'(namespace) {
+  async 'a webhook in a simulated pod fails, and says how to allow it'(namespace) {
     await installWebhook(namespace, {});
+    await eventually('the webhook is called', async () => (await createSecret(namespace)).code !== 201);
+    expect(await createSecret(namespace)).toMatchObject({
+      code: 500,
+      text: expect.stringContaining('simulation.orrery.dev/backend=healthy'),
+    });
+  },
+
+  async 'a webhook in a simulated pod that is marked healthy allows everything, with a warning'(namespace) {
+    await installWebhook(namespace, { 'simulation.orrery.dev/backend': 'healthy' });
     const fieldSelector = `involvedObject.name=${namespace.name},reason=SimulatedBackend`;
     await eventually('the webhook has a warning', async () => {
       if ((await createSecret(namespace)).code !== 201) return false;

@@ -65,7 +65,7 @@ describe('the options of a test cluster', () => {
   it('reject an unknown mode of simulatedBackends', async () => {
     const options = { simulatedBackends: 'strict' } as unknown as TestClusterOptions;
     await expect(startQuietCluster(options)).rejects.toThrow(
-      'simulatedBackends must be one of healthy, unreachable, not "strict"',
+      'simulatedBackends must be one of auto, healthy, unreachable, not "strict"',
     );
   });
 });

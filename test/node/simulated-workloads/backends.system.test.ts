@@ -62,8 +62,8 @@ describe.each(['Mutating', 'Validating'])('a %s webhook whose pods are simulated
   const write = () => cluster.raw.post('/api/v1/namespaces/default/configmaps', { metadata: { generateName: 'a' } });
   const failure = (text: string) => ({ status: 500, body: { message: expect.stringContaining(text) } });
 
-  it('allows requests before, while and after its pod is ready, with one warning', async () => {
-    await start();
+  it('if healthy, allows requests before, while and after its pod is ready, with one warning', async () => {
+    await start('healthy');
     await configure();
     expect(await write()).toMatchObject({ status: 201 });
     await startPod();
@@ -81,6 +81,8 @@ describe.each(['Mutating', 'Validating'])('a %s webhook whose pods are simulated
     ['unreachable', undefined, failure('no route to host')],
     ['unreachable', 'healthy', { status: 201 }],
     ['healthy', 'misspelt', { status: 201 }],
+    ['auto', 'healthy', { status: 201 }],
+    ['auto', 'misspelt', failure('are simulated, so the webhook did not run')],
   ] as const)('follows its annotation over the cluster: %s, %s', async (ofCluster, ofObject, response) => {
     await start(ofCluster);
     await startPod();

@@ -17,8 +17,10 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
     network,
     apiRights,
     addOns,
-    simulatedBackends = addOns ? 'healthy' : undefined,
+    runStrict,
+    simulatedBackends: chosen = addOns ? 'auto' : undefined,
   } = cluster;
+  const simulatedBackends = chosen === 'auto' && runStrict === false ? 'healthy' : chosen;
   const { certificate: certificateAuthority } = certificates.authority;
   const runChecks = plannedRunChecks(cluster);
   // Such a failure advises a SimulatedPodRule.

@@ -9,6 +9,7 @@ import { PodRoutes } from '../node-proxy/pod-routes.ts';
 import { SystemWriter } from '../registry/system-writer.ts';
 import { RequestLogKeeper } from '../request-log/request-log-keeper.ts';
 import { BackendWarnings } from '../simulated-backends/backend-warnings.ts';
+import { SimulatedAdmission } from '../simulated-backends/simulated-admission.ts';
 import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { hasSimulatedConversion, withSimulatedWebhooks } from '../simulated-backends/simulated-webhooks.ts';
 import { simulatedMetricsVersions } from '../simulated-metrics/metrics-rows.ts';
@@ -48,11 +49,12 @@ export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
       const warnings = new BackendWarnings(() => modules.get(SystemWriter, { strict: false }), host);
       return new SimulatedBackends(services, warnings, config.simulatedBackends, simulatedMetricsVersions(config));
     }),
+    provideClass(SimulatedAdmission, [ServiceResolver, ObjectCache]),
     provide(
       WEBHOOKS,
-      [SERVER_CONFIG, HttpsWebhookClient, SimulatedBackends, ObjectCache, HOST],
-      (config, https, simulated, cache, { timers }) =>
-        withLocalWebhooks(withSimulatedWebhooks(https, simulated, cache), config.localWebhooks, timers),
+      [SERVER_CONFIG, HttpsWebhookClient, SimulatedBackends, SimulatedAdmission, ObjectCache, HOST],
+      (config, https, simulated, admission, cache, { timers }) =>
+        withLocalWebhooks(withSimulatedWebhooks(https, simulated, admission, cache), config.localWebhooks, timers),
     ),
     provide(
       ObjectVersions,

@@ -2,9 +2,10 @@ import type { APIService, ApiObject } from '@orrery/api';
 import { metricsGroup } from '@orrery/api/metrics';
 import type { SimulatedBackendMode } from '@orrery/service';
 import type { ServiceResolver } from '../webhooks/service-resolver.ts';
+import { SimulatedWebhookError } from '../webhooks/webhook-client.ts';
 import type { BackendWarnings } from './backend-warnings.ts';
 
-/** On a webhook configuration, CRD or APIService: a `SimulatedBackendMode` that overrides the cluster's. */
+/** On a webhook configuration, CRD or APIService: `healthy` or `unreachable`, which overrides the cluster's mode. */
 const modeAnnotation = 'simulation.orrery.dev/backend';
 
 /** The Service of a webhook or APIService. */
@@ -31,9 +32,22 @@ export class SimulatedBackends {
 
   /** `owner` is the object that registers the backend. False: call the Service, which fails where its pods are simulated. */
   isHealthy(owner: ApiObject, { namespace, name, port = 443 }: BackendService): boolean {
+    return this.modeOf(owner) !== 'unreachable' && this.services.isSimulated(namespace, name, port);
+  }
+
+  modeOf(owner: ApiObject): SimulatedBackendMode {
     const chosen = owner.metadata.annotations?.[modeAnnotation];
-    const mode = chosen === 'healthy' || chosen === 'unreachable' ? chosen : this.mode;
-    return mode === 'healthy' && this.services.isSimulated(namespace, name, port);
+    return chosen === 'healthy' || chosen === 'unreachable' ? chosen : this.mode;
+  }
+
+  /** The failure of an admission call. It is also a Warning event on `owner`, because `failurePolicy: Ignore` hides it from the client. */
+  notRun(owner: ApiObject, { namespace, name }: BackendService): SimulatedWebhookError {
+    const annotate = `kubectl annotate ${owner.kind.toLowerCase()} ${owner.metadata.name} ${modeAnnotation}=healthy`;
+    const message =
+      `the pods of service ${namespace}/${name} are simulated, so the webhook did not run. Run it with --run IMAGE=COMMAND, ` +
+      `or admit requests unchecked with "${annotate}". To do so for all webhooks, set simulatedBackends: 'healthy' (--simulated-backends healthy)`;
+    this.warnings.warn(owner, `Calls fail, and failurePolicy decides: ${message}.`);
+    return new SimulatedWebhookError(message);
   }
 
   /** Records a Warning event on `owner`. `effect` says what happens instead of a call. */

@@ -9,11 +9,12 @@ import {
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { LocalWebhooks } from '../webhooks/local-webhooks.ts';
 import type { WebhookClient, WebhookOwner } from '../webhooks/webhook-client.ts';
+import type { AdmissionRequest, SimulatedAdmission } from './simulated-admission.ts';
 import type { SimulatedBackends } from './simulated-backends.ts';
 
 /** The parts of this server's own reviews that a response needs. */
 type Review = { readonly apiVersion: string } & (
-  | { readonly kind: 'AdmissionReview'; readonly request: { readonly uid: string } }
+  | { readonly kind: 'AdmissionReview'; readonly request: AdmissionRequest }
   | {
       readonly kind: 'ConversionReview';
       readonly request: {
@@ -33,6 +34,7 @@ const effects: Readonly<Record<Review['kind'], string>> = {
 export function withSimulatedWebhooks(
   remote: WebhookClient,
   backends: SimulatedBackends,
+  admission: SimulatedAdmission,
   cache: ObjectCache,
 ): WebhookClient {
   return {
@@ -41,7 +43,9 @@ export function withSimulatedWebhooks(
       const owner = service && cachedOwner(cache, call.owner);
       if (!service || !owner || !backends.isHealthy(owner, service)) return remote.call(call);
       const review = call.review as Review;
-      backends.report(owner, service, effects[review.kind]);
+      if (review.kind !== 'AdmissionReview' || backends.modeOf(owner) === 'healthy' || admission.isAllowed(service))
+        backends.report(owner, service, effects[review.kind]);
+      else if (!admission.isEssential(review.request, service)) throw backends.notRun(owner, service);
       return { apiVersion: review.apiVersion, kind: review.kind, response: responseTo(review) };
     },
   };

@@ -64,3 +64,6 @@ export class WebhookCallError extends Error {
     super(message, options);
   }
 }
+
+/** The webhook's pods are simulated, and no stub may respond for them. No connection was tried. */
+export class SimulatedWebhookError extends WebhookCallError {}

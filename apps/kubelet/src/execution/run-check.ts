@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { hasStandIn, operatorAnnotation, type RunCheck, scriptValues } from '@orrery/api/simulation';
+import { isAllowedSimulated, operatorAnnotation, type RunCheck } from '@orrery/api/simulation';
 import type { RunChecks } from '@orrery/service';
 import { isTaskPod, runsToCompletion } from '../pod-workers/container-config.ts';
 
@@ -12,12 +12,7 @@ export function runCheckOf(runChecks: RunChecks, pod: Pod, container: Container)
   const operator = mark?.startsWith(`${name}: `) ? mark.slice(name.length + 2) : undefined;
   const isTask = isTaskPod(pod) && runsToCompletion(pod, container);
   if (!isTask && operator === undefined) return undefined;
-  if (isExempt(pod, container)) return undefined;
+  if (isAllowedSimulated(pod, container)) return undefined;
   const check = { image, isStrict: runChecks === 'strict' };
   return isTask ? check : { ...check, operator };
-}
-
-/** A rule allows the container to be simulated, or a controller does its work. */
-export function isExempt({ metadata: { annotations = {} } }: Pod, { name, image }: Container): boolean {
-  return hasStandIn(image) || scriptValues(name, annotations)('allow-simulated') === 'true';
 }

@@ -3,6 +3,7 @@ import {
   fileAccessKey,
   hasBegun,
   idleOperatorMessage,
+  isAllowedSimulated,
   notRunReason,
   type RunCheck,
   readRunCheck,
@@ -21,7 +22,7 @@ import type { NodeContext } from '../pod-workers/node-context.ts';
 import { fileAccessOf } from './file-access.ts';
 import { PodExecution, type Probing } from './pod-execution.ts';
 import { removeWrittenFiles, resumeSandbox } from './resume-sandboxes.ts';
-import { isExempt, runCheckOf } from './run-check.ts';
+import { runCheckOf } from './run-check.ts';
 import { ScriptedProbing, scriptOf } from './scripted-probes.ts';
 import type { SimulationNotices } from './simulation-notices.ts';
 import { SimulationUpdates } from './simulation-updates.ts';
@@ -66,7 +67,7 @@ export class SimulatedExecution extends PodExecution {
   override annotate(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const check = this.runCheck(pod, container);
     if (check) annotations[runCheckKey] = JSON.stringify(check);
-    if (this.node.runChecks === 'strict' && !isExempt(pod, container))
+    if (this.node.runChecks === 'strict' && !isAllowedSimulated(pod, container))
       annotations[strictExecKey] = container.image ?? '';
     const access = fileAccessOf(pod, container);
     if (access) annotations[fileAccessKey] = JSON.stringify(access);
@@ -75,7 +76,7 @@ export class SimulatedExecution extends PodExecution {
   override started(pod: Pod, container: Container, annotations: Record<string, string>): void {
     const { name } = container;
     const hasNotices = this.node.runChecks !== 'off';
-    if (hasNotices && this.isSimulated(container) && !isExempt(pod, container))
+    if (hasNotices && this.isSimulated(container) && !isAllowedSimulated(pod, container))
       this.node.notices.report(this.context.events, pod, container);
     const check = readRunCheck(annotations);
     // The other failed checks are reported with the container's exit.

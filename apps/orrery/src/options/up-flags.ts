@@ -62,8 +62,9 @@ export const clusterFlags = {
     about: 'auto: real containers as root on Linux\nrunc: real containers, also without root',
   },
   'simulated-backends': {
-    value: 'healthy|unreachable',
-    about: 'webhooks and APIServices of simulated pods: allow everything, or fail (default healthy)',
+    value: 'auto|healthy|unreachable',
+    about:
+      'webhooks and APIServices of simulated pods: allow everything, or fail\n(default auto: only admission webhooks fail)',
   },
   'classless-volumes': {
     value: 'ignored',

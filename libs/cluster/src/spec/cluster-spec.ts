@@ -30,8 +30,8 @@ export interface ClusterSpec {
   readonly restartUnresponsive?: string;
   /** `auto`: real containers where the host allows them, else simulated pods. */
   readonly containers?: 'auto' | 'runc' | 'simulated';
-  /** Whether the webhooks and APIServices of simulated pods allow everything, or fail. */
-  readonly simulatedBackends?: 'healthy' | 'unreachable';
+  /** Whether the webhooks and APIServices of simulated pods allow everything, or fail. With `auto`, only admission webhooks fail. */
+  readonly simulatedBackends?: 'auto' | 'healthy' | 'unreachable';
   /** Restates the default: as upstream, a PVC without a class gets the default class. */
   readonly classlessVolumes?: 'ignored';
   /** A simulated Job, Helm test or operator fails where it would pass without running. Default: `true`. */

@@ -52,7 +52,7 @@ export const specFields = {
     isOpposite: true,
   },
   containers: { flag: 'containers', kind: choice('auto', 'runc', 'simulated'), usual: 'auto' },
-  simulatedBackends: { flag: 'simulated-backends', kind: choice('healthy', 'unreachable') },
+  simulatedBackends: { flag: 'simulated-backends', kind: choice('auto', 'healthy', 'unreachable') },
   classlessVolumes: { flag: 'classless-volumes', kind: values.classlessVolumes, usual: 'ignored' },
   runStrict: { flag: 'run-strict', kind: toggleOnByDefault, usual: true },
   controlApi: { flag: 'control-api', kind: onOff },

@@ -70,6 +70,8 @@ async function startOn(
       time: 'real',
       https: true,
       addOns: true,
+      // Webhooks of other Deployments are simulated on purpose too, and the plan's notes say so.
+      simulatedBackends: 'healthy',
       storage: 'orrery',
       version,
       settings,

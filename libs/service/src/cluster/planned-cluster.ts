@@ -10,7 +10,7 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly containers: 'runc' | 'simulated';
   /**
    * With simulated pods: the cluster has what applications wait for when they are installed. That is a default StorageClass, addresses for load
-   * balancers and Ingresses, healthy `simulatedBackends`, and placeholders for Secrets that simulated pods would create.
+   * balancers and Ingresses, stubs for `simulatedBackends`, and placeholders for Secrets that simulated pods would create.
    */
   readonly addOns?: boolean;
   /** Images are mapped from the start. Like `addOns`, it turns on the simulated cert-manager and the warnings about containers that did not run. */
@@ -19,7 +19,7 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly runStrict?: boolean;
   /** Nodes make volumes for claims. Left out: they do with real containers or `addOns`. */
   readonly volumeProvisioner?: boolean;
-  /** Left out: `healthy` with `addOns`, else `unreachable`. */
+  /** Left out: `auto` with `addOns`, else `unreachable`. */
   readonly simulatedBackends?: SimulatedBackendMode;
   /** API servers serve the control API, to which the launcher responds. */
   readonly controlApi?: boolean;
@@ -68,8 +68,11 @@ export interface PlannedCluster extends ReleaseChoice {
   readonly apiRights: Readonly<Record<string, ApiRights>>;
 }
 
-/** How webhooks and APIServices behave whose pods are simulated: as servers that allow everything and serve no resources, or as servers that are down. */
-export type SimulatedBackendMode = 'healthy' | 'unreachable';
+/**
+ * How webhooks and APIServices behave whose pods are simulated. `healthy`: they allow everything and serve no resources. `unreachable`: calls fail.
+ * `auto`: as `healthy`, but calls to an admission webhook fail unless its pods are allowed to be simulated.
+ */
+export type SimulatedBackendMode = 'auto' | 'healthy' | 'unreachable';
 
 /** How kube-proxy carries traffic. */
 export type ProxyMode = 'iptables' | 'nftables' | 'ipvs' | 'userspace';

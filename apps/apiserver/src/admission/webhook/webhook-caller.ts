@@ -10,7 +10,12 @@ import type { Host } from '@orrery/runtime';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionMetrics, WebhookCall } from '../../metrics/admission-metrics.ts';
 import type { WebhookCallLog } from '../../request-log/webhook-call-log.ts';
-import type { WebhookCall as ClientCall, ClientCredentials, WebhookClient } from '../../webhooks/webhook-client.ts';
+import {
+  type WebhookCall as ClientCall,
+  type ClientCredentials,
+  SimulatedWebhookError,
+  type WebhookClient,
+} from '../../webhooks/webhook-client.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { MatchCriteria, RequestMatcher } from '../matching/request-matcher.ts';
 import { reviewedObjects } from '../reviewed-objects.ts';
@@ -139,7 +144,8 @@ export class WebhookCaller {
       if (!signal?.aborted)
         this.calls.failed(owner, name, [requested.resource, requested.group].filter(Boolean).join('.'), error);
       // Only after a failure: a simulated webhook needs no CA, and charts leave a placeholder there.
-      if (!answered && clientConfig.caBundle && !Buffer.from(clientConfig.caBundle, 'base64').includes('-----BEGIN '))
+      const needsBundle = !answered && !(error instanceof SimulatedWebhookError);
+      if (needsBundle && clientConfig.caBundle && !Buffer.from(clientConfig.caBundle, 'base64').includes('-----BEGIN '))
         throw new CallingWebhookError(name, unreadableBundle, { cause: error });
       const reason = answered ? 'received invalid webhook response' : 'failed to call webhook';
       throw new CallingWebhookError(name, `${reason}: ${(error as Error).message}`, { cause: error });
