@@ -1,4 +1,4 @@
-import type { Deployment, Pod, Service } from '@orrery/api';
+import type { Container, Deployment, Pod, Service } from '@orrery/api';
 import type { LocalPodAccess } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 
@@ -45,7 +45,7 @@ export function namespacedObjects<T>(cache: ObjectCache, group: string, resource
 }
 
 /** Other init containers have exited before the pod serves. */
-export function servers({ spec }: Template) {
+export function servers({ spec }: Template): Container[] {
   const sidecars = spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === 'Always') ?? [];
   return [...(spec?.containers ?? []), ...sidecars];
 }
