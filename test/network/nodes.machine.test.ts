@@ -176,12 +176,38 @@ describe('a network policy', () => {
 });
 
 describe('a firewall reload', () => {
-  it('is followed by the rules of a hostPort, also those that an earlier process of the runtime has mapped', async () => {
+  /** Signals the monitors in the network namespace `$1`. */
+  const signalMonitors = (signal: string) =>
+    `for pid in $(pgrep -x xtables-monitor); do if [ /proc/$pid/ns/net -ef "$1" ]; then kill -${signal} $pid; fi; done`;
+
+  beforeAll(async () => {
+    const spec = { podSelector: { matchLabels: { app: 'two' } }, ingress: [{ ports: [{ port: 'http' }] }] };
+    await machine.apply({
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { name: 'http' },
+      spec,
+    });
+    await machine.inPod('one', retried(unanswered(`${two}:8081`)));
+    // The hostPort was then mapped by an earlier process of the runtime.
     for (const verb of ['stop', 'start']) succeeded(await machine.orrery(verb, 'container-runtime-node-2'));
-    const flush = 'iptables -t nat -F; iptables -t nat -X';
+  });
+
+  // The periodic check can come in time for only one of them.
+  it.each([
+    'for table in filter nat mangle; do iptables -t $table -F; iptables -t $table -X; done',
+    'nft flush ruleset',
+  ])('is followed at once by the rules of policies, Services and hostPorts: %s', async (flush) => {
     const network = join(machine.data, 'nodes/node-2/net');
-    await machine.shell(`nsenter --net="$1" sh -ec "$2"; ! curl -fs --max-time 1 10.243.0.2:9090`, network, flush);
-    expect(await machine.fetch('http://10.243.0.2:9090/')).toBe('two');
+    const flushUnnoticed = `${signalMonitors('STOP')}
+      nsenter --net="$1" sh -ec "$2"
+      curl -fs --max-time 1 10.243.0.2:9090 || echo closed
+      ${signalMonitors('CONT')}`;
+    expect(await machine.shell(flushUnnoticed, network, flush)).toBe('closed');
+    const flushedAt = performance.now();
+    await machine.inPod('one', retried(unanswered(`${two}:8081`)));
+    for (const port of [9090, 30_080]) expect(await machine.fetch(`http://10.243.0.2:${port}/`)).toBe('two');
+    expect(performance.now() - flushedAt).toBeLessThan(10_000);
   });
 });
 

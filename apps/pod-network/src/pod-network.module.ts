@@ -1,6 +1,6 @@
-import { Module } from '@nestjs/common';
+import { type BeforeApplicationShutdown, Module, type OnApplicationBootstrap } from '@nestjs/common';
 import { createInformers } from '@orrery/client';
-import { type IpFamily, IptablesPacketFilter, type PacketFilter } from '@orrery/packet-filter';
+import { FlushMonitor, type IpFamily, IptablesPacketFilter, type PacketFilter } from '@orrery/packet-filter';
 import { type Host, inNetwork, systemProcesses } from '@orrery/runtime';
 import { CONFIG, Durations, HOST, Manager, provide, provideManager, type Token, token } from '@orrery/service';
 import { LinkLocalGuard } from './network-policy/link-local-guard.ts';
@@ -21,6 +21,8 @@ const AGENT = token<PodNetworkAgent | undefined>('AGENT');
 const POLICY_ENFORCER = token<PolicyEnforcer | undefined>('POLICY_ENFORCER');
 /** Only in the mode `external`, on a node that is a network namespace. */
 const POD_ROUTES = token<PodRoutes | undefined>('POD_ROUTES');
+/** Only where the agent writes to the kernel. */
+const FLUSH_MONITOR = token<(OnApplicationBootstrap & BeforeApplicationShutdown) | undefined>('FLUSH_MONITOR');
 
 /** The agent connects the node's pods, and the enforcer applies NetworkPolicies to them. */
 @Module({
@@ -57,6 +59,15 @@ const POD_ROUTES = token<PodRoutes | undefined>('POD_ROUTES');
         ? new PodRoutes(config, createInformers(cluster), machineNetwork, cluster.host)
         : undefined,
     ),
+    provide(FLUSH_MONITOR, [NETWORK_CONFIG, HOST, AGENT, POLICY_ENFORCER], (config, host, agent, enforcer) => {
+      if (!agent || config.packetFilter) return undefined;
+      const onNode = inNetwork(config.nodeHost?.networkNamespace);
+      const monitor = new FlushMonitor(host.processes ?? systemProcesses, onNode, host, () => {
+        enforcer?.suspect();
+        agent.suspect();
+      });
+      return { onApplicationBootstrap: () => monitor.start(), beforeApplicationShutdown: () => monitor.stop() };
+    }),
   ],
 })
 export class PodNetworkModule {}

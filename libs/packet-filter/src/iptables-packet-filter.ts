@@ -31,22 +31,34 @@ export class IptablesPacketFilter implements PacketFilter {
     await this.run([`${this.program}-restore`, '--noflush', '--wait', lockWait], input);
   }
 
-  async ensureJump({ table, chain, rule }: Jump): Promise<void> {
-    if (await this.holds(table, chain, rule)) return;
-    await this.run([this.program, '--wait', lockWait, '-t', table, '-I', chain, '1', ...rule]);
+  async ensureJump(jump: Jump): Promise<void> {
+    await this.addMissing(jump);
   }
 
-  async ensureJumps(jumps: readonly Jump[]): Promise<void> {
+  async ensureJumps(jumps: readonly Jump[]): Promise<boolean> {
     const saved = await this.save();
     const tables = new Map(saved.split(/^\*/m).map((text) => [text.slice(0, text.indexOf('\n')), text.split('\n')]));
+    let hasAdded = false;
     // A rule that this version of iptables writes in other words is looked for by itself.
-    for (const jump of jumps) if (!tables.get(jump.table)?.includes(savedForm(jump))) await this.ensureJump(jump);
+    for (const jump of jumps)
+      if (!tables.get(jump.table)?.includes(savedForm(jump)) && (await this.addMissing(jump))) hasAdded = true;
+    return hasAdded;
+  }
+
+  hasJump({ table, chain, rule }: Jump): Promise<boolean> {
+    return this.holds(table, chain, rule);
   }
 
   async removeJump({ table, chain, rule }: Jump): Promise<void> {
     while (await this.holds(table, chain, rule)) {
       await this.run([this.program, '--wait', lockWait, '-t', table, '-D', chain, ...rule]);
     }
+  }
+
+  private async addMissing({ table, chain, rule }: Jump): Promise<boolean> {
+    if (await this.holds(table, chain, rule)) return false;
+    await this.run([this.program, '--wait', lockWait, '-t', table, '-I', chain, '1', ...rule]);
+    return true;
   }
 
   /** `-C` fails as well when the jump's target does not exist, which also means that there is no such rule. */

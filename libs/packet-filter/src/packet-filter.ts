@@ -19,7 +19,9 @@ export interface PacketFilter {
   /** Adds the jump unless it is there. Its target must exist. */
   ensureJump(jump: Jump): Promise<void>;
   /** The same for many, where the filter can look at all of them at once. Used through `ensureJumps`. */
-  ensureJumps?(jumps: readonly Jump[]): Promise<void>;
+  ensureJumps?(jumps: readonly Jump[]): Promise<boolean>;
+  /** Whether the jump is there, without reading other chains. */
+  hasJump?(jump: Jump): Promise<boolean>;
   /** Removes the jump; nothing happens where there is none. */
   removeJump(jump: Jump): Promise<void>;
 }
@@ -36,8 +38,9 @@ export class PacketFilterError extends Error {
   }
 }
 
-/** Adds the jumps that are not there. Their targets must exist. */
-export async function ensureJumps(filter: PacketFilter, jumps: readonly Jump[]): Promise<void> {
+/** Adds the jumps that are not there. Their targets must exist. Resolves with whether one may have been missing. */
+export async function ensureJumps(filter: PacketFilter, jumps: readonly Jump[]): Promise<boolean> {
   if (filter.ensureJumps) return filter.ensureJumps(jumps);
   for (const jump of jumps) await filter.ensureJump(jump);
+  return true;
 }

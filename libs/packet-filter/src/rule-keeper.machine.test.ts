@@ -43,6 +43,26 @@ describe('a RuleKeeper', () => {
     expect(await inKernel()).toEqual(bothInKernel);
   });
 
+  it('reads all rules back on a suspicion only if a jump is missing', async () => {
+    const suspect = async (change: string) => {
+      await filter.restore(change);
+      keeper.suspect();
+      await keeper.commit();
+    };
+    await suspect('');
+    await suspect('*filter\n-F OUR-B\nCOMMIT\n');
+    expect(await inKernel()).toEqual(['INPUT -j OUR-A', 'OUR-A -j DROP']);
+    await suspect('*filter\n-F\nCOMMIT\n');
+    expect(await inKernel()).toEqual(bothInKernel);
+  });
+
+  it('does not trust a jump that it may have added after a flush', async () => {
+    await filter.restore('*filter\n-F OUR-A\n-F OUR-B\nCOMMIT\n');
+    keeper.suspect();
+    await keeper.commit();
+    expect(await inKernel()).toEqual(bothInKernel);
+  });
+
   it('writes and removes a large part beside the others', async () => {
     keeper.set('large', rules(Object.fromEntries(Array.from({ length: 600 }, (_, index) => [`OUR-${index}`, 'DROP']))));
     await keeper.commit();

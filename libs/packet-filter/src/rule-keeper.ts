@@ -4,7 +4,7 @@ import { ensureJumps, type Jump, type PacketFilter } from './packet-filter.ts';
 import { inner, parseTables, RuleParts, type Tables } from './rule-parts.ts';
 import { foldBodies, restoreInputs, withBodies } from './table-change.ts';
 
-/** How often services look whether another program, a firewall that reloads for example, has removed their rules. */
+/** How often services look whether another program, a firewall that reloads for example, has removed their rules unnoticed by a `FlushMonitor`. */
 export const ruleCheckInterval: Milliseconds = 30_000;
 
 /** Keeps one owner's chains in a packet filter, and writes only those that have changed. One call of `write` or `commit` at a time. */
@@ -17,6 +17,9 @@ export class RuleKeeper {
   private readonly limit = new BatchLimit();
   private isWritten = false;
   private isDoubted = true;
+  private isSuspected = false;
+  /** Jumps that were added right after a flush lead into empty chains, so they prove nothing until the next look. */
+  private hasAddedJumps = false;
 
   /** `owned` tells the owner's chains by name. Each of the `jumps` is in place while its target exists. */
   constructor(
@@ -28,6 +31,11 @@ export class RuleKeeper {
   /** Has the next `write` look at the filter, and put back chains, rules and jumps that are missing. */
   doubt(): void {
     this.isDoubted = true;
+  }
+
+  /** Has the next `write` check the jumps, which is cheap with any number of rules, and act as after `doubt` if one is missing. */
+  suspect(): void {
+    this.isSuspected = true;
   }
 
   /** `rules`: all of the owner's chains, as `iptables-restore` input. Its other chains are removed. Throws `PacketFilterError`. */
@@ -47,16 +55,19 @@ export class RuleKeeper {
   }
 
   private async attempt(): Promise<void> {
-    const { filter, jumps, isDoubted } = this;
+    const { filter, jumps, isSuspected, isDoubted: wasDoubted } = this;
     this.isDoubted = false;
+    this.isSuspected = false;
     try {
+      const isDoubted = wasDoubted || (isSuspected && (await this.mayBeFlushed()));
+      if (isDoubted) this.hasAddedJumps = false;
       const found = isDoubted ? await this.look() : undefined;
       const changes = this.takeChanges();
       const [present, wanted] = found ? [found, this.committed] : changes;
       for (const jump of jumps) if (hasTarget(present, jump) && !hasTarget(wanted, jump)) await filter.removeJump(jump);
       for (const input of this.inputs(present, wanted)) await filter.restore(input);
       const unsure = jumps.filter((jump) => hasTarget(wanted, jump) && (isDoubted || !hasTarget(present, jump)));
-      if (unsure.length > 0) await ensureJumps(filter, unsure);
+      if (unsure.length > 0 && (await ensureJumps(filter, unsure))) this.hasAddedJumps = true;
       this.isWritten = true;
     } catch (error) {
       // Some tables may have been changed and others not.
@@ -64,6 +75,13 @@ export class RuleKeeper {
       this.isDoubted = true;
       throw error;
     }
+  }
+
+  private async mayBeFlushed(): Promise<boolean> {
+    if (this.hasAddedJumps) return true;
+    for (const jump of this.jumps)
+      if (hasTarget(this.committed, jump) && !(await this.filter.hasJump?.(jump))) return true;
+    return false;
   }
 
   /** Without a limit, one run of `iptables-restore` writes all tables. */

@@ -2,6 +2,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { CriError, savedIpsAnnotation } from '@orrery/cri';
+import { FlushMonitor } from '@orrery/packet-filter';
 import {
   decodeText,
   errorMessage,
@@ -67,14 +68,19 @@ export class Cni {
   constructor(
     private readonly options: CniOptions,
     private readonly processes: Processes,
-    private readonly host: Pick<Host, 'timers' | 'real' | 'logger'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'real' | 'logger' | 'death'>,
   ) {
     const { root, binFolders, configFolder } = options;
     this.root = root && new NodeRoot(root);
     this.binFolders = [...(root ? [join(root.folder, 'opt/cni/bin')] : []), ...binFolders];
     this.configFolders = [configFolder, ...(root ? [join(root.folder, 'etc/cni/net.d')] : [])];
     const listing = ['--wait', '5', '-t', 'nat', '-S', 'CNI-HOSTPORT-DNAT'];
-    this.hostPorts = new HostPortKeeper(async (program) => (await this.onNode([program, ...listing])).stdout, host);
+    const onNode = ['env', `PATH=${systemPath}`, ...inNetwork(options.nodeNetwork)];
+    this.hostPorts = new HostPortKeeper(
+      async (program) => (await this.onNode([program, ...listing])).stdout,
+      (onSuspicion) => new FlushMonitor(processes, onNode, host, onSuspicion),
+      host,
+    );
   }
 
   /** For a live sandbox that an earlier process has attached. */

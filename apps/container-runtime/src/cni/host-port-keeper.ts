@@ -1,7 +1,6 @@
+import { type FlushMonitor, ruleCheckInterval } from '@orrery/packet-filter';
 import { type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
 
-/** As often as kube-proxy and pod-network check their rules. */
-const checkInterval: Milliseconds = 30_000;
 const retryDelay: Milliseconds = 1_000;
 
 /** The hostPorts of one sandbox. */
@@ -21,28 +20,36 @@ export class HostPortKeeper {
   /** Those whose rules a listing has shown. */
   private readonly seen = new WeakSet<MappedPorts>();
   private readonly loop: WorkLoop;
+  /** Runs only while a sandbox has hostPorts. */
+  private monitor: FlushMonitor | undefined;
 
   constructor(
     /** The rules that lead to hostPorts, as `iptables` or `ip6tables` lists them. Empty where their chain is missing. */
     private readonly listRules: (program: string) => Promise<string>,
+    private readonly newMonitor: (onSuspicion: () => void) => FlushMonitor,
     private readonly host: Pick<Host, 'timers' | 'real' | 'logger'>,
   ) {
-    const pace = { name: 'hostPorts', interval: checkInterval, retryDelay };
+    const pace = { name: 'hostPorts', interval: ruleCheckInterval, retryDelay };
     this.loop = new WorkLoop(() => this.check(), pace, (host.real ?? host).timers, host.logger);
   }
 
   keep(id: string, ports: MappedPorts): void {
     this.sandboxes.set(id, ports);
-    if (this.sandboxes.size === 1) this.loop.start();
+    // Also lists the new rules at once: ports that were never seen are given up if a second flush follows their mapping.
+    this.loop.start();
+    this.monitor ??= this.newMonitor(() => this.loop.wake());
+    this.monitor.start();
   }
 
   /** Resolves when nothing can map them any more. */
   async forget(id: string): Promise<void> {
-    if (this.sandboxes.delete(id)) await (this.sandboxes.size === 0 ? this.loop.stop() : this.loop.settled());
+    if (this.sandboxes.delete(id)) await (this.sandboxes.size === 0 ? this.stop() : this.loop.settled());
   }
 
-  stop(): Promise<void> {
-    return this.loop.stop();
+  async stop(): Promise<void> {
+    const { monitor } = this;
+    this.monitor = undefined;
+    await Promise.all([monitor?.stop(), this.loop.stop()]);
   }
 
   private async check(): Promise<boolean> {

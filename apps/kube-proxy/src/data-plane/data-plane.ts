@@ -1,6 +1,6 @@
 import type { RoutedPort } from '@orrery/api/routing';
 
-/** What carries a node's service traffic of one IP family. Each proxy mode has one. Only `doubt` may be called during a `commit`. */
+/** What carries a node's service traffic of one IP family. Each proxy mode has one. Only `doubt` and `suspect` may be called during a `commit`. */
 export interface DataPlane {
   /**
    * Notes the ports of the service `namespace/name`; none where it is gone. `nodeIp` is unknown until the node has registered; all services are set
@@ -11,6 +11,8 @@ export interface DataPlane {
   commit(): Promise<void>;
   /** Has the next `commit` look at the kernel, and put back what is missing. The first one always does. */
   doubt(): void;
+  /** The same after a possible flush, where a cheap check can rule that out. */
+  suspect?(): void;
   /** Ends what runs outside the kernel. Rules stay. */
   stop?(): Promise<void>;
 }

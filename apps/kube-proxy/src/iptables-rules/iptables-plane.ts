@@ -29,6 +29,10 @@ export class IptablesPlane implements DataPlane {
   doubt(): void {
     this.rules.doubt();
   }
+
+  suspect(): void {
+    this.rules.suspect();
+  }
 }
 
 function isOwnChain(chain: string): boolean {

@@ -1,5 +1,5 @@
 import { CoalescedSync } from '@orrery/client';
-import { familyOf, type IpFamily, ruleCheckInterval } from '@orrery/packet-filter';
+import { FlushMonitor, familyOf, type IpFamily, ruleCheckInterval } from '@orrery/packet-filter';
 import type { controlv1 } from '@orrery/proto';
 import type { Manager, TrafficCarrier } from '@orrery/service';
 import type { Announcer } from '../announcements/announcer.ts';
@@ -52,7 +52,7 @@ export class Proxier implements TrafficCarrier {
 
   /** Resolves when the rules for what exists now have been tried. */
   async onApplicationBootstrap(): Promise<void> {
-    const { sync } = this;
+    const { sync, programs } = this;
     const { cluster, informers, startup } = this.manager;
     await this.openPlanes();
     for (const part of [informers, this.httpPorts, this.announcer, this.followUp, sync])
@@ -62,6 +62,8 @@ export class Proxier implements TrafficCarrier {
       async () => cluster.host.timers.every(ruleCheckInterval, () => this.check()),
       (timer) => timer.cancel(),
     );
+    if (!this.config.packetFilter && ['iptables', 'userspace'].includes(this.config.mode))
+      await startup.run(new FlushMonitor(programs.processes, programs.prefix, cluster.host, () => this.suspect()));
     sync.request();
     await sync.settled();
   }
@@ -91,6 +93,11 @@ export class Proxier implements TrafficCarrier {
     this.httpPorts.doubt();
     const intervals = Math.ceil(this.changes.serviceCount / servicesPerInterval) || 1;
     if (++this.intervalsPassed % intervals === 0) for (const plane of this.planes.values()) plane.doubt();
+    this.sync.request();
+  }
+
+  private suspect(): void {
+    for (const plane of this.planes.values()) plane.suspect?.();
     this.sync.request();
   }
 

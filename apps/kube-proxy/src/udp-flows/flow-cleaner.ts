@@ -45,6 +45,10 @@ export class FlowCleaner implements DataPlane {
     this.rules.doubt();
   }
 
+  suspect(): void {
+    this.rules.suspect?.();
+  }
+
   private conntrack(verb: string, ...conditions: string[]): Promise<RunResult> {
     return this.programs.attempt(['conntrack', verb, '-f', this.family.toLowerCase(), '-p', 'udp', ...conditions]);
   }

@@ -52,6 +52,10 @@ export class UserspacePlane implements DataPlane {
     this.rules.doubt();
   }
 
+  suspect(): void {
+    this.rules.suspect?.();
+  }
+
   async stop(): Promise<void> {
     await this.relay?.stop();
   }

@@ -18,6 +18,10 @@ export class LinkLocalGuard {
     this.keeper.doubt();
   }
 
+  suspect(): void {
+    this.keeper.suspect();
+  }
+
   /** A host whose ip6tables does not work can run pods, but cannot enforce policies. Throws only if it has to. */
   async write(hasPolicies: boolean): Promise<void> {
     try {

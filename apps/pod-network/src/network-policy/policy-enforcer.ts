@@ -28,6 +28,8 @@ export class PolicyEnforcer implements TrafficCarrier {
   private readonly sync: CoalescedSync;
   private readonly startup = new Startup();
   private peers: Peers | undefined;
+  /** A write before the informers have synced would remove the rules of all policies. */
+  private isStarted = false;
 
   constructor(
     private readonly config: Pick<PodNetworkConfig, 'nodeName' | 'nameServer'> & PolicyPlace,
@@ -49,6 +51,7 @@ export class PolicyEnforcer implements TrafficCarrier {
     const { sync, startup } = this;
     await startup.run(this.informers);
     await startup.run(sync);
+    this.isStarted = true;
     for (const informer of [this.policies, this.node]) await startup.run(informer.onChange(() => sync.request()));
     const check = (): void => {
       if (this.peers) for (const writer of this.writers) writer.doubt();
@@ -63,6 +66,13 @@ export class PolicyEnforcer implements TrafficCarrier {
 
   beforeApplicationShutdown(): Promise<void> {
     return this.startup.stop();
+  }
+
+  /** The node's rules may have been flushed. */
+  suspect(): void {
+    if (this.peers) for (const writer of this.writers) writer.suspect();
+    this.linkLocal?.suspect();
+    if (this.isStarted) this.sync.request();
   }
 
   async catchUpWith({ podsRevision }: controlv1.CatchUp): Promise<void> {

@@ -19,6 +19,10 @@ export class PolicyWriter {
     this.keeper.doubt();
   }
 
+  suspect(): void {
+    this.keeper.suspect();
+  }
+
   /** `undefined` in a cluster without policies. Throws `PacketFilterError`. */
   async write(isolations: readonly Isolation[] | undefined): Promise<void> {
     const { keeper, place, family } = this;

@@ -101,6 +101,12 @@ export class PodNetworkAgent {
     return this.startup.stop();
   }
 
+  /** The node's rules may have been flushed. */
+  suspect(): void {
+    for (const keeper of this.rules.values()) keeper.suspect();
+    if (this.connection) this.sync.request();
+  }
+
   health(): string | undefined {
     const problem = this.parts.informers.problem ?? this.sync.problem;
     if (problem !== undefined) return problem;
