@@ -66,7 +66,7 @@ const steps = process.env.ORRERY_TEST_SKIPS === 'fail' ? outcomes.map(withSkipsA
 if (tier === 'quick')
   process.stdout.write('\nNot run: what needs root, other binaries or more CPU time. Use npm run test:system.\n');
 // A file's cost is that of its tier's own steps. CI's repetitions on etcd and over protobuf have other ones.
-const ownFiles = steps.filter(({ name }) => /^(tests|system)/.test(name)).flatMap(({ files }) => files);
+const ownFiles = steps.filter(({ name }) => /^(tests|system)\b/.test(name)).flatMap(({ files }) => files);
 const isWholeCiTier = (tier === 'quick' || tier === 'system') && words.length === 0;
 if (isWholeCiTier && recording !== undefined) recordCosts(tier, ownFiles);
 const notes = {

@@ -36,7 +36,7 @@ describe('the tiers', () => {
   });
 
   it('run a file with @alone after the others, with nothing beside it', () => {
-    const [alone, other] = ['alone', 'other'].map((name) => join(directory, `${name}.system.test.ts`));
+    const [alone, other] = [join(directory, 'alone.system.test.ts'), join(directory, 'other.system.test.ts')];
     writeFileSync(alone, '/** @alone */');
     writeFileSync(other, '');
     for (const plan of [planOfTier('system', [alone, other]), planOfFiles([alone, other], 'long')])
