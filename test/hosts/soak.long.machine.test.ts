@@ -12,8 +12,8 @@ import { usageOf } from './soak/usage.ts';
 
 const minutes = Number(process.env.ORRERY_MINUTES ?? 60);
 const durationMs = minutes * 60_000;
-/** In an hour's run, longer than the ten minutes in which the watch history fills. */
-const warmUpMs = durationMs / 4;
+/** In a run of more than twenty minutes, longer than the ten in which the watch history fills. */
+const warmUpMs = Math.min(durationMs / 2, 15 * 60_000);
 const turnMs = 20_000;
 const churn = ['sh', join(repository, 'test/hosts/soak/testdata/churn.sh')];
 

@@ -72,6 +72,7 @@ if (isWholeCiTier && recording !== undefined) recordCosts(tier, ownFiles);
 const notes = {
   outgrown: isWholeCiTier ? outgrown(ownFiles, recordedCosts(tier)) : [],
   isTooCostly: tier === 'quick' ? isTooCostlyForQuick : undefined,
+  parts: tier === 'long' ? longPartNames : [],
 };
 process.stdout.write(`\n${summary(steps, notes)}\n`);
 process.exitCode = steps.some(({ failed }) => failed > 0) ? 1 : 0;

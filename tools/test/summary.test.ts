@@ -5,6 +5,18 @@ import { summary, withSkipsAsFailures } from './summary.ts';
 const nothing = { passed: 0, failed: 0, failures: [], skipped: [], files: [] };
 
 describe('the summary of a test run', () => {
+  it('names a part of the long tier whose steps together took more than half an hour', () => {
+    const steps: StepOutcome[] = [
+      { ...nothing, name: 'build', seconds: 2000 },
+      { ...nothing, name: 'hosts', seconds: 1000 },
+      { ...nothing, name: 'hosts, alone', seconds: 801 },
+      { ...nothing, name: 'hosts-soak', seconds: 1800 },
+    ];
+    expect(summary(steps, { parts: ['hosts', 'hosts-soak', 'sdk'] })).toContain(
+      'Took more than half an hour; divide them in tools/test/long-parts-table.ts:\n  1801.0  hosts\n\n',
+    );
+  });
+
   it('ends with the count of all tests, and a failed check counts as one', () => {
     const steps: StepOutcome[] = [
       { ...nothing, name: 'lint', seconds: 3, failed: 1 },
