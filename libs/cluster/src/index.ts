@@ -46,7 +46,7 @@ export type { Predecessor } from './launcher/predecessor.ts';
 export { alertInterval } from './launcher/probe-pace.ts';
 export { Readiness } from './launcher/readiness.ts';
 export { runSharedProcess } from './launcher/run-shared-process.driver.ts';
-export { hostInTime, InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
+export { hostInTime, InProcessLinks, launchInProcess, loadCodeOfPlan } from './launcher/service-catalog.ts';
 export { askStatus } from './launcher/service-status.ts';
 export { startStage } from './launcher/start-stage.ts';
 export { startWithRetries } from './launcher/start-with-retries.ts';
