@@ -1,19 +1,24 @@
 /** Prints what each pod of a Deployment costs a test cluster. Run with `--expose-gc`, in a process of its own. */
 import { setImmediate } from 'node:timers/promises';
-import { GCProfiler } from 'node:v8';
+import { GCProfiler, getHeapSpaceStatistics } from 'node:v8';
+import { forgetWrites } from '@orrery/api';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster } from '@orrery/testing';
 
 const pods = 1_000;
 
-/** Buffers are freed in the turn after a collection, and WeakRefs cleared in the turn after their last use. */
+/** Without V8's code and trusted spaces, which hold compiled code and bytecode: those do not grow with the pods. */
 async function retainedBytes() {
+  // The notes of recent writes are bounded, but their order decides how many slabs of Node's buffer pool they hold.
+  forgetWrites();
+  // Buffers are freed in the turn after a collection, and WeakRefs cleared in the turn after their last use.
   for (let round = 0; round < 3; round++) {
     await setImmediate();
     globalThis.gc();
   }
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
+  return getHeapSpaceStatistics()
+    .filter((space) => !/code|trusted/.test(space.space_name))
+    .reduce((sum, space) => sum + space.space_used_size, process.memoryUsage().arrayBuffers);
 }
 
 function requests() {
