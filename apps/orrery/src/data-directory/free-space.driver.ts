@@ -66,6 +66,7 @@ export function fullDisks(root: string): UnitStatus[] {
     state: 'running',
     processId: 0,
     healthy: false,
+    reason: 'DiskFull',
     message: `the disk is full; free space ${containerHostSocket() ? `on ${dockerDisk}` : `in ${join(root, directory)}`}`,
     version: '',
   }));

@@ -25,7 +25,7 @@ export function withLeaderCheck<Unit extends Elected>(units: readonly Unit[]): U
     units.every((unit) => unit.service !== service || unit.state !== 'running' || unit.leader === false);
   return units.map((unit) =>
     unit.healthy && unit.leader === false && standsBy(unit.service)
-      ? { ...unit, healthy: false, message: 'no instance leads' }
+      ? { ...unit, healthy: false, message: 'no instance leads', reason: 'Leaderless' }
       : unit,
   );
 }

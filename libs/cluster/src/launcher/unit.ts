@@ -1,3 +1,5 @@
+import type { HealthReason } from '@orrery/diagnosis/basics';
+
 /** How one part of a running cluster is doing, for `orrery status`. */
 export interface UnitStatus {
   readonly service: string;
@@ -8,6 +10,8 @@ export interface UnitStatus {
   readonly healthy: boolean;
   /** What is wrong, where something is. */
   readonly message: string;
+  /** The kind of problem, for programs. Absent for any other kind, and from earlier releases. */
+  readonly reason?: HealthReason;
   /** Of a NATS server that serves, although `message` names events that are gone. `orrery status` shows it as unhealthy. */
   readonly hasLostEvents?: boolean;
   readonly version: string;
@@ -26,7 +30,10 @@ export interface UnitStatus {
 }
 
 /** What a running unit reports of itself. */
-export type UnitHealth = Pick<UnitStatus, 'healthy' | 'message' | 'hasLostEvents' | 'version' | 'leader' | 'revision'>;
+export type UnitHealth = Pick<
+  UnitStatus,
+  'healthy' | 'message' | 'reason' | 'hasLostEvents' | 'version' | 'leader' | 'revision'
+>;
 
 /**
  * One part of a running cluster that can be started and stopped by itself: the broker, or a service in this process or in one of its own.

@@ -95,8 +95,9 @@ export class BrokerDiagnoser {
       // nats-server 2.9 can deadlock on a write error before it logs it.
       const isDeadlocked = report === undefined && this.hadFullDisk.has(name);
       const isBroken = storeFailure !== undefined || report?.isEnabled === false || isStuck || isDeadlocked;
+      const reason = reasonOf(observed);
       return {
-        health: { healthy: message === '', message, version: '', leader: replica?.leader === 'self', revision },
+        health: { healthy: message === '', message, reason, version: '', leader: replica?.leader === 'self', revision },
         hasRoom,
         remedy: isBroken ? 'rebuild' : isSilent || isLeftOut || observed.damage ? 'restart' : undefined,
       };
@@ -125,6 +126,11 @@ export class BrokerDiagnoser {
     if (revision === undefined || revision >= this.revisions.before(laggingAfter)) return '';
     return `its replica of the registry log is ${this.revisions.latest - revision} revisions behind`;
   }
+}
+
+function reasonOf({ report, storeFailure, hasRoom, damage }: BrokerObservation): UnitHealth['reason'] {
+  if (!hasRoom) return 'DiskFull';
+  return report === undefined && storeFailure === undefined && damage === undefined ? 'Unresponsive' : undefined;
 }
 
 function newestOf(replicas: readonly StreamReplica[]): StreamReplica | undefined {

@@ -60,6 +60,7 @@ describe('NATS servers', () => {
   it('a frozen one is unhealthy at once, and restarted with its data after 30 s', () => {
     pass(1, [{ report: undefined }]);
     expect(messages()).toEqual(['does not answer', '', '']);
+    expect(diagnosis.brokers.get('nats-1')?.health.reason).toBe('Unresponsive');
     expect([...pass(30, [{ report: undefined }])]).toMatchObject([[30, { brokers: ['nats-1'], discards: false }]]);
   });
 
@@ -84,6 +85,7 @@ describe('NATS servers', () => {
   it('one with a write error is ended at once while the others can serve', () => {
     expect([...pass(1, [full])]).toMatchObject([[1, { brokers: ['nats-1'], discards: true }]]);
     expect(messages()).toEqual(['the disk is full', '', '']);
+    expect(diagnosis.brokers.get('nats-1')?.health.reason).toBe('DiskFull');
   });
 
   it('one that falls silent on a full disk is ended at once too', () => {
@@ -132,6 +134,7 @@ it('a service whose instances all stand by is unhealthy', () => {
   const health = (...leaders: (boolean | undefined)[]) =>
     withLeaderCheck(leaders.map((leader) => ({ ...unit, healthy: true, leader }))).map(({ healthy }) => healthy);
   expect(health(false, false)).toEqual([false, false]);
+  expect(withLeaderCheck([{ ...unit, healthy: true, leader: false }])).toMatchObject([{ reason: 'Leaderless' }]);
   expect(health(false, true)).toEqual([true, true]);
   // An instance of an earlier release does not report its role.
   expect(health(false, undefined)).toEqual([true, true]);
