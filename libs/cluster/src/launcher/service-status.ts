@@ -1,7 +1,7 @@
 import { type Bus, NoResponderError, RequestTimeoutError } from '@orrery/bus';
 import { statusv1 } from '@orrery/proto';
 import { AbortedError, type Milliseconds, type Timers } from '@orrery/runtime';
-import type { UnitHealth } from './unit.ts';
+import type { UnitHealth } from '@orrery/service';
 
 const answerTimeout: Milliseconds = 1_000;
 /** Between two questions to a service that does not answer yet. */

@@ -1,6 +1,5 @@
 import type { Milliseconds } from '@orrery/runtime';
-import type { RevisionHistory } from './revision-history.ts';
-import type { UnitStatus } from './unit.ts';
+import type { RevisionHistory, UnitStatus } from '@orrery/service';
 
 /** A consumer with a filter may need two idle heartbeats to learn that it has missed nothing. */
 const laggingAfter: Milliseconds = 20_000;

@@ -76,7 +76,7 @@ async function acknowledgeLoss({ adminSocket, root }: Cluster, stream: string, t
       return [];
     }),
   );
-  const sequences = (await import('@orrery/bus')).unionOf([own, ...(await Promise.all(others))].flat());
+  const sequences = (await import('@orrery/nats-server')).unionOf([own, ...(await Promise.all(others))].flat());
   if (sequences.length === 0)
     throw new AdminError(`the stream "${stream}" has no unacknowledged loss; orrery status names those that have`);
   const ranges = sequences.map(({ from, to }) => `from #${from} to #${to}`).join(', ');
