@@ -8,4 +8,4 @@ export { hasRoutes } from './server/broker-probe.driver.ts';
 export { NatsServer } from './server/nats-server.ts';
 export { natsServerConfiguration, usersInConfiguration } from './server/nats-server-configuration.ts';
 export { PortTakenError } from './server/nats-server-errors.ts';
-export { unionOf } from './stream-files/sequence-ranges.ts';
+export { type SequenceRanges, unionOf } from './stream-files/sequence-ranges.ts';

@@ -2,7 +2,7 @@ import { isEventStream, NatsBus, type NatsBusOptions, streamKeyOf } from '@orrer
 import { type Disk, errorMessage, type Milliseconds } from '@orrery/runtime';
 import type { DataCopy } from '@orrery/service';
 import { PeerAdmin } from '../peers/peer-admin.ts';
-import { blocksPath } from '../server/jet-stream-store.ts';
+import { blocksPath } from '../stream-files/store-paths.ts';
 import type { BrokerUnit } from './broker-unit.ts';
 
 /** With fewer, the others are no quorum. */

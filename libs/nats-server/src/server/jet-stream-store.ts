@@ -3,7 +3,7 @@ import { isEventStream } from '@orrery/bus';
 import { type Disk, formatTime } from '@orrery/runtime';
 import { applyRaftLogs } from '../stream-files/apply-raft-logs.ts';
 import { listStored } from '../stream-files/block-directory.ts';
-import { live } from '../stream-files/live-path.ts';
+import { blocksPath, live, metaGroup, raftGroups, streamPath } from '../stream-files/store-paths.ts';
 import { type ConsumerPosition, encodeConsumerPosition } from '../stream-files/unchecked-files.ts';
 
 /** Like the live data, all below `jetstream`, which may be a mount point: a rename there needs no free space. */
@@ -34,7 +34,7 @@ export class JetStreamStore {
 
   /** It knows which streams its cluster has. nats-server before 2.12.9 deletes that after a write error. */
   async hasClusterState(): Promise<boolean> {
-    return (await this.list(`${live}/$SYS/_js_/_meta_`)).includes('meta.inf');
+    return (await this.list(`${raftGroups}/${metaGroup}`)).includes('meta.inf');
   }
 
   /** What its streams may grow to. */
@@ -195,13 +195,4 @@ export class JetStreamStore {
     if ((await this.list('jetstream')).includes(basename(path))) await this.disk.rename(path, removed);
     await this.disk.remove(removed);
   }
-}
-
-/** Of a stream's message files, in the server's directory. */
-export function blocksPath(stream: string): string {
-  return `${streamPath(live, stream)}/msgs`;
-}
-
-function streamPath(root: string, stream = ''): string {
-  return `${root}/$G/streams/${stream}`;
 }

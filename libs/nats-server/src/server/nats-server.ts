@@ -12,13 +12,13 @@ import {
   type Timers,
 } from '@orrery/runtime';
 import type { BlockFiles } from '../stream-files/block-follower.ts';
-import { live } from '../stream-files/live-path.ts';
+import { blockNumbers, blocksPath, live } from '../stream-files/store-paths.ts';
 import { ReplicaSync } from '../stream-sync/replica-sync.ts';
 import { SyncedTree } from '../stream-sync/synced-tree.driver.ts';
 import { type BrokerCertificates, clientTls, serverTls, writeCertificates } from './broker-certificates.ts';
 import { freeBytesIn, readFrom, readJsz } from './broker-probe.driver.ts';
 import { type JetStreamReport, jetStreamReport } from './jet-stream-report.ts';
-import { blocksPath, JetStreamStore } from './jet-stream-store.ts';
+import { JetStreamStore } from './jet-stream-store.ts';
 import { type BrokerMember, natsServerConfiguration } from './nats-server-configuration.ts';
 import { BrokerReloadError, BrokerStartError, NatsServerMissingError, PortTakenError } from './nats-server-errors.ts';
 
@@ -144,7 +144,7 @@ export class NatsServer {
     const { disk, folder } = this.options;
     const path = blocksPath(stream);
     return {
-      numbers: async () => (await disk.list(path)).flatMap((name) => /^(\d+)\.blk$/.exec(name)?.[1] ?? []).map(Number),
+      numbers: async () => blockNumbers(await disk.list(path)),
       read: (block, offset) => readFrom(`${folder}/${path}/${block}.blk`, offset),
     };
   }

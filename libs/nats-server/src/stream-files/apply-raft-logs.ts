@@ -4,7 +4,6 @@ import { streamKeyOf, streamSubjects } from '@orrery/bus';
 import type { Disk } from '@orrery/runtime';
 import { BlockDirectory, listStored, readStoredFile } from './block-directory.ts';
 import { decodeS2 } from './decode-s2.ts';
-import { livePath } from './live-path.ts';
 import {
   blockChecksum,
   dataOf,
@@ -15,9 +14,9 @@ import {
   sequenceOf,
   timeOf,
 } from './message-block.ts';
+import { blocksPath, raftGroups } from './store-paths.ts';
 import { StreamFiles } from './stream-files.ts';
 
-const groups = livePath('$SYS/_js_');
 /** Of nats-server's `appendEntry`: the leader, the term, the commit index, and the previous term and index. */
 const appendHeaderBytes = 40;
 const normalEntry = 0;
@@ -28,14 +27,14 @@ const [messageOperation, compressedMessageOperation] = [4, 14];
  * that cluster again. It can be repeated.
  */
 export async function applyRaftLogs(disk: Disk, stream: string): Promise<void> {
-  for (const group of (await listStored(disk, groups)).filter((name) => name.startsWith('S-'))) {
+  for (const group of (await listStored(disk, raftGroups)).filter((name) => name.startsWith('S-'))) {
     const logged = await eventsIn(disk, group, streamSubjects.event(streamKeyOf(stream), ''));
     if (logged.length === 0) continue;
     const files = new StreamFiles(disk, stream);
     const { last } = await files.scan();
     const [newest] = await files.recordsFrom(last);
     const records = recordsAfter(logged, last, newest && timeOf(newest));
-    if (records.length > 0) await append(disk, files, stream, records);
+    if (records.length > 0) await append(disk, stream, records);
   }
 }
 
@@ -53,8 +52,8 @@ function recordsAfter(logged: readonly StoredFields[], last: number, time: bigin
   return [...gap, ...events.map((event, at) => eventRecord({ ...event, sequence: first + at }))];
 }
 
-async function append(disk: Disk, files: StreamFiles, stream: string, records: readonly Buffer[]): Promise<void> {
-  const blocks = new BlockDirectory(disk, `${files.path}/msgs`, stream);
+async function append(disk: Disk, stream: string, records: readonly Buffer[]): Promise<void> {
+  const blocks = new BlockDirectory(disk, blocksPath(stream), stream);
   const block = (await blocks.numbers()).at(-1) ?? 1;
   const path = `${blocks.path}/${block}.blk`;
   const { interruption, damagedAt } = await blocks.read(block);
@@ -64,7 +63,7 @@ async function append(disk: Disk, files: StreamFiles, stream: string, records: r
 
 /** Empty for the group of another stream. */
 async function eventsIn(disk: Disk, group: string, subjectPrefix: string): Promise<StoredFields[]> {
-  const blocks = new BlockDirectory(disk, `${groups}/${group}/msgs`, group);
+  const blocks = new BlockDirectory(disk, `${raftGroups}/${group}/msgs`, group);
   const byIndex = new Map<number, StoredFields[]>();
   for (const block of await blocks.numbers()) {
     for (const { bytes } of (await blocks.read(block)).records.filter(({ isDeletion }) => !isDeletion)) {

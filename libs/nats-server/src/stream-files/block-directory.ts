@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { Disk } from '@orrery/runtime';
 import { type BlockContents, blockChecksum, readBlock } from './message-block.ts';
+import { blockNumbers } from './store-paths.ts';
 
 /** Errors that say something about the file. Any other must not pass for damage. */
 const damageCodes = ['EIO', 'EISDIR', 'ENOTDIR', 'EBADMSG', 'EUCLEAN'];
@@ -36,10 +37,9 @@ export class BlockDirectory {
 
   /** Ascending. */
   async numbers(): Promise<number[]> {
-    const names = await listStored(this.disk, this.path);
-    const numbers = names.flatMap((name) => /^(\d+)\.blk$/.exec(name)?.[1] ?? []).map(Number);
+    const numbers = blockNumbers(await listStored(this.disk, this.path));
     for (const block of this.verified.keys()) if (!numbers.includes(block)) this.verified.delete(block);
-    return numbers.sort((a, b) => a - b);
+    return numbers;
   }
 
   async read(block: number): Promise<BlockContents & { readonly size: number }> {

@@ -1,11 +1,7 @@
 import type { Disk } from '@orrery/runtime';
 import { BlockDirectory, listStored, readStoredFile } from './block-directory.ts';
 import { checksumFor } from './highway-hash.ts';
-import { livePath } from './live-path.ts';
-
-const groups = livePath('$SYS/_js_');
-/** The Raft group that knows which streams and consumers exist. */
-const metaGroup = '_meta_';
+import { live, metaGroup, raftGroups, streamPath } from './store-paths.ts';
 
 export interface DamagedFile {
   /** In the server's directory. */
@@ -21,12 +17,12 @@ export interface DamagedFile {
 export async function damagedClusterFile(disk: Disk, streams: readonly string[]): Promise<DamagedFile | undefined> {
   const paths: (string | undefined)[] = [];
   const logs: (DamagedFile | undefined)[] = [];
-  for (const group of new Set([metaGroup, ...(await listStored(disk, groups))])) {
-    paths.push(await damagedConfiguration(disk, `${groups}/${group}`, group), await damagedSnapshot(disk, group));
+  for (const group of new Set([metaGroup, ...(await listStored(disk, raftGroups))])) {
+    paths.push(await damagedConfiguration(disk, `${raftGroups}/${group}`, group), await damagedSnapshot(disk, group));
     logs.push(await damagedLog(disk, group));
   }
   for (const stream of streams) {
-    const path = livePath(`$G/streams/${stream}`);
+    const path = streamPath(live, stream);
     paths.push(await damagedConfiguration(disk, path, stream));
     for (const consumer of await listStored(disk, `${path}/obs`))
       paths.push(await damagedConfiguration(disk, `${path}/obs/${consumer}`, `${stream}/${consumer}`));
@@ -53,7 +49,7 @@ async function damagedSnapshot(disk: Disk, group: string): Promise<string | unde
 }
 
 async function damagedLog(disk: Disk, group: string): Promise<DamagedFile | undefined> {
-  const blocks = new BlockDirectory(disk, `${groups}/${group}/msgs`, group);
+  const blocks = new BlockDirectory(disk, `${raftGroups}/${group}/msgs`, group);
   const numbers = await blocks.numbers();
   let hasBeginning = false;
   for (const block of numbers) {
@@ -65,11 +61,11 @@ async function damagedLog(disk: Disk, group: string): Promise<DamagedFile | unde
   if (numbers.length === 0) return { path: blocks.path, isTorn: false };
   // Other groups have their state in the stream's files too.
   const lacksSnapshot = group === metaGroup && !hasBeginning && (await snapshotsOf(disk, group)).length === 0;
-  return lacksSnapshot ? { path: `${groups}/${group}/snapshots`, isTorn: false } : undefined;
+  return lacksSnapshot ? { path: `${raftGroups}/${group}/snapshots`, isTorn: false } : undefined;
 }
 
 async function snapshotsOf(disk: Disk, group: string): Promise<string[]> {
-  const path = `${groups}/${group}/snapshots`;
+  const path = `${raftGroups}/${group}/snapshots`;
   return (await listStored(disk, path))
     .filter((name) => /^snap\.\d+\.\d+$/.test(name))
     .map((name) => `${path}/${name}`);

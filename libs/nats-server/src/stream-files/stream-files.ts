@@ -1,7 +1,7 @@
 import type { Disk } from '@orrery/runtime';
 import { BlockDirectory, listStored, readStoredFile } from './block-directory.ts';
-import { livePath } from './live-path.ts';
 import { rangesOf, type SequenceRange, type SequenceRanges, unionOf } from './sequence-ranges.ts';
+import { blocksPath, live, streamPath } from './store-paths.ts';
 import { type ConsumerPosition, consumerPositionIn, contradictsBlock } from './unchecked-files.ts';
 
 /** What the files of one copy of a stream hold. */
@@ -34,8 +34,8 @@ export class StreamFiles {
     private readonly disk: Disk,
     stream: string,
   ) {
-    this.path = livePath(`$G/streams/${stream}`);
-    this.blocks = new BlockDirectory(disk, `${this.path}/msgs`, stream);
+    this.path = streamPath(live, stream);
+    this.blocks = new BlockDirectory(disk, blocksPath(stream), stream);
   }
 
   async scan(): Promise<StreamScan> {
