@@ -59,6 +59,7 @@ export * from './options/release-flags.ts';
 export * from './process/helper-processes.ts';
 export { nodeProgram } from './process/node-child.ts';
 export * from './process/process-family.ts';
+export * from './process/process-stat.ts';
 export * from './process/processes.ts';
 export * from './process/reaper.ts';
 export * from './process/spawn-command.ts';
