@@ -122,8 +122,7 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules|/dist/|/generated/' },
-    // Its parser cannot read the `await using` of that test.
-    exclude: { path: '/dist/|/node_modules/(?!@orrery)|^test/sdk/strict-test-api' },
+    exclude: { path: '/dist/|/node_modules/(?!@orrery)' },
     includeOnly: '^(apps|libs|test)/',
     tsPreCompilationDeps: true,
     combinedDependencies: true,
