@@ -89,6 +89,8 @@ export * from './selectors/label-format.ts';
 export * from './selectors/label-selector.ts';
 export * from './selectors/selector-error.ts';
 export * from './simulation/simulated-pod-rule.ts';
+export * from './status/conditions.ts';
+export * from './status/pod-predicates.ts';
 export { validateWebhookClient } from './strategy/admission-registration/webhook-client-validation.ts';
 export { type AccessReview, validateAccessReview } from './strategy/authorization/access-review-validation.ts';
 export { validateBindingTarget } from './strategy/binding/binding-rules.ts';

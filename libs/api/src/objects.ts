@@ -57,6 +57,8 @@ export * from './selectors/node-selector.ts';
 export * from './selectors/selector-error.ts';
 export * from './selectors/toleration.ts';
 export * from './simulation/simulated-pod-rule.ts';
+export * from './status/conditions.ts';
+export * from './status/pod-predicates.ts';
 export * from './strategy/lease/node-leases.ts';
 export * from './strategy/pod/pod-references.ts';
 export { requiredKeys } from './strategy/pod/required-keys.ts';
