@@ -129,9 +129,7 @@ export class TestLauncher {
   }
 
   diskFor(unit: string): MemoryDisk {
-    const disk = this.disks.get(unit) ?? new MemoryDisk();
-    this.disks.set(unit, disk);
-    return disk;
+    return this.disks.getOrInsertComputed(unit, () => new MemoryDisk());
   }
 
   hostOf(unit: string, plan?: ServicePlan): Host {

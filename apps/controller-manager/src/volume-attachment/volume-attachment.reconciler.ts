@@ -109,8 +109,7 @@ export class VolumeAttachmentReconciler {
   private isGivenUp(node: Node | undefined, attachment: string): boolean {
     if (node === undefined || node.spec.taints?.some(({ key }) => key === outOfServiceTaint)) return true;
     const now = this.clock.monotonic();
-    const since = this.heldSince.get(attachment) ?? now;
-    this.heldSince.set(attachment, since);
+    const since = this.heldSince.getOrInsert(attachment, now);
     return !isReady(node) && now - since >= releasePatience;
   }
 

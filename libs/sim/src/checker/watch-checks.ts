@@ -15,8 +15,7 @@ export function checkWatches(watchers: readonly Pick<StoreWatcher, 'stretches'>[
 }
 
 function checkSame(told: Map<number, WatchedChange>, change: WatchedChange): void {
-  const before = told.get(change.revision) ?? change;
-  told.set(change.revision, before);
+  const before = told.getOrInsert(change.revision, change);
   if (before.key !== change.key || !isSame(before.held, change.held)) {
     throw new Violation('watchers are told the same', `${describe(before)} and ${describe(change)}`);
   }

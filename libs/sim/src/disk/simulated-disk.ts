@@ -124,8 +124,7 @@ export class SimulatedDisk {
   }
 
   #handle(path: string, life: Life): DiskFile {
-    const file = this.#files.get(path) ?? new SimulatedFile();
-    this.#files.set(path, file);
+    const file = this.#files.getOrInsertComputed(path, () => new SimulatedFile());
     let closed = false;
     const ready = (): Promise<void> | undefined => {
       invariant(!closed, `${path} is closed`);
