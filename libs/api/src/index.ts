@@ -61,7 +61,7 @@ export * from './quota/charge-quota.ts';
 export * from './quota/evaluator-of.ts';
 export * from './quota/pod-resources.ts';
 export * from './quota/quota-evaluator.ts';
-export { isInScopes } from './quota/quota-scopes.ts';
+export { isInScopes, scopesOf } from './quota/quota-scopes.ts';
 export * from './release/current-release.ts';
 export * from './release/kubernetes-release.ts';
 export * from './release/release-choice.ts';

@@ -26,7 +26,7 @@ export * from './quota/container-amounts.ts';
 export * from './quota/evaluator-of.ts';
 export * from './quota/pod-resources.ts';
 export * from './quota/quota-evaluator.ts';
-export { isInScopes } from './quota/quota-scopes.ts';
+export { isInScopes, scopesOf } from './quota/quota-scopes.ts';
 export * from './release/current-release.ts';
 export { disabledFields } from './release/disabled-fields.ts';
 export { keptFields } from './release/kept-fields.ts';

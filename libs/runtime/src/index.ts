@@ -77,6 +77,7 @@ export * from './text/error-message.ts';
 export * from './text/interned.ts';
 export { plain, plainFields, plainLines, visibleText, withoutColors } from './text/plain.ts';
 export * from './text/plural-of.ts';
+export * from './text/try-parse-json.ts';
 export * from './time/adjustable-time.ts';
 export * from './time/backoff.ts';
 export * from './time/clock.ts';
