@@ -7,6 +7,7 @@ import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
  */
 export function decodeText(bytes: Uint8Array, { fatal = false } = {}): string {
   const text = legacyHookDecode(bytes);
-  if (fatal && text.includes('\uFFFD') && !isUtf8(bytes)) throw new TypeError('the text is not valid UTF-8 or UTF-16');
+  if (fatal && text.includes('\uFFFD') && !isUtf8(bytes))
+    throw new TypeError('The encoded data was not valid for encoding utf-8 or utf-16');
   return text;
 }
