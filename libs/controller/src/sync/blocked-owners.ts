@@ -31,7 +31,7 @@ export class BlockedOwners {
       return;
     }
     const { uid } = blocker.metadata;
-    this.byBlocker.getOrInsertComputed(uid, () => new Set()).add(owner);
+    const owners = this.byBlocker.getOrInsertComputed(uid, () => new Set()).add(owner);
     this.waits.set(keyText(owner), () => {
       if (owners.delete(owner) && owners.size === 0) this.byBlocker.delete(uid);
     });
