@@ -1,5 +1,3 @@
-import type { HealthReason } from '@orrery/diagnosis/basics';
-
 /** How one part of a running cluster is doing, for `orrery status`. */
 export interface UnitStatus {
   readonly service: string;
@@ -11,7 +9,7 @@ export interface UnitStatus {
   /** What is wrong, where something is. */
   readonly message: string;
   /** The kind of problem, for programs. Absent for any other kind, and from earlier releases. */
-  readonly reason?: HealthReason;
+  readonly reason?: 'Unresponsive' | 'DiskFull' | 'Leaderless';
   /** Of a NATS server that serves, although `message` names events that are gone. `orrery status` shows it as unhealthy. */
   readonly hasLostEvents?: boolean;
   readonly version: string;
