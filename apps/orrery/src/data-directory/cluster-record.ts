@@ -26,9 +26,28 @@ export interface ClusterRecord {
   readonly kind?: KindNote;
   readonly lifetime?: Lifetime;
   /** The command that creates the cluster, until it has reported its result. `digest` is that of its command line. */
-  readonly creation?: { readonly way: string; readonly digest: string };
+  readonly creation?: { readonly way: Way; readonly digest: string };
   /** While that command fills the directory: the entries that were there before. All others of Orrery's may be deleted. */
   readonly unfilled?: readonly string[];
+}
+
+/** A command that creates a cluster, as users repeat it. */
+export type Way = 'up' | 'up --from FILE' | 'fork' | 'import' | 'restore' | 'join';
+
+/** How far the creation of a directory's cluster has come. */
+export type CreationState =
+  /** No command is creating a cluster, and none has started. The directory may have loaded images or a restored backup. */
+  | 'empty'
+  /** A command writes what the first start needs, or was killed while it did. What it has written may be deleted. */
+  | 'filling'
+  /** The command has written everything, but has not reported its result. */
+  | 'filled'
+  | 'launched';
+
+export function creationStateOf({ unfilled, creation, resolved }: ClusterRecord): CreationState {
+  if (unfilled) return 'filling';
+  if (creation) return 'filled';
+  return resolved ? 'launched' : 'empty';
 }
 
 /** Also the options of a backup. A worker has only those that it chooses for itself. */

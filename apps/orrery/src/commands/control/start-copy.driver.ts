@@ -3,6 +3,7 @@ import { type Snapshot, SnapshotStore, sealSnapshot } from '@orrery/control';
 import { FileDisk, systemProcesses } from '@orrery/runtime';
 import { containerApiPort } from '../../channels/container-link/container-layout.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
+import type { Way } from '../../data-directory/cluster-record.ts';
 import { syncFileSystem } from '../../data-directory/free-space.driver.ts';
 import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../../data-directory/initial-snapshot.ts';
@@ -69,7 +70,7 @@ export async function startCopy(
     if (hasConfig) await writeOwnConfig(root, specOf(asked));
   };
   const creation: Creation = {
-    way: snapshot.origin?.kind ?? 'fork',
+    way: snapshot.origin?.kind === 'import' ? 'import' : 'fork',
     ephemeral: owner !== undefined,
     fill: write,
     // The host starts it, in a container of its own.
@@ -95,7 +96,7 @@ export function launchCopy(
 }
 
 /** Throws `UsageError` where a cluster has that name. */
-export async function newNamedCluster(name: string | undefined, way: string, terminal: Terminal): Promise<Cluster> {
+export async function newNamedCluster(name: string | undefined, way: Way, terminal: Terminal): Promise<Cluster> {
   const target = chosenCluster({ name });
   if ((await vacate(target.root, way, terminal)).length === 0) return target;
   throw new UsageError(`a cluster named ${name} exists; orrery down ${name} --remove deletes it`);

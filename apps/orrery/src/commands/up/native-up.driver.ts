@@ -4,7 +4,7 @@ import { featureGateWarnings } from '@orrery/api/basics';
 import { checkModes, machineCniFolder, modesOf, specOfFlags } from '@orrery/cluster/basics';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
-import type { NextStart } from '../../data-directory/cluster-record.ts';
+import { creationStateOf, type NextStart } from '../../data-directory/cluster-record.ts';
 import { explainingDenial, handOver } from '../../data-directory/folder-owner.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
@@ -93,7 +93,7 @@ async function checkedDirectory(cluster: Cluster, call: UpCall, file?: ClusterIm
     modesOf(typed).filter((mode) => mode !== 'oneProcess'),
   );
   checkDataPath(root, values.data);
-  const isRetry = readRecord(root).unfilled !== undefined;
+  const isRetry = creationStateOf(readRecord(root)) === 'filling';
   const found = await vacate(root, file && wayOf(call), terminal).catch(explainingDenial(root));
   file?.checkContents(root, found, isRetry);
   await checkVacant(cluster, values.ephemeral);

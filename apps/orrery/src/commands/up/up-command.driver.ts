@@ -1,5 +1,6 @@
 import { UsageError } from '@orrery/cluster/basics';
 import { oneOf, timeoutOf } from '../../command-line/option-values.ts';
+import { creationStateOf } from '../../data-directory/cluster-record.ts';
 import { type Cluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { wrongDriver } from '../../data-directory/stored-spec.driver.ts';
@@ -25,9 +26,10 @@ export async function up(call: UpCall): Promise<void> {
   if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
   if (values.reattach && values.ephemeral) throw new UsageError('--reattach and --ephemeral exclude each other');
   const chosen = directoryOf(call);
-  const { docker, resolved, unfilled } = chosen ? readRecord(chosen.root) : {};
-  const { ORRERY_DRIVER: preferred, ORRERY_DRIVER_IMAGE: preferredImage } =
-    !(docker || resolved) || unfilled ? process.env : {};
+  const record = chosen ? readRecord(chosen.root) : {};
+  const { docker, resolved } = record;
+  const hasDriver = (docker ?? resolved) !== undefined && creationStateOf(record) !== 'filling';
+  const { ORRERY_DRIVER: preferred, ORRERY_DRIVER_IMAGE: preferredImage } = hasDriver ? {} : process.env;
   const driver = values.driver ?? (preferred || (docker ? 'docker' : 'native'));
   if (oneOf('driver', driver, ['native', 'docker']) === 'docker') {
     if (values.reattach) throw new UsageError('--driver docker cannot have --reattach');
