@@ -1,7 +1,7 @@
 import { type ClusterSpec, nodeNames } from '@orrery/cluster/basics';
 import type { MergedContext } from '../host/kubeconfig/user-kubeconfig.driver.ts';
 import type { GivenFlags } from '../options/remembered-flags.ts';
-import type { UpOptions } from '../options/up-options.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 import type { ServerNote } from './server-list.ts';
 
 /** What a data directory is. An empty one has no section. */
@@ -16,7 +16,7 @@ export interface ClusterRecord {
   /** The specification as asked: the flags from which the next `orrery up` starts. See `rememberedFlags`. */
   readonly asked?: GivenFlags;
   /** The specification as resolved, by the last start that got as far as changing the host. */
-  readonly resolved?: StoredOptions;
+  readonly resolved?: ResolvedOptions;
   /** What the launcher that is being started is to run. */
   readonly next?: NextStart;
   /** The role of a server in a cluster that has had several. A worker's is `resolved.joined`. */
@@ -50,16 +50,7 @@ export function creationStateOf({ unfilled, creation, resolved }: ClusterRecord)
   return resolved ? 'launched' : 'empty';
 }
 
-/** Also the options of a backup. A worker has only those that it chooses for itself. */
-export interface StoredOptions extends UpOptions {
-  /** Without defaults, and with the contents that its files had at the start, apart from secret and reloaded ones. Earlier releases stored none. */
-  readonly spec?: ClusterSpec;
-  /** Where the directory holds only a node of a cluster on another host. */
-  readonly joined?: { readonly server: string; readonly node: string };
-  /** The process with which the cluster stops. */
-  readonly owner?: number | undefined;
-}
-
+/** What a command asks of the launcher that it starts. */
 export interface NextStart {
   /** With absolute paths, and without `auto`. */
   readonly spec: ClusterSpec;
@@ -119,6 +110,6 @@ export function nodesOf({
   joined,
   nodes,
   nodeNames: chosen,
-}: Pick<StoredOptions, 'joined' | 'nodes' | 'nodeNames'>): string[] {
+}: Pick<ResolvedOptions, 'joined' | 'nodes' | 'nodeNames'>): string[] {
   return joined ? [joined.node] : nodeNames(nodes, chosen);
 }

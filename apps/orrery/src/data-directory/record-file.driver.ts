@@ -2,7 +2,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
-import type { ClusterRecord, Lifetime, StoredOptions } from './cluster-record.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
+import type { ClusterRecord, Lifetime } from './cluster-record.ts';
 import { explainingDenial, handOver } from './folder-owner.driver.ts';
 import { releasedSections } from './released-files.driver.ts';
 
@@ -24,7 +25,7 @@ export function recordText(record: ClusterRecord, format = recordFormat): string
 }
 
 /** The options of the cluster's last start; `undefined` where it has had none. */
-export function lastOptions({ root }: { readonly root: string }): StoredOptions | undefined {
+export function lastOptions({ root }: { readonly root: string }): ResolvedOptions | undefined {
   return readRecord(root).resolved;
 }
 

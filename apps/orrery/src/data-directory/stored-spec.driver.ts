@@ -12,9 +12,9 @@ import {
 import { replaceFile } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';
 import { flagsToRemember, type GivenFlags } from '../options/remembered-flags.ts';
-import { specOf } from '../options/up-options.ts';
+import { type ResolvedOptions, specOf } from '../options/up-options.ts';
 import { removalCommand } from './cluster-entries.ts';
-import type { ClusterRecord, StoredOptions } from './cluster-record.ts';
+import type { ClusterRecord } from './cluster-record.ts';
 import { keptSpec, withKept } from './earlier-defaults.ts';
 import type { Cluster } from './known-clusters.driver.ts';
 import { readRecord, updateRecord } from './record-file.driver.ts';
@@ -55,7 +55,7 @@ export async function writeOwnConfig(root: string, spec: ClusterSpec): Promise<v
 /** The specification of a cluster's last start, with absolute paths, and with the contents of the wanted files. See `withContents`. */
 export async function lastSpec(
   { root }: Cluster,
-  options: StoredOptions,
+  options: ResolvedOptions,
   isWanted: (entry: FieldEntry) => boolean = () => false,
 ): Promise<{ spec: ClusterSpec; problems: string[] }> {
   const { withContents } = await import('@orrery/cluster/user-files');

@@ -8,12 +8,12 @@ import { explainingDenial, handOver } from '../data-directory/folder-owner.drive
 import { readRecord, updateRecord } from '../data-directory/record-file.driver.ts';
 import { remembering } from '../data-directory/stored-spec.driver.ts';
 import { buildText, ownBuild } from '../host/own-build.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 import { becomeLauncher, type LauncherProcess } from './become-launcher.driver.ts';
 import { adminSocket, awaitingReadiness, hostApi, progressReports, supervisedServices } from './common-parts.driver.ts';
 import { dashboardHealth } from './dashboard-health.ts';
 import { tellParent } from './launcher-messages.ts';
 import { LocalBinaries } from './local-binaries.ts';
-import type { RunOptions } from './plan-server.ts';
 import { prepareServer } from './prepare-server.driver.ts';
 import { type RunningCluster, runningCluster, runParts } from './running-cluster.driver.ts';
 import { placementOf } from './servers/server-placement.ts';
@@ -34,7 +34,7 @@ const buildUpgrade = {
  */
 export async function runServer(
   root: string,
-  asked: RunOptions,
+  asked: ResolvedOptions,
   next: Omit<NextStart, 'spec'>,
   helper?: HelperProcesses,
   adapt = (plans: ServicePlan[]) => plans,

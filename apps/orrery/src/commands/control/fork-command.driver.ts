@@ -8,7 +8,6 @@ import { FileDisk, formatTime, systemIds } from '@orrery/runtime';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/option-values.ts';
-import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import { withNodes } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
@@ -17,7 +16,7 @@ import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choi
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
 import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
-import type { UpOptions } from '../../options/up-options.ts';
+import type { ResolvedOptions } from '../../options/up-options.ts';
 import { withHistory } from '../history/with-history.ts';
 import { printRemarks, runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
@@ -68,7 +67,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
     );
   const { nodes, addOns, imported } = sourceOptions;
   const kept = {
-    ...(spec as Partial<UpOptions>),
+    ...(spec as Partial<ResolvedOptions>),
     nodes,
     addOns,
     imported,
@@ -89,7 +88,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
 async function snapshotOf(
   call: Call<typeof forkFlags>,
   source: Cluster,
-  options: StoredOptions,
+  options: ResolvedOptions,
   name: string,
 ): Promise<Snapshot> {
   const { at, snapshot: saved, volumes } = call.values;
@@ -127,7 +126,7 @@ function pastState(call: Call, when: string): Promise<Omit<Snapshot, 'nodes'>> {
 /** What a fork keeps of its original's specification, and what it drops. Throws `UsageError` if a file that it keeps cannot be read. */
 async function forkSpec(
   source: Cluster,
-  options: StoredOptions,
+  options: ResolvedOptions,
   {
     real,
     sameConfig,

@@ -16,17 +16,17 @@ import { type Creation, createCluster, vacate } from '../../drivers/create-clust
 import { type Deadline, launch } from '../../drivers/native/launch.driver.ts';
 import { freeApiPort, withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { withoutServicePods } from '../../launcher/service-pods/service-pod.ts';
-import { specOf, type UpOptions } from '../../options/up-options.ts';
+import { type ResolvedOptions, specOf } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { announceMappings, currentMappings } from '../image/mapping-client.ts';
 
-interface CopyOptions extends Partial<UpOptions> {
+/** A copy with an `owner` is ephemeral. */
+interface CopyOptions extends Partial<ResolvedOptions> {
   readonly runChoice?: RunChoice;
   /** The options become a file of `--config`, which later starts and copies use. */
   readonly hasConfig?: boolean;
-  /** The copy is ephemeral, and ends with this process. */
-  readonly owner?: number | undefined;
+
   /** The copy can be restored to its snapshot under this name. */
   readonly snapshotName?: string | undefined;
   /** Adds files to the new data directory. */

@@ -16,7 +16,6 @@ import { errorMessage, FileDisk } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { configFileOf } from '../../data-directory/cluster-entries.ts';
-import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import { keptSpec, withKept } from '../../data-directory/earlier-defaults.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
@@ -26,7 +25,7 @@ import { checkCopiedSpec, withReloadedFiles } from '../../launcher/servers/copie
 import { type SharedSpec, sharedSpecOf } from '../../launcher/servers/shared-spec.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { offeredSpecFile } from '../../launcher/verbs/own-commands.driver.ts';
-import { optionsOfSpec, specOf } from '../../options/up-options.ts';
+import { optionsOfSpec, type ResolvedOptions, specOf } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { askedOptions } from '../up/asked-options.driver.ts';
 import { checkFixedOptions } from '../up/fixed-options.ts';
@@ -101,7 +100,7 @@ function takeOffer(file: string): SharedSpec {
   return offer;
 }
 
-async function sharedSpecIn(root: string, file: string, running: StoredOptions, terminal: Terminal) {
+async function sharedSpecIn(root: string, file: string, running: ResolvedOptions, terminal: Terminal) {
   const written = readSpec(file).spec;
   const changed = keptFields.find((field) => isChanged(field, written, running));
   if (changed)
@@ -109,7 +108,7 @@ async function sharedSpecIn(root: string, file: string, running: StoredOptions, 
   // They are this host's own, whatever the file says, and some fields need them.
   const { nodeIps = [], nodeNames } = running;
   const flags = { config: file, 'node-ip': nodeIps.join(), ...(nodeNames && { 'node-names': nodeNames.join() }) };
-  const asked = await askedOptions(upCall(flags, terminal), rememberedFlags(root) ?? {}, false);
+  const { options: asked } = await askedOptions(upCall(flags, terminal), rememberedFlags(root) ?? {}, false);
   // A field that restates its default stays, since it overrides what a server of an earlier release keeps.
   const shared = sharedSpecOf(specOf(withKept({ ...asked, ...only(running, keptFields) }, keptSpec(readRecord(root)))));
   for (const warning of shared.warnings) terminal.warn(warning);
@@ -147,7 +146,7 @@ async function savedFiles(root: string): Promise<() => Promise<void>> {
   };
 }
 
-async function startAgain(cluster: Cluster, earlier: StoredOptions, timeoutMs: number, terminal: Terminal) {
+async function startAgain(cluster: Cluster, earlier: ResolvedOptions, timeoutMs: number, terminal: Terminal) {
   if (await isRunning(cluster.adminSocket))
     return void (await relaunch(cluster, replacing(earlier), timeoutMs, terminal));
   const flags = { data: cluster.root, port: `${earlier.port}`, timeout: `${Math.ceil(timeoutMs / 1_000)}s` };
