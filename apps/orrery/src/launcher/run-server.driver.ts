@@ -53,25 +53,25 @@ export async function runServer(
   const cluster = runningCluster(own, { layout, launcher, readiness, control, binaries, servers });
   const { flags } = next;
 
-  await runParts(cluster, [
-    options.publish && publishedPorts(cluster, server),
-    binaries,
-    certificateRenewal(cluster, server),
-    { stop: () => control.saveClock() },
-    servers,
-    adminSocket(cluster),
-    servers && hostApi(cluster, () => servers.credentials()),
-    progressReports(cluster),
-    supervisedServices(cluster),
-    flags && { start: () => updateRecord(root, remembering(root, flags)) },
-    servers && { start: () => unlessAborted(servers.launched(), cluster.startup.signal) },
-    cluster.started,
-    cluster.scrapes,
-    dashboardHealth(cluster),
-    mirrorPods(own, cluster, server),
-    servers && (await import('./other-hosts/attend-hosts.ts')).attendingHosts(cluster),
-    awaitingReadiness(cluster),
-  ]);
+  await runParts(cluster, {
+    'published ports': options.publish && publishedPorts(cluster, server),
+    'local binaries': binaries,
+    'certificate renewal': certificateRenewal(cluster, server),
+    'stored clock': { stop: () => control.saveClock() },
+    'list of servers': servers,
+    'admin socket': adminSocket(cluster),
+    'host API': servers && hostApi(cluster, () => servers.credentials()),
+    'progress reports': progressReports(cluster),
+    services: supervisedServices(cluster),
+    'remembered flags': flags && { start: () => updateRecord(root, remembering(root, flags)) },
+    membership: servers && { start: () => unlessAborted(servers.launched(), cluster.parts.startup.signal) },
+    started: cluster.started,
+    'metrics endpoint': cluster.scrapes,
+    'dashboard health': dashboardHealth(cluster),
+    'mirror pods': mirrorPods(own, cluster, server),
+    'other hosts': servers && (await import('./other-hosts/attend-hosts.ts')).attendingHosts(cluster),
+    readiness: awaitingReadiness(cluster),
+  });
 }
 
 type Server = Awaited<ReturnType<typeof prepareServer>>;

@@ -92,16 +92,16 @@ export async function runWorker(root: string, spec: ClusterSpec, helper: HelperP
   const readiness = new Readiness(launcher, host, { nodes, startedAt, kubeconfig: layout.kubeconfig });
   const cluster = runningCluster(own, { layout, launcher, readiness });
 
-  await runParts(cluster, [
-    adminSocket(cluster),
-    hostApi(cluster, () => current.credentials),
-    progressReports(cluster),
-    supervisedServices(cluster),
-    repeating(follow, host),
-    cluster.started,
-    cluster.scrapes,
-    awaitingReadiness(cluster),
-  ]);
+  await runParts(cluster, {
+    'admin socket': adminSocket(cluster),
+    'host API': hostApi(cluster, () => current.credentials),
+    'progress reports': progressReports(cluster),
+    services: supervisedServices(cluster),
+    'node identity': repeating(follow, host),
+    started: cluster.started,
+    'metrics endpoint': cluster.scrapes,
+    readiness: awaitingReadiness(cluster),
+  });
 }
 
 function repeating(look: () => Promise<void>, { timers, logger }: Host): Part {
