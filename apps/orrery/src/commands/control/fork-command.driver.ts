@@ -10,7 +10,6 @@ import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/option-values.ts';
 import { withNodes } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
@@ -21,7 +20,7 @@ import { withHistory } from '../history/with-history.ts';
 import { printRemarks, runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
 import { checkRealFork, copyNodeData } from './real-fork.driver.ts';
-import { newNamedCluster, startCopy } from './start-copy.driver.ts';
+import { newNamedCluster, ownerOfFork, startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of another. */
 export async function fork(call: Call<typeof forkFlags>): Promise<void> {
@@ -44,7 +43,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   });
   const { publish } = specOfFlags({ publish: values.publish });
   if (!real && publish?.length) throw new UsageError('--publish needs --volumes: simulated pods serve no ports');
-  const owner = values['remove-with'] === undefined ? undefined : livingOwner(values['remove-with'], 'remove-with');
+  const owner = ownerOfFork(values);
   const timeoutMs = timeoutOf(values);
   const target = await newNamedCluster(operands[0], 'fork', terminal);
   const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;

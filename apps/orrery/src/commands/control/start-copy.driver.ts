@@ -8,6 +8,7 @@ import { syncFileSystem } from '../../data-directory/free-space.driver.ts';
 import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
@@ -100,6 +101,15 @@ export async function newNamedCluster(name: string | undefined, way: Way, termin
   const target = chosenCluster({ name });
   if ((await vacate(target.root, way, terminal)).length === 0) return target;
   throw new UsageError(`a cluster named ${name} exists; orrery down ${name} --remove deletes it`);
+}
+
+/** The process with which a fork is deleted. Throws `UsageError`. */
+export function ownerOfFork({
+  'remove-with': typed,
+}: {
+  readonly 'remove-with': string | undefined;
+}): number | undefined {
+  return typed === undefined ? undefined : livingOwner(typed, 'remove-with');
 }
 
 /** For the terminal. */

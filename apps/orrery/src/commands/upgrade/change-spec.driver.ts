@@ -63,20 +63,18 @@ export async function changeSpec(
   if (!(await isRunning(cluster.adminSocket))) throw new UsageError(stoppedServer);
   const shared = file === offeredSpecFile(root) ? takeOffer(file) : await sharedSpecIn(root, file, running, terminal);
   checkCopiedSpec(shared.spec);
-  const own = decisionsOf('server', specOf(running)).map(({ field }) => field);
-  const complete = (spec: ClusterSpec) => ({
-    ...withoutFields(spec, keptFields),
-    ...only(running, [...own, ...keptFields]),
-  });
-  checkFixedOptions(root, optionsOfSpec(complete(shared.spec)));
+  checkFixedOptions(root, optionsOfSpec(withOwnFields(shared.spec, running)));
   await guardQuorum(root, terminal);
 
+  const config = join(root, ownConfigFile);
   const restoreFiles = await savedFiles(root);
   const deadline = Math.min(timeoutMs, startTimeoutMaxMs);
   try {
+    const spec = await withReloadedFiles(root, shared, terminal);
     // Before the start, which may write with a new key: a power cut must not lose that.
-    await writeOwnConfig(root, complete(await withReloadedFiles(root, shared, terminal)));
-    await relaunch(cluster, replacing(optionsOfSpec(readSpec(join(root, ownConfigFile)).spec)), deadline, terminal);
+    await writeOwnConfig(root, withOwnFields(spec, running));
+    const options = optionsOfSpec(readSpec(config).spec);
+    await relaunch(cluster, replacing(options), deadline, terminal);
   } catch (cause) {
     terminal.note('putting the earlier specification back');
     await restoreFiles();
@@ -89,9 +87,14 @@ export async function changeSpec(
     throw new UpgradeError(`this server did not become healthy; ${outcome}\n${reason}`, { cause });
   }
   const { node } = new ClusterHosts(root).own();
-  const config = join(root, ownConfigFile);
   terminal.result({ host: node, config }, `${node} runs the new specification, and keeps it in ${config}`);
   return shared;
+}
+
+/** The shared specification, with what this server chooses for itself and what cannot change while it runs. */
+function withOwnFields(shared: ClusterSpec, running: ResolvedOptions): ClusterSpec {
+  const own = decisionsOf('server', specOf(running)).map(({ field }) => field);
+  return { ...withoutFields(shared, keptFields), ...only(running, [...own, ...keptFields]) };
 }
 
 function takeOffer(file: string): SharedSpec {
@@ -110,11 +113,12 @@ async function sharedSpecIn(root: string, file: string, running: ResolvedOptions
   const flags = { config: file, 'node-ip': nodeIps.join(), ...(nodeNames && { 'node-names': nodeNames.join() }) };
   const { options: asked } = await askedOptions(upCall(flags, terminal), rememberedFlags(root) ?? {}, false);
   // A field that restates its default stays, since it overrides what a server of an earlier release keeps.
-  const shared = sharedSpecOf(specOf(withKept({ ...asked, ...only(running, keptFields) }, keptSpec(readRecord(root)))));
+  const wanted = withKept({ ...asked, ...only(running, keptFields) }, keptSpec(readRecord(root)));
+  const shared = sharedSpecOf(specOf(wanted));
   for (const warning of shared.warnings) terminal.warn(warning);
   const before = sharedSpecOf(withoutDefaults(specOf(running))).spec;
-  const dropped = fieldEntries.filter(([field]) => field in before && !(field in shared.spec));
-  if (dropped.length > 0) terminal.warn(`the servers lose ${dropped.map(([field]) => field).join(', ')}`);
+  const dropped = fieldEntries.map(([field]) => field).filter((field) => field in before && !(field in shared.spec));
+  if (dropped.length > 0) terminal.warn(`the servers lose ${dropped.join(', ')}`);
   await checkKeyChange(root, running, shared.spec);
   return shared;
 }
