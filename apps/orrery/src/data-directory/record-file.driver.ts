@@ -29,6 +29,17 @@ export function lastOptions({ root }: { readonly root: string }): ResolvedOption
   return readRecord(root).resolved;
 }
 
+/** The same for a command that needs a cluster. Throws `UsageError`. */
+export function requiredOptions({ root }: { readonly root: string }): ResolvedOptions {
+  const options = lastOptions({ root });
+  if (!options) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
+  return options;
+}
+
+export function hasOtherServers(root: string): boolean {
+  return (readRecord(root).server?.list.servers.length ?? 1) > 1;
+}
+
 let lastUpdate: Promise<unknown> = Promise.resolve();
 
 /** Replaces the sections that `changes` has, and migrates a directory of an earlier format. It starts over if another process has updated the record. */

@@ -13,6 +13,7 @@ import { replaceFile } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';
 import { flagsToRemember, type GivenFlags } from '../options/remembered-flags.ts';
 import { type ResolvedOptions, specOf } from '../options/up-options.ts';
+import { CommandError } from '../terminal/terminal.ts';
 import { removalCommand } from './cluster-entries.ts';
 import type { ClusterRecord } from './cluster-record.ts';
 import { keptSpec, withKept } from './earlier-defaults.ts';
@@ -67,24 +68,14 @@ export async function lastSpec(
   return withContents(withoutDefaults(spec), await launcherFolder(root), isWanted);
 }
 
-/** The folder holds data that this version cannot read. Nothing was changed in it. */
-export class DataFolderVersionError extends Error {
-  override readonly name = 'DataFolderVersionError';
-  constructor(
-    readonly folder: string,
-    readonly found: string,
-  ) {
-    super(
-      `the data directory ${folder} has format ${found}; this version of orrery reads format ${directoryFormat}. ` +
-        `Start the version that wrote it, choose another directory with --data, or start over with ${removalCommand(folder)}`,
-    );
-  }
-}
-
-/** Throws `DataFolderVersionError`. */
+/** Throws `CommandError` for a directory whose data this version cannot read. */
 export function checkFormat(root: string): void {
   const { format } = readRecord(root).directory ?? { format: directoryFormat };
-  if (format !== directoryFormat) throw new DataFolderVersionError(root, String(format));
+  if (format === directoryFormat) return;
+  throw new CommandError(
+    `the data directory ${root} has format ${format}; this version of orrery reads format ${directoryFormat}. ` +
+      `Start the version that wrote it, choose another directory with --data, or start over with ${removalCommand(root)}`,
+  );
 }
 
 /** The change of the record that marks a directory as ours, with the Kubernetes version of its cluster. `before` is the record of one that may have had a cluster. */

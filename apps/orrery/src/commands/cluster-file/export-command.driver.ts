@@ -12,7 +12,7 @@ import { nodesOf } from '../../data-directory/cluster-record.ts';
 import { explainingDenial } from '../../data-directory/folder-owner.driver.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { isImageLoaded } from '../../data-directory/loaded-images.driver.ts';
-import { lastOptions } from '../../data-directory/record-file.driver.ts';
+import { requiredOptions } from '../../data-directory/record-file.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
@@ -79,8 +79,7 @@ export async function exportSnapshot({
 
 async function planExport(cluster: Cluster, name: string, { images: withImages, decrypt }: Values<typeof exportFlags>) {
   const { root, archives } = cluster;
-  const options = lastOptions(cluster);
-  if (!options) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
+  const options = requiredOptions(cluster);
   const vault = snapshotVault((await lastSpec(cluster, options)).spec);
   const store = new SnapshotStore(new FileDisk(root), vault);
   const snapshot = await store.get(name).catch((error: Error) => {

@@ -17,8 +17,7 @@ import { remoteArguments } from '../../drivers/docker/remote-arguments.ts';
 import { remoteResult } from '../../drivers/docker/remote-command.driver.ts';
 import { startContainer } from '../../drivers/docker/start-container.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
-import { upCall } from '../up/up-choices.ts';
-import { up } from '../up/up-command.driver.ts';
+import { upAsStep } from '../up/up-command.driver.ts';
 import { forkFlags } from './control-flags.ts';
 import { copyResult, newNamedCluster, ownerOfFork } from './start-copy.driver.ts';
 
@@ -63,7 +62,7 @@ export async function forkOnDocker({ values, given = {}, operands, terminal }: C
   };
   const launch = async () => {
     // A command that was killed after its last step has left a cluster that has stopped since.
-    if (relay === undefined) await up(upCall({ name, driver: 'docker' }, { ...terminal, result: () => undefined }));
+    if (relay === undefined) await upAsStep({ name, driver: 'docker' }, terminal);
     return relay;
   };
   const pid = await createCluster(target, { way: 'fork', ephemeral, fill, launch, timeoutMs }, terminal);

@@ -10,7 +10,7 @@ import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/option-values.ts';
 import { withNodes } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { readRecord } from '../../data-directory/record-file.driver.ts';
+import { readRecord, requiredOptions } from '../../data-directory/record-file.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
@@ -26,11 +26,10 @@ import { newNamedCluster, ownerOfFork, startCopy } from './start-copy.driver.ts'
 export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   const { values, operands, terminal } = call;
   const source = chosenCluster(values);
-  const { resolved: sourceOptions, docker } = readRecord(source.root);
-  if (docker) return (await import('./docker-fork.driver.ts')).forkOnDocker(call);
+  if (readRecord(source.root).docker) return (await import('./docker-fork.driver.ts')).forkOnDocker(call);
   if (values.at !== undefined && values.snapshot !== undefined)
     throw new UsageError('choose either --at or --snapshot');
-  if (!sourceOptions) throw new UsageError(`there is no cluster in ${source.root}; orrery list shows the clusters`);
+  const sourceOptions = requiredOptions(source);
   if (values.at !== undefined && values.volumes)
     throw new UsageError('the history has no volumes: choose either --at or --volumes');
   const real = values.volumes;

@@ -67,7 +67,7 @@ async function replay(adminSocket: string, request: ReplayRequest, terminal: Ter
 async function acknowledgeLoss({ adminSocket, root }: Cluster, stream: string, terminal: Terminal): Promise<void> {
   const request = ['acknowledge-loss', stream] as const;
   const own = await askAdmin(adminSocket, request, responseTimeoutMs);
-  const servers = new ClusterHosts(root).others().filter(({ isServer }) => isServer);
+  const servers = new ClusterHosts(root).otherServers();
   const others = servers.map((server) =>
     server.ask(request, responseTimeoutMs).catch((error: unknown) => {
       terminal.warn(

@@ -32,7 +32,7 @@ export async function imageList(root: string, terminal: Terminal): Promise<void>
     isLoaded ? 'yes' : 'no',
     nodes.join(',') || '<none>',
   ]);
-  const text = table(['IMAGE', 'ID', 'SIZE', 'LOADED', 'NODES'], rows, terminal.paint, () => undefined);
+  const text = table(['IMAGE', 'ID', 'SIZE', 'LOADED', 'NODES'], rows, terminal.paint);
   terminal.result({ images }, rows.length > 0 ? text : 'there are no images; orrery image load adds one');
 }
 

@@ -7,7 +7,7 @@ import { WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
 import { creationStateOf, type NextStart } from '../../data-directory/cluster-record.ts';
 import { explainingDenial, handOver } from '../../data-directory/folder-owner.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
+import { hasOtherServers, lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, readRunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { ownConfigFile, rememberedFlags, withStoredRelease } from '../../data-directory/stored-spec.driver.ts';
 import { vacate } from '../../drivers/create-cluster.driver.ts';
@@ -58,7 +58,7 @@ export async function planNative(call: UpCall, chosen?: Cluster): Promise<UpPlan
     const options = fittedToDriver({ ...(await withPort(asked, cluster)), bus, containers });
     const flags = { ...lasting, ...(file && { config: join(cluster.root, ownConfigFile) }) };
     // The other servers need this one for their quorum.
-    const keepsTrying = (readRecord(cluster.root).server?.list.servers.length ?? 1) > 1;
+    const keepsTrying = hasOtherServers(cluster.root);
     const awaited = keepsTrying
       ? 'the server to be ready; its services keep trying until orrery down'
       : 'the cluster to be ready';
@@ -107,7 +107,7 @@ async function fittedTo(cluster: Cluster, call: UpCall, file?: ClusterImport): R
   const { root, name } = cluster;
   const { values, terminal } = call;
   const remembered = rememberedFlags(root);
-  const isServer = (readRecord(root).server?.list.servers.length ?? 1) > 1;
+  const isServer = hasOtherServers(root);
   const { options: asked, flags } = await askedOptions(
     call,
     remembered ?? {},

@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster/basics';
+import { type FlagValues, UsageError } from '@orrery/cluster/basics';
 import { oneOf, timeoutOf } from '../../command-line/option-values.ts';
 import { creationStateOf } from '../../data-directory/cluster-record.ts';
 import { type Cluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
@@ -6,9 +6,10 @@ import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { wrongDriver } from '../../data-directory/stored-spec.driver.ts';
 import { type Creation, createCluster } from '../../drivers/create-cluster.driver.ts';
 import type { UpCall } from '../../options/up-flags.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
 import { announce, mergeKubeconfig, type Started } from './announce.driver.ts';
 import { withForeground } from './stay-with-cluster.driver.ts';
-import { directoryOf, ownerOf, wayOf } from './up-choices.ts';
+import { directoryOf, ownerOf, upCall, wayOf } from './up-choices.ts';
 
 /** What a driver does once its checks have passed. */
 export type UpPlan = (
@@ -44,6 +45,11 @@ export async function up(call: UpCall): Promise<void> {
   await (chosen && !values.ephemeral
     ? withForeground(call, chosen.root, (own) => bringUp(own, planNative))
     : bringUp(call, planNative));
+}
+
+/** `orrery up` with these flags, for another command, which prints a result of its own. */
+export function upAsStep(flags: FlagValues, terminal: Terminal): Promise<void> {
+  return up(upCall(flags, { ...terminal, result: () => undefined }));
 }
 
 /** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */

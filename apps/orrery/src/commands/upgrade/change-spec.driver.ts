@@ -30,7 +30,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { askedOptions } from '../up/asked-options.driver.ts';
 import { checkFixedOptions } from '../up/fixed-options.ts';
 import { upCall } from '../up/up-choices.ts';
-import { up } from '../up/up-command.driver.ts';
+import { upAsStep } from '../up/up-command.driver.ts';
 import { checkKeyChange } from './key-change.ts';
 import { relaunch } from './upgrade-command.driver.ts';
 import { guardQuorum, stoppedServer } from './upgrade-hosts.ts';
@@ -154,5 +154,5 @@ async function startAgain(cluster: Cluster, earlier: ResolvedOptions, timeoutMs:
   if (await isRunning(cluster.adminSocket))
     return void (await relaunch(cluster, replacing(earlier), timeoutMs, terminal));
   const flags = { data: cluster.root, port: `${earlier.port}`, timeout: `${Math.ceil(timeoutMs / 1_000)}s` };
-  await up(upCall(flags, { ...terminal, result: () => undefined }));
+  await upAsStep(flags, terminal);
 }
