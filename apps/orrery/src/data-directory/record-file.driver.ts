@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
+import { orElse } from '../host/or-else.ts';
 import type { ResolvedOptions } from '../options/up-options.ts';
 import type { ClusterRecord, Lifetime } from './cluster-record.ts';
 import { explainingDenial, handOver } from './folder-owner.driver.ts';
@@ -80,7 +81,8 @@ interface Stored {
 }
 
 function storedIn(root: string, text: string | undefined): Stored {
-  const { format, ...sections } = text === undefined ? { format: separateFormat } : parsedOrEmpty(text);
+  const { format, ...sections } =
+    text === undefined ? { format: separateFormat } : orElse(() => Object(JSON.parse(text)), {});
   if (format === recordFormat || format === separateFormat) return { format, sections };
   const problem =
     format > recordFormat
@@ -108,14 +110,6 @@ function withSeparateFiles(root: string, sections: ClusterRecord): ClusterRecord
     }
   }
   return record;
-}
-
-function parsedOrEmpty(text: string) {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
 }
 
 function objectIn(text: string): object {

@@ -15,6 +15,7 @@ import { runtimeOptionsFile } from '../../../data-directory/initial-snapshot.ts'
 import { chosenCluster } from '../../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../../data-directory/record-file.driver.ts';
 import { forwardedResult } from '../../../drivers/docker/forward-command.driver.ts';
+import { orElse } from '../../../host/or-else.ts';
 import { ownProgram } from '../../../host/own-package.ts';
 import type { Terminal } from '../../../terminal/terminal.ts';
 import { upAsStep } from '../../up/up-command.driver.ts';
@@ -141,10 +142,5 @@ function placeFor(userData: string): string {
 }
 
 function isWritable(directory: string): boolean {
-  try {
-    accessSync(directory, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return orElse(() => accessSync(directory, constants.W_OK) === undefined, false);
 }
