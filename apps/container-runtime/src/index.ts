@@ -5,7 +5,6 @@ import {
   configureContainerRuntime,
   containerRuntimeSettings,
 } from './container-runtime-settings.ts';
-import type { NamespacesProblem } from './local-network/namespaces-problem.driver.ts';
 
 export type {
   ContainerRuntimeConfig,
@@ -79,10 +78,8 @@ export const containerRuntimeProcess: ServiceProcess<ContainerRuntimeSettings, C
   configure: configureContainerRuntime,
 };
 
-export type { NamespacesProblem };
-
 /** Why local pods cannot have namespaces on this host; `undefined` if they can. */
-export async function namespacesProblem(): Promise<NamespacesProblem | undefined> {
+export async function namespacesProblem(): Promise<string | undefined> {
   return (await import('./local-network/namespaces-problem.driver.ts')).namespacesProblem();
 }
 

@@ -57,5 +57,7 @@ export class RuleParts {
 
 /** The map under a key, which is made where there is none. */
 export function inner<V>(outer: Map<string, Map<string, V>>, key: string): Map<string, V> {
-  return outer.getOrInsertComputed(key, () => new Map());
+  const map = outer.get(key) ?? new Map<string, V>();
+  outer.set(key, map);
+  return map;
 }

@@ -49,6 +49,8 @@ export class AdmissionReader {
   }
 
   rowOf(type: ResourceType<ApiObject>): ResourceInfo {
-    return this.rows.getOrInsertComputed(type, () => this.table.mustFind(type));
+    const row = this.rows.get(type) ?? this.table.mustFind(type);
+    this.rows.set(type, row);
+    return row;
   }
 }

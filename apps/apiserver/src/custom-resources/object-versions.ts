@@ -141,7 +141,9 @@ export class ObjectVersions {
   }
 
   private keptFor(info: ResourceInfo): WeakMap<object, unknown> {
-    return this.served.getOrInsertComputed(info, () => new WeakMap());
+    const known = this.served.get(info) ?? new WeakMap<object, unknown>();
+    this.served.set(info, known);
+    return known;
   }
 }
 

@@ -143,8 +143,11 @@ export class RequestMetrics {
       size: onFirstUse(() => this.sizes.of(verb, ...place)),
       longRunning: () => this.longRunning.of(verb, ...place),
       terminations: (status) => this.terminations.of(verb, ...place, String(status)),
-      total: (status) =>
-        totals.getOrInsertComputed(status, () => this.totals.of(verb, dryRun, ...place, String(status))),
+      total: (status) => {
+        const value = totals.get(status) ?? this.totals.of(verb, dryRun, ...place, String(status));
+        totals.set(status, value);
+        return value;
+      },
     };
     if (this.series.size < seriesMax) this.series.set(key, made);
     return made;

@@ -102,7 +102,9 @@ export class PathRoutes {
       this.documents.clear();
     }
     const key = `${part} ${version}`;
-    return this.documents.getOrInsertComputed(key, () => jsonResponse(aggregatedDiscovery(table, part, version)));
+    const document = this.documents.get(key) ?? jsonResponse(aggregatedDiscovery(table, part, version));
+    this.documents.set(key, document);
+    return document;
   }
 
   private rootPaths(): string[] {

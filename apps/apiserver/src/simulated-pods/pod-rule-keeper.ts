@@ -2,7 +2,6 @@ import {
   type ApiObject,
   CustomResourceDefinition,
   isNotFound,
-  isPodTerminal,
   Pod,
   type ResourceTable,
   SimulatedPodRule,
@@ -85,7 +84,7 @@ export class PodRuleKeeper implements CacheListener {
       const pod = object as Pod;
       const { name, namespace = '', annotations } = pod.metadata;
       if (!this.isStarted) return false;
-      if (isPodTerminal(pod)) continue;
+      if (pod.status.phase === 'Succeeded' || pod.status.phase === 'Failed') continue;
       if ((await rules.annotationOf(pod)) === annotations?.[rulesAnnotation]) continue;
       try {
         // Admission writes the annotation.

@@ -2,7 +2,6 @@ import {
   ApiError,
   forbidden,
   isEnabled,
-  isReady,
   labelSelectorMatcher,
   type Pod,
   type PodDisruptionBudget,
@@ -41,7 +40,8 @@ export function covers({ spec }: PodDisruptionBudget, pod: Pod): boolean {
 
 /** An unhealthy pod may go without being counted: always, or as long as enough others are healthy. */
 export function goesUncounted(pod: Pod, { spec, status }: PodDisruptionBudget): boolean {
-  if (isReady(pod)) return false;
+  const isReady = (pod.status.conditions ?? []).some(({ type, status: value }) => type === 'Ready' && value === 'True');
+  if (isReady) return false;
   if (spec.unhealthyPodEvictionPolicy === 'AlwaysAllow') return true;
   const { currentHealthy = 0, desiredHealthy = 0 } = status;
   return desiredHealthy > 0 && currentHealthy >= desiredHealthy;

@@ -12,7 +12,6 @@ import {
   NodeRoot,
   type NodeRootSettings,
   type Processes,
-  tryParseJson,
   withDeadline,
 } from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
@@ -331,5 +330,9 @@ function parseConfig(text: string): NetworkConfigList | undefined {
 }
 
 function problemOf(stdout: string): string | undefined {
-  return Object(tryParseJson(stdout)).msg;
+  try {
+    return (JSON.parse(stdout) as { msg?: string }).msg;
+  } catch {
+    return undefined;
+  }
 }

@@ -20,5 +20,7 @@ export function measuredCri(runtime: Cri, registry: MetricsRegistry, clock: Cloc
 }
 
 function grpcName(method: string): string {
-  return grpcNames.getOrInsertComputed(method, () => method.charAt(0).toUpperCase() + method.slice(1));
+  const name = grpcNames.get(method) ?? method.charAt(0).toUpperCase() + method.slice(1);
+  grpcNames.set(method, name);
+  return name;
 }

@@ -9,7 +9,6 @@ import {
   notVerifiedReason,
   type RunCheck,
   readRunCheck,
-  simulatedGreeting,
   skippedExecMessage,
   skippedTaskMessage,
   strictExecKey,
@@ -376,7 +375,7 @@ export class SimulatedContainer {
   private becomeHealthy(isSilent = false): void {
     this.command = 'healthy';
     this.surroundings.files.markUnknownWrites();
-    if (!isSilent) this.write('stdout', encode(`${simulatedGreeting(this.record.config.metadata?.name ?? '')}\n`));
+    if (!isSilent) this.write('stdout', encode(`simulated container ${this.record.config.metadata?.name} started\n`));
   }
 
   world(): ShellWorld {

@@ -161,7 +161,9 @@ export class HorizontalPodAutoscalerReconciler {
 
   private historyOf(autoscaler: HorizontalPodAutoscaler, current: number): ScalingHistory {
     const id = keyText(keyOf(autoscaler));
-    return this.histories.getOrInsertComputed(id, () => new ScalingHistory(current, this.clock.now()));
+    const history = this.histories.get(id) ?? new ScalingHistory(current, this.clock.now());
+    this.histories.set(id, history);
+    return history;
   }
 
   /** Carries a plan out; `report` is what is known before. */

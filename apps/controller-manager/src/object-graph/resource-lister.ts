@@ -92,7 +92,9 @@ export class ResourceLister extends ResourceReader {
 
   private listingOf(resource: GraphResource): Listing {
     const key = resourceKey(resource);
-    return this.listings.getOrInsertComputed(key, () => ({ isKnown: false, failures: 0 }));
+    const listing = this.listings.get(key) ?? { isKnown: false, failures: 0 };
+    this.listings.set(key, listing);
+    return listing;
   }
 
   /** Never rejects. */

@@ -181,7 +181,8 @@ function kindOf({ kind }: { readonly kind: string }, context: Context): Promise<
 
 function past<T>(context: Context, revision: number, read: (then: PastMoment) => Promise<T>): Promise<T> {
   const history = historyOf(context);
-  const objects = pastByHistory.getOrInsertComputed(history, () => new PastObjects(history, context.host.timers));
+  const objects = pastByHistory.get(history) ?? new PastObjects(history, context.host.timers);
+  pastByHistory.set(history, objects);
   return objects.at(revision, context.session.signal, read);
 }
 

@@ -10,13 +10,15 @@ const contexts = new WeakMap<Certificate, SecureContext>();
 
 /** The certificate of a Secret, or why it cannot serve. */
 export function certificateIn(secret: Secret): Certificate | string {
-  return certificates.getOrInsertComputed(secret, () => read(secret));
+  const certificate = certificates.get(secret) ?? read(secret);
+  certificates.set(secret, certificate);
+  return certificate;
 }
 
 export function secureContextOf(certificate: Certificate): SecureContext {
-  return contexts.getOrInsertComputed(certificate, () =>
-    createSecureContext({ ...certificate, ciphers: modernCiphers }),
-  );
+  const context = contexts.get(certificate) ?? createSecureContext({ ...certificate, ciphers: modernCiphers });
+  contexts.set(certificate, context);
+  return context;
 }
 
 function read({ data = {} }: Secret): Certificate | string {

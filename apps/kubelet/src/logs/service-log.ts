@@ -1,5 +1,4 @@
 import { basename } from 'node:path/posix';
-import { tryParseJson } from '@orrery/runtime';
 import type { LogLineParser } from './log-line.ts';
 
 /**
@@ -18,5 +17,9 @@ export function serviceLogParser(file: string, unit: string): LogLineParser {
 }
 
 function fieldsOf(line: string): { readonly unit?: unknown; readonly time?: unknown } {
-  return Object(tryParseJson(line));
+  try {
+    return JSON.parse(line) ?? {};
+  } catch {
+    return {};
+  }
 }

@@ -1,8 +1,9 @@
-import { type Container, isSidecar, type Pod, type Volume } from '@orrery/api/objects';
+import type { Container, Pod, Volume } from '@orrery/api/objects';
 import {
   asksForRestart,
   findStatus,
   initContainersOf,
+  isSidecar,
   isTerminalPhase,
   isTerminating,
   plannedContainersOf,

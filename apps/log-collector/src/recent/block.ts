@@ -1,5 +1,4 @@
 import { sortableTime } from '@orrery/log-search';
-import { tryParseJson } from '@orrery/runtime';
 import type { LogRecord, LogSource } from '../records/log-record.ts';
 
 /** A longer message is cut, which also bounds the time of one regex match. */
@@ -71,15 +70,23 @@ export function decodeBlocks(data: Uint8Array, position = 0): Block[] {
   for (let start = 0, end = bytes.indexOf(newline); end >= 0; start = end + 1, end = bytes.indexOf(newline, start)) {
     const line = bytes.subarray(start, end);
     const split = line.indexOf(tab);
-    const header = tryParseJson(line.subarray(0, Math.max(0, split)).toString());
+    const header = parsed(line.subarray(0, Math.max(0, split)));
     if (!isHeader(header)) continue;
     const entries = () => {
-      const all = tryParseJson(line.subarray(split + 1).toString());
+      const all = parsed(line.subarray(split + 1));
       return Array.isArray(all) ? all.filter(isEntry) : [];
     };
     blocks.push({ ...header, position: position + start, entries });
   }
   return blocks;
+}
+
+function parsed(bytes: Buffer): unknown {
+  try {
+    return JSON.parse(bytes.toString());
+  } catch {
+    return undefined;
+  }
 }
 
 function isHeader(value: unknown): value is Omit<Block, 'entries' | 'position'> {

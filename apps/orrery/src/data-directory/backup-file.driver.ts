@@ -6,7 +6,10 @@ import { openSyncable, syncFolder } from '@orrery/runtime';
 /** The file is there already; it was not touched. */
 export class FileExistsError extends Error {
   override readonly name = 'FileExistsError';
-  constructor(path: string, options?: ErrorOptions) {
+  constructor(
+    readonly path: string,
+    options?: ErrorOptions,
+  ) {
     super(`${path} exists already; a backup never replaces a file`, options);
   }
 }
@@ -14,7 +17,10 @@ export class FileExistsError extends Error {
 /** There is no such file, or it may not be read. */
 export class FileNotReadableError extends Error {
   override readonly name = 'FileNotReadableError';
-  constructor(path: string, options?: ErrorOptions) {
+  constructor(
+    readonly path: string,
+    options?: ErrorOptions,
+  ) {
     super(`${path} cannot be read`, options);
   }
 }
@@ -34,7 +40,7 @@ export async function writeNewFile(path: string, chunks: AsyncIterable<Uint8Arra
     await link(aside, path);
     await syncFolder(dirname(path));
   } catch (error) {
-    throw (error as NodeJS.ErrnoException).code === 'EEXIST' ? new FileExistsError(path, { cause: error }) : error;
+    throw isExisting(error) ? new FileExistsError(path, { cause: error }) : error;
   } finally {
     await handle.close().catch(() => undefined);
     await rm(aside, { force: true });
@@ -59,4 +65,8 @@ export async function openForReading(path: string): Promise<RandomAccess & { clo
     },
     close: () => handle.close(),
   };
+}
+
+function isExisting(error: unknown): boolean {
+  return typeof error === 'object' && error !== null && 'code' in error && error.code === 'EEXIST';
 }

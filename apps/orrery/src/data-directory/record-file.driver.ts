@@ -2,9 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
-import { orElse } from '../host/or-else.ts';
-import type { ResolvedOptions } from '../options/up-options.ts';
-import type { ClusterRecord, Lifetime } from './cluster-record.ts';
+import type { ClusterRecord, Lifetime, StoredOptions } from './cluster-record.ts';
 import { explainingDenial, handOver } from './folder-owner.driver.ts';
 import { releasedSections } from './released-files.driver.ts';
 
@@ -26,19 +24,8 @@ export function recordText(record: ClusterRecord, format = recordFormat): string
 }
 
 /** The options of the cluster's last start; `undefined` where it has had none. */
-export function lastOptions({ root }: { readonly root: string }): ResolvedOptions | undefined {
+export function lastOptions({ root }: { readonly root: string }): StoredOptions | undefined {
   return readRecord(root).resolved;
-}
-
-/** The same for a command that needs a cluster. Throws `UsageError`. */
-export function requiredOptions({ root }: { readonly root: string }): ResolvedOptions {
-  const options = lastOptions({ root });
-  if (!options) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
-  return options;
-}
-
-export function hasOtherServers(root: string): boolean {
-  return (readRecord(root).server?.list.servers.length ?? 1) > 1;
 }
 
 let lastUpdate: Promise<unknown> = Promise.resolve();
@@ -81,8 +68,7 @@ interface Stored {
 }
 
 function storedIn(root: string, text: string | undefined): Stored {
-  const { format, ...sections } =
-    text === undefined ? { format: separateFormat } : orElse(() => Object(JSON.parse(text)), {});
+  const { format, ...sections } = text === undefined ? { format: separateFormat } : parsedOrEmpty(text);
   if (format === recordFormat || format === separateFormat) return { format, sections };
   const problem =
     format > recordFormat
@@ -110,6 +96,14 @@ function withSeparateFiles(root: string, sections: ClusterRecord): ClusterRecord
     }
   }
   return record;
+}
+
+function parsedOrEmpty(text: string) {
+  try {
+    return Object(JSON.parse(text));
+  } catch {
+    return {};
+  }
 }
 
 function objectIn(text: string): object {

@@ -12,10 +12,9 @@ import {
 import { replaceFile } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';
 import { flagsToRemember, type GivenFlags } from '../options/remembered-flags.ts';
-import { type ResolvedOptions, specOf } from '../options/up-options.ts';
-import { CommandError } from '../terminal/terminal.ts';
+import { specOf } from '../options/up-options.ts';
 import { removalCommand } from './cluster-entries.ts';
-import type { ClusterRecord } from './cluster-record.ts';
+import type { ClusterRecord, StoredOptions } from './cluster-record.ts';
 import { keptSpec, withKept } from './earlier-defaults.ts';
 import type { Cluster } from './known-clusters.driver.ts';
 import { readRecord, updateRecord } from './record-file.driver.ts';
@@ -56,7 +55,7 @@ export async function writeOwnConfig(root: string, spec: ClusterSpec): Promise<v
 /** The specification of a cluster's last start, with absolute paths, and with the contents of the wanted files. See `withContents`. */
 export async function lastSpec(
   { root }: Cluster,
-  options: ResolvedOptions,
+  options: StoredOptions,
   isWanted: (entry: FieldEntry) => boolean = () => false,
 ): Promise<{ spec: ClusterSpec; problems: string[] }> {
   const { withContents } = await import('@orrery/cluster/user-files');
@@ -68,14 +67,24 @@ export async function lastSpec(
   return withContents(withoutDefaults(spec), await launcherFolder(root), isWanted);
 }
 
-/** Throws `CommandError` for a directory whose data this version cannot read. */
+/** The folder holds data that this version cannot read. Nothing was changed in it. */
+export class DataFolderVersionError extends Error {
+  override readonly name = 'DataFolderVersionError';
+  constructor(
+    readonly folder: string,
+    readonly found: string,
+  ) {
+    super(
+      `the data directory ${folder} has format ${found}; this version of orrery reads format ${directoryFormat}. ` +
+        `Start the version that wrote it, choose another directory with --data, or start over with ${removalCommand(folder)}`,
+    );
+  }
+}
+
+/** Throws `DataFolderVersionError`. */
 export function checkFormat(root: string): void {
   const { format } = readRecord(root).directory ?? { format: directoryFormat };
-  if (format === directoryFormat) return;
-  throw new CommandError(
-    `the data directory ${root} has format ${format}; this version of orrery reads format ${directoryFormat}. ` +
-      `Start the version that wrote it, choose another directory with --data, or start over with ${removalCommand(root)}`,
-  );
+  if (format !== directoryFormat) throw new DataFolderVersionError(root, String(format));
 }
 
 /** The change of the record that marks a directory as ours, with the Kubernetes version of its cluster. `before` is the record of one that may have had a cluster. */

@@ -63,7 +63,8 @@ export class ClusterCache {
       node.add(info);
       return;
     }
-    this.strays.getOrInsertComputed(nodeName, () => new Map()).set(uid, info);
+    const strays = this.strays.get(nodeName) ?? new Map<string, PodInfo>();
+    this.strays.set(nodeName, strays.set(uid, info));
   }
 
   /** The node on which the pod counts. */

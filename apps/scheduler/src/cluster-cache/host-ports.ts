@@ -1,4 +1,4 @@
-import { type Pod, sidecarsOf } from '@orrery/api/objects';
+import type { Pod } from '@orrery/api/objects';
 
 /** A port that a pod takes on its node. */
 export interface HostPort {
@@ -10,7 +10,10 @@ export interface HostPort {
 
 /** Those of containers that stay: of init containers only the sidecars. */
 export function hostPortsOf(pod: Pod): HostPort[] {
-  const containers = [...pod.spec.containers, ...sidecarsOf(pod.spec)];
+  const containers = [
+    ...pod.spec.containers,
+    ...(pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === 'Always'),
+  ];
   return containers.flatMap((container) =>
     (container.ports ?? [])
       .filter((port) => (port.hostPort ?? 0) > 0)

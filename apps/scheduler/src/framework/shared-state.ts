@@ -3,5 +3,11 @@ import type { Informers } from '@orrery/client';
 /** Makes one of a thing for all profiles of a scheduler: what one of them gives away is gone for the others too. */
 export function sharedByProfiles<T extends object>(make: (informers: Informers) => T): (informers: Informers) => T {
   const byScheduler = new WeakMap<Informers, T>();
-  return (informers) => byScheduler.getOrInsertComputed(informers, () => make(informers));
+  return (informers) => {
+    const known = byScheduler.get(informers);
+    if (known !== undefined) return known;
+    const made = make(informers);
+    byScheduler.set(informers, made);
+    return made;
+  };
 }

@@ -36,7 +36,9 @@ const read = new WeakMap<PodInfo, readonly AffinityTerm[]>();
 /** All terms of a pod, read once. */
 export function termsOf(info: PodInfo): readonly AffinityTerm[] {
   if (!info.hasPodAffinity) return [];
-  return read.getOrInsertComputed(info, () => readTerms(info.pod));
+  const terms = read.get(info) ?? readTerms(info.pod);
+  read.set(info, terms);
+  return terms;
 }
 
 export function readTerms(pod: Pod): readonly AffinityTerm[] {

@@ -37,7 +37,8 @@ export class UnschedulablePods {
     if (known?.rejectedBy === pod.rejectedBy) return;
     this.forget(uid, known);
     for (const plugin of pod.rejectedBy) {
-      this.byPlugin.getOrInsertComputed(plugin, () => new Set()).add(uid);
+      const uids = this.byPlugin.get(plugin) ?? new Set();
+      this.byPlugin.set(plugin, uids.add(uid));
     }
   }
 

@@ -54,8 +54,11 @@ export class VolumeBinding implements Plugin {
     const claims = this.lookup.of(pod);
     if (typeof claims === 'string') return { rejection: { reason: claims, forGood: true } };
     const plans = new Map<string, NodeVolumes>();
-    const planOf = ({ name, node }: NodeInfo): NodeVolumes =>
-      plans.getOrInsertComputed(name, () => planNodeVolumes(claims, node));
+    const planOf = ({ name, node }: NodeInfo): NodeVolumes => {
+      const plan = plans.get(name) ?? planNodeVolumes(claims, node);
+      plans.set(name, plan);
+      return plan;
+    };
     const filter = (node: NodeInfo) => planOf(node).reasons.flatMap(forGood);
     if (claims.delayed.length === 0) return { filter };
     let held: NodeVolumes | undefined;

@@ -1,4 +1,3 @@
-import { decodeRound, encodeRound } from '@orrery/raft';
 import { ReadUnavailableError, TooManyReadsError } from './raft-node-errors.ts';
 
 /** Reads that may wait at once; more are refused. */
@@ -35,16 +34,16 @@ export class WaitingReads {
     const id = ++this.#lastId;
     this.#batches.set(id, { deadline, index: undefined, waiting: this.#next });
     this.#next = [];
-    return encodeRound(id);
+    return encodeId(id);
   }
 
   /** Contexts that the leader has not answered. */
   unanswered(): Uint8Array[] {
-    return [...this.#batches].filter(([, batch]) => batch.index === undefined).map(([id]) => encodeRound(id));
+    return [...this.#batches].filter(([, batch]) => batch.index === undefined).map(([id]) => encodeId(id));
   }
 
   answered(context: Uint8Array, index: number): void {
-    const batch = this.#batches.get(decodeRound(context));
+    const batch = this.#batches.get(decodeId(context));
     if (batch !== undefined) batch.index ??= index;
   }
 
@@ -76,4 +75,14 @@ export class WaitingReads {
     this.#batches.delete(id);
     this.#waiting -= waiting.length;
   }
+}
+
+function encodeId(id: number): Uint8Array {
+  const bytes = new Uint8Array(8);
+  new DataView(bytes.buffer).setFloat64(0, id);
+  return bytes;
+}
+
+function decodeId(bytes: Uint8Array): number {
+  return bytes.length === 8 ? new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0) : 0;
 }

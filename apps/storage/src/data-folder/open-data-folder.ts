@@ -76,7 +76,7 @@ async function closedOnFailure<T>(wal: WriteAheadLog, work: () => Promise<T>): P
 }
 
 /** For what can wait until the next start. */
-export function unlessFull(error: unknown): void {
+function unlessFull(error: unknown): void {
   if (!(error instanceof DiskFullError)) throw error;
 }
 

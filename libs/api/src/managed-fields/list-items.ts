@@ -42,7 +42,9 @@ export function groupItems(schema: ListMergeSchema, list: readonly unknown[]): M
   for (const item of list) {
     const element = maybeElement(schema, item);
     if (element === undefined) continue;
-    groups.getOrInsert(element, []).push(item);
+    const group = groups.get(element);
+    if (group === undefined) groups.set(element, [item]);
+    else group.push(item);
   }
   return groups;
 }

@@ -1,7 +1,6 @@
 import { offsetInCidr, parseCidr } from '../addresses/cidr.ts';
 import type { NetworkPolicyPeer, NetworkPolicyPort, Pod } from '../generated/kinds.ts';
 import { labelSelectorMatcher } from '../selectors/label-selector.ts';
-import { sidecarsOf } from '../status/pod-predicates.ts';
 import { servicePodLabels, servicePodNamespace } from '../strategy/pod/service-pod.ts';
 
 /** A service of Orrery that pods talk to, or that talks to pods. To NetworkPolicies it is a pod in `kube-system` with its mirror pod's labels. */
@@ -54,5 +53,6 @@ export function isOnPodNetwork({ spec, status }: Pod): boolean {
 
 /** The ports whose names a rule may use: those of containers and sidecars. */
 export function containerPortsOf({ spec }: Pod) {
-  return [...spec.containers, ...sidecarsOf(spec)].flatMap((container) => container.ports ?? []);
+  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
+  return [...spec.containers, ...sidecars].flatMap((container) => container.ports ?? []);
 }

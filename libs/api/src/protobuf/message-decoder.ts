@@ -96,7 +96,8 @@ export class MessageDecoder {
     field: WireField,
     depth: number,
   ): void {
-    const entries = maps.getOrInsertComputed(field.name, () => new Map());
+    const entries = maps.get(field.name) ?? new Map<string, unknown>();
+    maps.set(field.name, entries);
     const entry = new BinaryReader(bytesOf(reader, wireType, field));
     const { value } = field;
     let key = '';

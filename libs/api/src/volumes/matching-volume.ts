@@ -80,6 +80,6 @@ export function sizeOfVolume({ spec }: PersistentVolume): Quantity {
   return Quantity.parse(spec.capacity?.storage ?? '0');
 }
 
-export function requestedSize({ spec }: PersistentVolumeClaim): Quantity {
+function requestedSize({ spec }: PersistentVolumeClaim): Quantity {
   return Quantity.parse(spec.resources?.requests?.storage ?? '0');
 }

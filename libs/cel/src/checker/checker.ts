@@ -54,7 +54,11 @@ class Checker {
 
   /** A macro may use a part of its call twice: checked once, or nested macros would take time without end. */
   private typeOf(node: Expression): CelType {
-    return this.types.getOrInsertComputed(node.id, () => this.infer(node));
+    const known = this.types.get(node.id);
+    if (known !== undefined) return known;
+    const type = this.infer(node);
+    this.types.set(node.id, type);
+    return type;
   }
 
   private infer(node: Expression): CelType {
@@ -167,7 +171,9 @@ class Checker {
     const replace = (type: CelType): CelType => {
       switch (type.kind) {
         case 'parameter': {
-          return fresh.getOrInsertComputed(type.name, () => this.bindings.fresh());
+          const known = fresh.get(type.name) ?? this.bindings.fresh();
+          fresh.set(type.name, known);
+          return known;
         }
         case 'list':
           return types.list(replace(type.element));

@@ -9,16 +9,18 @@ export class FunctionTable {
   constructor(readonly overloads: readonly CelOverload[]) {
     for (const overload of overloads) {
       const key = keyOf(overload.name, overload.member);
-      this.byCall.getOrInsert(key, []).push(overload);
+      const same = this.byCall.get(key);
+      if (same === undefined) this.byCall.set(key, [overload]);
+      else same.push(overload);
       this.names.add(overload.name);
     }
   }
 
   without(library: CelLibrary): FunctionTable {
-    return this.reduced.getOrInsertComputed(
-      library,
-      () => new FunctionTable(this.overloads.filter((one) => !library.includes(one))),
-    );
+    const table =
+      this.reduced.get(library) ?? new FunctionTable(this.overloads.filter((one) => !library.includes(one)));
+    this.reduced.set(library, table);
+    return table;
   }
 
   has(name: string): boolean {

@@ -57,7 +57,9 @@ class Estimator {
 
   /** A macro may use a part of its call twice: estimated once. */
   cost(node: Expression): Range {
-    return this.costs.getOrInsertComputed(node.id, () => this.compute(node));
+    const known = this.costs.get(node.id) ?? this.compute(node);
+    this.costs.set(node.id, known);
+    return known;
   }
 
   private compute(node: Expression): Range {

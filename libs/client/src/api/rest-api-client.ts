@@ -289,7 +289,9 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   private transportFor(type: GroupVersionResource | undefined): ApiTransport {
     if (type === undefined || !isPortable(type)) return this.transport;
-    return this.portableTransports.getOrInsertComputed(type, () => servedVersionTransport(this.transport, type));
+    const transport = this.portableTransports.get(type) ?? servedVersionTransport(this.transport, type);
+    this.portableTransports.set(type, transport);
+    return transport;
   }
 
   private *send(transport: ApiTransport, request: ApiTransportRequest): Task<ApiTransportResponse> {

@@ -6,7 +6,6 @@ import {
   errorMessage,
   formatMicroTime,
   type Host,
-  ignoreAbort,
   type Logger,
   type Milliseconds,
   recoveryTimers,
@@ -312,4 +311,8 @@ export class LeaderElection implements LeaseGuard {
       .sleep(delay * jitter, this.stopping.signal)
       .catch(ignoreAbort);
   }
+}
+
+function ignoreAbort(error: unknown): void {
+  if (!(error instanceof AbortedError)) throw error;
 }

@@ -1,8 +1,9 @@
 import type { Bus } from '@orrery/bus';
 import type { Host } from '@orrery/runtime';
-import { RestartSchedule, type RunningService, type Unit, type UnitHealth, type UnitStatus } from '@orrery/service';
+import type { RunningService } from '@orrery/service';
 import { CrashScope } from './crash-scope.ts';
-import { CannotKillError } from './unit-errors.ts';
+import { RestartSchedule } from './restart-schedule.ts';
+import { CannotKillError, type Unit, type UnitHealth, type UnitStatus } from './unit.ts';
 
 /** What an in-process unit needs at each start. */
 export interface InProcessParts {

@@ -7,7 +7,8 @@ import {
   type Random,
   type Timers,
 } from '@orrery/runtime';
-import { RestartSchedule, type Unit, type UnitHealth, type UnitStatus } from '@orrery/service';
+import { RestartSchedule } from './restart-schedule.ts';
+import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 
 /** How a process of the cluster is started. */
 export interface ServiceCommand {

@@ -1,7 +1,11 @@
-import { conditionOf, isPodTerminal, isReady, type Pod, type PodCondition } from '@orrery/api/objects';
+import type { Pod, PodCondition } from '@orrery/api/objects';
 import { type Milliseconds, parseTime } from '@orrery/runtime';
+import { conditionOf } from '../conditions/conditions.ts';
 
-export { isPodTerminal } from '@orrery/api/objects';
+/** All its containers have ended for good. */
+export function isPodTerminal(pod: Pod): boolean {
+  return pod.status.phase === 'Succeeded' || pod.status.phase === 'Failed';
+}
 
 /** Neither ended nor being deleted: it counts as a replica. */
 export function isPodActive(pod: Pod): boolean {
@@ -15,7 +19,7 @@ export function podCondition(pod: Pod, type: string): PodCondition | undefined {
 
 /** Whether the pod's `Ready` condition is true. */
 export function isPodReady(pod: Pod): boolean {
-  return isReady(pod);
+  return podCondition(pod, 'Ready')?.status === 'True';
 }
 
 /** When the pod became ready; `undefined` where it is not. */

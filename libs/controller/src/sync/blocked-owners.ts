@@ -31,7 +31,8 @@ export class BlockedOwners {
       return;
     }
     const { uid } = blocker.metadata;
-    const owners = this.byBlocker.getOrInsertComputed(uid, () => new Set()).add(owner);
+    const owners = this.byBlocker.get(uid) ?? new Set();
+    this.byBlocker.set(uid, owners.add(owner));
     this.waits.set(keyText(owner), () => {
       if (owners.delete(owner) && owners.size === 0) this.byBlocker.delete(uid);
     });

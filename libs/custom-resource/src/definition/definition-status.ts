@@ -135,7 +135,8 @@ const structuralProblems = new WeakMap<
 >();
 
 function nonStructuralCondition({ spec }: CustomResourceDefinition): ConditionState | undefined {
-  const known = structuralProblems.getOrInsertComputed(spec, () => ({ state: findNonStructural(spec) }));
+  const known = structuralProblems.get(spec) ?? { state: findNonStructural(spec) };
+  structuralProblems.set(spec, known);
   return known.state;
 }
 

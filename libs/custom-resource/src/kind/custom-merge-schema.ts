@@ -55,7 +55,9 @@ function mapMergeSchema(schema: Schema, preserves: boolean, isFieldless: boolean
     field: (name) => {
       const property = propertyOf(schema, name);
       if (!property) return undefined;
-      return fields.getOrInsertComputed(name, () => customMergeSchema(property, false, preserves));
+      const known = fields.get(name) ?? customMergeSchema(property, false, preserves);
+      fields.set(name, known);
+      return known;
     },
     values:
       typeof values === 'object' ? customMergeSchema(values, false, preserves) : open ? deducedMergeSchema : undefined,

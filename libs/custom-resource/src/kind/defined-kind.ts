@@ -105,7 +105,9 @@ export class DefinedKind implements CustomKind {
   inVersion(version: string): CustomKind | undefined {
     const defined = this.source.spec.versions.find(({ name }) => name === version);
     if (defined === undefined) return undefined;
-    return this.otherVersions.getOrInsertComputed(version, () => new DefinedKind(this.source, defined, this.release));
+    const kind = this.otherVersions.get(version) ?? new DefinedKind(this.source, defined, this.release);
+    this.otherVersions.set(version, kind);
+    return kind;
   }
 
   applyDefaults(object: ApiObject): void {

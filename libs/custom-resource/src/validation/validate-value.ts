@@ -276,10 +276,11 @@ function lengthErrors(text: string, { minLength, maxLength }: Schema, path: stri
 /** Upstream converts a number to the type of each allowed value, and never accepts `null`. */
 function enumErrors(value: unknown, { enum: allowed }: Schema, path: string, budget: ValidationBudget): FieldError[] {
   if (!allowed?.length) return [];
-  const known = enums.getOrInsertComputed(allowed, () => ({
+  const known = enums.get(allowed) ?? {
     texts: new Set(allowed.map(canonicalJson)),
     error: notInEnum('', null, allowed),
-  }));
+  };
+  enums.set(allowed, known);
   const text = canonicalJson(value);
   budget.spend(text.length / (typeof value === 'object' ? 5 : smallStepsPerStep));
   const isAllowed = known.texts.has(text) || (typeof value === 'number' && known.texts.has(convertedText(value)));

@@ -1,5 +1,11 @@
 import { createHmac } from 'node:crypto';
-import { busUserName, servedSubjects, serviceUsers } from '@orrery/bus';
+import {
+  type BrokerCertificates,
+  busUserName,
+  natsServerConfiguration,
+  servedSubjects,
+  serviceUsers,
+} from '@orrery/bus';
 import {
   busServices,
   type ClusterCertificates,
@@ -9,7 +15,6 @@ import {
   shapeOf,
 } from '@orrery/cluster';
 import { natsAccessOf, withNatsFiles } from '@orrery/cluster/basics';
-import { type BrokerCertificates, natsServerConfiguration } from '@orrery/nats-server';
 import type { ClusterNetwork, ServiceFile } from '@orrery/service';
 import {
   brokerHostsOf,

@@ -19,7 +19,9 @@ export class WatcherIndex {
       return;
     }
     const { key } = watcher.range;
-    this.#byKey.getOrInsertComputed(key, () => new Set()).add(watcher);
+    const watchers = this.#byKey.get(key);
+    if (watchers === undefined) this.#byKey.set(key, new Set([watcher]));
+    else watchers.add(watcher);
   }
 
   /** False: it was not there. */

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import tls from 'node:tls';
-import { decodeText } from '../text/decode-text.ts';
 
 /** Where distributions keep their CAs, as Go knows them. Only the first bundle that exists is read. */
 const bundleFiles = [
@@ -43,9 +42,9 @@ export function caProblems(environment: NodeJS.ProcessEnv): string[] {
   });
 }
 
-/** macOS' keychains and Windows' certificate store. */
+/** macOS' keychains and Windows' certificate store, which Node reads from 22.15 on. */
 function nativeStore(): readonly string[] {
-  return process.platform === 'linux' ? [] : tls.getCACertificates('system');
+  return process.platform === 'linux' ? [] : (tls.getCACertificates?.('system') ?? []);
 }
 
 function filesIn(folder: string): string[] {
@@ -58,7 +57,9 @@ function filesIn(folder: string): string[] {
 
 function contentOf(path: string): string {
   try {
-    return decodeText(readFileSync(path));
+    const bytes = readFileSync(path);
+    // Windows PowerShell redirects output as UTF-16.
+    return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
   } catch {
     return '';
   }

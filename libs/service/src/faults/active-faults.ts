@@ -186,7 +186,9 @@ export class ActiveFaults {
   }
 
   private totalOf({ kind }: ActiveFault): { begun: number; endedStrikes: number } {
-    return this.totals.getOrInsertComputed(kind, () => ({ begun: 0, endedStrikes: 0 }));
+    const total = this.totals.get(kind) ?? { begun: 0, endedStrikes: 0 };
+    this.totals.set(kind, total);
+    return total;
   }
 
   private announce(): void {

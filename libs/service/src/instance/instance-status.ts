@@ -32,8 +32,7 @@ export class InstanceStatus {
     const providers = this.providers();
     const checks = providers.filter(isHealthCheck).map((part) => {
       const problem = part.health();
-      if (problem === undefined) return { name: part.checkName, healthy: true, message: '' };
-      return { name: part.checkName, healthy: false, message: problem, reason: part.healthReason };
+      return { name: part.checkName, healthy: problem === undefined, message: problem ?? '' };
     });
     const { starting, seams } = this;
     const progress = {

@@ -154,7 +154,9 @@ function indexed<V>(root: Branch<V>, entry: Entry<V>): Branch<V> {
   let at = root;
   for (const label of entry.labels) {
     at.next ??= new Map();
-    at = at.next.getOrInsertComputed(label, branch);
+    const next = at.next.get(label) ?? branch();
+    at.next.set(label, next);
+    at = next;
   }
   at.entry = entry;
   return root;

@@ -58,7 +58,8 @@ export class KnownHistory {
   }
 
   #add({ revision, key, uid, type, seenAt }: LoggedChange): void {
-    const points = this.#keys.getOrInsert(key, []);
+    const points = this.#keys.get(key) ?? [];
+    this.#keys.set(key, points);
     if (type === Type.TYPE_DELETED) {
       points.push({ revision, held: undefined });
       this.#note(revision, key, undefined);

@@ -6,7 +6,6 @@ import {
   type PersistentVolume,
   type ResourceType,
 } from '@orrery/api';
-import { tryParseJson } from '@orrery/runtime';
 
 /** The CSI driver of volume-provisioner. */
 export const localDriver = 'local.orrery.dev';
@@ -43,5 +42,9 @@ export function serversOf(objects: CachedObjects): { readonly nodes: readonly un
 
 /** A damaged ConfigMap must not fail the requests of every node. */
 function fieldsOf(json: string): Record<string, unknown> {
-  return Object(tryParseJson(json));
+  try {
+    return JSON.parse(json) ?? {};
+  } catch {
+    return {};
+  }
 }

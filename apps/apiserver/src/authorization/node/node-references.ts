@@ -104,7 +104,8 @@ export class NodeReferences implements CacheListener {
     this.remove(key);
     const namespace = pod.metadata.namespace ?? '';
     const keys = podReferences(pod).map(({ resource, name }) => referenceKey(resource, namespace, name));
-    const counts = this.counts.getOrInsertComputed(node, () => new Map());
+    const counts = this.counts.get(node) ?? new Map<string, number>();
+    this.counts.set(node, counts);
     for (const one of keys) counts.set(one, (counts.get(one) ?? 0) + 1);
     this.counted.set(key, { node, keys });
   }

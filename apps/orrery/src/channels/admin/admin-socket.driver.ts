@@ -59,7 +59,7 @@ export async function serveAdmin(socketPath: string, handler: AdminHandler): Pro
   }
   const server = createServer({ maxHeaderSize: requestBytesMax }, adminListener(handler));
   await once(listenOnSocket(server, socketPath), 'listening');
-  return { stop: () => closeServer(server) };
+  return { stop: () => closeAdmin(server) };
 }
 
 export function adminListener(handler: AdminHandler): RequestListener {
@@ -157,8 +157,7 @@ function whyNot(socketPath: string, cause: NodeJS.ErrnoException): Error {
   }
 }
 
-/** Also closes its open connections. */
-export function closeServer(server: Server): Promise<void> {
+export function closeAdmin(server: Server): Promise<void> {
   server.closeAllConnections();
   return new Promise((resolve) => server.close(() => resolve()));
 }

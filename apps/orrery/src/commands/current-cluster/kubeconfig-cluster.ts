@@ -7,7 +7,6 @@ import {
   namedClusters,
   temporaryClusters,
 } from '../../data-directory/known-clusters.driver.ts';
-import { orElse } from '../../host/or-else.ts';
 
 interface Kubeconfig {
   readonly 'current-context'?: string;
@@ -39,5 +38,9 @@ function currentServer(files: readonly string[]): string | undefined {
 
 /** A missing or invalid file names no cluster. */
 function read(file: string): Kubeconfig {
-  return orElse(() => firstDocumentOf(file), undefined) ?? {};
+  try {
+    return firstDocumentOf(file) ?? {};
+  } catch {
+    return {};
+  }
 }

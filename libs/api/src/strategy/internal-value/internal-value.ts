@@ -76,7 +76,9 @@ function hostNamespacesOf(spec: Fields): Fields {
 }
 
 function layoutOf(schema: ObjectSchema): Layout {
-  return layouts.getOrInsertComputed(schema, () => readLayout(schema));
+  const layout = layouts.get(schema) ?? readLayout(schema);
+  layouts.set(schema, layout);
+  return layout;
 }
 
 /** Fields that the table does not list, such as those of later releases, come last. */

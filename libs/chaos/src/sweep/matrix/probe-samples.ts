@@ -1,12 +1,11 @@
 import type { Milliseconds } from '@orrery/runtime';
-import type { ProbeRecord } from '../../description/result.ts';
-import type { Attempt } from '../../probes/probe-loop.ts';
-import type { Question } from '../../probes/question.ts';
+import type { ProbeAnswer, ProbeRecord } from '../../description/result.ts';
 
-/** A question of the matrix, in which each answer but `ok` is a failure. */
-export interface SampledQuestion extends Question, Pick<ProbeSamples, 'latencyMax'> {
-  /** With it, attempts overlap. Without it, each takes as long as it needs. */
-  readonly timeout?: Milliseconds;
+/** One attempt of a probe. */
+export interface Sample {
+  readonly askedAt: Milliseconds;
+  /** Left out: it is pending. */
+  answer?: ProbeAnswer & { readonly at: Milliseconds };
 }
 
 /** The attempts of one probe, in the order in which they began. They may overlap. */
@@ -14,12 +13,11 @@ export interface ProbeSamples {
   readonly claim: string;
   /** An attempt that takes longer is late, which a user would notice. */
   readonly latencyMax: Milliseconds;
-  readonly samples: readonly Attempt[];
+  readonly samples: readonly Sample[];
 }
 
 /** Failures that are closer are one stop: where one of several instances is sick, some attempts succeed by chance. */
 export const calmTime: Milliseconds = 2_000;
-const messageLengthMax = 200;
 
 /** The longer of the longest wait for a late success, and the longest series of failures up to the next success. 0 without either. */
 export function longestStop(probe: ProbeSamples, now: Milliseconds): Milliseconds {
@@ -75,22 +73,21 @@ export function probeRecord(probe: ProbeSamples, from: Milliseconds, now: Millis
   return { claim: probe.claim, answers, longestFailure: longestStop(probe, now) };
 }
 
-function isBad({ latencyMax }: ProbeSamples, sample: Attempt, now: Milliseconds): boolean {
+function isBad({ latencyMax }: ProbeSamples, sample: Sample, now: Milliseconds): boolean {
   return hasFailed(sample) || waitOf(sample, now) > latencyMax;
 }
 
-export function hasFailed({ answer }: Attempt): boolean {
+export function hasFailed({ answer }: Sample): boolean {
   return answer !== undefined && answer.state !== 'ok';
 }
 
-function waitOf({ askedAt, answer }: Attempt, now: Milliseconds): Milliseconds {
+function waitOf({ askedAt, answer }: Sample, now: Milliseconds): Milliseconds {
   return (answer?.at ?? now) - askedAt;
 }
 
-function messageOf(sample: Attempt, now: Milliseconds): string {
+function messageOf(sample: Sample, now: Milliseconds): string {
   const { answer } = sample;
   const seconds = (waitOf(sample, now) / 1_000).toFixed(1);
   if (!answer) return `no result after ${seconds} s`;
-  const message = answer.message.slice(0, messageLengthMax);
-  return hasFailed(sample) ? message : `it took ${seconds} s${message && `, ${message}`}`;
+  return hasFailed(sample) ? answer.message : `it took ${seconds} s${answer.message && `, ${answer.message}`}`;
 }
