@@ -26,6 +26,7 @@ const layers = [
     'libs/monitoring',
     'libs/chaos',
     'libs/control',
+    'libs/nats-server',
   ],
   // Every app is a service but the command line.
   ['apps/(?!orrery/)[^/]+'],
@@ -91,7 +92,7 @@ module.exports = {
         pathNot: [
           '^$1/',
           '^(apps|libs)/[^/]+/src/(index|basics|objects|yaml|simulation|http|tar|cri|etcd|nest|main)\\.ts$',
-          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|api/src/(metrics|routing)|grpc/src/plugins|control/src/import|testing/src/(trials|testcontainers)|cluster/src/(events|image-mappings|runtime-config|user-files))\\.ts$',
+          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|api/src/(metrics|routing)|bus/src/jet-stream|grpc/src/plugins|control/src/import|testing/src/(trials|testcontainers)|cluster/src/(events|image-mappings|runtime-config|user-files))\\.ts$',
         ],
       },
     },
@@ -122,8 +123,7 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules|/dist/|/generated/' },
-    // Its parser cannot read the `await using` of that test.
-    exclude: { path: '/dist/|/node_modules/(?!@orrery)|^test/sdk/strict-test-api' },
+    exclude: { path: '/dist/|/node_modules/(?!@orrery)' },
     includeOnly: '^(apps|libs|test)/',
     tsPreCompilationDeps: true,
     combinedDependencies: true,

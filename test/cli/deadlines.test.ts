@@ -27,11 +27,13 @@ function freeze(unit: string): void {
   process.kill(processId, 'SIGSTOP');
 }
 
-async function expectDownToKill(awaited: string): Promise<void> {
+async function expectDownToKill(awaited: string, details = ''): Promise<void> {
   const running = Object.values(processes());
   expect(await cluster.orrery('down', '--timeout', '1s')).toMatchObject({
     exitCode: 0,
-    stderr: expect.stringContaining(`timed out after 1 s waiting for ${awaited}; killing the cluster's processes`),
+    stderr: expect.stringContaining(
+      `${details}orrery: timed out after 1 s waiting for ${awaited}; killing the cluster's processes`,
+    ),
   });
   await eventually('no process is left', async () => running.every(({ processId }) => !processFacts(processId)));
 }
@@ -75,5 +77,5 @@ it('orrery up brings the killed cluster back, and orrery down kills services tha
   await up();
   await eventually('all is healthy', isHealthy);
   freeze('nats');
-  await expectDownToKill('the services to stop');
+  await expectDownToKill('the services to stop', 'the launcher: waiting for its part "services" to stop\n');
 });

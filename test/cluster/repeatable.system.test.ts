@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
+import { run, succeeded } from '../support/orrery-command.ts';
 
 /** A day in the life of a cluster: what happens, when, and in which order. */
 async function live(seed: number): Promise<string[]> {
@@ -31,6 +32,13 @@ describe('a cluster in virtual time', () => {
     const first = await live(7);
     expect(first.length).toBeGreaterThan(100);
     expect(await live(7)).toEqual(first);
+  });
+
+  it('starts in the same order when an earlier cluster has loaded only some of its services', async () => {
+    const output = succeeded(await run(process.execPath, ['test/cluster/partly-loaded.fixture.mjs']));
+    const { partlyLoaded, loaded } = JSON.parse(output);
+    expect(loaded.length).toBeGreaterThan(100);
+    expect(partlyLoaded).toEqual(loaded);
   });
 
   it('takes other decisions with another seed [long]', async () => {

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { natsServerConfiguration } from '@orrery/bus';
+import { natsServerConfiguration } from '@orrery/nats-server';
 import { freePort } from '@orrery/testing';
 import { eventually } from '../support/eventually.ts';
 import { repository, run } from '../support/orrery-command.ts';

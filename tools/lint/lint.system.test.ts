@@ -58,6 +58,18 @@ describe('npm run lint', () => {
     expect({ exitCode, problems: exitCode === 0 ? '' : stdout + stderr }).toEqual({ exitCode: 0, problems: '' });
   });
 
+  it('accepts `using` and Temporal, but not the system clock of Temporal', async () => {
+    const year =
+      'export function year(lock: Disposable): number {\n  using _ = lock;\n  return Temporal.SOURCE.year;\n}\n';
+    publish('libs/kv', 'year.ts');
+    write('libs/kv/src/year.ts', year.replace('SOURCE', "PlainDate.from('2026-01-01')"));
+    expect((await lint()).exitCode).toBe(0);
+    write('libs/kv/src/year.ts', year.replace('SOURCE', 'Now.plainDateISO()'));
+    const { exitCode, stdout, stderr } = await lint();
+    expect(stdout + stderr).toContain('Time is injected');
+    expect(exitCode).not.toBe(0);
+  });
+
   it('fails on unused files and exports', async () => {
     write('libs/kv/src/index.ts', "export { answer } from './store.ts';\n");
     write('libs/kv/src/store.ts', `${clean}export const forgotten = 1;\n`);

@@ -5,6 +5,7 @@ import {
   configureContainerRuntime,
   containerRuntimeSettings,
 } from './container-runtime-settings.ts';
+import type { NamespacesProblem } from './local-network/namespaces-problem.driver.ts';
 
 export type {
   ContainerRuntimeConfig,
@@ -78,8 +79,10 @@ export const containerRuntimeProcess: ServiceProcess<ContainerRuntimeSettings, C
   configure: configureContainerRuntime,
 };
 
+export type { NamespacesProblem };
+
 /** Why local pods cannot have namespaces on this host; `undefined` if they can. */
-export async function namespacesProblem(): Promise<string | undefined> {
+export async function namespacesProblem(): Promise<NamespacesProblem | undefined> {
   return (await import('./local-network/namespaces-problem.driver.ts')).namespacesProblem();
 }
 

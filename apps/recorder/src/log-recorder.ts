@@ -1,6 +1,6 @@
 import { isUnanswered, type Log, LogExpiredError, openRegistryLog, SlowConsumerError } from '@orrery/bus';
 import { HistoryError, type Recording } from '@orrery/history';
-import { registryv1 } from '@orrery/proto';
+import { registryv1, statusv1 } from '@orrery/proto';
 import { Backoff, DiskFullError, errorMessage, type Milliseconds, sleepOrStop, type Timer } from '@orrery/runtime';
 import type { HealthCheck, ServiceContext } from '@orrery/service';
 import type { StoreSnapshots } from './store-snapshots.ts';
@@ -13,11 +13,16 @@ const retryBackoff = { initialMs: 100, maxMs: 5_000 };
 const revisionTimeoutMs = 1_000;
 const catchUpTimeoutMs = 2_000;
 
+interface Problem {
+  readonly message: string;
+  readonly reason?: statusv1.CheckReason;
+}
+
 /** Appends the registry log to the recording. No failure stops it: it reports the problem, and resumes with backoff. */
 export class LogRecorder implements HealthCheck {
   readonly checkName = 'recording';
   /** Why the log is not consumed, and why what was consumed is not on disk. */
-  private readonly problems = new Map<'consume' | 'flush', string>();
+  private readonly problems = new Map<'consume' | 'flush', Problem>();
   /** The recording is known to be this cluster's, up to its last revision. */
   private isVerified = false;
   private isOpen = false;
@@ -51,6 +56,14 @@ export class LogRecorder implements HealthCheck {
   }
 
   health(): string | undefined {
+    return this.problem?.message;
+  }
+
+  get healthReason(): statusv1.CheckReason | undefined {
+    return this.problem?.reason;
+  }
+
+  private get problem(): Problem | undefined {
     return this.problems.get('consume') ?? this.problems.get('flush');
   }
 
@@ -222,8 +235,8 @@ export class LogRecorder implements HealthCheck {
 
   private report(step: 'consume' | 'flush', error: unknown): void {
     const problem = problemOf(error);
-    if (![...this.problems.values()].includes(problem))
-      this.context.host.logger.warn('cannot record history', { problem, error });
+    if (!this.problems.values().some(({ message }) => message === problem.message))
+      this.context.host.logger.warn('cannot record history', { problem: problem.message, error });
     this.problems.set(step, problem);
   }
 
@@ -233,9 +246,13 @@ export class LogRecorder implements HealthCheck {
   }
 }
 
-function problemOf(error: unknown): string {
-  if (error instanceof DiskFullError) return 'the disk is full: history is not recorded until there is space';
-  return `${isUnanswered(error) ? 'waiting for the API server or NATS' : 'history is not recorded'}: ${errorMessage(error)}`;
+function problemOf(error: unknown): Problem {
+  if (error instanceof DiskFullError) {
+    const message = 'the disk is full: history is not recorded until there is space';
+    return { message, reason: statusv1.CheckReason.CHECK_REASON_DISK_FULL };
+  }
+  const state = isUnanswered(error) ? 'waiting for the API server or NATS' : 'history is not recorded';
+  return { message: `${state}: ${errorMessage(error)}` };
 }
 
 function unlessDamaged(error: unknown): undefined {

@@ -1,6 +1,6 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { type ServeGrpc, serveGrpc } from '@orrery/grpc';
-import type { raftv1 } from '@orrery/proto';
+import { type raftv1, statusv1 } from '@orrery/proto';
 import { decodeMessage, encodedEntry, encodeMessage, Raft, type RaftStatus, votersOnly } from '@orrery/raft';
 import { type Host, invariant } from '@orrery/runtime';
 import {
@@ -188,6 +188,10 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
     if (node.diskIsFull) return 'the disk is full, writes are refused';
     if (node.leader === '') return node.isTakenForAnother ? TAKEN_FOR_ANOTHER : 'no leader is known';
     return duties.trouble === undefined ? undefined : `registry log: ${duties.trouble.message}`;
+  }
+
+  get healthReason(): statusv1.CheckReason | undefined {
+    return this.#running?.node.diskIsFull ? statusv1.CheckReason.CHECK_REASON_DISK_FULL : undefined;
   }
 
   get isLeader(): boolean {

@@ -22,7 +22,7 @@ export interface RegistrySubject {
   readonly name: string;
 }
 
-/** The subjects of one cluster, as listed in docs/internals/architecture.md. */
+/** The subjects of one cluster. docs/internals/architecture.md explains the main ones. */
 export class Subjects {
   constructor(
     /** The first token of every subject. */

@@ -1,4 +1,5 @@
 /** What imports no service: commands such as `orrery status` load only this, and so start at once. */
+export type { Unit, UnitStatus } from '@orrery/service';
 export { type ClusterLayout, clusterLayout, layoutIn, machineCniFolder } from './cluster-plan/cluster-layout.ts';
 export { clusterName } from './cluster-plan/cluster-name.ts';
 export { apiServerAddresses } from './cluster-plan/ha-topology.ts';
@@ -11,7 +12,7 @@ export { absoluteNatsUrl, type NatsUrl, natsAccessOf, parseNatsUrl, withNatsFile
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { heapEnvironment, withFixedMmapThreshold } from './launcher/heap-environment.ts';
 export { type SharedProcessFile, sharedProcessName } from './launcher/shared-process-messages.ts';
-export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
+export { CannotKillError } from './launcher/unit-errors.ts';
 export { withLeaderCheck } from './launcher/unit-progress.ts';
 export { checkModes, decisionsOf, fieldsKeptBy, fitToMode, rejectionsOf } from './modes/fit-to-mode.ts';
 export { instrumentObstacles, obstacleTo } from './modes/instruments.ts';

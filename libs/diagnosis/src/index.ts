@@ -11,6 +11,6 @@ export { type ObjectReport, objectReport, objectReportText } from './reports/obj
 export { type ProblemReport, problemReport } from './reports/problem-report.ts';
 export { webhookProblems } from './reports/webhook-problems.ts';
 export { diagnosisLines, problemLines, suspectLines } from './text/report-lines.ts';
-export { statementText, withLogLines } from './text/sentence.ts';
+export { statementText } from './text/sentence.ts';
 export { type ClusterState, ClusterView } from './view/cluster-view.ts';
 export type * from './view/observations.ts';

@@ -25,8 +25,7 @@ export class EnvMask {
   private inVariables(variables: readonly unknown[]): boolean {
     const literals = variables.map(Object).filter(({ value }) => typeof value === 'string' && value !== '');
     for (const variable of literals) {
-      const number = this.numbers.get(variable.value) ?? this.numbers.size + 1;
-      this.numbers.set(variable.value, number);
+      const number = this.numbers.getOrInsertComputed(variable.value, () => this.numbers.size + 1);
       variable.value = `(masked ${number})`;
     }
     return literals.length > 0;

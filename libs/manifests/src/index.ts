@@ -1,7 +1,7 @@
 /** Reads users' manifests, charts, kustomizations and dumps. */
 
 export { readDumps, readUnpackedDump } from './dump/read-dump.driver.ts';
-export { parseWithTemplates, scanWithTemplates } from './manifests/helm-output.ts';
+export { scanWithTemplates } from './manifests/helm-output.ts';
 export { readManifestPath, scanManifestPath } from './manifests/manifest-files.driver.ts';
 export {
   type ManifestDocument,

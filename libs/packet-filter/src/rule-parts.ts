@@ -57,7 +57,5 @@ export class RuleParts {
 
 /** The map under a key, which is made where there is none. */
 export function inner<V>(outer: Map<string, Map<string, V>>, key: string): Map<string, V> {
-  const map = outer.get(key) ?? new Map<string, V>();
-  outer.set(key, map);
-  return map;
+  return outer.getOrInsertComputed(key, () => new Map());
 }

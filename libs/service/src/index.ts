@@ -53,4 +53,8 @@ export * from './text-server/text-server.driver.ts';
 export * from './tracing/tracing-config.ts';
 export * from './traffic-carrier.ts';
 export { onUncaughtError } from './uncaught-errors.driver.ts';
+export { alertInterval, ProbePace } from './units/probe-pace.ts';
+export { crashMemory, RestartSchedule } from './units/restart-schedule.ts';
+export { RevisionHistory } from './units/revision-history.ts';
+export type { Unit, UnitHealth, UnitStatus } from './units/unit.ts';
 export * from './version.ts';

@@ -2,6 +2,7 @@ import type { DynamicModule } from '@nestjs/common';
 import type { ModulesContainer, NestFactory } from '@nestjs/core';
 import type { Bus, BusService, Subjects } from '@orrery/bus';
 import type { ApiObserver } from '@orrery/client';
+import type { statusv1 } from '@orrery/proto';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ApiRights, PlannedCluster, PlannedInstance } from './cluster/planned-cluster.ts';
 import type { ActiveFaults } from './faults/active-faults.ts';
@@ -87,6 +88,8 @@ export interface HealthCheck {
   readonly checkName: string;
   /** Why the part is not healthy, or `undefined` when it is. */
   health(): string | undefined;
+  /** What diagnosis concludes from, since it never reads the message. Ignored while the part is healthy. */
+  readonly healthReason?: statusv1.CheckReason | undefined;
 }
 
 /** A provider that counts, found as `HealthCheck` is. */

@@ -1,16 +1,8 @@
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  type BrokerCertificates,
-  type Bus,
-  type BusRights,
-  type BusService,
-  MemoryBroker,
-  NatsBus,
-  NatsServer,
-  serviceUsers,
-} from '@orrery/bus';
+import { type Bus, type BusRights, type BusService, MemoryBroker, NatsBus, serviceUsers } from '@orrery/bus';
+import { type BrokerCertificates, NatsServer } from '@orrery/nats-server';
 import { createLogger, FileDisk, type Host, type Logger, Reaper, systemProcesses, type Timers } from '@orrery/runtime';
 
 /** Where the services of a test cluster meet. */

@@ -3,6 +3,7 @@ import {
   hostInTime,
   InProcessLinks,
   launchInProcess,
+  loadCodeOfPlan,
   mortalBus,
   rightsInMemory,
   type ServicePlan,
@@ -75,6 +76,8 @@ export class TestLauncher {
 
   /** Starts stage by stage: a kubelet that started before its runtime would have to retry, and virtual time would pass. */
   async startAll(afterApiServers: () => Promise<void>): Promise<void> {
+    // Otherwise a service that an earlier cluster of this process has loaded would overtake the others, and change the history.
+    await Promise.all(this.plans.map(loadCodeOfPlan));
     const stageOf = (service: string) => startStage(service === 'container-runtime' ? 'apiserver' : service);
     const inStage = (stage: number) => this.plans.filter(({ service }) => stageOf(service) === stage);
     await this.startTogether(inStage(0));
@@ -129,9 +132,7 @@ export class TestLauncher {
   }
 
   diskFor(unit: string): MemoryDisk {
-    const disk = this.disks.get(unit) ?? new MemoryDisk();
-    this.disks.set(unit, disk);
-    return disk;
+    return this.disks.getOrInsertComputed(unit, () => new MemoryDisk());
   }
 
   hostOf(unit: string, plan?: ServicePlan): Host {

@@ -1,11 +1,13 @@
 /** @needs go, mkfs.ext4, losetup, perl */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { isLong } from '../../../tools/test/variations.ts';
 import type { Host } from '../../hosts/harness/host.ts';
 import { HostNetwork } from '../../hosts/harness/host-network.ts';
 import { retried } from '../../support/test-machine.ts';
 import { failuresAtSteps, type Way } from './each-step.ts';
 
-jest.setTimeout(3_600_000);
+// The long tier tries every step, and CI only one.
+jest.setTimeout(isLong() ? 3_600_000 : 600_000);
 
 const network = new HostNetwork(2);
 const [server, host] = [network.host(1), network.host(2)];

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { type DamageKind, damageFile, damageKinds, errorMessage, FileDisk, SeededRandom } from '@orrery/runtime';
-import type { BrokerUnit } from '../../../libs/cluster/src/launcher/broker-unit.ts';
+import type { BrokerUnit } from '../../../libs/nats-server/src/broker/broker-unit.ts';
 import { shuffled } from '../faults/shuffled.ts';
 import { EventBroker } from './event-broker.ts';
 

@@ -2,7 +2,7 @@
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import type { BrokerUnit } from '../../../libs/cluster/src/launcher/broker-unit.ts';
+import type { BrokerUnit } from '../../../libs/nats-server/src/broker/broker-unit.ts';
 import { campaignSeed } from '../storage/campaign-size.ts';
 import { planDamage, runDamage } from './damage-campaign.ts';
 import { EventBroker, keyOf } from './event-broker.ts';

@@ -14,12 +14,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { NatsBus, StreamProducer } from '@orrery/bus';
+import { NatsBus, StreamProducer, Subjects } from '@orrery/bus';
 import { MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
+import { RevisionHistory } from '@orrery/service';
 import { freePort } from '@orrery/testing';
-import { leaveCluster } from '../../../libs/cluster/src/launcher/host-broker/store-migration.ts';
-import { NatsBroker } from '../../../libs/cluster/src/launcher/nats-broker.ts';
-import { RevisionHistory } from '../../../libs/cluster/src/launcher/revision-history.ts';
+import { leaveCluster } from '../../../libs/nats-server/src/broker/hosts/store-migration.ts';
+import { NatsBroker } from '../../../libs/nats-server/src/broker/nats-broker.ts';
 import { eventually } from '../../support/eventually.ts';
 
 const key = { cluster: 'c', name: 'orders', consumer: 'billing' };
@@ -32,6 +32,7 @@ const path = (...parts: string[]) => join(root, ...parts);
 
 async function start(folder: string, servers = 1): Promise<void> {
   broker = new NatsBroker({
+    subjects: new Subjects('orrery'),
     folder: path(folder),
     users: (password) => [{ name: 'tester', password: password('tester'), publish: ['>'], subscribe: ['>'] }],
     certificates: undefined,

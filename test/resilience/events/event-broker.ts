@@ -1,12 +1,12 @@
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NatsBus, StreamProducer } from '@orrery/bus';
+import { NatsBus, StreamProducer, Subjects } from '@orrery/bus';
 import { MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
+import { RevisionHistory } from '@orrery/service';
 import { freePort } from '@orrery/testing';
-import type { BrokerUnit } from '../../../libs/cluster/src/launcher/broker-unit.ts';
-import { NatsBroker } from '../../../libs/cluster/src/launcher/nats-broker.ts';
-import { RevisionHistory } from '../../../libs/cluster/src/launcher/revision-history.ts';
+import type { BrokerUnit } from '../../../libs/nats-server/src/broker/broker-unit.ts';
+import { NatsBroker } from '../../../libs/nats-server/src/broker/nats-broker.ts';
 
 /** A limit for "never": several repairs in a row, with their backoffs, on a busy host. */
 const recoveryMaxMs = 240_000;
@@ -46,6 +46,7 @@ export class EventBroker {
     if (this.serverCount > 1) this.routePorts ??= [await freePort(), await freePort(), await freePort()];
     const env = { PATH: [this.binaries ?? [], process.env.PATH].flat().join(':') };
     const broker = new NatsBroker({
+      subjects: new Subjects('orrery'),
       folder: this.root,
       users: (password) => [{ name: 'tester', password: password('tester'), publish: ['>'], subscribe: ['>'] }],
       certificates: undefined,

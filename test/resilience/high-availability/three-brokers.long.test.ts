@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type Log, NatsBus, NatsServer } from '@orrery/bus';
+import { type Log, NatsBus } from '@orrery/bus';
 import { CertificateAuthority } from '@orrery/certificates';
+import { NatsServer } from '@orrery/nats-server';
 import { FileDisk, MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import { freeApiPort } from '../../../apps/orrery/src/host/api-port.driver.ts';
 

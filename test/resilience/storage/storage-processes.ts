@@ -1,8 +1,9 @@
 import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Bus, NatsBus, NatsServer, Subjects, serviceUsers } from '@orrery/bus';
+import { type Bus, NatsBus, Subjects, serviceUsers } from '@orrery/bus';
 import { busServices } from '@orrery/cluster';
+import { NatsServer } from '@orrery/nats-server';
 import { type Host, MemoryLogger, type Processes, systemHost, systemProcesses } from '@orrery/runtime';
 import type { StorageConfig } from '@orrery/storage';
 import { freePort } from '@orrery/testing';

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { NatsServer } from '@orrery/bus';
+import { NatsServer } from '@orrery/nats-server';
 import { MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import { UserProject } from '../../../tools/pack/user-project.ts';
 import { builtOnce } from '../../../tools/test/built-once.ts';

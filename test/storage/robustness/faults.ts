@@ -130,7 +130,7 @@ async function leaveBehind(cluster: ServiceCluster, random: Random): Promise<num
   return installs() - before;
 }
 
-/** The steps of docs/guides/storage.md. A change that times out may have been applied, so each is repeated until the membership shows it. */
+/** The steps of docs/high-availability.md. A change that times out may have been applied, so each is repeated until the membership shows it. */
 async function replaceMember(cluster: ServiceCluster, random: Random): Promise<number> {
   const [member] = await minority(cluster, random);
   const { cluster: api } = cluster.members.find((other) => other !== member) as ServiceMember;

@@ -16,6 +16,8 @@ export interface Scenario {
   readonly fault: FaultName;
   readonly size: number;
   readonly traffic: TrafficOptions['traffic'];
+  /** The interval of compactions; 0: none. Default: the fault or the seed decides. */
+  readonly compactionMs?: number;
 }
 
 const faultNames = Object.keys(faults) as FaultName[];
@@ -32,6 +34,15 @@ export function scenarioOf(seed: number): Scenario {
   return { seed, fault: faultNames[index], size: round % 2 === 0 ? 3 : 5, traffic } as Scenario;
 }
 
+/**
+ * A scenario whose verdict does not depend on load. Its fault always strikes. Each write has a value of its own, so the log and the watches give the
+ * revision even of one that timed out, and the search for a linearization has only one order of writes to try. Deletions, leases and compactions lack that.
+ */
+export function boundedScenarioOf(seed: number): Scenario {
+  const fault = seed % 2 === 0 ? 'kill of all' : 'kill';
+  return { seed, fault, size: 3, traffic: 'etcd-put', compactionMs: 0 };
+}
+
 export function scenarioText({ seed, fault, size, traffic }: Scenario): string {
   return `seed ${seed}: ${fault}, ${size} members, ${traffic} traffic`;
 }
@@ -41,7 +52,7 @@ export async function runHistory(scenario: Scenario, mutation?: Mutation): Promi
   const programs = { storage: await storageProgram(mutation), traffic: await trafficProgram() };
   const fault: HistoryFault = faults[scenario.fault];
   const random = new SeededRandom(scenario.seed);
-  const { compactionMs = random.integer(2) * 1_000, keptEntriesMax = 5_000 } = fault;
+  const { compactionMs = random.integer(2) * 1_000, keptEntriesMax = 5_000 } = { ...fault, ...scenario };
   const directory = mkdtempSync(join(tmpdir(), 'orrery-robustness-'));
   const failure = Promise.withResolvers<never>();
   const cluster = new ServiceCluster({

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { Metadata } from '@grpc/grpc-js';
-import { NatsBus, NatsServer, Subjects, serviceUsers } from '@orrery/bus';
+import { NatsBus, Subjects, serviceUsers } from '@orrery/bus';
 import { Chaos, clusterOnBus, serviceInstance } from '@orrery/chaos';
 import { busServices } from '@orrery/cluster';
+import { NatsServer } from '@orrery/nats-server';
 import { etcdserverpb } from '@orrery/proto/etcd';
 import { type Host, MemoryLogger, Reaper, systemHost, systemProcesses } from '@orrery/runtime';
 import { type StorageConfig, storageService } from '@orrery/storage';

@@ -1,8 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { NatsBus, NatsServer, Subjects, serviceUsers } from '@orrery/bus';
+import { NatsBus, Subjects, serviceUsers } from '@orrery/bus';
 import { busServices } from '@orrery/cluster';
+import { NatsServer } from '@orrery/nats-server';
 import { createLogger, FileDisk, systemHost, systemProcesses } from '@orrery/runtime';
 import { Server } from '../cluster/child-process.ts';
 import { freePorts } from '../cluster/free-ports.ts';

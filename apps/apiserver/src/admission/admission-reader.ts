@@ -49,8 +49,6 @@ export class AdmissionReader {
   }
 
   rowOf(type: ResourceType<ApiObject>): ResourceInfo {
-    const row = this.rows.get(type) ?? this.table.mustFind(type);
-    this.rows.set(type, row);
-    return row;
+    return this.rows.getOrInsertComputed(type, () => this.table.mustFind(type));
   }
 }

@@ -3,6 +3,7 @@ import type { ApiRequest } from '../http/api-request.ts';
 import type { ResourceRequest } from '../request-info/request-info.ts';
 import { resourceAttributes } from '../request-info/resource-attributes.ts';
 import { headerPairs } from './request/header-pairs.ts';
+import { decodedKey } from './request/header-text.ts';
 import { anonymous, type UserInfo } from './user-info.ts';
 
 const prefix = 'impersonate-';
@@ -40,14 +41,6 @@ export function wantedOf({ rawHeaders = [] }: ApiRequest): Wanted | undefined {
 /** May be asked of values as well: whoever says yes is looked at again. */
 function isImpersonation(text: string): boolean {
   return text.length > prefix.length && text.slice(0, prefix.length).toLowerCase() === prefix;
-}
-
-function decodedKey(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }
 
 /** What the user has to be allowed, in upstream's terms. */

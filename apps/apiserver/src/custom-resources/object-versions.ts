@@ -141,9 +141,7 @@ export class ObjectVersions {
   }
 
   private keptFor(info: ResourceInfo): WeakMap<object, unknown> {
-    const known = this.served.get(info) ?? new WeakMap<object, unknown>();
-    this.served.set(info, known);
-    return known;
+    return this.served.getOrInsertComputed(info, () => new WeakMap());
   }
 }
 

@@ -121,8 +121,7 @@ export class FlowControlMetrics {
   }
 
   private seriesOf(level: string, schema: string): FlowSeries {
-    const schemas = this.series.get(level) ?? new Map<string, FlowSeries>();
-    this.series.set(level, schemas);
+    const schemas = this.series.getOrInsertComputed(level, () => new Map());
     const known = schemas.get(schema);
     if (known !== undefined) return known;
     const made: FlowSeries = {

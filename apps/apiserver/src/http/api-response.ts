@@ -85,7 +85,5 @@ export function bodyLength(body: ResponseBody): number | undefined {
 export async function wholeBody(body: ResponseBody): Promise<Uint8Array> {
   if (body instanceof Uint8Array) return body;
   if (!(Symbol.asyncIterator in body)) return Buffer.concat([...body]);
-  const pieces: Uint8Array[] = [];
-  for await (const chunk of bodyChunks(body)) pieces.push(chunk);
-  return Buffer.concat(pieces);
+  return Buffer.concat(await Array.fromAsync(bodyChunks(body)));
 }

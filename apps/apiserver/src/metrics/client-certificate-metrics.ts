@@ -24,8 +24,7 @@ export class ClientCertificateMetrics {
   presented(certificate: PresentedCertificate): void {
     const [own] = certificate.chain;
     if (own === undefined) return;
-    const expiry = this.expiries.get(certificate) ?? new X509Certificate(own).validToDate.getTime();
-    this.expiries.set(certificate, expiry);
+    const expiry = this.expiries.getOrInsertComputed(certificate, () => new X509Certificate(own).validToDate.getTime());
     this.remaining.of().observe((expiry - this.clock.now()) / 1_000);
   }
 }

@@ -143,11 +143,8 @@ export class RequestMetrics {
       size: onFirstUse(() => this.sizes.of(verb, ...place)),
       longRunning: () => this.longRunning.of(verb, ...place),
       terminations: (status) => this.terminations.of(verb, ...place, String(status)),
-      total: (status) => {
-        const value = totals.get(status) ?? this.totals.of(verb, dryRun, ...place, String(status));
-        totals.set(status, value);
-        return value;
-      },
+      total: (status) =>
+        totals.getOrInsertComputed(status, () => this.totals.of(verb, dryRun, ...place, String(status))),
     };
     if (this.series.size < seriesMax) this.series.set(key, made);
     return made;

@@ -143,10 +143,10 @@ function answerOf(response: IncomingMessage, signal: AbortSignal, ended: () => v
   };
 }
 
-async function* untilGone(
+export async function* untilGone(
   response: IncomingMessage,
   signal: AbortSignal,
-  ended: () => void,
+  ended?: () => void,
 ): AsyncIterable<Uint8Array> {
   try {
     for await (const chunk of response) yield chunk as Uint8Array;
@@ -154,7 +154,7 @@ async function* untilGone(
     // The client has left, or the other side broke off in the middle: either way nothing more can be said on this stream.
     if (!signal.aborted && !(error instanceof Error)) throw error;
   } finally {
-    ended();
+    ended?.();
     response.destroy();
   }
 }

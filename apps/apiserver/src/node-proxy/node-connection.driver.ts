@@ -7,7 +7,7 @@ import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import { openRequest } from '../webhooks/open-request.driver.ts';
 import type { Authority } from '../webhooks/service-resolver.ts';
-import { type ForwardTarget, tunnel } from './http-forwarding.driver.ts';
+import { type ForwardTarget, tunnel, untilGone } from './http-forwarding.driver.ts';
 
 /** Where a kubelet listens. */
 export interface KubeletAddress extends Authority {
@@ -118,17 +118,6 @@ export class NodeConnection {
 function identityProblem(host: string, peer: PeerCertificate, node: string): Error | undefined {
   const name = [peer.subject?.CN ?? ''].flat()[0];
   return name === `system:node:${node}` ? undefined : checkServerIdentity(host, peer);
-}
-
-async function* untilGone(response: IncomingMessage, signal: AbortSignal): AsyncIterable<Uint8Array> {
-  try {
-    for await (const chunk of response) yield chunk as Uint8Array;
-  } catch (error) {
-    // The client has left, or the kubelet broke off in the middle: either way nothing more can be said on this stream.
-    if (!signal.aborted && !(error instanceof Error)) throw error;
-  } finally {
-    response.destroy();
-  }
 }
 
 async function textOf(response: IncomingMessage): Promise<string> {

@@ -55,8 +55,7 @@ export class BuiltInCreator {
   }
 
   private *managedFieldsOf(context: ResourceContext, object: ApiObject): Task<ManagedFields> {
-    const known = knownFields.get(context.info) ?? new Map<string, ManagedFields>();
-    knownFields.set(context.info, known);
+    const known = knownFields.getOrInsertComputed(context.info, () => new Map());
     const key = JSON.stringify(object);
     if (!known.has(key)) {
       yield* this.fields.track(context, undefined, object);

@@ -76,11 +76,8 @@ export class FieldTracker {
 
   private managerFor({ info, target }: ResourceContext): FieldManager {
     const { subresource } = target;
-    const bySubresource = this.managers.get(info) ?? new Map<string, FieldManager>();
-    this.managers.set(info, bySubresource);
-    const manager = bySubresource.get(subresource) ?? this.newManager(info, subresource);
-    bySubresource.set(subresource, manager);
-    return manager;
+    const bySubresource = this.managers.getOrInsertComputed(info, () => new Map());
+    return bySubresource.getOrInsertComputed(subresource, () => this.newManager(info, subresource));
   }
 
   private newManager(info: ResourceInfo, subresource: string): FieldManager {

@@ -1,6 +1,6 @@
 import { isRecord } from '@orrery/api';
 import { KubeconfigError, serverUrl } from '@orrery/client';
-import { formatDuration, type Host, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import { formatDuration, type Host, type Milliseconds, sleepOrStop, tryParseJson } from '@orrery/runtime';
 import { httpProblem } from '../webhooks/http-problem.ts';
 import { type HttpAnswer, type HttpExchange, HttpExchangeError, type RemoteAccess } from './http-exchange.ts';
 
@@ -127,7 +127,7 @@ function withoutAnswer(cause: HttpExchangeError): ReviewPostError {
 
 function reviewOf(answer: HttpAnswer): Record<string, unknown> {
   const { status: code, body } = answer;
-  const review = parsed(body);
+  const review = tryParseJson(body);
   if (code < 200 || code > 206) {
     const problem = isRecord(review) && typeof review.message === 'string' ? review.message : httpProblem(code, body);
     const seconds = /^\d+$/.test(answer.retryAfter ?? '') ? Number(answer.retryAfter) : 0;
@@ -141,12 +141,4 @@ function reviewOf(answer: HttpAnswer): Record<string, unknown> {
 /** The other service is busy, or something behind it, or it says that it will answer later. One that is out of service is so for longer. */
 function isPassing({ status, retryAfter }: HttpAnswer): boolean {
   return status === tooManyRequests || (status >= 500 && status !== serviceUnavailable) || retryAfter !== undefined;
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
 }

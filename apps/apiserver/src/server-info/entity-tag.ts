@@ -8,8 +8,10 @@ const tags = new WeakMap<object, string>();
 export function withEntityTag(request: ApiRequest, response: ApiResponse): ApiResponse {
   const { body } = response;
   if (!(body instanceof Uint8Array)) return response;
-  const tag = tags.get(body) ?? `"${createHash('sha512').update(body).digest('hex').toUpperCase()}"`;
-  tags.set(body, tag);
+  const tag = tags.getOrInsertComputed(
+    body,
+    () => `"${createHash('sha512').update(body).digest('hex').toUpperCase()}"`,
+  );
   const headers = { ...response.headers, etag: tag, vary: 'Accept' };
   const known = (request.header('if-none-match') ?? '').split(',').map((text) => text.trim().replace(/^W\//, ''));
   if (!known.includes(tag) && !known.includes('*')) return { ...response, headers };

@@ -102,9 +102,7 @@ export class PathRoutes {
       this.documents.clear();
     }
     const key = `${part} ${version}`;
-    const document = this.documents.get(key) ?? jsonResponse(aggregatedDiscovery(table, part, version));
-    this.documents.set(key, document);
-    return document;
+    return this.documents.getOrInsertComputed(key, () => jsonResponse(aggregatedDiscovery(table, part, version)));
   }
 
   private rootPaths(): string[] {

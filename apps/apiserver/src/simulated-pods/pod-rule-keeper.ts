@@ -2,6 +2,7 @@ import {
   type ApiObject,
   CustomResourceDefinition,
   isNotFound,
+  isPodTerminal,
   Pod,
   type ResourceTable,
   SimulatedPodRule,
@@ -84,7 +85,7 @@ export class PodRuleKeeper implements CacheListener {
       const pod = object as Pod;
       const { name, namespace = '', annotations } = pod.metadata;
       if (!this.isStarted) return false;
-      if (pod.status.phase === 'Succeeded' || pod.status.phase === 'Failed') continue;
+      if (isPodTerminal(pod)) continue;
       if ((await rules.annotationOf(pod)) === annotations?.[rulesAnnotation]) continue;
       try {
         // Admission writes the annotation.

@@ -2,6 +2,7 @@ import {
   ApiError,
   forbidden,
   isEnabled,
+  isReady,
   labelSelectorMatcher,
   type Pod,
   type PodDisruptionBudget,
@@ -40,8 +41,7 @@ export function covers({ spec }: PodDisruptionBudget, pod: Pod): boolean {
 
 /** An unhealthy pod may go without being counted: always, or as long as enough others are healthy. */
 export function goesUncounted(pod: Pod, { spec, status }: PodDisruptionBudget): boolean {
-  const isReady = (pod.status.conditions ?? []).some(({ type, status: value }) => type === 'Ready' && value === 'True');
-  if (isReady) return false;
+  if (isReady(pod)) return false;
   if (spec.unhealthyPodEvictionPolicy === 'AlwaysAllow') return true;
   const { currentHealthy = 0, desiredHealthy = 0 } = status;
   return desiredHealthy > 0 && currentHealthy >= desiredHealthy;

@@ -113,14 +113,13 @@ const scaleRows = new WeakMap<ResourceInfo, ResourceInfo>();
 
 /** The request as if Scale were a resource: it is decoded, patched and tracked as any object is. */
 function scaleContext(context: ResourceContext): ResourceContext {
-  const info = scaleRows.get(context.info) ?? {
+  const info = scaleRows.getOrInsertComputed(context.info, () => ({
     ...context.info,
     ...scaleKind,
     typeName: scaleType,
     custom: undefined,
     subresources: [],
-  };
-  scaleRows.set(context.info, info);
+  }));
   return { ...context, info, stored: info };
 }
 

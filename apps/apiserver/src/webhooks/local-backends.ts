@@ -1,4 +1,4 @@
-import type { Container, Deployment, Pod, Service } from '@orrery/api';
+import { type Container, type Deployment, isPodTerminal, type Pod, type Service, sidecarsOf } from '@orrery/api';
 import type { LocalPodAccess } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 
@@ -13,7 +13,7 @@ export function selectsLocalPods(service: Service, cache: ObjectCache, localPods
   const { namespace = '' } = service.metadata;
   const isLocal = (pod: Template) => servers(pod).some(({ image = '' }) => localPods.isMapped(image));
   const pods = namespacedObjects<Pod>(cache, '', 'pods', namespace).filter(
-    (pod) => selects(service, pod) && !hasEnded(pod),
+    (pod) => selects(service, pod) && !isPodTerminal(pod),
   );
   if (pods.some(isLocal)) return true;
   if (pods.some((pod) => pod.metadata.deletionTimestamp === undefined)) return false;
@@ -46,10 +46,5 @@ export function namespacedObjects<T>(cache: ObjectCache, group: string, resource
 
 /** Other init containers have exited before the pod serves. */
 export function servers({ spec }: Template): Container[] {
-  const sidecars = spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === 'Always') ?? [];
-  return [...(spec?.containers ?? []), ...sidecars];
-}
-
-function hasEnded({ status }: Pod): boolean {
-  return status.phase === 'Succeeded' || status.phase === 'Failed';
+  return [...(spec?.containers ?? []), ...sidecarsOf(spec)];
 }

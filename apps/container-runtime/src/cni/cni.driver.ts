@@ -12,6 +12,7 @@ import {
   NodeRoot,
   type NodeRootSettings,
   type Processes,
+  tryParseJson,
   withDeadline,
 } from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
@@ -330,9 +331,5 @@ function parseConfig(text: string): NetworkConfigList | undefined {
 }
 
 function problemOf(stdout: string): string | undefined {
-  try {
-    return (JSON.parse(stdout) as { msg?: string }).msg;
-  } catch {
-    return undefined;
-  }
+  return Object(tryParseJson(stdout)).msg;
 }

@@ -20,7 +20,5 @@ export function measuredCri(runtime: Cri, registry: MetricsRegistry, clock: Cloc
 }
 
 function grpcName(method: string): string {
-  const name = grpcNames.get(method) ?? method.charAt(0).toUpperCase() + method.slice(1);
-  grpcNames.set(method, name);
-  return name;
+  return grpcNames.getOrInsertComputed(method, () => method.charAt(0).toUpperCase() + method.slice(1));
 }

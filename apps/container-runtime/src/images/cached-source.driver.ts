@@ -41,14 +41,10 @@ export class CachedSource implements ImageSource {
   private async *read(digest: string, download: () => Promise<Content>): AsyncGenerator<Uint8Array> {
     const name = /^sha256:([a-f0-9]{64})$/.exec(digest)?.[1];
     if (name === undefined) return yield* await download();
-    const file = await open(join(this.folder, name)).catch(() => undefined);
-    try {
-      if (!file || (await hashOf(file)) !== name) return yield* this.keep(name, await download());
-      await file.utimes(new Date(), new Date()).catch(this.warn);
-      yield* file.createReadStream({ start: 0, autoClose: false });
-    } finally {
-      await file?.close();
-    }
+    await using file = await open(join(this.folder, name)).catch(() => undefined);
+    if (!file || (await hashOf(file)) !== name) return yield* this.keep(name, await download());
+    await file.utimes(new Date(), new Date()).catch(this.warn);
+    yield* file.createReadStream({ start: 0, autoClose: false });
   }
 
   /** Content is verified when it is read, so a file that a full disk has cut short does no harm. */

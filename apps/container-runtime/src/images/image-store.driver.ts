@@ -119,10 +119,9 @@ export class ImageStore implements Images {
     const parsed = parseImageReference(reference);
     // A pull with other credentials has to prove them itself.
     const key = JSON.stringify([parsed, credentials, isLoadedOnly]);
-    const pull =
-      this.pulls.get(key) ??
-      this.settling.then(() => this.pullNow(parsed, credentials, isLoadedOnly)).finally(() => this.pulls.delete(key));
-    this.pulls.set(key, pull);
+    const pull = this.pulls.getOrInsertComputed(key, () =>
+      this.settling.then(() => this.pullNow(parsed, credentials, isLoadedOnly)).finally(() => this.pulls.delete(key)),
+    );
     const image = await pull;
     await this.settle();
     return image;

@@ -5,14 +5,10 @@ import { ByteReader } from '@orrery/runtime/tar';
 
 /** A file's content from `offset` on, unpacked where its first bytes say that it is compressed (gzip, zstd). The file is closed however the reading ends. */
 export async function* uncompressed(path: string, offset = 0): AsyncGenerator<Uint8Array> {
-  const file = await open(path);
-  try {
-    const compression = compressionOf((await file.read(Buffer.alloc(4), 0, 4, 0)).buffer);
-    const source = file.createReadStream({ start: compression ? 0 : offset });
-    yield* compression ? after(offset, unpacked(source, compression)) : source;
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path);
+  const compression = compressionOf((await file.read(Buffer.alloc(4), 0, 4, 0)).buffer);
+  const source = file.createReadStream({ start: compression ? 0 : offset });
+  yield* compression ? after(offset, unpacked(source, compression)) : source;
 }
 
 /** The same for content that can be read only once, such as a pipe's. */

@@ -11,9 +11,15 @@ const restrictions = {
   'user.max_net_namespaces': '0',
 };
 
+export interface NamespacesProblem {
+  readonly message: string;
+  /** The sysctl that forbids them, with its current value. */
+  readonly sysctl?: { readonly name: string; readonly value: string } | undefined;
+}
+
 /** Why local pods cannot have namespaces on this host; `undefined` if they can. It tries what a pod needs, and leaves nothing behind. */
-export async function namespacesProblem(): Promise<string | undefined> {
-  if (process.platform !== 'linux') return 'namespaces need Linux';
+export async function namespacesProblem(): Promise<NamespacesProblem | undefined> {
+  if (process.platform !== 'linux') return { message: 'namespaces need Linux' };
   try {
     for (const name of ['unshare', 'nsenter', 'mount', 'ip', 'hostname'] as const) namespaceTool(name);
     const namespaces = await attempt(
@@ -23,7 +29,7 @@ export async function namespacesProblem(): Promise<string | undefined> {
     await tryInside(namespaces).finally(() => namespaces.close());
     return undefined;
   } catch (error) {
-    return errorMessage(error);
+    return { message: errorMessage(error), sysctl: (error as NamespacesProblem).sysctl };
   }
 }
 
@@ -42,15 +48,16 @@ async function attempt<T>(action: string, work: Promise<T>): Promise<T> {
     return await work;
   } catch (cause) {
     const message = errorMessage(cause);
-    const reason = /permi|no space/i.test(message) ? await restriction() : '';
-    throw new Error(`cannot ${action}${reason} (${message})`, { cause });
+    const sysctl = /permi|no space/i.test(message) ? await restriction() : undefined;
+    const reason = sysctl ? `: the sysctl ${sysctl.name} is ${sysctl.value}` : '';
+    throw Object.assign(new Error(`cannot ${action}${reason} (${message})`, { cause }), { sysctl });
   }
 }
 
-async function restriction(): Promise<string> {
-  for (const [name, restricted] of Object.entries(restrictions)) {
-    const value = await readFile(`/proc/sys/${name.replace('.', '/')}`, 'utf8').catch(() => '');
-    if (value.trim() === restricted) return `: the sysctl ${name} is ${restricted}`;
+async function restriction(): Promise<NamespacesProblem['sysctl']> {
+  for (const [name, value] of Object.entries(restrictions)) {
+    const current = await readFile(`/proc/sys/${name.replace('.', '/')}`, 'utf8').catch(() => '');
+    if (current.trim() === value) return { name, value };
   }
-  return '';
+  return undefined;
 }

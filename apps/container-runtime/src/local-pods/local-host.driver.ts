@@ -72,7 +72,7 @@ export class LocalHost {
   /** Picks the mode, and removes what a killed launcher has left. Throws `ImageMappingError`. */
   static async start(options: LocalPodsOptions, cluster: NetworkedCluster): Promise<LocalHost> {
     const { mode = 'auto' } = options;
-    const problem = mode === 'plain' || options.isPrechecked ? undefined : await namespacesProblem();
+    const problem = mode === 'plain' || options.isPrechecked ? undefined : (await namespacesProblem())?.message;
     if (problem && mode === 'namespaces') throw new ImageMappingError(`namespaces mode is not available: ${problem}`);
     await removePodFiles(options.directory);
     if (mode !== 'auto') return new LocalHost(options, mode, 'as requested', cluster);

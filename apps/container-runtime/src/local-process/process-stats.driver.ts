@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { type InterfaceCounters, ifAlive, interfaceCounters } from '@orrery/runtime';
+import { type InterfaceCounters, ifAlive, interfaceCounters, processStat } from '@orrery/runtime';
 
 export interface ProcessStats {
   readonly cpuMs: number;
@@ -20,14 +20,12 @@ export function interfacesOf(pid: number): InterfaceCounters[] {
 }
 
 function fromProc(pid: string): ProcessStats[] {
-  const [stat, status] = [read(`${pid}/stat`), read(`${pid}/status`)];
-  if (stat === '') return [];
-  // utime, stime, cutime and cstime, in hundredths of a second.
-  const ticks = stat.slice(stat.lastIndexOf(')')).split(' ').slice(12, 16);
+  const [stat, status] = [processStat(pid), read(`${pid}/status`)];
+  if (!stat) return [];
   const threads = ifAlive(() => readdirSync(`/proc/${pid}/task`)) ?? [];
   const children = threads.flatMap((thread) => read(`${pid}/task/${thread}/children`).match(/\d+/g) ?? []);
   const own = {
-    cpuMs: ticks.reduce((sum, count) => sum + Number(count) * 10, 0),
+    cpuMs: (stat.cpuTicks + stat.childrenCpuTicks) * 10,
     residentBytes: Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1] ?? 0) * 1024,
     isTraced: /^TracerPid:\s*[1-9]/m.test(status),
   };

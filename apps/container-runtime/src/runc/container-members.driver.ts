@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { ifAlive, processStat } from '@orrery/runtime';
 
 /**
  * The processes of the containers with these folders, parents before their children. It needs no cgroup: each container's root is a file system of its
@@ -27,12 +28,6 @@ export function signalEach(processIds: readonly number[], signal: NodeJS.Signals
   }
 }
 
-/** One letter for each thread, as `ps` shows it. Empty for a process that has exited. */
-export function threadStates(pid: number): string {
-  const threads = unlessGone(() => readdirSync(`/proc/${pid}/task`)) ?? [];
-  return threads.map((thread) => statFields(`${pid}/task/${thread}`)[0]).join('');
-}
-
 function rootDeviceOf(folder: string): number | undefined {
   const mounted = deviceOf(join(folder, 'bundle', 'rootfs'));
   if (mounted !== undefined && mounted !== (deviceOf(folder) ?? mounted)) return mounted;
@@ -44,26 +39,13 @@ function rootDeviceOf(folder: string): number | undefined {
 }
 
 function parentOf(pid: number): number {
-  return Number(statFields(`${pid}`)[1]);
-}
-
-function statFields(path: string): string[] {
-  const stat = textOf(`/proc/${path}/stat`);
-  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return processStat(pid)?.parent ?? Number.NaN;
 }
 
 function deviceOf(path: string): number | undefined {
-  return unlessGone(() => statSync(path).dev);
+  return ifAlive(() => statSync(path).dev);
 }
 
 function textOf(path: string): string {
-  return unlessGone(() => readFileSync(path, 'utf8')) ?? '';
-}
-
-function unlessGone<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
+  return ifAlive(() => readFileSync(path, 'utf8')) ?? '';
 }

@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { containerMembers, signalEach, threadStates } from './container-members.driver.ts';
+import { threadStates } from '@orrery/runtime';
+import { containerMembers, signalEach } from './container-members.driver.ts';
 
 /** Continues the processes of its input when that ends, which it also does when the owner is killed. */
 const thawScript = `trap '' INT TERM HUP; pids=; while read -r line; do pids="$line $pids"; done; kill -s CONT $pids`;

@@ -9,6 +9,7 @@ import {
   notVerifiedReason,
   type RunCheck,
   readRunCheck,
+  simulatedGreeting,
   skippedExecMessage,
   skippedTaskMessage,
   strictExecKey,
@@ -375,7 +376,7 @@ export class SimulatedContainer {
   private becomeHealthy(isSilent = false): void {
     this.command = 'healthy';
     this.surroundings.files.markUnknownWrites();
-    if (!isSilent) this.write('stdout', encode(`simulated container ${this.record.config.metadata?.name} started\n`));
+    if (!isSilent) this.write('stdout', encode(`${simulatedGreeting(this.record.config.metadata?.name ?? '')}\n`));
   }
 
   world(): ShellWorld {

@@ -123,9 +123,8 @@ function groupByAddresses(subsets: readonly coreV1.EndpointSubset[]): PortGroup[
     const sorted = [...byAddress].sort(([a], [b]) => (a < b ? -1 : 1));
     const id = sorted.map(([address, { isReady }]) => `${address} ${isReady}`).join();
     const members = sorted.map(([, member]) => member).sort((a, b) => Number(b.isReady) - Number(a.isReady));
-    const group = groups.get(id) ?? { ports: [], members };
+    const group = groups.getOrInsertComputed(id, () => ({ ports: [], members }));
     if (port !== '') group.ports.push(portOf(JSON.parse(port) as coreV1.EndpointPort));
-    groups.set(id, group);
   }
   return [...groups.values()].filter(({ members }) => members.length > 0);
 }

@@ -135,9 +135,8 @@ function groupByPorts(endpoints: readonly ServiceEndpoint[]): Map<string, PortGr
   const groups = new Map<string, PortGroup>();
   for (const { endpoint, ports } of endpoints) {
     const id = portsId(ports);
-    const group = groups.get(id) ?? { ports, members: new Map<string, Endpoint>() };
+    const group = groups.getOrInsertComputed(id, () => ({ ports, members: new Map<string, Endpoint>() }));
     group.members.set(endpointId(endpoint), endpoint);
-    groups.set(id, group);
   }
   return groups;
 }

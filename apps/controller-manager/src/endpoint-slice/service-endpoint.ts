@@ -6,6 +6,7 @@ import {
   type Pod,
   podAddress,
   type Service,
+  sidecarsOf,
   standardIp,
 } from '@orrery/api/objects';
 import { isPodReady, isPodTerminal } from '@orrery/controller';
@@ -80,8 +81,7 @@ export function endpointPorts(service: Service, pod: Pod): discoveryV1.EndpointP
 
 function portNumber(pod: Pod, target: number | string, protocol: string): number | undefined {
   if (typeof target === 'number') return target;
-  const sidecars = (pod.spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
-  return [...pod.spec.containers, ...sidecars]
+  return [...pod.spec.containers, ...sidecarsOf(pod.spec)]
     .flatMap(({ ports }) => ports ?? [])
     .find((port) => port.name === target && (port.protocol ?? 'TCP') === protocol)?.containerPort;
 }

@@ -1,4 +1,4 @@
-import { type Node, Quantity, type Service } from '@orrery/api/objects';
+import { isReady, type Node, Quantity, type Service } from '@orrery/api/objects';
 import type { ServiceEndpoint } from './service-endpoint.ts';
 
 /** An endpoint may get this multiple of an even share of the traffic. */
@@ -45,8 +45,7 @@ function zoneShares(nodes: readonly Node[]): [string, number][] {
     metadata: { labels = {} },
     status,
   } of nodes) {
-    const isReady = status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
-    if (!isReady || controlPlaneLabels.some((label) => label in labels)) continue;
+    if (!isReady({ status }) || controlPlaneLabels.some((label) => label in labels)) continue;
     const [zone, count] = [
       labels['topology.kubernetes.io/zone'],
       Quantity.parse(status.allocatable?.cpu ?? '0').milliValue(),

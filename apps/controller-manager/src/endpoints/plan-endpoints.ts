@@ -82,9 +82,8 @@ function servingsOf(service: Service, pods: readonly Pod[]): Serving[] {
   const servings = new Map<string, Serving>();
   for (const [port, ofPort] of Map.groupBy(served, ({ port }) => JSON.stringify(port))) {
     const id = ofPort.map(({ pod }) => pod.metadata.uid).join();
-    const serving = servings.get(id) ?? { ports: [], pods: ofPort.map(({ pod }) => pod) };
+    const serving = servings.getOrInsertComputed(id, () => ({ ports: [], pods: ofPort.map(({ pod }) => pod) }));
     serving.ports.push(JSON.parse(port) as coreV1.EndpointPort);
-    servings.set(id, serving);
   }
   return [...servings.values()];
 }

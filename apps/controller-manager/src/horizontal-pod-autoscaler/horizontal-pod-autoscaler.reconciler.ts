@@ -161,9 +161,7 @@ export class HorizontalPodAutoscalerReconciler {
 
   private historyOf(autoscaler: HorizontalPodAutoscaler, current: number): ScalingHistory {
     const id = keyText(keyOf(autoscaler));
-    const history = this.histories.get(id) ?? new ScalingHistory(current, this.clock.now());
-    this.histories.set(id, history);
-    return history;
+    return this.histories.getOrInsertComputed(id, () => new ScalingHistory(current, this.clock.now()));
   }
 
   /** Carries a plan out; `report` is what is known before. */

@@ -72,8 +72,7 @@ export class MetricsJudge {
       return this.withoutPods(autoscaler, 'InvalidSelector', text);
     }
     const key = keyOf(autoscaler);
-    const selectors = this.selectors.get(key.namespace) ?? new Map<string, LabelMatcher>();
-    this.selectors.set(key.namespace, selectors.set(keyText(key), matcher));
+    const selectors = this.selectors.getOrInsertComputed(key.namespace, () => new Map()).set(keyText(key), matcher);
     const pods = this.pods.matching(key.namespace, matcher);
     const rivals = autoscalersOf(pods, selectors);
     if (rivals.length <= 1) return pods;

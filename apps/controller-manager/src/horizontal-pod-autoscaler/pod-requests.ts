@@ -1,4 +1,4 @@
-import { type Pod, podSpecRequests, Quantity } from '@orrery/api/objects';
+import { type Pod, podSpecRequests, Quantity, sidecarsOf } from '@orrery/api/objects';
 import { MetricError } from './metric-error.ts';
 
 /** What each pod requests of a resource, in thousandths, by the pod's name. `container`: of that one only. Throws `MetricError` where a request is missing. */
@@ -19,8 +19,9 @@ function requestOf(pod: Pod, resource: string, container: string | undefined): n
 }
 
 function requestOfContainers({ metadata, spec }: Pod, resource: string, container: string | undefined): number {
-  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
-  const counted = [...spec.containers, ...sidecars].filter(({ name }) => container === undefined || name === container);
+  const counted = [...spec.containers, ...sidecarsOf(spec)].filter(
+    ({ name }) => container === undefined || name === container,
+  );
   if (container !== undefined && counted.length === 0) {
     throw new MetricError(`container ${container} not found in Pod ${metadata.name}`);
   }

@@ -1,4 +1,4 @@
-import type { ContainerStatus, Draft, Job, Pod } from '@orrery/api/objects';
+import { type ContainerStatus, type Draft, type Job, type Pod, sidecarsOf } from '@orrery/api/objects';
 import { podCondition } from '@orrery/controller';
 import { type Milliseconds, parseTime } from '@orrery/runtime';
 import { podFromTemplate } from '../pod-control/pod-control.ts';
@@ -52,9 +52,7 @@ export function earlierFailures({ metadata }: Pod): { readonly counted: number; 
 /** When the pod's work ended, as well as its status can tell. */
 export function finishedAt(pod: Pod): Milliseconds {
   const { metadata, spec, status } = pod;
-  const sidecars = new Set(
-    (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always').map(({ name }) => name),
-  );
+  const sidecars = new Set(sidecarsOf(spec).map(({ name }) => name));
   const containers = [
     ...(status.containerStatuses ?? []),
     ...(status.initContainerStatuses ?? []).filter(({ name }) => sidecars.has(name)),

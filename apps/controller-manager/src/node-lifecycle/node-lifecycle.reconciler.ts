@@ -1,4 +1,5 @@
 import {
+  isReady,
   isServicePod,
   type KubernetesRelease,
   Lease,
@@ -11,7 +12,6 @@ import type { EventRecorder, Informer, Informers, Lister } from '@orrery/client'
 import {
   conditionOf,
   done,
-  isConditionTrue,
   isPodReady,
   isPodTerminal,
   type Outcome,
@@ -156,7 +156,7 @@ export class NodeLifecycleReconciler {
     const conditions = silentConditions(node, now);
     if (semanticEqual(conditions, node.status.conditions)) return node;
     const { name } = node.metadata;
-    if (isConditionTrue(node.status.conditions, 'Ready')) {
+    if (isReady(node)) {
       this.events.event(node, 'Normal', 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
       this.newlySilent.add(name);
     }

@@ -50,8 +50,7 @@ export class ZoneEvictions {
     for (const zone of this.limiters.keys()) if (!zones.has(zone)) this.limiters.delete(zone);
     let delay = Number.POSITIVE_INFINITY;
     for (const [zone, members] of zones) {
-      const limiter = this.limiters.get(zone) ?? new EvictionLimiter();
-      this.limiters.set(zone, limiter);
+      const limiter = this.limiters.getOrInsertComputed(zone, () => new EvictionLimiter());
       limiter.setInterval(isOutage ? Number.POSITIVE_INFINITY : evictionInterval(members), now);
       delay = Math.min(delay, await this.evictNext(members, limiter, context));
     }

@@ -1,5 +1,4 @@
-import type { Node } from '@orrery/api/objects';
-import { isConditionTrue } from '@orrery/controller';
+import { isReady, type Node } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
 
 /** The defaults of upstream's `--node-eviction-rate`, `--secondary-node-eviction-rate`, `--unhealthy-zone-threshold` and `--large-cluster-size-threshold`. */
@@ -35,8 +34,4 @@ export function evictionInterval(zone: readonly Node[]): Milliseconds {
   const isLost = failed === counted.length;
   if (isLost || failed < unhealthyCountMin || failed / counted.length < unhealthyShareMin) return primaryInterval;
   return counted.length > smallZoneSizeMax ? secondaryInterval : Number.POSITIVE_INFINITY;
-}
-
-function isReady({ status }: Node): boolean {
-  return isConditionTrue(status.conditions, 'Ready');
 }

@@ -10,11 +10,11 @@ import {
 } from '@orrery/client';
 import { registryv1 } from '@orrery/proto';
 import {
-  AbortedError,
   awaited,
   Backoff,
   forEachOf,
   type Host,
+  ignoreAbort,
   type Milliseconds,
   runTask,
   type Task,
@@ -364,8 +364,4 @@ export class ObjectGraph {
     this.index.remove(uid);
     for (const listener of this.listeners) listener({ previous, current: undefined });
   }
-}
-
-function ignoreAbort(error: unknown): void {
-  if (!(error instanceof AbortedError)) throw error;
 }

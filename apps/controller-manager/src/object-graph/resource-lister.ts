@@ -92,9 +92,7 @@ export class ResourceLister extends ResourceReader {
 
   private listingOf(resource: GraphResource): Listing {
     const key = resourceKey(resource);
-    const listing = this.listings.get(key) ?? { isKnown: false, failures: 0 };
-    this.listings.set(key, listing);
-    return listing;
+    return this.listings.getOrInsertComputed(key, () => ({ isKnown: false, failures: 0 }));
   }
 
   /** Never rejects. */

@@ -68,8 +68,7 @@ export class PodGarbageCollectorReconciler {
   private missingFor(nodeName: string): Milliseconds | undefined {
     if (this.nodes.get({ namespace: '', name: nodeName }) !== undefined) return undefined;
     const now = this.clock.monotonic();
-    const since = this.missingSince.get(nodeName) ?? now;
-    this.missingSince.set(nodeName, since);
+    const since = this.missingSince.getOrInsert(nodeName, now);
     return Math.max(0, since + quarantine - now);
   }
 

@@ -3,6 +3,7 @@ import {
   CSIDriver,
   claimsOfPod,
   isAlreadyExists,
+  isReady,
   keyOf,
   Node,
   nameOnNode,
@@ -16,7 +17,6 @@ import {
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import {
   done,
-  isConditionTrue,
   type Outcome,
   PodsOfClaims,
   type ReconcileContext,
@@ -109,9 +109,8 @@ export class VolumeAttachmentReconciler {
   private isGivenUp(node: Node | undefined, attachment: string): boolean {
     if (node === undefined || node.spec.taints?.some(({ key }) => key === outOfServiceTaint)) return true;
     const now = this.clock.monotonic();
-    const since = this.heldSince.get(attachment) ?? now;
-    this.heldSince.set(attachment, since);
-    return !isConditionTrue(node.status.conditions, 'Ready') && now - since >= releasePatience;
+    const since = this.heldSince.getOrInsert(attachment, now);
+    return !isReady(node) && now - since >= releasePatience;
   }
 
   private async tellNode(

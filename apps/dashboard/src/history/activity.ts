@@ -12,8 +12,7 @@ export async function timeOf(history: History, revision: number): Promise<Millis
 
 /** Revisions that divide the span evenly, with their times. They are multiples of a power of two, so a growing span needs few new lookups. */
 export async function activityMarks(history: History, { first, last, gaps }: Span): Promise<Moment[]> {
-  const times = knownTimes.get(history) ?? new BoundedMap<number, Milliseconds>(4 * bucketsMax);
-  knownTimes.set(history, times);
+  const times = knownTimes.getOrInsertComputed(history, () => new BoundedMap<number, Milliseconds>(4 * bucketsMax));
   const size = 2 ** Math.ceil(Math.log2(Math.max(1, (last.revision - first.revision) / bucketsMax)));
   const marks = [first, last, ...gaps.flatMap(({ after, before }) => [after, before])];
   for (let revision = (Math.floor(first.revision / size) + 1) * size; revision < last.revision; revision += size) {

@@ -20,7 +20,7 @@ export class OtherHosts {
     const now = this.context.host.clock.monotonic();
     if (now - this.refreshedAt < refreshInterval) return this.refreshing;
     this.refreshedAt = now;
-    this.refreshing = chunksOf(this.relay({ to: undefined, request: undefined })).then(
+    this.refreshing = Array.fromAsync(this.relay({ to: undefined, request: undefined })).then(
       (chunks) => {
         this.units = dashboardv1.HostedUnits.decode(Buffer.concat(chunks)).units;
       },
@@ -37,7 +37,7 @@ export class OtherHosts {
     for (const $case of ['status', 'chaos'] as const) {
       const to = this.units.find(({ service, instance }) => subjects[$case](service, instance) === subject);
       if (!to) continue;
-      const chunks = await chunksOf(this.relay({ to, request: { $case, value } }, options));
+      const chunks = await Array.fromAsync(this.relay({ to, request: { $case, value } }, options));
       const { data } = dashboardv1.RelayedResponse.decode(Buffer.concat(chunks));
       if (data === undefined) throw new NoResponderError(subject);
       return data;
@@ -54,7 +54,7 @@ export class OtherHosts {
   /** `undefined` unless the instance is on another host. */
   readLog(unit: string): Promise<Record<string, unknown>[]> | undefined {
     const to = this.units.find((one) => one.unit === unit);
-    const lines = to && chunksOf(this.relay({ to, request: { $case: 'log', value: true } }));
+    const lines = to && Array.fromAsync(this.relay({ to, request: { $case: 'log', value: true } }));
     return lines?.then((all) => all.map((line) => JSON.parse(Buffer.from(line).toString())));
   }
 
@@ -62,10 +62,4 @@ export class OtherHosts {
     const { bus, subjects, instance } = this.context;
     return bus.requestMany(hostsSubject(subjects, instance), encodeMessage(dashboardv1.HostsRequest, request), options);
   }
-}
-
-async function chunksOf(stream: AsyncIterable<Uint8Array>): Promise<Uint8Array[]> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of stream) chunks.push(chunk);
-  return chunks;
 }

@@ -181,8 +181,7 @@ function kindOf({ kind }: { readonly kind: string }, context: Context): Promise<
 
 function past<T>(context: Context, revision: number, read: (then: PastMoment) => Promise<T>): Promise<T> {
   const history = historyOf(context);
-  const objects = pastByHistory.get(history) ?? new PastObjects(history, context.host.timers);
-  pastByHistory.set(history, objects);
+  const objects = pastByHistory.getOrInsertComputed(history, () => new PastObjects(history, context.host.timers));
   return objects.at(revision, context.session.signal, read);
 }
 

@@ -78,8 +78,7 @@ export class InstanceMonitor {
   }
 
   private pollOnce(unit: PlannedUnit, now: Milliseconds): Promise<void> | undefined {
-    const observation = this.observations.get(unit.unit) ?? unobserved();
-    this.observations.set(unit.unit, observation);
+    const observation = this.observations.getOrInsertComputed(unit.unit, unobserved);
     if (observation.polling || now - observation.polledAt < pollIntervalMin) return observation.polling;
     observation.polledAt = now;
     observation.polling = this.observe(unit, observation).finally(() => {

@@ -1,4 +1,4 @@
-import type { Node, Pod } from '@orrery/api/objects';
+import { isReady, type Node, type Pod } from '@orrery/api/objects';
 import { byName } from '../names/by-name.ts';
 import type { BeltView, NodeView, PictureQuery, PodCounts, Totals } from './picture.ts';
 
@@ -29,7 +29,7 @@ export function takeCensus(nodes: readonly Node[], pods: Iterable<Pod>): Census 
   }
   const counted = nodes.map(({ metadata: { name }, spec, status }) => ({
     name,
-    ready: isReady(status?.conditions),
+    ready: isReady({ status }),
     cordoned: spec?.unschedulable === true,
     pods: ofNodes.get(name) ?? noPods(),
   }));
@@ -67,11 +67,7 @@ function noPods(): Counts {
 function stateOf({ status }: Pod): keyof PodCounts {
   if (status?.phase === 'Succeeded') return 'completed';
   if (status?.phase === 'Failed') return 'failing';
-  if (isReady(status?.conditions)) return 'running';
+  if (isReady({ status })) return 'running';
   const isFailing = status?.containerStatuses?.some(({ state }) => /BackOff|Err/.test(state?.waiting?.reason ?? ''));
   return isFailing ? 'failing' : 'pending';
-}
-
-function isReady(conditions: readonly { type: string; status: string }[] = []): boolean {
-  return conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
 }

@@ -10,15 +10,13 @@ const contexts = new WeakMap<Certificate, SecureContext>();
 
 /** The certificate of a Secret, or why it cannot serve. */
 export function certificateIn(secret: Secret): Certificate | string {
-  const certificate = certificates.get(secret) ?? read(secret);
-  certificates.set(secret, certificate);
-  return certificate;
+  return certificates.getOrInsertComputed(secret, () => read(secret));
 }
 
 export function secureContextOf(certificate: Certificate): SecureContext {
-  const context = contexts.get(certificate) ?? createSecureContext({ ...certificate, ciphers: modernCiphers });
-  contexts.set(certificate, context);
-  return context;
+  return contexts.getOrInsertComputed(certificate, () =>
+    createSecureContext({ ...certificate, ciphers: modernCiphers }),
+  );
 }
 
 function read({ data = {} }: Secret): Certificate | string {

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { type EndpointSlice, type Node, offsetInCidr, parseCidr, type Service } from '@orrery/api/objects';
+import { type EndpointSlice, isReady, type Node, offsetInCidr, parseCidr, type Service } from '@orrery/api/objects';
 import { addressesIn } from '@orrery/api/routing';
 
 const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
@@ -33,8 +33,11 @@ export function candidates(announced: Announced, nodes: readonly Node[], servers
         internal.map((one) => one.address),
       );
       if (address === undefined) return [];
-      const isReady = status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
-      const rank = [Number(!isReady), Number(!servers.has(address)), hash('sha256', `${announced.ip} ${address}`)];
+      const rank = [
+        Number(!isReady({ status })),
+        Number(!servers.has(address)),
+        hash('sha256', `${announced.ip} ${address}`),
+      ];
       return [{ address, rank: rank.join() }];
     })
     .sort((a, b) => (a.rank < b.rank ? -1 : 1))

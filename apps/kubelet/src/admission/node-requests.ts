@@ -1,6 +1,6 @@
-import { type Amounts, type ContainerPort, type Pod, Quantity } from '@orrery/api/objects';
+import { type Amounts, type ContainerPort, type Pod, Quantity, sidecarsOf } from '@orrery/api/objects';
 import { podRequests } from '../pod-lifecycle/pod-amounts.ts';
-import { initContainersOf, isSidecar, isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
+import { isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
 import { qosClass } from '../pod-lifecycle/qos-class.ts';
 
 interface PodRequests {
@@ -56,7 +56,7 @@ export class NodeRequests {
 
 /** The ports of the machine that a pod's containers and sidecars take. */
 export function hostPortsOf(pod: Pod): ContainerPort[] {
-  const lasting = [...initContainersOf(pod).filter(isSidecar), ...pod.spec.containers];
+  const lasting = [...sidecarsOf(pod.spec), ...pod.spec.containers];
   return lasting.flatMap(({ ports = [] }) => ports.filter(({ hostPort = 0 }) => hostPort > 0));
 }
 

@@ -9,6 +9,7 @@ import {
 } from '@orrery/api/objects';
 import { describeGrpcError } from '@orrery/grpc/plugins';
 import type { Claim, Device } from '@orrery/proto/dra';
+import { Turns } from '@orrery/runtime';
 import { PodRecords } from '../hardware/pod-records.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { ResourceDrivers } from './resource-drivers.ts';
@@ -30,8 +31,8 @@ interface ClaimRequest {
 /** Has the devices of pods' ResourceClaims prepared before the first pod of a claim starts, and unprepared after the last has ended. */
 export class ClaimedDevices {
   private readonly records: PodRecords<readonly Preparation[]>;
-  /** The last call that has been queued for a claim, by its uid: pods that share one take turns. */
-  private readonly turns = new Map<string, Promise<void>>();
+  /** By the uid of a claim: pods that share one take turns. */
+  private readonly turns = new Turns();
 
   /** `isSimulated`: devices whose driver does not run need no preparation. */
   constructor(
@@ -60,7 +61,7 @@ export class ClaimedDevices {
     try {
       const preparations = this.records.get(uid) ?? (await this.preparationsFor(pod));
       await this.records.save(uid, preparations);
-      for (const one of preparations) await this.inTurn(one, () => this.prepareOne(one));
+      for (const one of preparations) await this.turns.take(one.claim.uid, () => this.prepareOne(one));
       await this.records.save(uid, preparations);
       return true;
     } catch (error) {
@@ -77,7 +78,7 @@ export class ClaimedDevices {
   /** Throws while a driver is away or fails: the pod must not count as ended before its devices are free. */
   async unprepare(uid: string): Promise<void> {
     for (const one of this.records.get(uid) ?? []) {
-      await this.inTurn(one, async () => {
+      await this.turns.take(one.claim.uid, async () => {
         if (this.sharing(one).length === 1) {
           one.devices = undefined;
           answerFor(
@@ -173,12 +174,6 @@ export class ClaimedDevices {
     const client = this.drivers.find(name);
     if (!client) throw new Error(`DRA driver ${name} is not registered`);
     return client;
-  }
-
-  private async inTurn({ claim: { uid } }: Preparation, work: () => Promise<void>): Promise<void> {
-    const turn = this.turns.get(uid)?.then(work, work) ?? work();
-    this.turns.set(uid, turn);
-    await turn.finally(() => this.turns.get(uid) === turn && this.turns.delete(uid));
   }
 }
 

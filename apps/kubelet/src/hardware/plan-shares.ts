@@ -1,6 +1,6 @@
-import { type Container, type Pod, parseAmounts } from '@orrery/api/objects';
+import { type Container, isSidecar, type Pod, parseAmounts } from '@orrery/api/objects';
 import type { HardwarePolicy } from '../configuration/hardware-policy.ts';
-import { initContainersOf, isSidecar, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
+import { initContainersOf, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
 import { qosClass } from '../pod-lifecycle/qos-class.ts';
 import { alignedNodes, type Demand, isOn } from './numa-alignment.ts';
 import { idsOf, type Lot, lotKey, type Share, type Stock, totalOf, without } from './stock.ts';

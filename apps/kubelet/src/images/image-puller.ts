@@ -61,8 +61,7 @@ export class ImagePuller {
     }
     const image = withDefaultTag(container.image ?? '');
     const policy = container.imagePullPolicy ?? (image.endsWith(':latest') ? 'Always' : 'IfNotPresent');
-    const ofPod = this.pulls.get(pod.metadata.uid) ?? new SmallMap<string, Pull>();
-    this.pulls.set(pod.metadata.uid, ofPod);
+    const ofPod = this.pulls.getOrInsertComputed(pod.metadata.uid, () => new SmallMap());
     const pull = ofPod.get(image);
     if (pull && pull.outcome === undefined) return { kind: 'pulling' };
     const pulledRef = pull?.outcome && 'imageRef' in pull.outcome ? pull.outcome.imageRef : undefined;

@@ -5,8 +5,7 @@ import { readLog } from './log-reader.ts';
 export async function readLogTail(disk: Disk, path: string, linesMax: number, bytesMax: number): Promise<string> {
   const options = { tailLines: linesMax, timestamps: false, follow: false, stream: 'all' } as const;
   const ended = { changed: async () => undefined, isLive: async () => false };
-  const parts: Uint8Array[] = [];
-  for await (const part of readLog(disk, path, options, ended, new AbortController().signal)) parts.push(part);
+  const parts = await Array.fromAsync(readLog(disk, path, options, ended, new AbortController().signal));
   const all = Buffer.concat(parts);
   return all.subarray(Math.max(0, all.length - bytesMax)).toString('utf8');
 }

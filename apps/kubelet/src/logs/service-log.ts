@@ -1,4 +1,5 @@
 import { basename } from 'node:path/posix';
+import { tryParseJson } from '@orrery/runtime';
 import type { LogLineParser } from './log-line.ts';
 
 /**
@@ -17,9 +18,5 @@ export function serviceLogParser(file: string, unit: string): LogLineParser {
 }
 
 function fieldsOf(line: string): { readonly unit?: unknown; readonly time?: unknown } {
-  try {
-    return JSON.parse(line) ?? {};
-  } catch {
-    return {};
-  }
+  return Object(tryParseJson(line));
 }

@@ -1,5 +1,6 @@
 import { readdir, readlink } from 'node:fs/promises';
 import { uptime } from 'node:os';
+import { processStat } from '@orrery/runtime';
 import { nanosecondsPerTick, textOf } from './host-files.driver.ts';
 import type { DaemonUsage } from './machine.ts';
 
@@ -50,21 +51,18 @@ function targetOf(link: string): Promise<string | undefined> {
 }
 
 async function processUsage(name: DaemonUsage['name'], id: string): Promise<DaemonUsage | undefined> {
-  const [stat, status] = await Promise.all([textOf(`/proc/${id}/stat`), textOf(`/proc/${id}/status`)]);
-  if (stat === '' || status === '') return undefined;
-  // Fields by their numbers in proc(5); the second, the program's name, may hold blanks.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const field = (number: number) => Number(fields[number - 3]);
+  const [stat, status] = [processStat(id), await textOf(`/proc/${id}/status`)];
+  if (!stat || status === '') return undefined;
   const bytes = (key: string) => Number(new RegExp(`^${key}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0) * 1024;
   return {
     name,
-    upFor: uptime() * 1000 - (field(22) * nanosecondsPerTick) / 1e6,
-    cpuNanoseconds: (field(14) + field(15)) * nanosecondsPerTick,
+    upFor: uptime() * 1000 - (stat.startTicks * nanosecondsPerTick) / 1e6,
+    cpuNanoseconds: stat.cpuTicks * nanosecondsPerTick,
     memoryUsageBytes: bytes('VmRSS'),
     memoryWorkingSetBytes: bytes('VmRSS'),
     // In a cgroup's statistics, which upstream reports, "rss" leaves mapped files out.
     memoryRssBytes: bytes('RssAnon'),
-    pageFaults: field(10) + field(12),
-    majorPageFaults: field(12),
+    pageFaults: stat.minorFaults + stat.majorFaults,
+    majorPageFaults: stat.majorFaults,
   };
 }

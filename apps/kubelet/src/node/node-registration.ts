@@ -1,6 +1,7 @@
 import {
   isAlreadyExists,
   isNotFound,
+  isReady,
   type KubernetesRelease,
   Node,
   type NodeStatus,
@@ -190,7 +191,7 @@ export class NodeRegistration {
     try {
       this.current = await api.create(Node, draft);
       this.events.event(this.current, 'Normal', 'Starting', 'Starting kubelet.');
-      if (assignment && isReady(status)) this.tell('NodeReady');
+      if (assignment && isReady({ status })) this.tell('NodeReady');
       if (this.current.status.conditions?.length) return;
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;
@@ -204,7 +205,7 @@ export class NodeRegistration {
     });
     const body = { status: nodeStatusPatch({ ...status, conditions }, known?.status) };
     this.current = await api.patch(Node, this.key, { type: 'strategic', body }, { subresource: 'status' });
-    this.tell(isReady(status) ? 'NodeReady' : 'NodeNotReady');
+    this.tell(isReady({ status }) ? 'NodeReady' : 'NodeNotReady');
   }
 
   /** The cache may not have a new node yet; the API server is asked only then, as this is looked at often while a runtime starts. */
@@ -239,10 +240,6 @@ export class NodeRegistration {
 
 function isNewer(known: Node, current: Node | undefined): boolean {
   return Number(known.metadata.resourceVersion) > Number(current?.metadata.resourceVersion ?? 0);
-}
-
-function isReady(status: NodeStatus): boolean {
-  return status.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false;
 }
 
 function withoutHeartbeats(status: NodeStatus): NodeStatus {

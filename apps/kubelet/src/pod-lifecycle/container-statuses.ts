@@ -1,9 +1,16 @@
-import type { Container, ContainerState, ContainerStatus, Pod, ResourceStatus } from '@orrery/api/objects';
+import {
+  type Container,
+  type ContainerState,
+  type ContainerStatus,
+  isSidecar,
+  type Pod,
+  type ResourceStatus,
+} from '@orrery/api/objects';
 import { isRunCheckReason } from '@orrery/api/simulation';
 import { formatTime } from '@orrery/runtime';
 import { unknownExit } from './lost-runs.ts';
 import { type ProbeVerdicts, runsLost } from './plan-pod.ts';
-import { ephemeralContainersOf, findStatus, initContainersOf, isSidecar, shouldRestart } from './pod-shape.ts';
+import { ephemeralContainersOf, findStatus, initContainersOf, shouldRestart } from './pod-shape.ts';
 import { isSuperseded, newestContainer, type RuntimeContainer, type RuntimePod } from './runtime-pod.ts';
 
 /** Why a container does not run yet, in the words of `state.waiting`. */

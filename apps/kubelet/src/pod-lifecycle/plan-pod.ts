@@ -1,4 +1,4 @@
-import type { Container, Pod } from '@orrery/api/objects';
+import { type Container, isSidecar, type Pod, sidecarsOf } from '@orrery/api/objects';
 import { formatDuration, type Milliseconds } from '@orrery/runtime';
 import { containerHash } from '../cri/pod-labels.ts';
 import {
@@ -6,7 +6,6 @@ import {
   findContainer,
   findStatus,
   initContainersOf,
-  isSidecar,
   podText,
   shouldRestart,
 } from './pod-shape.ts';
@@ -194,7 +193,7 @@ class PodPlanner {
   /** Sidecars are kept alive for as long as the pod runs. */
   private planSidecars(sandboxId: string): void {
     if (this.mainContainersHaveEnded()) return;
-    for (const container of initContainersOf(this.observation.pod).filter(isSidecar)) {
+    for (const container of sidecarsOf(this.observation.pod.spec)) {
       const current = this.inSandbox(container.name, sandboxId);
       if (current?.state !== 'running') this.start(container, this.newest(container.name));
       else this.killIfUnhealthy(container, current);

@@ -1,7 +1,7 @@
-import type { ContainerStatus, Pod, PodCondition } from '@orrery/api/objects';
+import { type ContainerStatus, isSidecar, type Pod, type PodCondition } from '@orrery/api/objects';
 import type { PodFailure } from './pod-failure.ts';
 import type { PodPhase } from './pod-phase.ts';
-import { initContainersOf, isSidecar } from './pod-shape.ts';
+import { initContainersOf } from './pod-shape.ts';
 import { mayRestartAll } from './restart-rounds.ts';
 
 /** Where a resize stands, and the generation of the pod that asked for it. */

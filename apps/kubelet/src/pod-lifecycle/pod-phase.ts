@@ -1,5 +1,5 @@
-import type { ContainerStatus, Pod } from '@orrery/api/objects';
-import { asksForRestart, findContainer, initContainersOf, isSidecar, isTerminating } from './pod-shape.ts';
+import { type ContainerStatus, isSidecar, type Pod, sidecarsOf } from '@orrery/api/objects';
+import { asksForRestart, findContainer, initContainersOf, isTerminating } from './pod-shape.ts';
 
 export type PodPhase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 
@@ -36,7 +36,7 @@ function comesBack(pod: Pod, statuses: readonly ContainerStatus[]): boolean {
 }
 
 function failedInit(pod: Pod, statuses: readonly ContainerStatus[]): ContainerStatus[] {
-  const sidecars = initContainersOf(pod).filter(isSidecar);
+  const sidecars = sidecarsOf(pod.spec);
   return statuses.filter(
     ({ name, state }) => state?.terminated?.exitCode && !sidecars.some((one) => one.name === name),
   );

@@ -1,10 +1,5 @@
 import type { Container, ContainerRestartRule, ContainerStatus, EphemeralContainer, Pod } from '@orrery/api/objects';
 
-/** An init container that keeps running beside the pod's containers. */
-export function isSidecar(container: Container): boolean {
-  return container.restartPolicy === 'Always';
-}
-
 export function initContainersOf(pod: Pod): Container[] {
   return pod.spec.initContainers ?? [];
 }

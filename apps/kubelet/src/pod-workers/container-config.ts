@@ -1,11 +1,11 @@
-import type { Container, Pod } from '@orrery/api/objects';
+import { type Container, isSidecar, type Pod } from '@orrery/api/objects';
 import { criSignal, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { containerAnnotations, containerLabels } from '../cri/pod-labels.ts';
 import { expandCommand } from '../environment/container-environment.ts';
 import { environmentEntry } from '../environment/environment-entry.ts';
 import { withDefaultTag } from '../images/image-name.ts';
-import { ephemeralContainersOf, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
+import { ephemeralContainersOf, initContainersOf } from '../pod-lifecycle/pod-shape.ts';
 import { fixedSize } from '../pod-lifecycle/pod-size.ts';
 import { containerResources } from '../resources/linux-resources.ts';
 import { containerSecurity } from '../resources/security-context.ts';

@@ -1,8 +1,8 @@
-import { isConflict, isNotFound, Pod } from '@orrery/api/objects';
+import { isConflict, isNotFound, isSidecar, Pod } from '@orrery/api/objects';
 import { type ApiClient, withCause } from '@orrery/client';
 import { isCriNotFound } from '@orrery/cri';
 import { awaited, SmallMap, type Task } from '@orrery/runtime';
-import { findContainer, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
+import { findContainer, initContainersOf } from '../pod-lifecycle/pod-shape.ts';
 import {
   type RuntimeContainer,
   type RuntimePod,

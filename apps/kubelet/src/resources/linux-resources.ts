@@ -1,6 +1,7 @@
 import {
   type Amounts,
   type Container,
+  isSidecar,
   type Pod,
   parseAmounts,
   podSpecRequests,
@@ -8,7 +9,7 @@ import {
 } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
 import { limitOf, podLimits, podRequests } from '../pod-lifecycle/pod-amounts.ts';
-import { initContainersOf, isSidecar, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
+import { initContainersOf, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
 import { type QosClass, qosClass } from '../pod-lifecycle/qos-class.ts';
 import { bytesOf } from './resource-amount.ts';
 

@@ -1,9 +1,8 @@
-import type { Container, Pod, Volume } from '@orrery/api/objects';
+import { type Container, isSidecar, type Pod, type Volume } from '@orrery/api/objects';
 import {
   asksForRestart,
   findStatus,
   initContainersOf,
-  isSidecar,
   isTerminalPhase,
   isTerminating,
   plannedContainersOf,

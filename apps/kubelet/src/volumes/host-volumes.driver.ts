@@ -104,13 +104,9 @@ export class HostVolumes implements VolumeDriver {
 
   async readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined> {
     try {
-      const file = await open(path);
-      try {
-        const { buffer, bytesRead } = await file.read(new Uint8Array(bytesMax), 0, bytesMax, 0);
-        return buffer.subarray(0, bytesRead);
-      } finally {
-        await file.close();
-      }
+      await using file = await open(path);
+      const { buffer, bytesRead } = await file.read(new Uint8Array(bytesMax), 0, bytesMax, 0);
+      return buffer.subarray(0, bytesRead);
     } catch (error) {
       if (isMissing(error)) return undefined;
       throw error;

@@ -74,8 +74,7 @@ export class PodVolumes {
    */
   setUp(context: PodContext, wake: () => void): Eventually<ReadyVolumes | undefined> {
     const { uid } = context.pod.metadata;
-    const pod = this.pods.get(uid) ?? new VolumesOfPod(this.tools, this.plugins, this.operations);
-    this.pods.set(uid, pod);
+    const pod = this.pods.getOrInsertComputed(uid, () => new VolumesOfPod(this.tools, this.plugins, this.operations));
     return runTask(pod.setUp(context, wake));
   }
 

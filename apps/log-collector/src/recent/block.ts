@@ -1,4 +1,5 @@
 import { sortableTime } from '@orrery/log-search';
+import { tryParseJson } from '@orrery/runtime';
 import type { LogRecord, LogSource } from '../records/log-record.ts';
 
 /** A longer message is cut, which also bounds the time of one regex match. */
@@ -70,23 +71,15 @@ export function decodeBlocks(data: Uint8Array, position = 0): Block[] {
   for (let start = 0, end = bytes.indexOf(newline); end >= 0; start = end + 1, end = bytes.indexOf(newline, start)) {
     const line = bytes.subarray(start, end);
     const split = line.indexOf(tab);
-    const header = parsed(line.subarray(0, Math.max(0, split)));
+    const header = tryParseJson(line.subarray(0, Math.max(0, split)).toString());
     if (!isHeader(header)) continue;
     const entries = () => {
-      const all = parsed(line.subarray(split + 1));
+      const all = tryParseJson(line.subarray(split + 1).toString());
       return Array.isArray(all) ? all.filter(isEntry) : [];
     };
     blocks.push({ ...header, position: position + start, entries });
   }
   return blocks;
-}
-
-function parsed(bytes: Buffer): unknown {
-  try {
-    return JSON.parse(bytes.toString());
-  } catch {
-    return undefined;
-  }
 }
 
 function isHeader(value: unknown): value is Omit<Block, 'entries' | 'position'> {

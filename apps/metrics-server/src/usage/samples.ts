@@ -21,8 +21,7 @@ export function parseSamples(text: string): Map<string, Sample> {
       labels.split(',').map((pair) => pair.slice(0, -1).split('="')),
     );
     const key = subject === 'node' ? nodeKey : containerKey(namespace, pod, container);
-    const sample = samples.get(key) ?? {};
-    samples.set(key, sample);
+    const sample = samples.getOrInsert(key, {});
     if (metric === 'cpu_usage_seconds_total' && at) Object.assign(sample, { cpuSeconds: value, at: Number(at) });
     if (metric === 'memory_working_set_bytes') sample.memoryBytes = value;
     if (metric === 'start_time_seconds') sample.startedAt = Math.round(value * 1000);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { UsageError } from '@orrery/cluster/basics';
+import { type FlagValues, specOfFlags, UsageError } from '@orrery/cluster/basics';
 import { commands } from '../command-table.ts';
 import { restoreChoices } from '../commands/storage/storage-flags.ts';
-import { upOptions } from '../options/up-options.ts';
+import { optionsOfSpec } from '../options/up-options.ts';
 import { groupedFlags } from './command.ts';
 import { parseCommandLine } from './command-line.ts';
 import { completions } from './completion.ts';
@@ -16,7 +16,8 @@ function understood(args: readonly string[]) {
     values,
     operands,
   } = parseCommandLine(args, commands);
-  const read = { up: upOptions, 'storage restore': restoreChoices }[name];
+  const up = (flags: FlagValues) => optionsOfSpec(specOfFlags(flags));
+  const read = { up, 'storage restore': restoreChoices }[name];
   return { name, operands, options: read?.(values as never) };
 }
 

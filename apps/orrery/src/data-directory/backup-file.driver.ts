@@ -6,10 +6,7 @@ import { openSyncable, syncFolder } from '@orrery/runtime';
 /** The file is there already; it was not touched. */
 export class FileExistsError extends Error {
   override readonly name = 'FileExistsError';
-  constructor(
-    readonly path: string,
-    options?: ErrorOptions,
-  ) {
+  constructor(path: string, options?: ErrorOptions) {
     super(`${path} exists already; a backup never replaces a file`, options);
   }
 }
@@ -17,10 +14,7 @@ export class FileExistsError extends Error {
 /** There is no such file, or it may not be read. */
 export class FileNotReadableError extends Error {
   override readonly name = 'FileNotReadableError';
-  constructor(
-    readonly path: string,
-    options?: ErrorOptions,
-  ) {
+  constructor(path: string, options?: ErrorOptions) {
     super(`${path} cannot be read`, options);
   }
 }
@@ -40,7 +34,7 @@ export async function writeNewFile(path: string, chunks: AsyncIterable<Uint8Arra
     await link(aside, path);
     await syncFolder(dirname(path));
   } catch (error) {
-    throw isExisting(error) ? new FileExistsError(path, { cause: error }) : error;
+    throw (error as NodeJS.ErrnoException).code === 'EEXIST' ? new FileExistsError(path, { cause: error }) : error;
   } finally {
     await handle.close().catch(() => undefined);
     await rm(aside, { force: true });
@@ -65,8 +59,4 @@ export async function openForReading(path: string): Promise<RandomAccess & { clo
     },
     close: () => handle.close(),
   };
-}
-
-function isExisting(error: unknown): boolean {
-  return typeof error === 'object' && error !== null && 'code' in error && error.code === 'EEXIST';
 }

@@ -1,7 +1,7 @@
 import { type ClusterSpec, nodeNames } from '@orrery/cluster/basics';
 import type { MergedContext } from '../host/kubeconfig/user-kubeconfig.driver.ts';
 import type { GivenFlags } from '../options/remembered-flags.ts';
-import type { UpOptions } from '../options/up-options.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 import type { ServerNote } from './server-list.ts';
 
 /** What a data directory is. An empty one has no section. */
@@ -16,7 +16,7 @@ export interface ClusterRecord {
   /** The specification as asked: the flags from which the next `orrery up` starts. See `rememberedFlags`. */
   readonly asked?: GivenFlags;
   /** The specification as resolved, by the last start that got as far as changing the host. */
-  readonly resolved?: StoredOptions;
+  readonly resolved?: ResolvedOptions;
   /** What the launcher that is being started is to run. */
   readonly next?: NextStart;
   /** The role of a server in a cluster that has had several. A worker's is `resolved.joined`. */
@@ -26,21 +26,31 @@ export interface ClusterRecord {
   readonly kind?: KindNote;
   readonly lifetime?: Lifetime;
   /** The command that creates the cluster, until it has reported its result. `digest` is that of its command line. */
-  readonly creation?: { readonly way: string; readonly digest: string };
+  readonly creation?: { readonly way: Way; readonly digest: string };
   /** While that command fills the directory: the entries that were there before. All others of Orrery's may be deleted. */
   readonly unfilled?: readonly string[];
 }
 
-/** Also the options of a backup. A worker has only those that it chooses for itself. */
-export interface StoredOptions extends UpOptions {
-  /** Without defaults, and with the contents that its files had at the start, apart from secret and reloaded ones. Earlier releases stored none. */
-  readonly spec?: ClusterSpec;
-  /** Where the directory holds only a node of a cluster on another host. */
-  readonly joined?: { readonly server: string; readonly node: string };
-  /** The process with which the cluster stops. */
-  readonly owner?: number | undefined;
+/** A command that creates a cluster, as users repeat it. */
+export type Way = 'up' | 'up --from FILE' | 'fork' | 'import' | 'restore' | 'join';
+
+/** How far the creation of a directory's cluster has come. */
+export type CreationState =
+  /** No command is creating a cluster, and none has started. The directory may have loaded images or a restored backup. */
+  | 'empty'
+  /** A command writes what the first start needs, or was killed while it did. What it has written may be deleted. */
+  | 'filling'
+  /** The command has written everything, but has not reported its result. */
+  | 'filled'
+  | 'launched';
+
+export function creationStateOf({ unfilled, creation, resolved }: ClusterRecord): CreationState {
+  if (unfilled) return 'filling';
+  if (creation) return 'filled';
+  return resolved ? 'launched' : 'empty';
 }
 
+/** What a command asks of the launcher that it starts. */
 export interface NextStart {
   /** With absolute paths, and without `auto`. */
   readonly spec: ClusterSpec;
@@ -100,6 +110,6 @@ export function nodesOf({
   joined,
   nodes,
   nodeNames: chosen,
-}: Pick<StoredOptions, 'joined' | 'nodes' | 'nodeNames'>): string[] {
+}: Pick<ResolvedOptions, 'joined' | 'nodes' | 'nodeNames'>): string[] {
   return joined ? [joined.node] : nodeNames(nodes, chosen);
 }

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { type ClusterSpec, specHeader, withDefaults, withoutDefaults } from '@orrery/cluster/basics';
 import { offerOf, sharedSpecOf } from '../launcher/servers/shared-spec.ts';
-import { optionsOfSpec } from '../options/up-options.ts';
+import { resolvedOptions } from '../options/up-options.ts';
 import type { ClusterRecord } from './cluster-record.ts';
 import { backedUpOptions, joinedSpec, keptSpec, withKept } from './earlier-defaults.ts';
 import { marking } from './stored-spec.driver.ts';
@@ -14,7 +14,7 @@ const gates = expect.objectContaining({ MaxUnavailableStatefulSet: true });
 
 /** As release 0.5.0 has left it. */
 function released(spec: ClusterSpec): ClusterRecord {
-  return { directory: { format: 1, kubernetesVersion: spec.kubernetesVersion }, resolved: optionsOfSpec(spec) };
+  return { directory: { format: 1, kubernetesVersion: spec.kubernetesVersion }, resolved: resolvedOptions(spec) };
 }
 
 it.each<[string, ClusterSpec, ClusterSpec]>([
@@ -30,7 +30,7 @@ it.each<[string, ClusterSpec, ClusterSpec]>([
 ])('a released cluster with %s keeps what it depends on, through every later start', (_, spec, kept) => {
   const before = released({ ...spec, kubernetesVersion });
   expect(keptSpec(before)).toEqual(kept);
-  const resolved = withDefaults(withKept(optionsOfSpec(spec), kept));
+  const resolved = withDefaults(withKept(resolvedOptions(spec), kept));
   expect(resolved).toMatchObject(kept);
   expect(keptSpec({ ...marking('1.37', before), resolved })).toEqual(kept);
 });
@@ -53,11 +53,11 @@ it('a flag replaces a kept value', () => {
 
 it('a new directory keeps nothing, also where a copy has written its options before the first start', () => {
   expect(keptSpec({})).toEqual({});
-  expect(keptSpec({ ...marking(undefined), resolved: optionsOfSpec(real) })).toEqual({});
+  expect(keptSpec({ ...marking(undefined), resolved: resolvedOptions(real) })).toEqual({});
 });
 
 it('only a released backup gets the earlier defaults', () => {
-  const options = optionsOfSpec(real);
+  const options = resolvedOptions(real);
   const earlier = { apiVersion: 'orrery.dev/v1alpha1', ...real };
   for (const backup of [options, { ...options, spec: earlier }])
     expect(backedUpOptions(backup).spec).toMatchObject({ ...real, hostPaths: 'host', featureGates: gates });

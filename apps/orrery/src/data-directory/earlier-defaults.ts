@@ -7,8 +7,8 @@ import {
   specHeader,
   specOfFlags,
 } from '@orrery/cluster/basics';
-import { specOf } from '../options/up-options.ts';
-import type { ClusterRecord, StoredOptions } from './cluster-record.ts';
+import { type ResolvedOptions, specOf } from '../options/up-options.ts';
+import type { ClusterRecord } from './cluster-record.ts';
 
 /** A cluster's volumes, its running processes, and the network between its hosts depend on these. */
 const lastingFields: readonly SpecField[] = [
@@ -44,7 +44,7 @@ export function withKept<T extends ClusterSpec>(spec: T, kept: ClusterSpec): T {
 }
 
 /** The options of a backup. Only those since 0.6.0 have a specification with today's `apiVersion`. */
-export function backedUpOptions(options: StoredOptions): StoredOptions {
+export function backedUpOptions(options: ResolvedOptions): ResolvedOptions {
   const spec: ClusterSpec & { readonly apiVersion?: string } = options.spec ?? specOf(options);
   if (spec.apiVersion === specHeader.apiVersion) return options;
   return { ...options, spec: withKept(spec, earlierDefaults(options)) };

@@ -2,6 +2,7 @@ import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UnitStatus } from '@orrery/cluster/basics';
 import { containerHostSocket, systemProcesses } from '@orrery/runtime';
+import { orElse } from '../host/or-else.ts';
 import { dockerDisk } from './docker-disk.ts';
 
 /** With less free space a disk counts as full: a failed write may leave a few blocks unused. */
@@ -11,7 +12,7 @@ const depthMax = 3;
 
 /** The topmost directory of each full file system in the data directory, relative to it. */
 export function fullDirectories(root: string): string[] {
-  return mountsIn(root, '.', depthMax).filter((directory) => ifReadable(() => isFull(join(root, directory))));
+  return mountsIn(root, '.', depthMax).filter((directory) => orElse(() => isFull(join(root, directory)), false));
 }
 
 /** What a failed command says about a full disk, if the data directory has one. */
@@ -28,10 +29,11 @@ export function diskOf(path: string): string {
 /** The directories that are on another device than their parent. Symbolic links are followed. */
 function mountsIn(root: string, directory: string, depth: number, parentDevice?: number): string[] {
   const path = join(root, directory);
-  const stats = ifReadable(() => statSync(path));
+  // It may have just been removed, or belong to another user.
+  const stats = orElse(() => statSync(path), undefined);
   if (!stats?.isDirectory()) return [];
-  const entries = depth > 0 ? ifReadable(() => readdirSync(path, { withFileTypes: true })) : [];
-  const below = (entries ?? [])
+  const entries = depth > 0 ? orElse(() => readdirSync(path, { withFileTypes: true }), []) : [];
+  const below = entries
     .filter((entry) => !entry.isFile())
     .flatMap(({ name }) => mountsIn(root, join(directory, name), depth - 1, stats.dev));
   return stats.dev === parentDevice ? below : [directory, ...below];
@@ -42,15 +44,6 @@ function isFull(path: string): boolean {
   const { blocks, bsize, bfree, bavail, files, ffree } = statfsSync(path);
   const free = process.getuid?.() === 0 ? bfree : bavail;
   return (free * bsize < freeBytesMin && free < blocks / 2) || (files > 0 && ffree === 0);
-}
-
-/** `undefined` for a directory that was just removed, or belongs to another user. */
-function ifReadable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }
 
 /** For volumes and images, which are written without a sync of each file. Only Linux has them. */
@@ -66,6 +59,7 @@ export function fullDisks(root: string): UnitStatus[] {
     state: 'running',
     processId: 0,
     healthy: false,
+    reason: 'DiskFull',
     message: `the disk is full; free space ${containerHostSocket() ? `on ${dockerDisk}` : `in ${join(root, directory)}`}`,
     version: '',
   }));

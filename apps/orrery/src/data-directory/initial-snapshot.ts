@@ -1,6 +1,6 @@
 import { nodeNames, UsageError } from '@orrery/cluster/basics';
 import type { Disk } from '@orrery/runtime';
-import type { UpOptions } from '../options/up-options.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 
 /** In a new data directory: what the cluster begins with. The launcher removes it once it is loaded. */
 export const initialSnapshotFile = 'initial.snapshot';
@@ -15,7 +15,10 @@ export const runtimeOptionsFile = 'container-runtime.json';
  * The nodes of a data directory. An imported cluster keeps its own whatever the options say, and runs none of the add-ons that would rewrite its
  * objects. Throws `UsageError`.
  */
-export async function withNodes<T extends UpOptions>(disk: Disk, options: T): Promise<{ options: T; nodes: string[] }> {
+export async function withNodes<T extends ResolvedOptions>(
+  disk: Disk,
+  options: T,
+): Promise<{ options: T; nodes: string[] }> {
   const bytes = await disk.readFile(importedNodesFile);
   if (bytes === undefined) return { options, nodes: nodeNames(options.nodes, options.nodeNames) };
   if (options.containers !== 'simulated') throw new UsageError('an imported cluster runs only simulated pods');

@@ -2,7 +2,9 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
-import type { ClusterRecord, Lifetime, StoredOptions } from './cluster-record.ts';
+import { orElse } from '../host/or-else.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
+import type { ClusterRecord, Lifetime } from './cluster-record.ts';
 import { explainingDenial, handOver } from './folder-owner.driver.ts';
 import { releasedSections } from './released-files.driver.ts';
 
@@ -24,8 +26,19 @@ export function recordText(record: ClusterRecord, format = recordFormat): string
 }
 
 /** The options of the cluster's last start; `undefined` where it has had none. */
-export function lastOptions({ root }: { readonly root: string }): StoredOptions | undefined {
+export function lastOptions({ root }: { readonly root: string }): ResolvedOptions | undefined {
   return readRecord(root).resolved;
+}
+
+/** The same for a command that needs a cluster. Throws `UsageError`. */
+export function requiredOptions({ root }: { readonly root: string }): ResolvedOptions {
+  const options = lastOptions({ root });
+  if (!options) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
+  return options;
+}
+
+export function hasOtherServers(root: string): boolean {
+  return (readRecord(root).server?.list.servers.length ?? 1) > 1;
 }
 
 let lastUpdate: Promise<unknown> = Promise.resolve();
@@ -68,7 +81,8 @@ interface Stored {
 }
 
 function storedIn(root: string, text: string | undefined): Stored {
-  const { format, ...sections } = text === undefined ? { format: separateFormat } : parsedOrEmpty(text);
+  const { format, ...sections } =
+    text === undefined ? { format: separateFormat } : orElse(() => Object(JSON.parse(text)), {});
   if (format === recordFormat || format === separateFormat) return { format, sections };
   const problem =
     format > recordFormat
@@ -96,14 +110,6 @@ function withSeparateFiles(root: string, sections: ClusterRecord): ClusterRecord
     }
   }
   return record;
-}
-
-function parsedOrEmpty(text: string) {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
 }
 
 function objectIn(text: string): object {

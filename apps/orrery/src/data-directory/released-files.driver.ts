@@ -1,8 +1,8 @@
 import { readlinkSync } from 'node:fs';
 import { type ClusterSpec, type FlagValues, ProcessRecords, specOfFlags, withoutFields } from '@orrery/cluster/basics';
 import { flagsIn } from '../options/remembered-flags.ts';
-import { specOf, type UpOptions } from '../options/up-options.ts';
-import type { ClusterRecord, DockerNote, StoredOptions } from './cluster-record.ts';
+import { type ResolvedOptions, specOf } from '../options/up-options.ts';
+import type { ClusterRecord, DockerNote } from './cluster-record.ts';
 
 /** A file in which releases up to 0.5.0 kept a section of the record. */
 interface ReleasedFile<Section = unknown> {
@@ -53,10 +53,10 @@ export function migratedOptions({
   logs,
   recorder,
   ...options
-}: StoredOptions & Groups): StoredOptions {
+}: ResolvedOptions & Groups): ResolvedOptions {
   const { bytesMax, ageMaxMs } = recorder ?? {};
   return {
-    ...(specOfFlags({ ...apiFiles, ...logs }) as Partial<UpOptions>),
+    ...(specOfFlags({ ...apiFiles, ...logs }) as Partial<ResolvedOptions>),
     ...(admission && { enableAdmissionPlugins: admission.enable, disableAdmissionPlugins: admission.disable }),
     ...(bytesMax !== undefined && { historySize: String(bytesMax) }),
     ...(ageMaxMs !== undefined && { historyAge: `${ageMaxMs}ms` }),
@@ -65,7 +65,7 @@ export function migratedOptions({
 }
 
 /** For resolved options whose flags were not stored: without what `up` chooses by itself, as far as its choice can be told from the user's. */
-export function askedSpec(options: ClusterSpec & Pick<UpOptions, 'imported' | 'rootless'>): ClusterSpec {
+export function askedSpec(options: ClusterSpec & Pick<ResolvedOptions, 'imported' | 'rootless'>): ClusterSpec {
   const { bus, containers, nodes = 1, rootless, dashboardPort } = options;
   // The only trace of `--port 0`.
   const hasFreePort = options.controllerManagerPort === 0 && options.schedulerPort === 0;

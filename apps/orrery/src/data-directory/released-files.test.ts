@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
-import { flagsOfSpec, flagWords } from '@orrery/cluster/basics';
+import { flagsOfSpec, flagWords, specOfFlags } from '@orrery/cluster/basics';
 import { flagsIn } from '../options/remembered-flags.ts';
-import { specOf, upOptions } from '../options/up-options.ts';
+import { optionsOfSpec, specOf } from '../options/up-options.ts';
 import { askedSpec, migratedOptions } from './released-files.driver.ts';
 
 it('the grouped options of an earlier release start the same cluster', () => {
@@ -21,8 +21,8 @@ it('the grouped options of an earlier release start the same cluster', () => {
 it('derives flags from resolved options, without those that others imply', () => {
   const lists = '--cluster-dns= --runtime-config= --enable-admission-plugins= --disable-admission-plugins=';
   const ports = '--port=12000 --controller-manager-port=0 --scheduler-port=0';
-  const options = upOptions(
-    flagsIn(`--bus=nats --containers=runc --nodes=1 --topology=ha ${ports} ${lists}`.split(' ')) as never,
+  const options = optionsOfSpec(
+    specOfFlags(flagsIn(`--bus=nats --containers=runc --nodes=1 --topology=ha ${ports} ${lists}`.split(' '))),
   );
   expect(flagsOfSpec(askedSpec(options))).toEqual({ port: '0', topology: 'ha' });
 });

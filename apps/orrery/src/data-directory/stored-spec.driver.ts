@@ -12,9 +12,10 @@ import {
 import { replaceFile } from '@orrery/runtime';
 import { entriesOf } from '../host/entries-of.driver.ts';
 import { flagsToRemember, type GivenFlags } from '../options/remembered-flags.ts';
-import { specOf } from '../options/up-options.ts';
+import { type ResolvedOptions, specOf } from '../options/up-options.ts';
+import { CommandError } from '../terminal/terminal.ts';
 import { removalCommand } from './cluster-entries.ts';
-import type { ClusterRecord, StoredOptions } from './cluster-record.ts';
+import type { ClusterRecord } from './cluster-record.ts';
 import { keptSpec, withKept } from './earlier-defaults.ts';
 import type { Cluster } from './known-clusters.driver.ts';
 import { readRecord, updateRecord } from './record-file.driver.ts';
@@ -55,7 +56,7 @@ export async function writeOwnConfig(root: string, spec: ClusterSpec): Promise<v
 /** The specification of a cluster's last start, with absolute paths, and with the contents of the wanted files. See `withContents`. */
 export async function lastSpec(
   { root }: Cluster,
-  options: StoredOptions,
+  options: ResolvedOptions,
   isWanted: (entry: FieldEntry) => boolean = () => false,
 ): Promise<{ spec: ClusterSpec; problems: string[] }> {
   const { withContents } = await import('@orrery/cluster/user-files');
@@ -67,24 +68,14 @@ export async function lastSpec(
   return withContents(withoutDefaults(spec), await launcherFolder(root), isWanted);
 }
 
-/** The folder holds data that this version cannot read. Nothing was changed in it. */
-export class DataFolderVersionError extends Error {
-  override readonly name = 'DataFolderVersionError';
-  constructor(
-    readonly folder: string,
-    readonly found: string,
-  ) {
-    super(
-      `the data directory ${folder} has format ${found}; this version of orrery reads format ${directoryFormat}. ` +
-        `Start the version that wrote it, choose another directory with --data, or start over with ${removalCommand(folder)}`,
-    );
-  }
-}
-
-/** Throws `DataFolderVersionError`. */
+/** Throws `CommandError` for a directory whose data this version cannot read. */
 export function checkFormat(root: string): void {
   const { format } = readRecord(root).directory ?? { format: directoryFormat };
-  if (format !== directoryFormat) throw new DataFolderVersionError(root, String(format));
+  if (format === directoryFormat) return;
+  throw new CommandError(
+    `the data directory ${root} has format ${format}; this version of orrery reads format ${directoryFormat}. ` +
+      `Start the version that wrote it, choose another directory with --data, or start over with ${removalCommand(root)}`,
+  );
 }
 
 /** The change of the record that marks a directory as ours, with the Kubernetes version of its cluster. `before` is the record of one that may have had a cluster. */

@@ -6,6 +6,7 @@ import { DiskFullError, errorMessage } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin } from '../channels/admin/admin-socket.driver.ts';
 import { timedOut, WaitTimeoutError } from '../channels/admin/wait-timeout.ts';
 import { clusterMarks, contentsOf, isClusterEntry } from '../data-directory/cluster-entries.ts';
+import { type ClusterRecord, type CreationState, creationStateOf, type Way } from '../data-directory/cluster-record.ts';
 import { otherLaunchers, whileLocked } from '../data-directory/folder-lock.driver.ts';
 import { makeDataFolder } from '../data-directory/folder-owner.driver.ts';
 import { fullDiskIn } from '../data-directory/free-space.driver.ts';
@@ -21,8 +22,7 @@ import { StartError } from './native/launch.driver.ts';
 
 /** One way to create a cluster, or to resume one. */
 export interface Creation {
-  /** As users repeat it: `fork`, `up --from FILE`. */
-  readonly way: string;
+  readonly way: Way;
   /** What `vacate` has returned, and the command has accepted. */
   readonly found?: readonly string[];
   readonly ephemeral?: boolean;
@@ -39,29 +39,35 @@ const digest = createHash('sha256')
   .update(JSON.stringify([process.cwd(), ...process.argv.slice(2)]))
   .digest('hex');
 const pollIntervalMs = 100;
+/** The change of the record after which no command is creating the cluster. */
+const finished: ClusterRecord = { creation: undefined };
 
 // Loaded where needed: whatever a command loads delays the cluster's own start.
 const stopping = () => import('./stop-cluster.driver.ts');
 
 /** Whether the same command line has filled this directory, and was killed before it had reported its result. */
 export function isRepeat(root: string): boolean {
-  const { creation, unfilled } = readRecord(root);
-  return creation?.digest === digest && !unfilled;
+  const record = readRecord(root);
+  return creationStateOf(record) === 'filled' && record.creation?.digest === digest;
 }
 
 /**
  * Deletes what a killed command of the same way has half written, and returns the entries that this one has to use or refuse. Throws `UsageError` where
  * another way has not finished, and `FolderLockedError`.
  */
-export async function vacate(root: string, way: string | undefined, terminal: Terminal): Promise<string[]> {
-  if (readRecord(root).unfilled)
+export async function vacate(root: string, way: Way | undefined, terminal: Terminal): Promise<string[]> {
+  if (creationStateOf(readRecord(root)) === 'filling')
     await whileLocked(root, partnersIn(root), async () => {
-      // Its command may have finished meanwhile.
       const { creation, unfilled } = readRecord(root);
-      const repeat = `repeat orrery ${creation?.way ?? 'up --from FILE'}`;
-      if (unfilled && (way === undefined || way !== (creation?.way ?? way)))
-        throw new UsageError(`the creation of ${root} has not finished; ${repeat}`);
-      if (unfilled) await discard(root, unfilled, terminal);
+      // Its command may have finished meanwhile.
+      if (!unfilled) return;
+      // Before 0.5.0, only `up --from` filled a directory, and recorded no way.
+      const isSameWay = creation ? creation.way === way : way !== undefined;
+      if (!isSameWay)
+        throw new UsageError(
+          `the creation of ${root} has not finished; repeat orrery ${creation?.way ?? 'up --from FILE'}`,
+        );
+      await discard(root, unfilled, terminal);
     });
   return isRepeat(root) ? [] : contentsOf(root);
 }
@@ -73,38 +79,40 @@ export async function createCluster(
   terminal: Terminal,
 ): Promise<number | undefined> {
   const { root } = cluster;
-  const { way, found, ephemeral, fill, launch, afterFailure } = creation;
+  const { way, found, ephemeral, launch, afterFailure } = creation;
   // Before the first update of the record, which would migrate the directory.
   checkFormat(root);
   const isNewDirectory = !existsSync(root);
   makeDataFolder(root);
   return whileLocked(root, partnersIn(root), async () => {
     const [repeats, before] = [isRepeat(root), contentsOf(root)];
-    const kept = fill && !repeats ? before : undefined;
-    if (kept?.some((name) => isClusterEntry(name) && !found?.includes(name)))
+    const fill = repeats ? undefined : creation.fill;
+    if (fill && before.some((name) => isClusterEntry(name) && !found?.includes(name)))
       throw new UsageError(`another command has filled ${root} meanwhile`);
     if (repeats) terminal.note(`completing the interrupted orrery ${way}`);
     const message = `interrupted; ${cluster.name ?? root} was not created`;
     // Until the launcher runs, nothing else watches the owner.
-    const unwatch = ephemeral && fill ? removedIfKilled([root]) : undefined;
-    let disposable = kept;
+    const unwatch = ephemeral && creation.fill ? removedIfKilled([root]) : undefined;
+    const deletesAfterLaunch = fill !== undefined && afterFailure === 'delete';
+    let state: CreationState = fill ? 'filling' : stateWithoutFill(root);
     try {
       // Volumes keep their modes, so only the directory keeps others from their data and setuid files.
-      if (kept) chmodSync(root, 0o700);
-      const mark = (kept || !readRecord(root).resolved) && { creation: { way, digest }, unfilled: kept };
-      await updateRecord(root, { ...lifetimeWith(root, { ephemeral }), ...mark });
-      if (kept && fill) await interruptible(fill, message);
-      await updateRecord(root, { unfilled: undefined, ...(!launch && { creation: undefined }) });
-      if (afterFailure !== 'delete') disposable = undefined;
-      const earlier = repeats ? await awaitLauncher(cluster, creation.timeoutMs) : undefined;
-      const pid = earlier ?? (await (disposable && launch ? interruptible(launch, message) : launch?.()));
-      await updateRecord(root, { creation: undefined });
+      if (state === 'filling') chmodSync(root, 0o700);
+      await updateRecord(root, { ...lifetimeWith(root, { ephemeral }), ...entering(state, way, before) });
+      if (fill) await interruptible(fill, message);
+      await updateRecord(root, { unfilled: undefined, ...(!launch && finished) });
+      if (state === 'filling') state = 'filled';
+
+      let pid = repeats ? await awaitLauncher(cluster, creation.timeoutMs) : undefined;
+      if (launch) pid ??= await (deletesAfterLaunch ? interruptible(launch, message) : launch());
+      await updateRecord(root, finished);
       return pid;
     } catch (error) {
-      await undo(root, creation, disposable, error, terminal).catch((failure: unknown) =>
+      const kept = state === 'filling' || deletesAfterLaunch ? before : undefined;
+      await undo(root, creation, kept, error, terminal).catch((failure: unknown) =>
         terminal.warn(`not undone: ${errorMessage(failure)}`),
       );
-      if (isNewDirectory && disposable) (await stopping()).removeIfEmpty(root);
+      if (isNewDirectory && kept) (await stopping()).removeIfEmpty(root);
       throw error instanceof DiskFullError
         ? new StartError(fullDiskIn(root) ?? error.message, { cause: error })
         : error;
@@ -112,6 +120,17 @@ export async function createCluster(
       unwatch?.();
     }
   });
+}
+
+/** A cluster that has had a start is only resumed. */
+function stateWithoutFill(root: string): 'filled' | 'launched' {
+  return readRecord(root).resolved ? 'launched' : 'filled';
+}
+
+/** The change of the record with which this command begins in a state. `before` are the directory's entries. */
+function entering(state: Exclude<CreationState, 'empty'>, way: Way, before: readonly string[]): ClusterRecord {
+  if (state === 'launched') return {};
+  return { creation: { way, digest }, unfilled: state === 'filling' ? before : undefined };
 }
 
 /** Docker's relay holds the lock while its container is stopped, and the launcher of a killed command may be starting. */
@@ -133,6 +152,7 @@ async function awaitLauncher({ root, adminSocket }: Cluster, timeoutMs = 0): Pro
   return undefined;
 }
 
+/** With `kept`, it deletes all other entries that the command has written. */
 async function undo(
   root: string,
   { ephemeral, afterFailure }: Creation,
@@ -143,7 +163,7 @@ async function undo(
   const { stopCluster, removeCluster } = await stopping();
   if (ephemeral) return stopCluster(root, terminal).then(() => removeCluster(root, terminal));
   // A full disk takes no record, and is freed all the same.
-  await updateRecord(root, kept ? { unfilled: kept } : { creation: undefined }).catch(() => undefined);
+  await updateRecord(root, kept ? { unfilled: kept } : finished).catch(() => undefined);
   if (kept) return discard(root, kept, terminal);
   if (readRecord(root).docker || (error instanceof WaitTimeoutError && afterFailure !== 'keepTrying'))
     await stopCluster(root, terminal);
@@ -151,17 +171,17 @@ async function undo(
 
 async function discard(root: string, kept: readonly string[], terminal: Terminal): Promise<void> {
   const { stopCluster, removeCluster } = await stopping();
-  const isCopy = ['restore', 'fork'].includes(readRecord(root).creation?.way ?? '');
+  const way = readRecord(root).creation?.way;
   const { leftovers } = await stopCluster(root, terminal);
   if (leftovers) throw new UsageError(leftovers);
   // Elsewhere these are the user's, but a restore and a fork write them.
   const written = ['encryption.yaml', runtimeOptionsFile].filter((name) => !kept.includes(name));
-  if (isCopy) await removeEntries(root, written);
+  if (way === 'restore' || way === 'fork') await removeEntries(root, written);
   const others = kept.filter((name) => name !== recordFile);
   // What an earlier restore has written stays, with its version and its flags.
   const isRestored = kept.includes('services') && kept.some((name) => clusterMarks.includes(name));
   await removeCluster(root, terminal, isRestored ? [...others, recordFile] : others);
   if (!isRestored) return;
   const started = { docker: undefined, resolved: undefined, next: undefined, lifetime: undefined };
-  await updateRecord(root, { ...started, creation: undefined, unfilled: undefined });
+  await updateRecord(root, { ...started, ...finished, unfilled: undefined });
 }

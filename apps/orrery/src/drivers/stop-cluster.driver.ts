@@ -2,7 +2,7 @@ import { existsSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster/basics';
 import { AdminTimeoutError, askAdmin, NotRunningError } from '../channels/admin/admin-socket.driver.ts';
-import { responseTimeoutMs } from '../channels/admin/wait-timeout.ts';
+import { awaitedParts, responseTimeoutMs } from '../channels/admin/wait-timeout.ts';
 import { clusterMarks, contentsOf, isClusterEntry, isKnownEntry } from '../data-directory/cluster-entries.ts';
 import { otherLaunchers } from '../data-directory/folder-lock.driver.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
@@ -64,7 +64,7 @@ async function stopNative(root: string, terminal: Terminal, timeoutMs: number): 
   // A joined machine's launcher notes its start only once it has reached the cluster.
   if (!options && !(await records.earlierUnits()).includes('launcher')) return { stopped: false };
   await records.checkPermission();
-  const timeout = await stopLauncher(layout, records, timeoutMs);
+  const timeout = await stopLauncher(layout, records, timeoutMs, terminal);
   if (timeout !== undefined) {
     terminal.warn(`${timeout}; killing the cluster's processes`);
     await records.end('launcher', 'SIGKILL');
@@ -81,6 +81,7 @@ async function stopLauncher(
   layout: ClusterLayout,
   records: ProcessRecords,
   timeoutMs: number,
+  terminal: Terminal,
 ): Promise<string | undefined> {
   try {
     await askAdmin(layout.adminSocket, ['shutdown'], Math.min(responseTimeoutMs, timeoutMs));
@@ -89,6 +90,7 @@ async function stopLauncher(
     if (error instanceof AdminTimeoutError) return error.message;
     throw error;
   }
-  const hasExited = await records.awaitEnd('launcher', timeoutMs);
-  return hasExited ? undefined : `timed out after ${timeoutMs / 1000} s waiting for the services to stop`;
+  if (await records.awaitEnd('launcher', timeoutMs)) return undefined;
+  for (const line of await awaitedParts(layout.adminSocket)) terminal.warn(line);
+  return `timed out after ${timeoutMs / 1000} s waiting for the services to stop`;
 }

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { createServer } from 'node:net';
+import { listenError } from './port-probes.driver.ts';
 
 /** Below the node ports, and below the ports of outgoing connections, which could take it before the API listens. */
 const [portMin, portMax] = [11_000, 20_000];
@@ -12,13 +12,7 @@ export const withoutFixedPorts = { controllerManagerPort: 0, schedulerPort: 0, d
 export async function freeApiPort(former: number | undefined): Promise<number> {
   let port = former || randomInt(portMin, portMax);
   // After the last try the API server says why it cannot listen.
-  for (let tries = 0; tries < triesMax && !(await isFree(port)); tries++) port = randomInt(portMin, portMax);
+  for (let tries = 0; tries < triesMax && (await listenError(port, '127.0.0.1')); tries++)
+    port = randomInt(portMin, portMax);
   return port;
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
 }

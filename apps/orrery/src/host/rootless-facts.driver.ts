@@ -2,6 +2,7 @@ import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { findProgram } from '@orrery/runtime';
 import type { RootlessFacts } from './host-facts.ts';
+import { orElse } from './or-else.ts';
 import { subordinateRanges } from './subordinate-ids.ts';
 
 const firstSubordinateId = 100_000;
@@ -37,12 +38,4 @@ function delegatedControllers(uid: string): string[] | undefined {
 
 function textOf(path: string): string {
   return orElse(() => readFileSync(path, 'utf8'), '');
-}
-
-function orElse<T>(read: () => T, fallback: T): T {
-  try {
-    return read();
-  } catch {
-    return fallback;
-  }
 }

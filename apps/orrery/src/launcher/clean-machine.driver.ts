@@ -7,11 +7,11 @@ import { IptablesPacketFilter } from '@orrery/packet-filter';
 import { cleanupPodNetwork, cniFile, IpNodeNetwork, podNetworkSettings } from '@orrery/pod-network';
 import { createLogger, FileDisk, forEachBounded, type Host, systemHost, systemProcesses } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import { nodesOf, type StoredOptions } from '../data-directory/cluster-record.ts';
+import { nodesOf } from '../data-directory/cluster-record.ts';
 import { lastOptions, readRecord } from '../data-directory/record-file.driver.ts';
 import { isClaimedByOther, machineBridge } from '../host/machine-claim.driver.ts';
 import { removeExternalPods } from '../nodes/external-runtime/external-runtime.driver.ts';
-import { optionsOfSpec } from '../options/up-options.ts';
+import { resolvedOptions } from '../options/up-options.ts';
 import { ensureNamespaces, removeNamespaces } from './machine-network/node-namespaces.driver.ts';
 import { closeUplink } from './machine-network/node-uplink.ts';
 import { withOwnCgroup } from './node-bootstrap/plan-node.ts';
@@ -32,7 +32,7 @@ export async function cleanMachine(layout: ClusterLayout): Promise<string | unde
 
 async function cleanNodes(layout: ClusterLayout): Promise<void> {
   const logger = createLogger({ level: 'info', file: layout.logFile('down') });
-  const last: StoredOptions = lastOptions(layout) ?? optionsOfSpec({});
+  const last = lastOptions(layout) ?? resolvedOptions({});
   const nodes = nodesOf(last);
   const network = networkOf({ ...last, containers: 'runc', nodes }, layout);
   const host = (unit: string): Host => systemHost({ dataFolder: layout.service(unit), logger });

@@ -6,7 +6,7 @@ import { makeDataFolder } from '../data-directory/folder-owner.driver.ts';
 import { chosenCluster } from '../data-directory/known-clusters.driver.ts';
 import { endWithOwner } from '../data-directory/owner.driver.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
-import { optionsOfSpec } from '../options/up-options.ts';
+import { resolvedOptions } from '../options/up-options.ts';
 
 /** The umask reaches containers through their root, /etc/hosts, volumes and `exec`. Private files have modes of their own. */
 export const containerUmask = 0o022;
@@ -31,13 +31,7 @@ export async function runLauncher({ values, given = {} }: Call): Promise<void> {
   // Before all else is loaded: this process is forked once, while it is small.
   const helper = isReal && !spec.processes && !spec.topology ? new HelperProcesses() : undefined;
   if (isWorker) return (await import('./run-worker.ts')).runWorker(root, spec, helper);
-  const bus = spec.bus === 'memory' ? 'memory' : 'nats';
-  const options = {
-    ...optionsOfSpec(spec),
-    ...(rootless && { rootless }),
-    bus,
-    containers: isReal ? 'runc' : 'simulated',
-  } as const;
+  const options = { ...resolvedOptions(spec), ...(rootless && { rootless }) };
   await (await import('./run-server.driver.ts')).runServer(root, options, next, helper);
 }
 

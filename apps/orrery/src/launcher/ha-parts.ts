@@ -2,12 +2,12 @@ import { apiServerAddresses, type LauncherParts, machineCount } from '@orrery/cl
 import type { Host } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
 import { freeApiPort } from '../host/api-port.driver.ts';
-import type { UpOptions } from '../options/up-options.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 import { LoadBalancer } from './load-balancer/load-balancer.driver.ts';
 
 /** What a launcher needs for `--topology ha` beside the plans. `authority` is the cluster's certificate. */
 export async function haParts(
-  { port, containers }: UpOptions,
+  { port, containers }: ResolvedOptions,
   { gatewayIp }: ClusterNetwork,
   authority: string,
   { timers, logger }: Host,

@@ -37,7 +37,7 @@ import { readRecord } from '../data-directory/record-file.driver.ts';
 import { localPodsDirectory } from '../data-directory/run-choice-file.driver.ts';
 import { snapshotVault } from '../data-directory/snapshot-vault.driver.ts';
 import { repeatedContainers } from '../nodes/volume-data/snapshot-pods.ts';
-import type { UpOptions } from '../options/up-options.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 import { readClock, writeClock } from './stored-clock.ts';
 
 /** The control API of a launcher's cluster. */
@@ -45,7 +45,7 @@ export class LauncherControl {
   private control: ClusterControl | undefined;
 
   private constructor(
-    private readonly options: UpOptions,
+    private readonly options: ResolvedOptions,
     private readonly disk: Disk,
     /** `undefined` where the services use the host's clock. */
     readonly time: AdjustableTime | undefined,
@@ -56,7 +56,7 @@ export class LauncherControl {
   ) {}
 
   /** `disk` is the data directory. Throws `UsageError` and `SnapshotError`. */
-  static async open(options: UpOptions, disk: Disk, host: Host): Promise<LauncherControl> {
+  static async open(options: ResolvedOptions, disk: Disk, host: Host): Promise<LauncherControl> {
     const bytes = await disk.readFile(initialSnapshotFile);
     const vault = snapshotVault(options);
     const initial = bytes && (await openSnapshot(bytes, initialSnapshotFile, vault));

@@ -13,7 +13,7 @@ import {
   writeRunChoice,
 } from '../data-directory/run-choice-file.driver.ts';
 import { podApiOf, runObstacle } from '../options/pod-api.ts';
-import type { RunOptions } from './plan-server.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 
 /** Without either field it changes nothing. */
 export interface MappingRequest {
@@ -40,7 +40,7 @@ export class LocalBinaries implements Part {
     private readonly launcher: ClusterLauncher,
     private readonly host: Host,
     private readonly root: string,
-    private readonly options: RunOptions,
+    private readonly options: ResolvedOptions,
   ) {}
 
   /** Precedes the services, so that no container of a mapped image is ever simulated. */

@@ -19,24 +19,15 @@ import {
 } from '@orrery/service';
 import { byHandVariable } from '../channels/container-link/container-layout.ts';
 import { readRecord } from '../data-directory/record-file.driver.ts';
-import type { Mode } from '../options/mode-choice.ts';
-import { type PodApi, podApiOf } from '../options/pod-api.ts';
-import type { UpOptions } from '../options/up-options.ts';
+import { podApiOf } from '../options/pod-api.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 import { isInRange } from './node-bootstrap/node-address-rules.ts';
 import { importUserServices } from './user-services/import-user-services.driver.ts';
-
-/** How a cluster runs, after `auto` has been resolved. */
-export type RunOptions = UpOptions &
-  Pick<Mode, 'bus' | 'containers'> & {
-    readonly podApi?: PodApi;
-    /** Default true. */
-    readonly hasRecorder?: boolean;
-  };
 
 /** What the cluster consists of, once it has certificates. */
 export async function planner(
   layout: ClusterLayout,
-  options: RunOptions,
+  options: ResolvedOptions,
   nodes: readonly string[],
   logger: Logger,
 ): Promise<(certificates: ClusterCertificates, serverNumber?: number) => ServicePlan[]> {
@@ -72,12 +63,12 @@ export function recordedPorts(root: string, network: ClusterNetwork): HostPorts 
 }
 
 /** A fork has no note. */
-export function hasKindNetwork(root: string, { likeKind }: Pick<RunOptions, 'likeKind'>): boolean {
+export function hasKindNetwork(root: string, { likeKind }: Pick<ResolvedOptions, 'likeKind'>): boolean {
   return Boolean(likeKind || readRecord(root).kind);
 }
 
 /** Upstream's ports where a cluster is more than an experiment in one process, unless others were asked for. */
-export function monitoringPorts(options: UpOptions): MonitoringPorts {
+export function monitoringPorts(options: ResolvedOptions): MonitoringPorts {
   const isServed = options.containers === 'runc' || options.processes;
   const { controllerManagerPort: manager = isServed ? 10_257 : 0, schedulerPort: scheduler = isServed ? 10_259 : 0 } =
     options;
@@ -86,7 +77,7 @@ export function monitoringPorts(options: UpOptions): MonitoringPorts {
 
 /** Of all certificates that the cluster's servers have. `apiNodes` are the nodes whose names and addresses lead to the API. */
 export function certificateNames(
-  options: RunOptions,
+  options: ResolvedOptions,
   nodes: readonly string[],
   { hosts, gatewayIp, spansMachines }: ClusterNetwork,
   apiNodes: readonly string[] = [],

@@ -17,14 +17,14 @@ import { proxyModeObstacle } from '@orrery/kube-proxy';
 import type { Host, Logger, StreamingProcesses } from '@orrery/runtime';
 import type { ClusterNetwork, ProxyMode } from '@orrery/service';
 import { isInDriverContainer } from '../channels/container-link/relay-client.driver.ts';
-import type { NextStart, StoredOptions } from '../data-directory/cluster-record.ts';
+import type { NextStart } from '../data-directory/cluster-record.ts';
 import { keptSpec, withKept } from '../data-directory/earlier-defaults.ts';
 import { dropInheritedPermissions } from '../data-directory/inherited-permissions.driver.ts';
 import { withNodes } from '../data-directory/initial-snapshot.ts';
 import { readRecord, updateRecord } from '../data-directory/record-file.driver.ts';
 import { marking, rememberedFlags, remembering, withStoredRelease } from '../data-directory/stored-spec.driver.ts';
 import { checkExternalRuntime } from '../nodes/external-runtime/external-runtime.driver.ts';
-import { specOf } from '../options/up-options.ts';
+import { type ResolvedOptions, specOf } from '../options/up-options.ts';
 import type { LauncherProcess } from './become-launcher.driver.ts';
 import { occupyAccount } from './external-nats/cluster-account.driver.ts';
 import { LauncherControl } from './launcher-control.ts';
@@ -32,12 +32,12 @@ import { tellParent } from './launcher-messages.ts';
 import { controlPlaneNodes, forwardApiPort, kindApiPort } from './machine-network/control-plane-port.ts';
 import { prepareMachineNetwork, removeStaleCniConfig } from './machine-network/machine-network.driver.ts';
 import { checkNodeAddresses } from './node-bootstrap/node-addresses.driver.ts';
-import { certificateNames, hasKindNetwork, monitoringPorts, planner, type RunOptions } from './plan-server.ts';
+import { certificateNames, hasKindNetwork, monitoringPorts, planner } from './plan-server.ts';
 
 /** Checks the options against the host and the data directory, records them, and prepares the host. Wrong options change nothing. */
 export async function prepareServer(
   { parts: { layout, host, childProcesses: processes }, disk, startedAt, wasLeft }: LauncherProcess,
-  asked: RunOptions,
+  asked: ResolvedOptions,
   { flags, owner, takesOver = false }: Omit<NextStart, 'spec'>,
   adapt: (plans: ServicePlan[]) => ServicePlan[],
 ) {
@@ -124,7 +124,7 @@ export async function checkProxyMode(mode: ProxyMode | undefined, processes: Str
 }
 
 /** A cluster that is rootless or in Docker has to open the ports of its services on the host. */
-async function dashboardPortOf(options: RunOptions): Promise<number> {
+async function dashboardPortOf(options: ResolvedOptions): Promise<number> {
   const wanted = options.dashboardPort ?? defaultDashboardPort;
   if (!options.rootless && !isInDriverContainer()) return wanted;
   // Several clusters in Docker would all want the default ports of metrics.
@@ -137,7 +137,7 @@ async function dashboardPortOf(options: RunOptions): Promise<number> {
 /** The broker of `--nats-url`, checked and claimed. Throws `NatsSetupError`. */
 async function externalBrokerOf(
   root: string,
-  { natsUrl, storageReplicas }: RunOptions,
+  { natsUrl, storageReplicas }: ResolvedOptions,
   takesOver: boolean,
   host: Host,
 ) {
@@ -151,8 +151,8 @@ async function externalBrokerOf(
 /** Takes real nodes away that ended without `orrery down`, where the cluster is to have others now: no later `down` would know of them. */
 async function removeOtherNodes(
   layout: ClusterLayout,
-  last: StoredOptions | undefined,
-  { containers, nodes, cni, runtimeSocket }: RunOptions,
+  last: ResolvedOptions | undefined,
+  { containers, nodes, cni, runtimeSocket }: ResolvedOptions,
   logger: Logger,
 ): Promise<void> {
   if (last?.containers !== 'runc') return;

@@ -2,15 +2,16 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterLayout } from '@orrery/cluster/basics';
 import { HostVolumes } from '@orrery/kubelet';
-import { nodesOf, type StoredOptions } from '../data-directory/cluster-record.ts';
+import { nodesOf } from '../data-directory/cluster-record.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 
 /** Names of host checks. */
 const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip', 'mount'];
 
 /** Removes the containers, mounts and network of stopped nodes. Where this process cannot, the result says what may be left and how to remove it. */
-export async function removeNodes(layout: ClusterLayout, last: StoredOptions): Promise<string | undefined> {
+export async function removeNodes(layout: ClusterLayout, last: ResolvedOptions): Promise<string | undefined> {
   const { root } = layout;
   // All that has gone with its namespaces.
   if (last.rootless) return undefined;

@@ -8,12 +8,12 @@ import { explainingDenial, handOver } from '../data-directory/folder-owner.drive
 import { readRecord, updateRecord } from '../data-directory/record-file.driver.ts';
 import { remembering } from '../data-directory/stored-spec.driver.ts';
 import { buildText, ownBuild } from '../host/own-build.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 import { becomeLauncher, type LauncherProcess } from './become-launcher.driver.ts';
 import { adminSocket, awaitingReadiness, hostApi, progressReports, supervisedServices } from './common-parts.driver.ts';
 import { dashboardHealth } from './dashboard-health.ts';
 import { tellParent } from './launcher-messages.ts';
 import { LocalBinaries } from './local-binaries.ts';
-import type { RunOptions } from './plan-server.ts';
 import { prepareServer } from './prepare-server.driver.ts';
 import { type RunningCluster, runningCluster, runParts } from './running-cluster.driver.ts';
 import { placementOf } from './servers/server-placement.ts';
@@ -34,7 +34,7 @@ const buildUpgrade = {
  */
 export async function runServer(
   root: string,
-  asked: RunOptions,
+  asked: ResolvedOptions,
   next: Omit<NextStart, 'spec'>,
   helper?: HelperProcesses,
   adapt = (plans: ServicePlan[]) => plans,
@@ -53,25 +53,25 @@ export async function runServer(
   const cluster = runningCluster(own, { layout, launcher, readiness, control, binaries, servers });
   const { flags } = next;
 
-  await runParts(cluster, [
-    options.publish && publishedPorts(cluster, server),
-    binaries,
-    certificateRenewal(cluster, server),
-    { stop: () => control.saveClock() },
-    servers,
-    adminSocket(cluster),
-    servers && hostApi(cluster, () => servers.credentials()),
-    progressReports(cluster),
-    supervisedServices(cluster),
-    flags && { start: () => updateRecord(root, remembering(root, flags)) },
-    servers && { start: () => unlessAborted(servers.launched(), cluster.startup.signal) },
-    cluster.started,
-    cluster.scrapes,
-    dashboardHealth(cluster),
-    mirrorPods(own, cluster, server),
-    servers && (await import('./other-hosts/attend-hosts.ts')).attendingHosts(cluster),
-    awaitingReadiness(cluster),
-  ]);
+  await runParts(cluster, {
+    'published ports': options.publish && publishedPorts(cluster, server),
+    'local binaries': binaries,
+    'certificate renewal': certificateRenewal(cluster, server),
+    'stored clock': { stop: () => control.saveClock() },
+    'list of servers': servers,
+    'admin socket': adminSocket(cluster),
+    'host API': servers && hostApi(cluster, () => servers.credentials()),
+    'progress reports': progressReports(cluster),
+    services: supervisedServices(cluster),
+    'remembered flags': flags && { start: () => updateRecord(root, remembering(root, flags)) },
+    membership: servers && { start: () => unlessAborted(servers.launched(), cluster.parts.startup.signal) },
+    started: cluster.started,
+    'metrics endpoint': cluster.scrapes,
+    'dashboard health': dashboardHealth(cluster),
+    'mirror pods': mirrorPods(own, cluster, server),
+    'other hosts': servers && (await import('./other-hosts/attend-hosts.ts')).attendingHosts(cluster),
+    readiness: awaitingReadiness(cluster),
+  });
 }
 
 type Server = Awaited<ReturnType<typeof prepareServer>>;

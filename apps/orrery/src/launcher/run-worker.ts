@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { ClusterLauncher, type ClusterSpec, completeNodes, Readiness, unresponsiveLimit } from '@orrery/cluster';
 import { type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
 import type { Part } from '@orrery/service';
-import type { StoredOptions } from '../data-directory/cluster-record.ts';
 import { keptSpec } from '../data-directory/earlier-defaults.ts';
 import { readRecord, updateRecord } from '../data-directory/record-file.driver.ts';
 import { marking } from '../data-directory/stored-spec.driver.ts';
+import type { ResolvedOptions } from '../options/up-options.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
 import { adminSocket, awaitingReadiness, hostApi, progressReports, supervisedServices } from './common-parts.driver.ts';
 import { tellParent } from './launcher-messages.ts';
@@ -72,7 +72,7 @@ export async function runWorker(root: string, spec: ClusterSpec, helper: HelperP
   // For `orrery down`, which takes the node away, and `orrery upgrade`, which starts it again.
   const { ipv6, cni } = facts.network;
   const node = { containers: 'runc', nodes: 1, dualStack: ipv6 !== undefined, cni };
-  const resolved = { ...spec, ...node, joined: { server: stored.server, node: stored.node } } as StoredOptions;
+  const resolved = { ...spec, ...node, joined: { server: stored.server, node: stored.node } } as ResolvedOptions;
   await updateRecord(root, { ...marking(undefined, readRecord(root)), resolved, next: undefined });
   await prepareHost(root, facts.network, childProcesses);
 
@@ -92,16 +92,16 @@ export async function runWorker(root: string, spec: ClusterSpec, helper: HelperP
   const readiness = new Readiness(launcher, host, { nodes, startedAt, kubeconfig: layout.kubeconfig });
   const cluster = runningCluster(own, { layout, launcher, readiness });
 
-  await runParts(cluster, [
-    adminSocket(cluster),
-    hostApi(cluster, () => current.credentials),
-    progressReports(cluster),
-    supervisedServices(cluster),
-    repeating(follow, host),
-    cluster.started,
-    cluster.scrapes,
-    awaitingReadiness(cluster),
-  ]);
+  await runParts(cluster, {
+    'admin socket': adminSocket(cluster),
+    'host API': hostApi(cluster, () => current.credentials),
+    'progress reports': progressReports(cluster),
+    services: supervisedServices(cluster),
+    'node identity': repeating(follow, host),
+    started: cluster.started,
+    'metrics endpoint': cluster.scrapes,
+    readiness: awaitingReadiness(cluster),
+  });
 }
 
 function repeating(look: () => Promise<void>, { timers, logger }: Host): Part {

@@ -1,12 +1,12 @@
 import type { ClusterLauncher, ClusterLayout, Readiness } from '@orrery/cluster';
 import { releaseMemoryWhenIdle } from '@orrery/runtime';
-import { type Part, Startup } from '@orrery/service';
 import { ClusterHosts } from '../channels/hosts/cluster-hosts.driver.ts';
 import type { ImageReceiver } from '../nodes/images/image-receiver.ts';
 import type { LauncherProcess } from './become-launcher.driver.ts';
 import { Departure } from './departure.driver.ts';
 import type { LauncherControl } from './launcher-control.ts';
 import type { LocalBinaries } from './local-binaries.ts';
+import { type NamedParts, PartList } from './part-list.ts';
 import { ScrapeEndpoint } from './scrapes/scrape-endpoint.driver.ts';
 import { ServeSessions } from './serve-sessions.ts';
 import type { ServerRole } from './servers/server-role.ts';
@@ -37,7 +37,7 @@ export function runningCluster({ parts: { host }, lock, exit }: LauncherProcess,
     stopRequested,
     /** With the cluster's clock. */
     host: { ...host, clock: control?.time ?? host.clock },
-    startup: new Startup(),
+    parts: new PartList(host),
     /** As a part, it marks where in the list the host counts as started. */
     started: {
       isReached: false,
@@ -60,15 +60,11 @@ export function runningCluster({ parts: { host }, lock, exit }: LauncherProcess,
  * Starts the parts in their order, and exits the process after it was asked to stop: over the admin socket, or by SIGTERM or SIGINT. The parts stop in
  * reverse, from wherever the start has come to. Throws what keeps a part from starting.
  */
-export async function runParts(cluster: RunningCluster, parts: readonly (Part | false | undefined)[]): Promise<void> {
-  const { startup, stop, stopRequested, departure, host, exit } = cluster;
+export async function runParts(cluster: RunningCluster, named: NamedParts): Promise<void> {
+  const { parts, stop, stopRequested, departure, host, exit } = cluster;
   process.once('SIGTERM', () => stop()).once('SIGINT', () => stop());
   const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
-  const run = async (): Promise<void> => {
-    for (const part of parts) if (part) await startup.run(part);
-    await stopRequested;
-  };
-  await Promise.race([run(), stopRequested]).finally(() => startup.stop());
+  await Promise.race([parts.start(named).then(() => stopRequested), stopRequested]).finally(() => parts.startup.stop());
   releasing.cancel();
   await exit(departure.isRequested ? () => departure.complete() : undefined);
 }

@@ -3,7 +3,8 @@ import { UsageError } from '@orrery/cluster/basics';
 import { hostChecks } from '../host/host-checks.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { type Program, programs } from '../host/packages.ts';
-import { chooseMode, containerWarnings, type LastStart, type ModeOptions } from './mode-choice.ts';
+import { chooseMode, containerWarnings, type LastStart } from './mode-choice.ts';
+import { optionsOfSpec, type UpOptions } from './up-options.ts';
 
 const without = (...missing: Program[]): Pick<HostFacts, 'programs'> => ({
   programs: Object.fromEntries(
@@ -20,12 +21,8 @@ const debianRoot: HostFacts = {
   packageManager: 'apt-get',
   ...without(),
 };
-const choose = (host: Partial<HostFacts>, options: Partial<ModeOptions> = {}, last?: LastStart) =>
-  chooseMode(
-    { bus: 'auto', containers: 'auto', nodes: 1, processes: false, ...options },
-    hostChecks({ ...debianRoot, ...host }),
-    last,
-  );
+const choose = (host: Partial<HostFacts>, options: Partial<UpOptions> = {}, last?: LastStart) =>
+  chooseMode({ ...optionsOfSpec({}), ...options }, hostChecks({ ...debianRoot, ...host }), last);
 
 describe('orrery up without options', () => {
   it('uses NATS and real containers where nothing that they need is missing', () => {
@@ -78,7 +75,7 @@ describe('orrery up without options', () => {
 });
 
 describe('orrery up with options', () => {
-  it.each<[Partial<ModeOptions>, string]>([
+  it.each<[Partial<UpOptions>, string]>([
     [{ processes: true }, '--processes needs NATS, but nats-server was not found'],
     [{ processes: true, topology: 'ha' }, '--topology ha needs NATS'],
     [{ containers: 'runc', processes: true }, '--processes needs NATS'],

@@ -1,6 +1,6 @@
 import { flagText, rejectionsOf, UsageError } from '@orrery/cluster/basics';
 import { type HostCheck, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
-import type { UpOptions } from './up-options.ts';
+import type { ResolvedOptions, UpOptions } from './up-options.ts';
 
 /** More nodes are simulated unless real ones are asked for: each has its own images and rules. */
 const realNodesByDefaultMax = 5;
@@ -9,31 +9,15 @@ const realNodesByDefaultMax = 5;
 const seriousChecks = ['static-busybox', 'firewalld', 'cgroup-delegation', 'data-file-system'];
 
 /** `--bus auto` and `--containers auto`, resolved. */
-export interface Mode {
-  readonly bus: 'nats' | 'memory';
-  readonly containers: 'runc' | 'simulated';
+export interface Mode extends Pick<ResolvedOptions, 'bus' | 'containers'> {
   /** Why it is less than the full cluster, and how to get more. Absent where the options asked for just this. */
   readonly note?: string;
 }
 
-export type ModeOptions = Pick<
-  UpOptions,
-  | 'bus'
-  | 'nodeProcesses'
-  | 'natsUrl'
-  | 'containers'
-  | 'nodes'
-  | 'processes'
-  | 'topology'
-  | 'nodeIps'
-  | 'cni'
-  | 'runtimeSocket'
->;
-
-export type LastStart = Pick<UpOptions, 'containers' | 'imported'>;
+export type LastStart = Pick<ResolvedOptions, 'containers' | 'imported'>;
 
 /** The best that the host can run within the options. `last` is the data folder's last start. Throws `UsageError` where the host lacks what an option needs. */
-export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], last?: LastStart): Mode {
+export function chooseMode(options: UpOptions, checks: readonly HostCheck[], last?: LastStart): Mode {
   const isSimulated = (options.bus === 'memory' && options.containers !== 'runc') || options.containers === 'simulated';
   if (options.bus === 'memory' && isSimulated) return { bus: 'memory', containers: 'simulated' };
   const obstacles = obstaclesTo('containers', checks).map(problemAndFix);
@@ -52,7 +36,7 @@ export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], l
 }
 
 /** Whether a user other than root gets a rootless cluster with these options. The others need the host's own network. */
-export function asksForRootless(options: ModeOptions): boolean {
+export function asksForRootless(options: UpOptions): boolean {
   return options.containers === 'runc' && !needsRoot(options);
 }
 
@@ -62,19 +46,19 @@ export function containerWarnings(checks: readonly HostCheck[]): string[] {
 }
 
 /** The option that rules out the in-memory bus, if there is one. */
-export function optionThatNeedsNats(options: ModeOptions): string | undefined {
+export function optionThatNeedsNats(options: UpOptions): string | undefined {
   const [first] = rejectionsOf('memory', options);
   return first && flagText(first.field, options);
 }
 
-function withoutNats(options: ModeOptions, reason: string): Mode {
+function withoutNats(options: UpOptions, reason: string): Mode {
   const option = optionThatNeedsNats(options);
   if (option) throw new UsageError(`${option} needs NATS, but ${reason}`);
   if (options.bus === 'nats') throw new UsageError(`${reason}, or use --bus memory`);
   return { bus: 'memory', containers: 'simulated', note: `using the in-memory bus and simulated pods; ${reason}` };
 }
 
-function needsRoot(options: ModeOptions): boolean {
+function needsRoot(options: UpOptions): boolean {
   return rejectionsOf('rootless', options).some(({ isConditional }) => !isConditional);
 }
 

@@ -3,7 +3,6 @@ import {
   type ClusterSpec,
   checkModes,
   checkReferences,
-  type FlagValues,
   nodesMax,
   specOfFlags,
   withAbsolutePaths,
@@ -11,9 +10,10 @@ import {
   withoutRedundant,
 } from '@orrery/cluster/basics';
 import type { Values } from '../command-line/command.ts';
+import type { PodApi } from './pod-api.ts';
 import type { releaseFlags } from './up-flags.ts';
 
-/** A specification that is checked, and has the defaults that the command line needs. The launcher adds those of `withDefaults`. */
+/** A specification that is checked, and has the defaults that the command line needs. */
 export interface UpOptions extends ClusterSpec {
   readonly bus: 'auto' | 'nats' | 'memory';
   readonly processes: boolean;
@@ -25,16 +25,29 @@ export interface UpOptions extends ClusterSpec {
   readonly cni?: 'none';
   /** See `PlannedCluster`. */
   readonly addOns?: boolean;
-  readonly volumeProvisioner?: boolean;
-  /** Set by the launcher, for a cluster from `orrery import`. */
-  readonly imported?: boolean;
-  /** Set by the launcher, for real containers in a user namespace. */
-  readonly rootless?: boolean;
 }
 
-/** Throws `UsageError`. */
-export function upOptions(values: FlagValues): UpOptions {
-  return optionsOfSpec(specOfFlags(values));
+/**
+ * What a launcher runs, without `auto`. It adds the defaults of `withDefaults`, and stores the result in the record, from which a backup copies it. A
+ * worker stores only the fields that it chooses for itself.
+ */
+export interface ResolvedOptions extends UpOptions {
+  readonly bus: 'nats' | 'memory';
+  readonly containers: 'runc' | 'simulated';
+  readonly volumeProvisioner?: boolean;
+  /** The cluster is from `orrery import`. */
+  readonly imported?: boolean;
+  /** Its real containers run in a user namespace. */
+  readonly rootless?: boolean;
+  readonly podApi?: PodApi;
+  /** Default true. */
+  readonly hasRecorder?: boolean;
+  /** Without defaults, and with the contents that its files had at the start, apart from secret and reloaded ones. Earlier releases stored none. */
+  readonly spec?: ClusterSpec;
+  /** Where the directory holds only a node of a cluster on another host. */
+  readonly joined?: { readonly server: string; readonly node: string };
+  /** The process with which the cluster stops. */
+  readonly owner?: number | undefined;
 }
 
 /** Throws `UsageError`. */
@@ -56,14 +69,20 @@ export function optionsOfSpec(spec: ClusterSpec): UpOptions {
   return options;
 }
 
-/** The reverse, without what other fields imply. */
-export function specOf(options: ClusterSpec & Pick<UpOptions, 'imported'>): ClusterSpec {
+/** Without a look at the host, so `auto` means NATS and simulated pods. Throws `UsageError`. */
+export function resolvedOptions(spec: ClusterSpec): ResolvedOptions {
+  const bus = spec.bus === 'memory' ? 'memory' : 'nats';
+  return { ...optionsOfSpec(spec), bus, containers: spec.containers === 'runc' ? 'runc' : 'simulated' };
+}
+
+/** The reverse of both, without what other fields imply. */
+export function specOf(options: ClusterSpec & Pick<ResolvedOptions, 'imported'>): ClusterSpec {
   const spec = withoutRedundant({ ...options, nodes: nodesFlagOf(options) });
   return options.topology === 'ha' ? withoutFields(spec, ['processes', 'storageReplicas']) : spec;
 }
 
 /** An imported cluster has its own list of nodes, which may be empty or longer than `--nodes` allows. */
-export function nodesFlagOf({ nodes = 1, imported }: Partial<Pick<UpOptions, 'nodes' | 'imported'>>): number {
+export function nodesFlagOf({ nodes = 1, imported }: Partial<Pick<ResolvedOptions, 'nodes' | 'imported'>>): number {
   return imported ? Math.min(Math.max(nodes, 1), nodesMax) : nodes;
 }
 

@@ -6,7 +6,7 @@ export function table(
   headings: readonly string[],
   rows: readonly (readonly string[])[],
   paint: Paint,
-  styleOf: (row: number) => Style | undefined,
+  styleOf: (row: number) => Style | undefined = () => undefined,
 ): string {
   const cells = [headings, ...rows].map((row) => row.map(plain));
   const widths = headings.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));

@@ -63,8 +63,7 @@ export class ClusterCache {
       node.add(info);
       return;
     }
-    const strays = this.strays.get(nodeName) ?? new Map<string, PodInfo>();
-    this.strays.set(nodeName, strays.set(uid, info));
+    this.strays.getOrInsertComputed(nodeName, () => new Map()).set(uid, info);
   }
 
   /** The node on which the pod counts. */

@@ -1,4 +1,4 @@
-import type { Pod } from '@orrery/api/objects';
+import { type Pod, sidecarsOf } from '@orrery/api/objects';
 
 /** A port that a pod takes on its node. */
 export interface HostPort {
@@ -10,10 +10,7 @@ export interface HostPort {
 
 /** Those of containers that stay: of init containers only the sidecars. */
 export function hostPortsOf(pod: Pod): HostPort[] {
-  const containers = [
-    ...pod.spec.containers,
-    ...(pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === 'Always'),
-  ];
+  const containers = [...pod.spec.containers, ...sidecarsOf(pod.spec)];
   return containers.flatMap((container) =>
     (container.ports ?? [])
       .filter((port) => (port.hostPort ?? 0) > 0)

@@ -175,3 +175,9 @@ export class NodeInfo {
     return this.generation;
   }
 }
+
+export function countPods(node: NodeInfo, isMeant: (pod: Pod) => boolean): number {
+  let count = 0;
+  for (const { pod } of node.podInfos()) if (isMeant(pod)) count += 1;
+  return count;
+}

@@ -20,9 +20,7 @@ interface Entry<T> {
 const placesOfLists = new WeakMap<readonly NodeInfo[], ReadonlyMap<NodeInfo, number>>();
 
 function placesIn(nodes: readonly NodeInfo[]): ReadonlyMap<NodeInfo, number> {
-  const places = placesOfLists.get(nodes) ?? new Map(nodes.map((node, index) => [node, index]));
-  placesOfLists.set(nodes, places);
-  return places;
+  return placesOfLists.getOrInsertComputed(nodes, () => new Map(nodes.map((node, index) => [node, index])));
 }
 
 /** Keeps sums over all nodes: looks again only at nodes that have changed since the last time. */

@@ -8,8 +8,7 @@ export class NominatedPods {
   set(pod: PodInfo, node: string): void {
     this.delete(pod.uid);
     this.nodes.set(pod.uid, node);
-    const pods = this.byNode.get(node) ?? new Map<string, PodInfo>();
-    this.byNode.set(node, pods.set(pod.uid, pod));
+    this.byNode.getOrInsertComputed(node, () => new Map()).set(pod.uid, pod);
   }
 
   delete(uid: string): void {

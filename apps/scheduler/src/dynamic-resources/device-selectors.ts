@@ -82,9 +82,8 @@ class ByDomain<T> extends MapValue {
     for (const [name, value] of Object.entries(values)) {
       const slash = name.indexOf('/');
       const domain = slash < 0 ? driver : name.slice(0, slash);
-      const values = this.domains.get(domain) ?? new NamedValues();
+      const values = this.domains.getOrInsertComputed(domain, () => new NamedValues());
       values.set(name.slice(slash + 1), convert(value));
-      this.domains.set(domain, values);
     }
   }
 

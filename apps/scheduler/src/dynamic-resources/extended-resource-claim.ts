@@ -1,4 +1,4 @@
-import { type Container, extendedClaimAnnotation, type Pod, type ResourceClaim } from '@orrery/api/objects';
+import { type Container, extendedClaimAnnotation, isSidecar, type Pod, type ResourceClaim } from '@orrery/api/objects';
 import { resourcesOf } from '../cluster-cache/resources.ts';
 
 type RequestMapping = NonNullable<Pod['status']['extendedResourceClaimStatus']>['requestMappings'][number];
@@ -73,7 +73,7 @@ function demandsOf({ spec: { initContainers = [], containers } }: Pod, resource:
       name: `container-${index}-request-${Object.keys(requests).sort().indexOf(resource)}`,
       count,
       containerName: container.name,
-      isShortLived: index < initContainers.length && container.restartPolicy !== 'Always',
+      isShortLived: index < initContainers.length && !isSidecar(container),
     };
   });
 }

@@ -36,9 +36,7 @@ const read = new WeakMap<PodInfo, readonly AffinityTerm[]>();
 /** All terms of a pod, read once. */
 export function termsOf(info: PodInfo): readonly AffinityTerm[] {
   if (!info.hasPodAffinity) return [];
-  const terms = read.get(info) ?? readTerms(info.pod);
-  read.set(info, terms);
-  return terms;
+  return read.getOrInsertComputed(info, () => readTerms(info.pod));
 }
 
 export function readTerms(pod: Pod): readonly AffinityTerm[] {

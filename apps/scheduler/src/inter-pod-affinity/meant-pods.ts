@@ -1,5 +1,5 @@
 import type { Node, Pod } from '@orrery/api/objects';
-import type { NodeInfo } from '../cluster-cache/node-info.ts';
+import { countPods, type NodeInfo } from '../cluster-cache/node-info.ts';
 import { NodeTally } from '../cluster-cache/node-tally.ts';
 import { DomainCounts } from './domain-counts.ts';
 
@@ -46,10 +46,4 @@ export class MeantPods {
     if (count === 0) return;
     for (const [key, domains] of this.domains) domains.add(labels?.[key], count);
   }
-}
-
-function countPods(node: NodeInfo, isMeant: (pod: Pod) => boolean): number {
-  let count = 0;
-  for (const { pod } of node.podInfos()) if (isMeant(pod)) count += 1;
-  return count;
 }

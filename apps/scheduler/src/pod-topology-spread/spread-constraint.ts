@@ -8,7 +8,7 @@ import {
   tolerates,
 } from '@orrery/api/objects';
 import { BoundedMap } from '@orrery/runtime';
-import type { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
+import { countPods, type PodInfo } from '../cluster-cache/node-info.ts';
 import { requiresOf } from '../node-affinity/required-nodes.ts';
 import { SpreadCounts } from './spread-counts.ts';
 
@@ -111,10 +111,4 @@ function inclusionOf(pod: Pod, constraint: TopologySpreadConstraint, keys: reado
     keys.every((key) => node.metadata.labels?.[key] !== undefined) &&
     (fits === undefined || fits(node)) &&
     !repels(node);
-}
-
-function countPods(node: NodeInfo, isMeant: (pod: Pod) => boolean): number {
-  let count = 0;
-  for (const { pod } of node.podInfos()) if (isMeant(pod)) count += 1;
-  return count;
 }

@@ -1,4 +1,4 @@
-import { type ApiObject, isServicePod, Node, Pod, type ResourceType } from '@orrery/api/objects';
+import { type ApiObject, isPodTerminal, isServicePod, Node, Pod, type ResourceType } from '@orrery/api/objects';
 import { importedPendingAnnotation } from '@orrery/api/simulation';
 import type { Subscription } from '@orrery/bus';
 import type { Informers } from '@orrery/client';
@@ -122,5 +122,5 @@ export class ClusterFollower {
 
 /** A pod that has ended takes no room any more. */
 function present(pod: Pod | undefined): Pod | undefined {
-  return pod?.status.phase === 'Succeeded' || pod?.status.phase === 'Failed' ? undefined : pod;
+  return pod && isPodTerminal(pod) ? undefined : pod;
 }

@@ -9,11 +9,9 @@ const actionOf = (reason: string) => actions[reason] ?? 'Scheduling';
 /** One recorder for each scheduler name. */
 export function eventRecorders(api: ApiClient, host: Host, instance: string): EventRecorders {
   const known = new Map<string, EventRecorder>();
-  return (component) => {
-    const recorder =
-      known.get(component) ??
-      new ApiEventRecorder(api, host, { component, series: { instance: `${component}-${instance}`, actionOf } });
-    known.set(component, recorder);
-    return recorder;
-  };
+  return (component) =>
+    known.getOrInsertComputed(
+      component,
+      () => new ApiEventRecorder(api, host, { component, series: { instance: `${component}-${instance}`, actionOf } }),
+    );
 }

@@ -37,8 +37,7 @@ export class UnschedulablePods {
     if (known?.rejectedBy === pod.rejectedBy) return;
     this.forget(uid, known);
     for (const plugin of pod.rejectedBy) {
-      const uids = this.byPlugin.get(plugin) ?? new Set();
-      this.byPlugin.set(plugin, uids.add(uid));
+      this.byPlugin.getOrInsertComputed(plugin, () => new Set()).add(uid);
     }
   }
 

@@ -7,6 +7,7 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   Quantity,
+  requestedSize,
   type StorageClass,
   volumeAnnotations,
 } from '@orrery/api/objects';
@@ -51,7 +52,7 @@ export function planNodeVolumes({ volumes, delayed }: PodClaims, node: Node): No
   const bindings: { claim: PersistentVolumeClaim; volume: PersistentVolume }[] = [];
   const provisions: PersistentVolumeClaim[] = [];
   // The smallest first, so that each gets the volume that fits it best.
-  for (const one of [...delayed].sort((a, b) => sizeOf(a.claim).compare(sizeOf(b.claim)))) {
+  for (const one of [...delayed].sort((a, b) => requestedSize(a.claim).compare(requestedSize(b.claim)))) {
     const { claim, volumes: ofClass } = one;
     const selected = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
     const free = ofClass.filter((volume) => !bindings.some((binding) => binding.volume === volume));
@@ -88,10 +89,6 @@ function hasRoom(
   node: Node,
 ) {
   const limit = maximumVolumeSize ?? capacity;
-  if (limit === undefined || Quantity.parse(limit).compare(sizeOf(claim)) < 0) return false;
+  if (limit === undefined || Quantity.parse(limit).compare(requestedSize(claim)) < 0) return false;
   return labelSelectorMatcher(nodeTopology).matches(node.metadata.labels);
-}
-
-function sizeOf({ spec }: PersistentVolumeClaim): Quantity {
-  return Quantity.parse(spec.resources?.requests?.storage ?? '0');
 }

@@ -54,11 +54,8 @@ export class VolumeBinding implements Plugin {
     const claims = this.lookup.of(pod);
     if (typeof claims === 'string') return { rejection: { reason: claims, forGood: true } };
     const plans = new Map<string, NodeVolumes>();
-    const planOf = ({ name, node }: NodeInfo): NodeVolumes => {
-      const plan = plans.get(name) ?? planNodeVolumes(claims, node);
-      plans.set(name, plan);
-      return plan;
-    };
+    const planOf = ({ name, node }: NodeInfo): NodeVolumes =>
+      plans.getOrInsertComputed(name, () => planNodeVolumes(claims, node));
     const filter = (node: NodeInfo) => planOf(node).reasons.flatMap(forGood);
     if (claims.delayed.length === 0) return { filter };
     let held: NodeVolumes | undefined;

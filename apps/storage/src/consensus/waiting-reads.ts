@@ -1,3 +1,4 @@
+import { decodeRound, encodeRound } from '@orrery/raft';
 import { ReadUnavailableError, TooManyReadsError } from './raft-node-errors.ts';
 
 /** Reads that may wait at once; more are refused. */
@@ -34,16 +35,16 @@ export class WaitingReads {
     const id = ++this.#lastId;
     this.#batches.set(id, { deadline, index: undefined, waiting: this.#next });
     this.#next = [];
-    return encodeId(id);
+    return encodeRound(id);
   }
 
   /** Contexts that the leader has not answered. */
   unanswered(): Uint8Array[] {
-    return [...this.#batches].filter(([, batch]) => batch.index === undefined).map(([id]) => encodeId(id));
+    return [...this.#batches].filter(([, batch]) => batch.index === undefined).map(([id]) => encodeRound(id));
   }
 
   answered(context: Uint8Array, index: number): void {
-    const batch = this.#batches.get(decodeId(context));
+    const batch = this.#batches.get(decodeRound(context));
     if (batch !== undefined) batch.index ??= index;
   }
 
@@ -75,14 +76,4 @@ export class WaitingReads {
     this.#batches.delete(id);
     this.#waiting -= waiting.length;
   }
-}
-
-function encodeId(id: number): Uint8Array {
-  const bytes = new Uint8Array(8);
-  new DataView(bytes.buffer).setFloat64(0, id);
-  return bytes;
-}
-
-function decodeId(bytes: Uint8Array): number {
-  return bytes.length === 8 ? new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0) : 0;
 }

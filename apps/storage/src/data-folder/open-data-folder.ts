@@ -76,7 +76,7 @@ async function closedOnFailure<T>(wal: WriteAheadLog, work: () => Promise<T>): P
 }
 
 /** For what can wait until the next start. */
-function unlessFull(error: unknown): void {
+export function unlessFull(error: unknown): void {
   if (!(error instanceof DiskFullError)) throw error;
 }
 

@@ -146,9 +146,8 @@ export class EtcdMetrics {
       this.#calls.started.of(type, service, method),
       this.#calls.handled.of(type, service, method, grpcCodeName(code)),
     ];
-    const byCode = this.#callsByPath.get(path) ?? [];
+    const byCode = this.#callsByPath.getOrInsert(path, []);
     byCode[code] = values;
-    this.#callsByPath.set(path, byCode);
     return values;
   }
 

@@ -1,9 +1,10 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { raftv1 } from '@orrery/proto';
 import { DivergedError, decodeMessage, LostEntriesError } from '@orrery/raft';
-import { AbortedError, DiskFullError, type Host, type Logger, sleepOrStop } from '@orrery/runtime';
+import { AbortedError, type Host, type Logger, sleepOrStop } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import type { FolderOwner, Repair } from '../data-folder/data-format.ts';
+import { unlessFull } from '../data-folder/open-data-folder.ts';
 import { joins, type StorageConfig } from '../storage-config.ts';
 import { WalDamageError } from '../wal/wal-errors.ts';
 import {
@@ -192,8 +193,4 @@ export class MemberRepair {
       this.parts.onFailure(error);
     });
   }
-}
-
-function unlessFull(error: unknown): void {
-  if (!(error instanceof DiskFullError)) throw error;
 }

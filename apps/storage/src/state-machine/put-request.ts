@@ -1,3 +1,4 @@
+import { lengthBytes, writeLength } from '@orrery/kv';
 import { encodeMessage, storagev1 } from '@orrery/proto';
 
 /**
@@ -112,23 +113,13 @@ function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('utf8');
 }
 
-function lengthBytes(length: number): number {
-  let bytes = 1;
-  for (let rest = length; rest >= 0x80; rest >>>= 7) bytes++;
-  return bytes;
-}
-
 function fieldBytes({ length }: Uint8Array): number {
   return length === 0 ? 0 : 1 + lengthBytes(length) + length;
 }
 
 function writeHead(target: Uint8Array, start: number, tag: number, length: number): number {
-  let at = start;
-  target[at++] = tag;
-  let rest = length;
-  for (; rest >= 0x80; rest >>>= 7) target[at++] = (rest & 0x7f) | 0x80;
-  target[at++] = rest;
-  return at;
+  target[start] = tag;
+  return writeLength(target, start + 1, length);
 }
 
 function writeField(target: Uint8Array, start: number, tag: number, value: Uint8Array): number {

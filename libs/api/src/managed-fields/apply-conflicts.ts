@@ -70,8 +70,7 @@ export class ApplyConflictsError extends Error {
     }
     const lines = new Map<ManagerIdentity, string[]>();
     for (const { manager, path } of conflicts) {
-      const known = lines.get(manager) ?? [`conflicts with ${managerText(manager)}:`];
-      lines.set(manager, [...known, `- ${pathText(path)}`]);
+      lines.getOrInsertComputed(manager, () => [`conflicts with ${managerText(manager)}:`]).push(`- ${pathText(path)}`);
     }
     return `Apply failed with ${count} conflicts: ${[...lines.values()].flat().join('\n')}`;
   }

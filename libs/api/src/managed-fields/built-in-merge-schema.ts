@@ -13,9 +13,7 @@ import {
 /** The merge schema of a type of Kubernetes, by its name in the type facts (`api.core.v1.Pod`). */
 export function builtInMergeSchema(typeName: string, types = TypeSchemas.builtIn()): MapMergeSchema {
   const type = types.get(typeName);
-  const schema = schemas.get(type) ?? new TypeMergeSchema(type, types);
-  schemas.set(type, schema);
-  return schema;
+  return schemas.getOrInsertComputed(type, () => new TypeMergeSchema(type, types));
 }
 
 const schemas = new WeakMap<ObjectSchema, MapMergeSchema>();

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { inRelease } from '../release/current-release.ts';
 import { KubernetesRelease } from '../release/kubernetes-release.ts';
 import { builtInMergeSchema } from './built-in-merge-schema.ts';
-import { checkAppliedValue } from './check-applied-value.ts';
+import { misfitOf } from './check-applied-value.ts';
 
 const pod = builtInMergeSchema('api.core.v1.Pod');
 
@@ -23,20 +23,21 @@ describe('an applied object', () => {
       "errors:\n  .metadata.finalizers[=1]: expected string, got &value.valueUnstructured{Value:1}\n  .metadata.finalizers: element 1: associative list without keys has an element that's a map type\n  .spec.foo: field not declared in schema",
     ],
   ])('%j does not fit', (object, message) => {
-    expect(() => checkAppliedValue(pod, object)).toThrow(new Error(message));
+    expect(misfitOf(pod, object, 'rejected')).toBe(message);
   });
 
   it.each([
     ['1.33', 'omits key field "name"'],
     ['1.36', 'omits all key fields ["name"]'],
   ] as const)('needs a key without a default in %s', (kubernetesVersion, message) => {
-    const check = () => checkAppliedValue(builtInMergeSchema('api.core.v1.ServiceAccount'), { secrets: [{}] });
-    expect(() => inRelease(KubernetesRelease.of({ kubernetesVersion }), check)).toThrow(message);
+    const check = () => misfitOf(builtInMergeSchema('api.core.v1.ServiceAccount'), { secrets: [{}] }, 'rejected');
+    expect(inRelease(KubernetesRelease.of({ kubernetesVersion }), check)).toContain(message);
   });
 
   it('may leave out key fields that have defaults, and say null anywhere', () => {
     const container = { name: 'c', ports: [{ containerPort: 80 }], command: null };
     const limits = { limits: { cpu: 1, memory: '1Gi' } };
-    checkAppliedValue(pod, { metadata: null, spec: { containers: [{ ...container, resources: limits }] } });
+    const object = { metadata: null, spec: { containers: [{ ...container, resources: limits }] } };
+    expect(misfitOf(pod, object, 'rejected')).toBeUndefined();
   });
 });

@@ -2,7 +2,6 @@ import { Findings } from '../errors/findings.ts';
 import { goSyntax, goText, goTypeOf } from '../patch/go-text.ts';
 import { isJsonArray, isJsonObject, type JsonValue } from '../patch/json-value.ts';
 import { itemElement, itemProblem } from './list-items.ts';
-import { ManagedFieldsError } from './managed-fields-error.ts';
 import {
   deducedMergeSchema,
   type ListMergeSchema,
@@ -13,16 +12,10 @@ import {
 } from './merge-schema.ts';
 import { elementText, type PathElement } from './path-element.ts';
 
-/** Throws `ManagedFieldsError` with all that keeps a value from being merged by its schema, as upstream words it. */
-export function checkAppliedValue(schema: MergeSchema, value: unknown): void {
-  const misfit = misfitOf(schema, value, 'rejected');
-  if (misfit !== undefined) throw new ManagedFieldsError(misfit);
-}
-
 /** Stored objects may repeat a list's key; applied ones may not. */
 type Duplicates = 'allowed' | 'rejected';
 
-/** The message of `checkAppliedValue`; `undefined` for a value that fits. */
+/** All that keeps a value from being merged by its schema, as upstream words it; `undefined` for a value that fits. */
 export function misfitOf(schema: MergeSchema, value: unknown, duplicates: Duplicates): string | undefined {
   const check = new FitCheck(duplicates);
   check.value(schema, value);

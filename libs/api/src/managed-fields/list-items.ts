@@ -42,9 +42,7 @@ export function groupItems(schema: ListMergeSchema, list: readonly unknown[]): M
   for (const item of list) {
     const element = maybeElement(schema, item);
     if (element === undefined) continue;
-    const group = groups.get(element);
-    if (group === undefined) groups.set(element, [item]);
-    else group.push(item);
+    groups.getOrInsert(element, []).push(item);
   }
   return groups;
 }

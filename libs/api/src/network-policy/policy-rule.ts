@@ -1,6 +1,7 @@
 import { offsetInCidr, parseCidr } from '../addresses/cidr.ts';
 import type { NetworkPolicyPeer, NetworkPolicyPort, Pod } from '../generated/kinds.ts';
 import { labelSelectorMatcher } from '../selectors/label-selector.ts';
+import { sidecarsOf } from '../status/pod-predicates.ts';
 import { servicePodLabels, servicePodNamespace } from '../strategy/pod/service-pod.ts';
 
 /** A service of Orrery that pods talk to, or that talks to pods. To NetworkPolicies it is a pod in `kube-system` with its mirror pod's labels. */
@@ -53,6 +54,5 @@ export function isOnPodNetwork({ spec, status }: Pod): boolean {
 
 /** The ports whose names a rule may use: those of containers and sidecars. */
 export function containerPortsOf({ spec }: Pod) {
-  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
-  return [...spec.containers, ...sidecars].flatMap((container) => container.ports ?? []);
+  return [...spec.containers, ...sidecarsOf(spec)].flatMap((container) => container.ports ?? []);
 }

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@orrery/runtime';
 import type * as v1 from '../generated/autoscaling-v1.ts';
 import type * as v2 from '../generated/autoscaling-v2.ts';
 import { isRecord } from '../schema/json-object.ts';
@@ -50,7 +51,7 @@ export function autoscalerToV2(object: v1.HorizontalPodAutoscaler): v2.Horizonta
   const take = (name: keyof typeof annotationNames): unknown => {
     const text = annotations[annotationNames[name]];
     delete annotations[annotationNames[name]];
-    return text === undefined ? undefined : parsed(text);
+    return text === undefined ? undefined : tryParseJson(text);
   };
   const { targetCPUUtilizationPercentage: target, ...spec } = object.spec ?? {};
   const { currentCPUUtilizationPercentage: current, currentReplicas, ...status } = object.status ?? {};
@@ -93,15 +94,6 @@ function withAnnotations<T extends v1.HorizontalPodAutoscaler | v2.HorizontalPod
 ) {
   const { annotations: _, ...metadata } = object.metadata;
   return { ...object, metadata: Object.keys(annotations).length > 0 ? { ...metadata, annotations } : metadata };
-}
-
-/** An annotation is a user's text. */
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
 }
 
 function listOf(value: unknown): OldMetric[] {

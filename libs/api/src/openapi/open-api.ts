@@ -45,8 +45,7 @@ export async function openApiV3Hash(table: ResourceTable, groupVersion: GroupVer
 
 /** Answer of `/openapi/v3/api/v1` or `/openapi/v3/apis/<group>/<version>`; `undefined` for a version that is not served. */
 export function openApiV3(table: ResourceTable, groupVersion: GroupVersion): Promise<OpenApiV3 | undefined> {
-  const ofTable = documentsV3.get(table) ?? new Map<string, Promise<OpenApiV3 | undefined>>();
-  documentsV3.set(table, ofTable);
+  const ofTable = documentsV3.getOrInsertComputed(table, () => new Map());
   const key = `${groupVersion.group}/${groupVersion.version}`;
   const known = ofTable.get(key) ?? buildV3(table, groupVersion);
   if (table.groupVersions().some(({ group, version }) => key === `${group}/${version}`)) ofTable.set(key, known);

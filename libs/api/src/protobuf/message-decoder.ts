@@ -96,8 +96,7 @@ export class MessageDecoder {
     field: WireField,
     depth: number,
   ): void {
-    const entries = maps.get(field.name) ?? new Map<string, unknown>();
-    maps.set(field.name, entries);
+    const entries = maps.getOrInsertComputed(field.name, () => new Map());
     const entry = new BinaryReader(bytesOf(reader, wireType, field));
     const { value } = field;
     let key = '';

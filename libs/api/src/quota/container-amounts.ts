@@ -1,4 +1,5 @@
 import type { Container, ContainerStatus, Pod } from '../generated/kinds.ts';
+import { isSidecar } from '../status/pod-predicates.ts';
 
 /** How amounts of resources are represented: exact quantities for quotas, plain numbers in the scheduler. */
 export interface AmountArithmetic<T> {
@@ -22,7 +23,7 @@ export function sumOfContainers<T>(
   let starting = none;
   for (const container of spec.initContainers) {
     const amount = of(container);
-    if (container.restartPolicy === 'Always') {
+    if (isSidecar(container)) {
       sidecars = add(sidecars, amount);
       running = add(running, amount);
       starting = max(starting, sidecars);
@@ -46,7 +47,7 @@ export function amountsInUse<T>(
   const sidecarStatuses = byName(pod.status?.initContainerStatuses);
   const isInfeasible = isResizeInfeasible(pod);
   return ({ name, resources, restartPolicy }) => {
-    const status = statuses?.get(name) ?? (restartPolicy === 'Always' ? sidecarStatuses?.get(name) : undefined);
+    const status = statuses?.get(name) ?? (isSidecar({ restartPolicy }) ? sidecarStatuses?.get(name) : undefined);
     if (status?.resources === undefined) return parse(resources?.[field]);
     const actuated = parse(status.resources[field]);
     const actual = field === 'requests' ? max(actuated, parse(status.allocatedResources)) : actuated;

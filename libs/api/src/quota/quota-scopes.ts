@@ -3,7 +3,7 @@ import type { ApiObject } from '../resource/resource-type.ts';
 import type { QuotaEvaluator } from './quota-evaluator.ts';
 
 /** All that an object has to be to count in a quota, whichever way the quota says it. */
-function scopesOf({ spec }: ResourceQuota): ScopedResourceSelectorRequirement[] {
+export function scopesOf({ spec }: ResourceQuota): ScopedResourceSelectorRequirement[] {
   const plain = (spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: 'Exists' }));
   return [...plain, ...(spec?.scopeSelector?.matchExpressions ?? [])];
 }

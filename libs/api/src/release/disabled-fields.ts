@@ -23,8 +23,7 @@ export function dropDisabledFields(release: KubernetesRelease, typeName: string,
 
 export function disabledFields(release: KubernetesRelease, typeName: string, object: unknown): DisabledField[] {
   if (typeName === '') return [];
-  const finder = finders.get(release) ?? new DisabledFieldFinder(release);
-  finders.set(release, finder);
+  const finder = finders.getOrInsertComputed(release, () => new DisabledFieldFinder(release));
   const found: DisabledField[] = [];
   finder.collect({ kind: 'object', typeName }, object, '', found);
   return found;

@@ -33,9 +33,7 @@ export class KubernetesRelease {
   static of(choice: ReleaseChoice = {}): KubernetesRelease {
     const [chosen, settings] = [chosenVersion(choice), choice.featureGates ?? {}];
     if (Object.keys(settings).length > 0) return new KubernetesRelease(chosen, new Map(Object.entries(settings)));
-    const release = KubernetesRelease.plain.get(chosen) ?? new KubernetesRelease(chosen, new Map());
-    KubernetesRelease.plain.set(chosen, release);
-    return release;
+    return KubernetesRelease.plain.getOrInsertComputed(chosen, () => new KubernetesRelease(chosen, new Map()));
   }
 
   has(feature: Feature): boolean {

@@ -36,8 +36,7 @@ export function endpointsByPort(
       // The API does not check this number, and one wrong rule would fail those of all services.
       if (port.port === undefined || port.port < 1 || port.port > 65_535) continue;
       const name = servicePortName(slice.metadata.namespace ?? '', service, port.name ?? '');
-      const endpoints = byPort.get(name) ?? new Map<string, Endpoint>();
-      byPort.set(name, endpoints);
+      const endpoints = byPort.getOrInsertComputed(name, () => new Map());
       for (const endpoint of slice.endpoints ?? []) {
         const { ready = true, serving = ready, terminating = false } = endpoint.conditions ?? {};
         const ip = addressIn(family, endpoint.addresses[0] ?? '');

@@ -1,4 +1,5 @@
 import { durationProblem } from '@orrery/runtime';
+import { isKnownTimeZone } from './iana-time-zones.ts';
 
 /** A text that is no schedule. The message is that of upstream's cron library. */
 export class CronScheduleError extends Error {
@@ -62,18 +63,6 @@ export function parseCronSchedule(text: string): CronSchedule {
   const fields = descriptors[schedule];
   if (fields === undefined) throw new CronScheduleError(`unrecognized descriptor: ${schedule}`);
   return { ...zone, ...parseFields(fields) };
-}
-
-/** Can this machine compute times in the zone? Stored CronJobs may have names that validation refuses, such as `BST`: they keep running. */
-export function isKnownTimeZone(name: string): boolean {
-  if (!/^[A-Za-z]/.test(name)) return false;
-  try {
-    new Intl.DateTimeFormat('en', { timeZone: name });
-    return true;
-  } catch (error) {
-    if (error instanceof RangeError) return false;
-    throw error;
-  }
 }
 
 function splitTimeZone(text: string): { schedule: string; timeZone?: string } {

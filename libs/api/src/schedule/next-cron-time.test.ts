@@ -42,3 +42,10 @@ it.each([
 ])('rejects a malformed interval with %s without backtracking', (_, interval, problem) => {
   expect(() => parseCronSchedule(`@every ${interval}`)).toThrow(problem);
 });
+
+it.each([
+  ['PST', '2026-01-01T08:00Z'],
+  ['europe/berlin', '2026-01-01T23:00Z'],
+])('keeps the schedule of a stored CronJob in %s, which validation rejects', (zone, due) => {
+  expect(next('0 0 * * *', '2026-01-01T00:00:00Z', zone)).toBe(due);
+});

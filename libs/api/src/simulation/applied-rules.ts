@@ -1,6 +1,7 @@
 import type { Container, OwnerReference, Pod } from '../generated/kinds.ts';
 import { Quantity } from '../quantity/quantity.ts';
 import { labelSelectorMatcher } from '../selectors/label-selector.ts';
+import { isSidecar } from '../status/pod-predicates.ts';
 import type { SimulatedPodMatch, SimulatedPodRule, SimulatedPodRuleSpec } from './simulated-pod-rule.ts';
 import type { AppliedRules } from './simulation-annotations.ts';
 import { matchesWildcard } from './wildcard.ts';
@@ -48,9 +49,7 @@ function effectsOn(pod: Pod, spec: SimulatedPodRuleSpec): (readonly [Container, 
 }
 
 function selectedContainers({ container, image }: SimulatedPodMatch, { spec }: Pod): Container[] {
-  const inits = (spec.initContainers ?? []).filter(
-    (init) => container !== undefined || init.restartPolicy === 'Always',
-  );
+  const inits = (spec.initContainers ?? []).filter((init) => container !== undefined || isSidecar(init));
   return [...inits, ...(spec.containers ?? [])].filter(
     (one) => fits(container, one.name) && spellingsOf(one.image ?? '').some((spelling) => fits(image, spelling)),
   );

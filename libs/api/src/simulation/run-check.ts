@@ -15,6 +15,11 @@ export const notVerifiedReason = 'NotVerified';
 /** The reason of the Normal event that any other simulated container gets. */
 export const simulatedReason = 'Simulated';
 
+/** The first line in the log of a simulated container. */
+export function simulatedGreeting(container: string): string {
+  return `simulated container ${container} started`;
+}
+
 /** Key of a container's CRI annotations, with its image as the value: an `exec` that did not run fails. */
 export const strictExecKey = 'orrery.dev/strict-exec';
 

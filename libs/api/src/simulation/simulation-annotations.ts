@@ -1,3 +1,5 @@
+import { tryParseJson } from '@orrery/runtime';
+
 export type Annotations = Readonly<Record<string, string>>;
 
 /** What the simulated runtime calls itself in CRI's `Version`. */
@@ -35,9 +37,5 @@ export function scriptValues(container: string, annotations: Annotations): (key:
 
 /** Text that is no JSON counts as not given; what is no text is returned as it is. */
 export function parseJson(value: unknown): unknown {
-  try {
-    return typeof value === 'string' ? JSON.parse(value) : value;
-  } catch {
-    return undefined;
-  }
+  return typeof value === 'string' ? tryParseJson(value) : value;
 }

@@ -1,6 +1,8 @@
 import { parseTime } from '@orrery/runtime';
 import { described } from '../generated/column-descriptions.ts';
 import type { ContainerStatus, Pod } from '../generated/kinds.ts';
+import { isConditionTrue } from '../status/conditions.ts';
+import { sidecarsOf } from '../status/pod-predicates.ts';
 import { ageOf, humanDuration } from './human-duration.ts';
 import { ageColumn, definitionOf, nameColumn, type Printer } from './printer.ts';
 import type { TableRowCondition } from './table-document.ts';
@@ -74,7 +76,7 @@ interface PodSummary {
 
 function summarize(pod: Pod): PodSummary {
   const { spec, status } = pod;
-  const sidecars = new Set((spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name));
+  const sidecars = new Set(sidecarsOf(spec).map(({ name }) => name));
   const summary: PodSummary = {
     ready: 0,
     total: (spec.containers?.length ?? 0) + sidecars.size,
@@ -83,7 +85,7 @@ function summarize(pod: Pod): PodSummary {
     lastRestartMs: undefined,
   };
   const initializing = addInitContainers(summary, pod, sidecars);
-  if (!initializing || isTrue(pod, 'Initialized')) {
+  if (!initializing || isConditionTrue(pod.status.conditions, 'Initialized')) {
     countRestarts(
       summary,
       (status.initContainerStatuses ?? []).filter(({ name }) => sidecars.has(name)),
@@ -141,7 +143,8 @@ function addContainers(summary: PodSummary, pod: Pod): void {
       summary.ready++;
     }
   }
-  if (summary.reason === 'Completed' && running) summary.reason = isTrue(pod, 'Ready') ? 'Running' : 'NotReady';
+  if (summary.reason === 'Completed' && running)
+    summary.reason = isConditionTrue(pod.status.conditions, 'Ready') ? 'Running' : 'NotReady';
 }
 
 function terminationReason(terminated: { reason?: string; signal?: number; exitCode: number }): string {
@@ -166,17 +169,8 @@ function addRestarts(summary: PodSummary, statuses: readonly ContainerStatus[]):
   }
 }
 
-/** An init container that keeps running beside the others. */
-function isSidecar({ restartPolicy }: { restartPolicy?: string }): boolean {
-  return restartPolicy === 'Always';
-}
-
-function isTrue({ status }: Pod, conditionType: string): boolean {
-  return status.conditions?.find(({ type }) => type === conditionType)?.status === 'True';
-}
-
 function readinessGates(pod: Pod): string {
   const gates = pod.spec.readinessGates ?? [];
   if (gates.length === 0) return none;
-  return `${gates.filter(({ conditionType }) => isTrue(pod, conditionType)).length}/${gates.length}`;
+  return `${gates.filter(({ conditionType }) => isConditionTrue(pod.status.conditions, conditionType)).length}/${gates.length}`;
 }

@@ -80,6 +80,6 @@ export function sizeOfVolume({ spec }: PersistentVolume): Quantity {
   return Quantity.parse(spec.capacity?.storage ?? '0');
 }
 
-function requestedSize({ spec }: PersistentVolumeClaim): Quantity {
+export function requestedSize({ spec }: PersistentVolumeClaim): Quantity {
   return Quantity.parse(spec.resources?.requests?.storage ?? '0');
 }

@@ -1,30 +1,28 @@
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+import { decodeText } from '@orrery/runtime';
+
 /** A file or body holds no text that YAML allows; the message is that of upstream's reader. */
 export class YamlTextError extends SyntaxError {
   override readonly name = 'YamlTextError';
 }
 
-const utf16Encodings: ReadonlyMap<number, string> = new Map([
-  [0xfffe, 'utf-16le'],
-  [0xfeff, 'utf-16be'],
-]);
 const byteOrderMark = /^\uFEFF/;
 const forbiddenCharacter = /[^\t\n\r\x20-\x7E\x85\xA0-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/u;
 
 /** The text of a YAML file: UTF-8, or UTF-16 where it begins with a byte-order mark. Throws `YamlTextError`. */
 export function yamlText(source: Uint8Array | string): string {
-  const text = (typeof source === 'string' ? source : decoded(source)).replace(byteOrderMark, '');
+  const text = typeof source === 'string' ? source.replace(byteOrderMark, '') : decoded(source);
   if (forbiddenCharacter.test(text)) throw new YamlTextError('yaml: control characters are not allowed');
   // A carriage return alone is a line break in YAML, which the parser does not know.
   return text.replaceAll(/\r(?!\n)/g, '\n');
 }
 
 function decoded(bytes: Uint8Array): string {
-  const mark = ((bytes[0] ?? 0) << 8) | (bytes[1] ?? 0);
-  const utf16 = utf16Encodings.get(mark);
   try {
-    return new TextDecoder(utf16 ?? 'utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    return decodeText(bytes, { fatal: true });
   } catch (cause) {
-    throw new YamlTextError(`yaml: ${utf16 === undefined ? utf8Fault(bytes) : utf16Fault(bytes)}`, { cause });
+    const fault = getBOMEncoding(bytes)?.startsWith('utf-16') ? utf16Fault(bytes) : utf8Fault(bytes);
+    throw new YamlTextError(`yaml: ${fault}`, { cause });
   }
 }
 

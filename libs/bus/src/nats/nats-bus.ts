@@ -2,7 +2,6 @@ import type { Clock, Ids, Logger, Random, Timers } from '@orrery/runtime';
 import type { Log, LogOptions } from '../bus.ts';
 import { SharedFeed } from '../messaging/shared-feed.ts';
 import { WireBus, type WireBusParts } from '../messaging/wire-bus.ts';
-import { syncThrough } from '../stream-sync/sync-requests.ts';
 import type { Streams } from '../streams/streams.ts';
 import { subjectToken } from '../subjects.ts';
 import { JetStreamApi } from './jet-stream-api.ts';
@@ -13,6 +12,7 @@ import type { NatsTls } from './nats-tls.driver.ts';
 import type { NatsWire } from './nats-wire.ts';
 import { PollRounds } from './poll-rounds.ts';
 import { missingSettings } from './server-settings.ts';
+import { syncThrough } from './sync-requests.ts';
 
 /** How to connect to NATS. */
 export interface NatsBusOptions {

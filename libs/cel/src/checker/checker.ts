@@ -54,11 +54,7 @@ class Checker {
 
   /** A macro may use a part of its call twice: checked once, or nested macros would take time without end. */
   private typeOf(node: Expression): CelType {
-    const known = this.types.get(node.id);
-    if (known !== undefined) return known;
-    const type = this.infer(node);
-    this.types.set(node.id, type);
-    return type;
+    return this.types.getOrInsertComputed(node.id, () => this.infer(node));
   }
 
   private infer(node: Expression): CelType {
@@ -171,9 +167,7 @@ class Checker {
     const replace = (type: CelType): CelType => {
       switch (type.kind) {
         case 'parameter': {
-          const known = fresh.get(type.name) ?? this.bindings.fresh();
-          fresh.set(type.name, known);
-          return known;
+          return fresh.getOrInsertComputed(type.name, () => this.bindings.fresh());
         }
         case 'list':
           return types.list(replace(type.element));

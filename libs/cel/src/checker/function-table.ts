@@ -9,18 +9,16 @@ export class FunctionTable {
   constructor(readonly overloads: readonly CelOverload[]) {
     for (const overload of overloads) {
       const key = keyOf(overload.name, overload.member);
-      const same = this.byCall.get(key);
-      if (same === undefined) this.byCall.set(key, [overload]);
-      else same.push(overload);
+      this.byCall.getOrInsert(key, []).push(overload);
       this.names.add(overload.name);
     }
   }
 
   without(library: CelLibrary): FunctionTable {
-    const table =
-      this.reduced.get(library) ?? new FunctionTable(this.overloads.filter((one) => !library.includes(one)));
-    this.reduced.set(library, table);
-    return table;
+    return this.reduced.getOrInsertComputed(
+      library,
+      () => new FunctionTable(this.overloads.filter((one) => !library.includes(one))),
+    );
   }
 
   has(name: string): boolean {

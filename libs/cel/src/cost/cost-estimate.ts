@@ -57,9 +57,7 @@ class Estimator {
 
   /** A macro may use a part of its call twice: estimated once. */
   cost(node: Expression): Range {
-    const known = this.costs.get(node.id) ?? this.compute(node);
-    this.costs.set(node.id, known);
-    return known;
+    return this.costs.getOrInsertComputed(node.id, () => this.compute(node));
   }
 
   private compute(node: Expression): Range {

@@ -25,8 +25,7 @@ export class ConstantFolding {
 
   /** The value of a constant, which `evaluate` makes once. Throws what it threw. */
   valueOf(node: Expression, evaluate: () => CelValue): CelValue {
-    const value = this.values.get(node.id) ?? outcomeOf(evaluate);
-    this.values.set(node.id, value);
+    const value = this.values.getOrInsertComputed(node.id, () => outcomeOf(evaluate));
     if (value instanceof CelRuntimeError) throw value;
     return value;
   }

@@ -6,8 +6,7 @@ const knownByVersion = new WeakMap<TypeSchemas, Map<string, ObjectType>>();
 
 /** The type of a built-in type with fields, by its name in the type facts (`api.core.v1.Pod`). */
 export function typeOfKind(typeName: string, schemas = TypeSchemas.builtIn()): ObjectType {
-  const known = knownByVersion.get(schemas) ?? new Map<string, ObjectType>();
-  knownByVersion.set(schemas, known);
+  const known = knownByVersion.getOrInsertComputed(schemas, () => new Map());
   let type = known.get(typeName);
   if (type === undefined) {
     type = objectType(typeName, () => fieldsOf(typeName, schemas));

@@ -61,6 +61,7 @@ times:
   - ['timestamp("2024-03-10T05:06:07.089Z").getMilliseconds()', 89]
   - ['timestamp("2024-03-10T05:06:07Z").getHours("+01:30")', 6]
   - ['timestamp("2024-03-10T05:06:07Z").getHours("America/New_York")', 0]
+  - ['timestamp("1960-01-01T00:00:00Z").getSeconds("Africa/Monrovia")', 30]
   - ['timestamp("2024-03-10T00:00:00Z").getDayOfWeek()', 0]
   - ['timestamp("2024-03-10T00:00:00Z").getDayOfYear()', 69]
   - ['timestamp("2024-03-10T00:00:00Z").getMonth()', 2]

@@ -129,16 +129,7 @@ function zoneOffset(zone: string): number | undefined {
 
 function namedOffset(zone: string, seconds: bigint): number {
   if (!isIanaTimeZone(zone)) throw new CelRuntimeError(`unknown time zone ${zone}`);
-  let format: Intl.DateTimeFormat;
-  try {
-    format = new Intl.DateTimeFormat('en-US', { timeZone: zone, timeZoneName: 'longOffset' });
-  } catch {
-    throw new CelRuntimeError(`unknown time zone ${zone}`);
-  }
-  const name =
-    format.formatToParts(Number(seconds) * 1_000).find(({ type }) => type === 'timeZoneName')?.value ?? 'GMT';
-  const match = /([+-]\d\d:\d\d)(?::(\d\d))?$/.exec(name);
-  return match === null ? 0 : (zoneOffset(match[1] ?? '') ?? 0);
+  return new Temporal.ZonedDateTime(seconds * nanosPerSecond, zone).offsetNanoseconds / 1e9;
 }
 
 function floorDivide(value: bigint, divisor: bigint): bigint {

@@ -44,10 +44,23 @@ export function strikesIn(responses: readonly (Response | undefined)[]): number 
 
 /** Why an instance is not healthy; `undefined` where it is. */
 export async function problemOfInstance(cluster: ChaosCluster, instance: ServiceInstance): Promise<string | undefined> {
+  const status = await statusOf(cluster, instance);
+  if (status === undefined) return 'does not answer';
+  return status.healthy ? undefined : (status.checks.find((check) => !check.healthy)?.message ?? 'starting');
+}
+
+/** The first of the instances that says that it leads. */
+export async function leaderAmong(
+  cluster: ChaosCluster,
+  instances: readonly ServiceInstance[],
+): Promise<ServiceInstance | undefined> {
+  const statuses = await Promise.all(instances.map((one) => statusOf(cluster, one)));
+  return instances.find((_, index) => statuses[index]?.leader);
+}
+
+async function statusOf(cluster: ChaosCluster, instance: ServiceInstance) {
   const { data } = await cluster.ask('status', instance, new Uint8Array());
-  if (data === undefined) return 'does not answer';
-  const { healthy, checks } = statusv1.StatusResponse.decode(data);
-  return healthy ? undefined : (checks.find((check) => !check.healthy)?.message ?? 'starting');
+  return data && statusv1.StatusResponse.decode(data);
 }
 
 /** The instance that holds the Lease of a service, under upstream's name for it; empty where none does. */

@@ -1,7 +1,8 @@
 import { Fault as FaultOrder, type Response } from '@orrery/proto/chaos';
-import { formatDuration, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import { formatDuration, type Milliseconds } from '@orrery/runtime';
 import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
 import { endFaults, type Order, problemOfInstance, tryOrder } from '../cluster/instance-orders.ts';
+import { pollUntil } from '../cluster/poll-until.ts';
 import { ChaosError } from '../description/chaos-error.ts';
 import { faultText } from '../description/fault-words.ts';
 import type { StrikeCount } from '../description/result.ts';
@@ -121,20 +122,16 @@ async function lastingProblem(
   timeout: Milliseconds,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const { clock, timers } = cluster.host;
-  const deadline = clock.monotonic() + timeout;
-  for (;;) {
-    const problems = await Promise.all(
-      instances.map(async (one) => {
-        const problem = await problemOfInstance(cluster, one);
-        return problem === undefined ? [] : `${one.unit} is not healthy (${problem})`;
-      }),
-    );
-    const text = problems.flat().join(', ');
-    if (text === '') return undefined;
-    if (clock.monotonic() >= deadline || signal.aborted) return text;
-    await sleepOrStop(timers, pollInterval, signal);
-  }
+  const problemOf = async (one: ServiceInstance) => {
+    const problem = await problemOfInstance(cluster, one);
+    return problem === undefined ? [] : `${one.unit} is not healthy (${problem})`;
+  };
+  let text = '';
+  const areHealthy = await pollUntil(cluster, { timeout, interval: pollInterval, signal }, async () => {
+    text = (await Promise.all(instances.map(problemOf))).flat().join(', ');
+    return text === '';
+  });
+  return areHealthy ? undefined : text;
 }
 
 function refusal(reason: string): ChaosError {

@@ -9,8 +9,8 @@ export interface Answer extends ProbeAnswer {
 export interface Question {
   /** What is to hold, as a sentence. */
   readonly claim: string;
-  /** Throws where the API does not tell. */
-  ask(): Promise<Answer>;
+  /** Throws where the API does not tell. `signal` aborts at the attempt's timeout, and when the probe stops. */
+  ask(signal: AbortSignal): Promise<Answer>;
   /** To get no answer is a failure, not a gap in what is known. */
   readonly needsAnswer?: boolean;
 }

@@ -1,14 +1,14 @@
 import { type Milliseconds, sleepOrStop } from '@orrery/runtime';
 import { answerTimeout, type ChaosCluster } from '../cluster/chaos-cluster.ts';
-import { messageOf } from '../description/chaos-error.ts';
 import { millisecondsOf } from '../description/check-value.ts';
 import type { Probe } from '../description/probe.ts';
+import { type Attempt, ProbeLoop } from './probe-loop.ts';
 import { ProbeTrack } from './probe-track.ts';
-import type { Answer, Question } from './question.ts';
+import type { Answer } from './question.ts';
 import { type ProbePlace, questionOf } from './questions.ts';
 
 /** A question of several requests that has not ended by then counts as unanswered. */
-const questionTimeout: Milliseconds = answerTimeout + 1_000;
+const timeout: Milliseconds = answerTimeout + 1_000;
 
 /** The probes of one run, each asking at its own pace. */
 export class RunningProbes {
@@ -17,8 +17,7 @@ export class RunningProbes {
   onObjection: (() => void) | undefined;
   /** Why what a probe reads now may be out of date. */
   staleness: ((probe: Probe, answer: Answer) => string | undefined) | undefined;
-  private readonly stopping = new AbortController();
-  private loops: Promise<void>[] = [];
+  private readonly loops: ProbeLoop[] = [];
   private onAnswer: (() => void) | undefined;
 
   constructor(
@@ -28,16 +27,16 @@ export class RunningProbes {
 
   /** Throws `ChaosError`. */
   start(probes: readonly Probe[], place: Omit<ProbePlace, 'index'>): void {
+    const { cluster, interval } = this;
     for (const [index, probe] of probes.entries()) {
-      const question = questionOf(this.cluster, probe, { ...place, index });
+      const question = questionOf(cluster, probe, { ...place, index });
       const isStrict = ['url', 'command', 'prometheus', 'budget'].includes(probe.kind);
-      const track = new ProbeTrack(
-        question.claim,
-        millisecondsOf(probe.tolerate, isStrict ? 0 : Infinity),
-        this.interval,
-      );
+      const track = new ProbeTrack(question.claim, millisecondsOf(probe.tolerate, isStrict ? 0 : Infinity), interval);
+      const ended = (attempt: Required<Attempt>) => this.note(probe, track, attempt);
+      const loop = new ProbeLoop(cluster.host, question, { interval, timeout, ended });
       this.tracks.push(track);
-      this.loops.push(this.keepAsking(probe, question, track));
+      this.loops.push(loop);
+      loop.start();
     }
   }
 
@@ -56,33 +55,13 @@ export class RunningProbes {
   }
 
   async stop(): Promise<void> {
-    this.stopping.abort();
-    await Promise.all(this.loops.splice(0));
+    await Promise.all(this.loops.map((loop) => loop.stop()));
   }
 
-  private async keepAsking(probe: Probe, question: Question, track: ProbeTrack): Promise<void> {
-    const { clock, timers } = this.cluster.host;
-    const { signal } = this.stopping;
-    while (!signal.aborted) {
-      const askedAt = clock.now();
-      const answer = await this.answerTo(question);
-      if (signal.aborted) return;
-      const message = answer.state === 'ok' && this.staleness?.(probe, answer);
-      track.note(message ? { state: 'unknown', message } : answer, askedAt, clock.now());
-      if (track.hasObjection) this.onObjection?.();
-      this.onAnswer?.();
-      await sleepOrStop(timers, this.interval, signal);
-    }
-  }
-
-  private answerTo(question: Question): Promise<Answer> {
-    return new Promise((resolve) => {
-      const none = (message: string) => resolve({ state: question.needsAnswer ? 'failing' : 'unknown', message });
-      const timer = this.cluster.host.timers.after(questionTimeout, () => none('no answer in time'));
-      void question
-        .ask()
-        .then(resolve, (error: unknown) => none(messageOf(error)))
-        .finally(() => timer.cancel());
-    });
+  private note(probe: Probe, track: ProbeTrack, { askedAt, answer }: Required<Attempt>): void {
+    const message = answer.state === 'ok' && this.staleness?.(probe, answer);
+    track.note(message ? { state: 'unknown', message } : answer, askedAt, answer.at);
+    if (track.hasObjection) this.onObjection?.();
+    this.onAnswer?.();
   }
 }

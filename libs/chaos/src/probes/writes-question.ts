@@ -6,7 +6,7 @@ import { ok, type Question, violated } from './question.ts';
  * Counts up in a ConfigMap, and reads before each write: a count below the last acknowledged one is a lost write, or a stale read. Each write names the
  * version that it replaces, so one that is carried out long after its timeout cannot set the count back.
  */
-export function writesQuestion(api: ApiClient, namespace: string, name: string): Question {
+export function writesQuestion(api: ApiClient, namespace: string, name: string) {
   let acknowledged = 0;
   return {
     claim: 'the API takes writes, and loses none that it has acknowledged',
@@ -22,5 +22,5 @@ export function writesQuestion(api: ApiClient, namespace: string, name: string):
       acknowledged = Math.max(acknowledged, count + 1);
       return ok();
     },
-  };
+  } satisfies Question;
 }

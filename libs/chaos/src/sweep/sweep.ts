@@ -1,6 +1,6 @@
-import { statusv1 } from '@orrery/proto';
 import type { Chaos } from '../chaos.ts';
 import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
+import { leaderAmong } from '../cluster/instance-orders.ts';
 import { ChaosError } from '../description/chaos-error.ts';
 import { checkDurations } from '../description/check-value.ts';
 import type { NamedExperiment } from '../description/experiment.ts';
@@ -37,7 +37,7 @@ export async function* sweep(chaos: Chaos, options: SweepOptions): AsyncGenerato
     for (const fault of ['kill', 'freeze', 'partition'] as const) {
       // A single NATS server has no others to be cut off from.
       if (fault === 'partition' && instances.some(isLoneBroker)) continue;
-      const instance = await leaderOrFirst(cluster, instances);
+      const instance = ((await leaderAmong(cluster, instances)) ?? instances[0])?.unit ?? '';
       const result = await chaos.run(experimentOf(instance, fault, options), {
         signal,
         settleTime: replacementTime + 1_000,
@@ -65,14 +65,6 @@ export function sweptInstances(cluster: ChaosCluster, { services = [], warned }:
   for (const one of selected)
     if (!chosen.includes(one)) warned?.(`the sweep leaves out ${one.unit}, which ${obstacleTo('kill', one)}`);
   return chosen;
-}
-
-async function leaderOrFirst(cluster: ChaosCluster, instances: readonly ServiceInstance[]): Promise<string> {
-  for (const one of instances) {
-    const { data } = await cluster.ask('status', one, new Uint8Array());
-    if (data && statusv1.StatusResponse.decode(data).leader) return one.unit;
-  }
-  return instances[0]?.unit ?? '';
 }
 
 function experimentOf(instance: string, kind: SweepRow['fault'], { duration, strict }: SweepOptions): NamedExperiment {

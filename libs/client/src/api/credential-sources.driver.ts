@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { basename, resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import { type Milliseconds, spawnCommand } from '@orrery/runtime';
+import { type Milliseconds, spawnCommand, tryParseJson } from '@orrery/runtime';
 import {
   type ClusterAccess,
   type CredentialPlugin,
@@ -144,11 +144,7 @@ function credentialsIn(output: string, plugin: CredentialPlugin): Expiring {
 
 /** Empty for what is not JSON, whose parse error would quote a token. */
 function statusIn(output: string): ExecCredentialStatus {
-  try {
-    return JSON.parse(output)?.status ?? {};
-  } catch {
-    return {};
-  }
+  return Object(tryParseJson(output)).status ?? {};
 }
 
 function failure({ command }: CredentialPlugin, problem: string): KubeconfigError {

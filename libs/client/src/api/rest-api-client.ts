@@ -289,9 +289,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   private transportFor(type: GroupVersionResource | undefined): ApiTransport {
     if (type === undefined || !isPortable(type)) return this.transport;
-    const transport = this.portableTransports.get(type) ?? servedVersionTransport(this.transport, type);
-    this.portableTransports.set(type, transport);
-    return transport;
+    return this.portableTransports.getOrInsertComputed(type, () => servedVersionTransport(this.transport, type));
   }
 
   private *send(transport: ApiTransport, request: ApiTransportRequest): Task<ApiTransportResponse> {

@@ -6,6 +6,7 @@ import {
   errorMessage,
   formatMicroTime,
   type Host,
+  ignoreAbort,
   type Logger,
   type Milliseconds,
   recoveryTimers,
@@ -311,8 +312,4 @@ export class LeaderElection implements LeaseGuard {
       .sleep(delay * jitter, this.stopping.signal)
       .catch(ignoreAbort);
   }
-}
-
-function ignoreAbort(error: unknown): void {
-  if (!(error instanceof AbortedError)) throw error;
 }

@@ -6,6 +6,7 @@ import {
   errorMessage,
   forEachOf,
   type Host,
+  ignoreAbort,
   type Logger,
   type Milliseconds,
   recoveryTimers,
@@ -279,8 +280,4 @@ function withResolvers(): { promise: Promise<void>; resolve: () => void; reject:
   const resolvers = Promise.withResolvers<void>();
   resolvers.promise.catch(ignoreAbort);
   return resolvers;
-}
-
-function ignoreAbort(error: unknown): void {
-  if (!(error instanceof AbortedError)) throw error;
 }

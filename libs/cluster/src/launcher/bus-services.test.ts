@@ -9,12 +9,12 @@ import {
   type LogEntry,
   memberSubject,
   NatsBus,
-  NatsServer,
   requestCatchUp,
   Subjects,
   serveCatchUp,
   serviceUsers,
 } from '@orrery/bus';
+import { NatsServer } from '@orrery/nats-server';
 import { MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import { busServices } from './bus-services.ts';
 

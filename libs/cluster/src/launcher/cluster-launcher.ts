@@ -1,55 +1,38 @@
 import { isDeepStrictEqual } from 'node:util';
-import {
-  type BrokerCertificates,
-  type Bus,
-  busUserName,
-  type DeclaredStream,
-  MemoryBroker,
-  mirrorRegistryLog,
-  NatsBus,
-  NearFirstBus,
-  ProcessBroker,
-  REGISTRY_LOG_AGE_MAX_MS,
-  RemoteError,
-  Subjects,
-  servedSubjects,
-  serviceUsers,
-} from '@orrery/bus';
+import { type Bus, type DeclaredStream, RemoteError, Subjects, servedSubjects } from '@orrery/bus';
 import { type CriEndpoint, UnixSocketCriEndpoint } from '@orrery/cri';
 import { OperationJournal } from '@orrery/history';
+import type { BrokerCertificates, BrokerFaults, HostPlacement, NatsBroker, PeerCare } from '@orrery/nats-server';
 import { controlv1 } from '@orrery/proto';
 import {
   type AdjustableTime,
   errorMessage,
   FileDisk,
-  type Host,
   type Logger,
   type Milliseconds,
-  type Processes,
   systemHost,
 } from '@orrery/runtime';
-import { ORRERY_VERSION, type ServiceFile, Startup } from '@orrery/service';
-import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
+import {
+  ORRERY_VERSION,
+  ProbePace,
+  RevisionHistory,
+  type ServiceFile,
+  Startup,
+  type Unit,
+  type UnitStatus,
+} from '@orrery/service';
 import { clusterName } from '../cluster-plan/cluster-name.ts';
 import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
 import { machineOf } from '../cluster-plan/ha-placement.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
-import { services } from '../services.ts';
-import type { BrokerFaults } from './broker-faults.ts';
-import { BrokerUnit } from './broker-unit.ts';
-import { busServices, declaredStreams, rightsInMemory } from './bus-services.ts';
+import { declaredStreams } from './bus-services.ts';
 import { BusTap, busObserver } from './bus-tap.ts';
 import { ChildProcesses } from './child-processes.ts';
-import type { ExternalBroker } from './external-broker.ts';
-import { type HostPlacement, streamKeeper } from './host-broker/host-placement.ts';
-import type { PeerCare } from './host-broker/peer-care.ts';
+import { type BusChoice, ClusterBus } from './cluster-bus.ts';
 import { InProcessUnit } from './in-process-unit.ts';
 import { MachineUnit } from './machine-unit.ts';
-import { NatsBroker } from './nats-broker.ts';
 import type { Predecessor } from './predecessor.ts';
-import { ProbePace } from './probe-pace.ts';
 import { EndedWhileStartingError, type ServiceCommand } from './process-unit.ts';
-import { RevisionHistory } from './revision-history.ts';
 import { hostInTime, InProcessLinks, launchInProcess } from './service-catalog.ts';
 import { ServiceProcesses } from './service-processes.driver.ts';
 import { askStatus } from './service-status.ts';
@@ -57,42 +40,26 @@ import type { sharedProcessName } from './shared-process-messages.ts';
 import { startGroups } from './start-stage.ts';
 import { startWithRetries } from './start-with-retries.ts';
 import { SuccessorUnit } from './successor-unit.ts';
-import type { Unit, UnitStatus } from './unit.ts';
 import { RefusedOrderError, StillStartingError, UnknownUnitError } from './unit-errors.ts';
 import { withLag, withLeaderCheck } from './unit-progress.ts';
 import { Watchdog } from './watchdog/watchdog.ts';
 
 /** A member lays the whole file out before it sends the first part. */
 const BACKUP_CHUNK_TIMEOUT_MS = 60_000;
-/** Between samples of storage's revision, by which lag is judged, where no supervisor of NATS takes them. */
-const REVISION_INTERVAL_MS = 5_000;
 
-export interface LauncherParts {
-  readonly plans: readonly ServicePlan[];
-  readonly layout: ClusterLayout;
-  readonly bus: 'nats' | 'memory';
-  /** Of the NATS server and its clients. Left out: they speak without TLS. */
-  readonly brokerCertificates?: BrokerCertificates | undefined;
-  /** In the place of NATS servers of our own. It is closed with the cluster. */
-  readonly externalBroker?: ExternalBroker | undefined;
+export interface LauncherParts extends BusChoice {
   /** It runs only the services of a node, whose control plane is on other hosts. */
   readonly isWorker?: boolean;
-  /** Every service a process of its own. */
-  readonly processes: boolean;
   /** With `processes`: the services of all simulated nodes share one further process. */
   readonly nodeProcesses?: 'shared' | undefined;
   /** With `processes`: one that is silent for so long is restarted. Left out: none is. */
   readonly unresponsiveMax?: Milliseconds | undefined;
-  readonly host: Host;
-  readonly childProcesses: Processes;
   readonly records: ProcessRecords;
   readonly processId: number;
   /** Runs a service as its own process, or the process that simulated nodes share. The configuration file, or the data directory, is appended. */
   readonly serviceCommand: (plan: ServicePlan | typeof sharedProcessName) => ServiceCommand;
   /** With `--topology ha`: a port for the routes of each NATS server, and what stands before the API servers. */
   readonly ha?: { readonly routePorts: readonly number[]; readonly loadBalancer: Unit } | undefined;
-  /** On a server of a cluster that has had several. */
-  readonly placement?: HostPlacement | undefined;
   /** The clock of the services in this process. Default: the host's. */
   readonly time?: AdjustableTime | undefined;
   /** Runs when the API servers do, before the other services start. */
@@ -113,22 +80,17 @@ export class ClusterLauncher {
     subjects: this.subjects,
     logger: this.logger,
     host: () => this.parts.host,
-    connect: () => this.connect('orrery'),
+    connect: () => this.broker.connect('orrery'),
   }));
   private readonly startup = new Startup();
   private readonly stopping = new AbortController();
   private readonly children: ChildProcesses;
-  private readonly units: Unit[] = [];
+  private readonly broker: ClusterBus;
+  private readonly services: Unit[] = [];
   private readonly revisions: RevisionHistory;
   private readonly watchdog: Watchdog | undefined;
   private isStarted = false;
   private readonly logger: Logger;
-  private connect: (role: ServicePlan['role']) => Promise<Bus> = async () => {
-    throw new Error('the broker has not been started');
-  };
-  private broker: NatsBroker | undefined;
-  /** Until it has run: lets the services in this process see the writes of a storage leader on another host. */
-  private mirrorLog: (() => Promise<void>) | undefined;
   private readonly processes: ServiceProcesses;
   private ownBus: Bus | undefined;
   /** What each unit has been given, by its name. */
@@ -148,10 +110,18 @@ export class ClusterLauncher {
     this.pace = new ProbePace(parts.host.clock);
     this.children = new ChildProcesses(parts.records, parts.host);
     this.revisions = new RevisionHistory(parts.host.clock);
-    this.tap = new BusTap(this.subjects, parts.processes ? () => this.connect(busObserver.name) : undefined);
+    this.broker = new ClusterBus(parts, {
+      subjects: this.subjects,
+      startup: this.startup,
+      revisions: this.revisions,
+      pace: this.pace,
+      storageRevision: () => this.storageRevision(),
+      onProcess: (unit, processId) => this.children.note(unit, processId),
+    });
+    this.tap = new BusTap(this.subjects, parts.processes ? () => this.broker.connect(busObserver.name) : undefined);
     this.plans = new Map(parts.plans.map((plan) => [plan.unit, plan]));
     const { processes, unresponsiveMax: limit, host } = parts;
-    const isBrokerSilent = () => this.isBrokerSilent();
+    const isBrokerSilent = async () => (await this.broker.nats?.isSilent()) ?? false;
     this.watchdog = processes && limit ? new Watchdog({ limit, host, isBrokerSilent }) : undefined;
     const { children, subjects, watchdog } = this;
     this.processes = new ServiceProcesses({ ...parts, children, subjects, watchdog, bus: () => this.bus });
@@ -174,11 +144,10 @@ export class ClusterLauncher {
     await startup.run({ stop: () => this.children.stop() });
     for (const { unit } of this.parts.plans) this.children.adopt(unit, predecessor?.processOf(unit));
     await startup.run({ stop: () => predecessor?.endAll() });
-    if (ha) this.units.push(ha.loadBalancer);
     if (ha) await startup.run(ha.loadBalancer);
-    await this.startBroker();
+    await this.broker.start();
     this.ownBus = await startup.open(
-      async () => this.tap.tapped(await this.connect('orrery'), 'orrery'),
+      async () => this.tap.tapped(await this.broker.connect('orrery'), 'orrery'),
       (bus) => bus.close(),
     );
     await startup.run(this.links.routing);
@@ -188,7 +157,7 @@ export class ClusterLauncher {
       await this.processes.prepareShared(this.parts.plans);
     const services: Unit[] = [];
     for (const plan of this.parts.plans) services.push(await this.unitOf(plan, this.links));
-    this.units.push(...services);
+    this.services.push(...services);
     if (this.parts.processes && !predecessor) this.processes.preload(this.parts.plans);
     let late: Unit[] = [];
     for (const group of predecessor ? this.upgradeGroups(services) : startGroups(services)) {
@@ -201,7 +170,7 @@ export class ClusterLauncher {
     await this.startTogether(late);
     if (predecessor === undefined) return;
     await predecessor.endAll();
-    await this.broker?.forgetPredecessor();
+    await this.broker.nats?.forgetPredecessor();
   }
 
   /** One by one, except for the instances of a shared process, which is replaced as a whole. */
@@ -223,7 +192,7 @@ export class ClusterLauncher {
   async stop(): Promise<void> {
     this.stopping.abort();
     this.watchdog?.stop();
-    await this.broker?.endFaults();
+    await this.broker.nats?.endFaults();
     // First, so that local binaries still reach the API while they terminate.
     await this.localPods.stop();
     await this.startup.stop();
@@ -284,7 +253,7 @@ export class ClusterLauncher {
    */
   async renewCertificates(plans: readonly ServicePlan[], broker?: BrokerCertificates): Promise<void> {
     const failures: unknown[] = [];
-    if (broker) await this.broker?.renewCertificates(broker).catch((error: unknown) => failures.push(error));
+    if (broker) await this.broker.nats?.renewCertificates(broker).catch((error: unknown) => failures.push(error));
     for (const plan of plans) {
       if (isDeepStrictEqual(plan.settings, this.plans.get(plan.unit)?.settings)) continue;
       await this.renewCertificatesOf(plan).catch((error: unknown) => failures.push(error));
@@ -302,25 +271,23 @@ export class ClusterLauncher {
   }
 
   /** Adapts the bus to the cluster's servers. Repeat it after an error. */
-  async place(placement: HostPlacement): Promise<void> {
-    const { broker, units } = this;
-    await this.mirrorLog?.();
-    await broker?.place(placement).finally(() => units.splice(0, 1, ...broker.units));
+  place(placement: HostPlacement): Promise<void> {
+    return this.broker.place(placement);
   }
 
   /** The users' events on NATS servers of our own. */
   get storedEvents(): NatsBroker['events'] | undefined {
-    return this.broker?.events;
+    return this.broker.nats?.events;
   }
 
   /** While other hosts have NATS servers. */
   get natsPeers(): PeerCare | undefined {
-    return this.broker?.peers;
+    return this.broker.nats?.peers;
   }
 
   /** Does some work on a connection that may call storage. */
   async withStorageBus<T>(work: (bus: Bus) => Promise<T>): Promise<T> {
-    const bus = await this.connect('apiserver');
+    const bus = await this.broker.connect('apiserver');
     return work(bus).finally(() => bus.close());
   }
 
@@ -331,7 +298,7 @@ export class ClusterLauncher {
       if (plan && !isDeepStrictEqual(plan.settings, settings)) await this.restart([plan]);
       if (plan) continue;
       await this.unit(name).stop();
-      this.units.splice(this.units.indexOf(this.unit(name)), 1);
+      this.services.splice(this.services.indexOf(this.unit(name)), 1);
       this.plans.delete(name);
     }
   }
@@ -350,12 +317,13 @@ export class ClusterLauncher {
 
   /** Of the NATS servers, by their names. */
   get brokerFaults(): ReadonlyMap<string, BrokerFaults> {
-    return this.broker?.faults ?? new Map();
+    return this.broker.nats?.faults ?? new Map();
   }
 
   /** In the order of `status`. */
   get allUnits(): readonly Unit[] {
-    return this.units;
+    const { ha } = this.parts;
+    return [...(ha ? [ha.loadBalancer] : []), ...this.broker.units, ...this.services];
   }
 
   /** Of the units that are services. */
@@ -364,7 +332,7 @@ export class ClusterLauncher {
   }
 
   async status(): Promise<UnitStatus[]> {
-    const units = await Promise.all(this.units.map((unit) => unit.status()));
+    const units = await Promise.all(this.allUnits.map((unit) => unit.status()));
     const lagged = withLag(units, this.revisions);
     // A worker's NATS has no registry log to lead.
     const hasLeaders = !this.natsPeers && !this.parts.isWorker;
@@ -378,11 +346,11 @@ export class ClusterLauncher {
   unit(name: string): Unit {
     // A part whose start is interrupted has failed to start, and with it the cluster.
     if (!this.isStarted) throw new StillStartingError(name);
-    const unit = this.units.find((candidate) => candidate.instance === name);
+    const unit = this.allUnits.find((candidate) => candidate.instance === name);
     if (!unit)
       throw new UnknownUnitError(
         name,
-        this.units.map((candidate) => candidate.instance),
+        this.allUnits.map((candidate) => candidate.instance),
       );
     return unit;
   }
@@ -390,7 +358,7 @@ export class ClusterLauncher {
   /** A unit, or with `--topology ha` a machine with all that it carries: `machine-2`. Throws as `unit` does. */
   unitOrMachine(name: string): Pick<Unit, 'start' | 'stop' | 'kill'> {
     this.pace.alert();
-    const carried = this.units.filter(
+    const carried = this.allUnits.filter(
       (unit) => this.parts.ha && machineOf(unit) === Number(/^machine-(\d)$/.exec(name)?.[1]),
     );
     return carried.length > 0 && this.isStarted ? new MachineUnit(carried) : this.unit(name);
@@ -400,104 +368,10 @@ export class ClusterLauncher {
     return declaredStreams(this.parts.plans);
   }
 
-  private async startBroker(): Promise<void> {
-    const { bus, externalBroker } = this.parts;
-    if (bus === 'memory') return this.startMemoryBroker();
-    await this.connectThrough(await (externalBroker ? this.useExternal(externalBroker) : this.startNats()));
-  }
-
-  private async useExternal(broker: ExternalBroker): Promise<ExternalBroker> {
-    this.units.push(broker);
-    await this.startup.run({ stop: () => broker.close() });
-    const record = async () => this.revisions.record((await this.storageRevision().catch(() => 0)) ?? 0);
-    await this.startup.open(
-      async () => this.parts.host.timers.every(REVISION_INTERVAL_MS, () => void record()),
-      (timer) => timer.cancel(),
-    );
-    return broker;
-  }
-
-  private async startMemoryBroker(): Promise<void> {
-    const { timers, logger } = this.parts.host;
-    const broker = new MemoryBroker({ timers, logger });
-    this.connect = async (role) =>
-      broker.connect({ user: busUserName(role), rights: rightsInMemory(this.parts.plans, this.subjects, role) });
-    await this.expireLogsOf(broker);
-  }
-
-  private async expireLogsOf(broker: MemoryBroker): Promise<void> {
-    await this.startup.open(
-      async () => this.parts.host.timers.every(REGISTRY_LOG_AGE_MAX_MS, () => broker.expireLogs()),
-      (timer) => timer.cancel(),
-    );
-  }
-
-  private async startNats(): Promise<NatsBroker> {
-    const { layout, host, childProcesses, plans, brokerCertificates: certificates, ha, predecessor } = this.parts;
-    const ofNodes = plans.filter((plan) => (plan.definition ?? services[plan.service]).perNode);
-    const nodes = [...new Set(ofNodes.map((plan) => plan.instance))];
-    const users = (password: (user: string) => string) =>
-      serviceUsers({
-        cluster: clusterName,
-        nodes,
-        password,
-        registryWriter: plans.some(({ service }) => service === 'storage') ? 'storage' : 'apiserver',
-        services: [...busServices(plans), busObserver, streamKeeper],
-      });
-    const servers = { folder: layout.broker, routePorts: ha?.routePorts, certificates, users, predecessor };
-    const broker = new NatsBroker({
-      ...servers,
-      placement: this.parts.placement,
-      declared: this.streams.map(({ name }) => ({ cluster: clusterName, name })),
-      host,
-      childProcesses,
-      revisions: this.revisions,
-      pace: this.pace,
-      storageRevision: () => this.storageRevision(),
-      onProcess: (unit, processId) => this.children.note(unit, processId),
-    });
-    this.broker = broker;
-    this.units.push(...broker.units);
-    await this.startup.run(broker);
-    return broker;
-  }
-
-  private async connectThrough(broker: NatsBroker | ExternalBroker): Promise<void> {
-    const { plans, host } = this.parts;
-    const { timers, clock, ids, random, logger } = host;
-    const connect = (role: ServicePlan['role']): Promise<Bus> =>
-      NatsBus.connect({ ...broker.credentials(role), timers, clock, ids, random, logger });
-    if (this.parts.processes) {
-      this.connect = connect;
-      return;
-    }
-    const near = new ProcessBroker({ timers, logger });
-    this.connect = async (role) =>
-      new NearFirstBus(near, await connect(role), busUserName(role), rightsInMemory(plans, this.subjects, role));
-    await this.expireLogsOf(near);
-    const ended = new AbortController();
-    let far: Bus | undefined;
-    await this.startup.run({ stop: () => far?.close() });
-    await this.startup.run({ stop: () => ended.abort() });
-    this.mirrorLog = async () => {
-      far = await connect('orrery');
-      await mirrorRegistryLog(near, far, this.subjects, host, ended.signal);
-      this.mirrorLog = undefined;
-    };
-    if (this.parts.placement) await this.mirrorLog();
-  }
-
   private async storageRevision(): Promise<number | undefined> {
-    const members = this.units.filter(({ service }) => service === 'storage');
+    const members = this.services.filter(({ service }) => service === 'storage');
     const statuses = await Promise.all(members.map((member) => member.status()));
     return statuses.find(({ leader, healthy }) => leader || (healthy && this.natsPeers))?.revision;
-  }
-
-  /** The instances that are connected to such a server cannot respond. */
-  private async isBrokerSilent(): Promise<boolean> {
-    const brokers = this.units.filter((unit) => unit instanceof BrokerUnit);
-    const observations = await Promise.all(brokers.map((broker) => broker.observe()));
-    return observations.some((observed) => observed !== undefined && observed.report === undefined);
   }
 
   private async unitOf(plan: ServicePlan, links: InProcessLinks): Promise<Unit> {
@@ -529,7 +403,7 @@ export class ClusterLauncher {
       instance: plan.unit,
       processId,
       host: real,
-      connect: async () => this.tap.tapped(await this.connect(plan.role), plan.unit),
+      connect: async () => this.tap.tapped(await this.broker.connect(plan.role), plan.unit),
       launch: (bus, signal) => {
         const context = { host: own, bus, subjects: this.subjects, instance: plan.instance };
         const current = this.plans.get(plan.unit) ?? plan;
@@ -551,7 +425,7 @@ export class ClusterLauncher {
     const file: ServiceFile<unknown> = {
       cluster: clusterName,
       instance: plan.instance,
-      bus: (this.parts.externalBroker ?? this.broker)?.credentials(plan.role, this.parts.ha && machineOf(plan)),
+      bus: this.broker.credentials(plan.role, this.parts.ha && machineOf(plan)),
       folder: layout.service(plan.unit),
       settings: plan.settings,
     };

@@ -1,10 +1,11 @@
-import { hasRoutes, RemoteError } from '@orrery/bus';
+import { RemoteError } from '@orrery/bus';
 import { type Examination, hasOwnTrouble } from '@orrery/diagnosis/basics';
+import { hasRoutes } from '@orrery/nats-server';
 import type { statusv1 } from '@orrery/proto';
 import type { Host, Milliseconds } from '@orrery/runtime';
+import type { Unit, UnitStatus } from '@orrery/service';
 import type { ClusterLauncher } from './cluster-launcher.ts';
 import { askOnce, healthOf } from './service-status.ts';
-import type { Unit, UnitStatus } from './unit.ts';
 
 /** Several, so that lost messages show. */
 const probesPerRound = 4;

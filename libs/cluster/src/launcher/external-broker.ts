@@ -1,8 +1,7 @@
 import { type BusRole, busUserName, type NatsAccount } from '@orrery/bus';
-import type { ServiceFile } from '@orrery/service';
+import type { ServiceFile, Unit, UnitStatus } from '@orrery/service';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import type { NatsAccess } from '../external-nats/nats-url.ts';
-import type { Unit, UnitStatus } from './unit.ts';
 
 /** The NATS of `--nats-url`. It is reported, but never started, stopped or repaired. */
 export class ExternalBroker implements Unit {

@@ -1,9 +1,8 @@
 import type { Bus } from '@orrery/bus';
 import type { Host } from '@orrery/runtime';
-import type { RunningService } from '@orrery/service';
+import { RestartSchedule, type RunningService, type Unit, type UnitHealth, type UnitStatus } from '@orrery/service';
 import { CrashScope } from './crash-scope.ts';
-import { RestartSchedule } from './restart-schedule.ts';
-import { CannotKillError, type Unit, type UnitHealth, type UnitStatus } from './unit.ts';
+import { CannotKillError } from './unit-errors.ts';
 
 /** What an in-process unit needs at each start. */
 export interface InProcessParts {

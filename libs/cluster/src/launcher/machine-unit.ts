@@ -1,4 +1,4 @@
-import type { Unit } from './unit.ts';
+import type { Unit } from '@orrery/service';
 
 /** All that one machine of `--topology ha` carries. */
 export class MachineUnit implements Pick<Unit, 'start' | 'stop' | 'kill'> {

@@ -1,11 +1,7 @@
-import type { BusUser } from '@orrery/bus';
+import type { FormerBroker } from '@orrery/nats-server';
 
 /** The cluster of an earlier launcher, whose processes run on until an upgrade has replaced each of them. */
-export interface Predecessor {
-  /** Where its services reach the NATS servers by TLS; empty where none does. */
-  readonly brokerPorts: readonly number[];
-  /** The passwords and rights of its services on the bus. */
-  readonly users: readonly BusUser[];
+export interface Predecessor extends FormerBroker {
   /** The process of a unit; `undefined` where it has none any more. */
   processOf(unit: string): number | undefined;
   /** Ends the process of a unit in good order. */

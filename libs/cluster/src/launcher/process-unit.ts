@@ -7,8 +7,7 @@ import {
   type Random,
   type Timers,
 } from '@orrery/runtime';
-import { RestartSchedule } from './restart-schedule.ts';
-import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
+import { RestartSchedule, type Unit, type UnitHealth, type UnitStatus } from '@orrery/service';
 
 /** How a process of the cluster is started. */
 export interface ServiceCommand {

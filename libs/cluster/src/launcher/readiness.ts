@@ -1,8 +1,8 @@
 import { Node, type NodeCondition } from '@orrery/api/objects';
 import { clusterSource, createInformers } from '@orrery/client';
 import { type Host, type Milliseconds, parseTime } from '@orrery/runtime';
+import type { UnitStatus } from '@orrery/service';
 import type { ClusterLauncher } from './cluster-launcher.ts';
-import type { UnitStatus } from './unit.ts';
 
 /** Between two looks at services that are not healthy yet. */
 const lookInterval: Milliseconds = 50;

@@ -27,7 +27,14 @@ import {
   realTimerHost,
   VirtualTime,
 } from '@orrery/runtime';
-import { configured, type RunningService, type ServiceContext, type Startup, startService } from '@orrery/service';
+import {
+  configured,
+  loadCodeOf,
+  type RunningService,
+  type ServiceContext,
+  type Startup,
+  startService,
+} from '@orrery/service';
 import type { AnyBuiltInService } from '../cluster-plan/built-in-services.ts';
 import { type AnyService, clusterDomainOf, type ServicePlan } from '../cluster-plan/service-plan.ts';
 import { services } from '../services.ts';
@@ -151,6 +158,11 @@ export async function launchInProcess(
   const service: AnyService = plan.definition ?? services[plan.service];
   const config = await configOf(plan, service, context.host, links);
   return startService(service, config, context, { ...facts, inFleet: isOfSimulatedNode(plan) }, signal);
+}
+
+/** Loads what `launchInProcess` would load on first use. */
+export function loadCodeOfPlan(plan: ServicePlan): Promise<void> {
+  return loadCodeOf((plan.definition ?? services[plan.service]).module, isOfSimulatedNode(plan));
 }
 
 /** Whether it is one of Orrery's own services on a simulated node. */

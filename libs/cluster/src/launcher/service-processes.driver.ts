@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Bus, Subjects } from '@orrery/bus';
 import { FileDisk, type Host, type Processes } from '@orrery/runtime';
+import type { Unit } from '@orrery/service';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
 import type { ChildProcesses } from './child-processes.ts';
@@ -12,7 +13,6 @@ import { type SharedProcessFile, sharedProcessName } from './shared-process-mess
 import { sharingPlans } from './sharing-plans.ts';
 import { spawnAwaitingStart } from './spawn-with-channel.driver.ts';
 import { startStage } from './start-stage.ts';
-import type { Unit } from './unit.ts';
 import { ProcessHolds } from './watchdog/process-holds.driver.ts';
 import type { Watchdog } from './watchdog/watchdog.ts';
 import { watchedService } from './watchdog/watched-service.ts';

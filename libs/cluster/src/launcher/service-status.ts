@@ -1,7 +1,7 @@
 import { type Bus, NoResponderError, RequestTimeoutError } from '@orrery/bus';
 import { statusv1 } from '@orrery/proto';
 import { AbortedError, type Milliseconds, type Timers } from '@orrery/runtime';
-import type { UnitHealth } from './unit.ts';
+import type { UnitHealth } from '@orrery/service';
 
 const answerTimeout: Milliseconds = 1_000;
 /** Between two questions to a service that does not answer yet. */
@@ -10,14 +10,17 @@ const retryDelay: Milliseconds = 50;
 /** What a service says of its health; one that does not answer, or has not started yet, is not healthy. */
 export async function askStatus(bus: Bus, subject: string): Promise<UnitHealth> {
   const status = await askOnce(bus, subject);
-  return status ? healthOf(status) : { healthy: false, message: 'does not answer', version: '' };
+  return status
+    ? healthOf(status)
+    : { healthy: false, message: 'does not answer', reason: 'Unresponsive', version: '' };
 }
 
 export function healthOf(status: statusv1.StatusResponse): UnitHealth {
-  const problem = status.checks.find((check) => !check.healthy)?.message;
-  const message = problem ?? (status.starting ? 'starting' : '');
+  const failed = status.checks.find((check) => !check.healthy);
+  const message = failed?.message ?? (status.starting ? 'starting' : '');
+  const reason = failed?.reason === statusv1.CheckReason.CHECK_REASON_DISK_FULL ? 'DiskFull' : undefined;
   const { healthy, version, leader, revision = status.consumedRevision } = status;
-  return { healthy, message, version, leader, revision };
+  return { healthy, message, reason, version, leader, revision };
 }
 
 /** Resolves when the process `processId` answers there that it has started; rejects with `AbortedError` when `gone` aborts first. */

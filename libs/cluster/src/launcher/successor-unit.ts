@@ -1,6 +1,6 @@
 import { AbortedError, errorMessage, type Milliseconds, type Timers } from '@orrery/runtime';
+import type { Unit, UnitHealth, UnitStatus } from '@orrery/service';
 import type { Predecessor } from './predecessor.ts';
-import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 
 const lookInterval: Milliseconds = 50;
 const retryDelay: Milliseconds = 2_000;

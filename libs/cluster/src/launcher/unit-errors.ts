@@ -31,3 +31,14 @@ export class RefusedOrderError extends Error {
     super(`${unit}: ${reason}`, options);
   }
 }
+
+/** The unit has no process of its own that could be killed. */
+export class CannotKillError extends Error {
+  override readonly name = 'CannotKillError';
+  constructor(
+    readonly instance: string,
+    remedy = 'start the cluster with --processes to kill single services',
+  ) {
+    super(`${instance} runs inside the launcher's process; ${remedy}`);
+  }
+}

@@ -1,6 +1,5 @@
 import type { Milliseconds } from '@orrery/runtime';
-import type { RevisionHistory } from './revision-history.ts';
-import type { UnitStatus } from './unit.ts';
+import type { RevisionHistory, UnitStatus } from '@orrery/service';
 
 /** A consumer with a filter may need two idle heartbeats to learn that it has missed nothing. */
 const laggingAfter: Milliseconds = 20_000;
@@ -25,7 +24,7 @@ export function withLeaderCheck<Unit extends Elected>(units: readonly Unit[]): U
     units.every((unit) => unit.service !== service || unit.state !== 'running' || unit.leader === false);
   return units.map((unit) =>
     unit.healthy && unit.leader === false && standsBy(unit.service)
-      ? { ...unit, healthy: false, message: 'no instance leads' }
+      ? { ...unit, healthy: false, message: 'no instance leads', reason: 'Leaderless' }
       : unit,
   );
 }

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { processStat } from '@orrery/runtime';
 
 export interface ProcessFacts {
   readonly parent: number;
@@ -50,13 +51,11 @@ function fromSignal(processId: number): ProcessFacts {
 }
 
 function fromProc(processId: number): ProcessFacts | undefined {
-  const stat = readFileSync(`/proc/${processId}/stat`, 'utf8');
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const command = readFileSync(`/proc/${processId}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
+  const stat = processStat(processId);
   // The first thread is a zombie before the others have ended, and with them the process's hold on its ports.
-  return fields[0] === 'Z' && fields[17] === '1'
-    ? undefined
-    : { parent: Number(fields[1]), startedAt: fields[19] ?? '', command };
+  if (!stat || (stat.state === 'Z' && stat.threads === 1)) return undefined;
+  const command = readFileSync(`/proc/${processId}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
+  return { parent: stat.parent, startedAt: String(stat.startTicks), command };
 }
 
 function fromPs(processId: number): ProcessFacts | undefined {

@@ -1,4 +1,11 @@
-import { type Job, type Pod, type SimulatedPodMatch, SimulatedPodRule } from '@orrery/api/objects';
+import {
+  isPodTerminal,
+  isSidecar,
+  type Job,
+  type Pod,
+  type SimulatedPodMatch,
+  SimulatedPodRule,
+} from '@orrery/api/objects';
 import {
   appliedRules,
   importedPendingAnnotation,
@@ -7,7 +14,7 @@ import {
 } from '@orrery/api/simulation';
 import { type Failure, failureOf, type ReportedContainer } from './container-failure.ts';
 import { type Notes, objectsOf } from './imported-object.ts';
-import { controllerReference, isFinished, type Original } from './original.ts';
+import { controllerReference, type Original } from './original.ts';
 import type { Placeholder } from './placeholders.ts';
 
 interface Judged extends ReportedContainer {
@@ -39,7 +46,7 @@ export function failureRules(original: Original, notes: Notes): Placeholder[] {
     const owner = first && kind && group.every(({ failure }) => kindOf(failure) === kind) && ownerOf(first.pod, jobs);
     if (first && owner) return ruleFor(first, { owner }, group);
     return group.flatMap((one) =>
-      one.failure && !isFinished(one.pod) ? ruleFor(one, { name: one.pod.metadata.name }, [one]) : [],
+      one.failure && !isPodTerminal(one.pod) ? ruleFor(one, { name: one.pod.metadata.name }, [one]) : [],
     );
   });
 }
@@ -68,7 +75,7 @@ function ruleFor(
     spec: { match, ...failure },
   };
   const owners = [{ kind: '', name: '', ...selection.owner }];
-  for (const { pod } of selected.filter((one) => !isFinished(one.pod))) {
+  for (const { pod } of selected.filter((one) => !isPodTerminal(one.pod))) {
     const { names = [], containers } = JSON.parse(pod.metadata.annotations?.[rulesAnnotation] ?? '{}');
     const added = appliedRules([rule as SimulatedPodRule], pod, owners);
     const applied = { names: [...names, rule.metadata.name], containers: { ...containers, ...added?.containers } };
@@ -82,7 +89,7 @@ function isJudged(pod: Pod): boolean {
   const { deletionTimestamp, annotations = {} } = pod.metadata;
   if (deletionTimestamp || 'kubernetes.io/config.mirror' in annotations) return false;
   if (Object.keys(simulationAnnotations(annotations)).length > 0) return false;
-  return !isFinished(pod) || (controllerReference(pod)?.kind === 'Job' && !pod.status.reason);
+  return !isPodTerminal(pod) || (controllerReference(pod)?.kind === 'Job' && !pod.status.reason);
 }
 
 function containersOf(pod: Pod): ReportedContainer[] {
@@ -91,8 +98,8 @@ function containersOf(pod: Pod): ReportedContainer[] {
   return [...initContainerStatuses, ...containerStatuses].flatMap((status) => {
     const spec = [...initContainers, ...containers].find(({ name }) => name === status.name);
     // A sidecar of a finished pod was stopped, whatever its exit code.
-    if (!spec || (isFinished(pod) && spec.restartPolicy === 'Always')) return [];
-    return { pod, spec, status, isInit: initContainers.includes(spec) && spec.restartPolicy !== 'Always' };
+    if (!spec || (isPodTerminal(pod) && isSidecar(spec))) return [];
+    return { pod, spec, status, isInit: initContainers.includes(spec) && !isSidecar(spec) };
   });
 }
 

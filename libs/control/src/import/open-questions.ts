@@ -1,8 +1,8 @@
-import type { Namespace, Pod } from '@orrery/api/objects';
+import { isPodTerminal, type Namespace, type Pod } from '@orrery/api/objects';
 import { isImportPlaceholder } from '@orrery/api/simulation';
 import { objectsOf, objectText } from './imported-object.ts';
 import { rejectedCreations } from './known-missing.ts';
-import { isFinished, type Original } from './original.ts';
+import type { Original } from './original.ts';
 
 const namesShownMax = 3;
 
@@ -60,7 +60,7 @@ export function openQuestions(original: Original): string[] {
 }
 
 function isFailing(pod: Pod): boolean {
-  return !isFinished(pod) && (pod.status.containerStatuses ?? []).some(({ ready }) => !ready);
+  return !isPodTerminal(pod) && (pod.status.containerStatuses ?? []).some(({ ready }) => !ready);
 }
 
 function someOf(names: readonly string[]): string {

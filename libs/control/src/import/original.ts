@@ -56,10 +56,6 @@ export function eventTime({ series, lastTimestamp, metadata }: Event): Milliseco
   return parseTime(series?.lastObservedTime ?? lastTimestamp ?? metadata.creationTimestamp ?? '') ?? 0;
 }
 
-export function isFinished({ status }: Pod): boolean {
-  return status.phase === 'Succeeded' || status.phase === 'Failed';
-}
-
 export function controllerReference({ metadata }: ApiObject): OwnerReference | undefined {
   return metadata.ownerReferences?.find(({ controller }) => controller);
 }

@@ -1,5 +1,5 @@
-import type { Deployment, OwnerReference, Pod } from '@orrery/api/objects';
-import { controllerReference, isFinished, type Original } from './original.ts';
+import { type Deployment, isPodTerminal, type OwnerReference, type Pod } from '@orrery/api/objects';
+import { controllerReference, type Original } from './original.ts';
 import { ownedBy, type Placeholder } from './placeholders.ts';
 
 const perPodLabel =
@@ -34,7 +34,7 @@ function requiredLabels({ spec }: Pod): Record<string, string> {
 
 /** ReplicaSets, StatefulSets and DaemonSets that the input lacks, made from their pods, so that a drain treats those as in the original. */
 export function placeholderOwners(original: Original): Placeholder[] {
-  const active = original.pods.filter((pod) => !isFinished(pod) && !pod.metadata.deletionTimestamp);
+  const active = original.pods.filter((pod) => !isPodTerminal(pod) && !pod.metadata.deletionTimestamp);
   return [...Map.groupBy(active, (pod) => controllerReference(pod)?.uid).values()].flatMap((pods) => {
     const [pod] = pods;
     const owner = pod && controllerReference(pod);

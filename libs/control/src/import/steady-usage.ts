@@ -2,6 +2,7 @@ import {
   type Container,
   type Deployment,
   type HorizontalPodAutoscaler,
+  isSidecar,
   type Pod,
   Quantity,
   SimulatedPodRule,
@@ -37,7 +38,7 @@ function rulesFor(
   const metric = targets.find((one) => one.name === 'cpu') ?? targets.find((one) => one.name === 'memory');
   if (metric === undefined) return [];
   const { containers = [], initContainers = [] } = (workload && podSpecOf(workload, pods)) ?? {};
-  const running = [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')];
+  const running = [...containers, ...initContainers.filter(isSidecar)];
   const measured = running.filter((one) => metric.container === undefined || one.name === metric.container);
   return measured.map((container) => ({
     apiVersion: `${SimulatedPodRule.group}/${SimulatedPodRule.version}`,

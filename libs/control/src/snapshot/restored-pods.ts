@@ -1,4 +1,4 @@
-import type { ContainerStatus, EndpointSlice, Pod, Service } from '@orrery/api/objects';
+import { type ContainerStatus, type EndpointSlice, isReady, type Pod, type Service } from '@orrery/api/objects';
 import { podsOf } from './pods-of.ts';
 import type { Snapshot } from './snapshot-file.ts';
 
@@ -88,10 +88,6 @@ function imagesOf(pod: Pod): RunImage[] {
     const name = containers.find((one) => one.name === container)?.image;
     return name && imageID ? { container, name, digest: imageID.replace(/^.*@/, '') } : [];
   });
-}
-
-function isReady({ status }: Pod): boolean {
-  return status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
 }
 
 function statusesOf({ status }: Pod): ContainerStatus[] {

@@ -1,11 +1,7 @@
-import type { Pod, PodCondition } from '@orrery/api/objects';
+import { conditionOf, isPodTerminal, isReady, type Pod, type PodCondition } from '@orrery/api/objects';
 import { type Milliseconds, parseTime } from '@orrery/runtime';
-import { conditionOf } from '../conditions/conditions.ts';
 
-/** All its containers have ended for good. */
-export function isPodTerminal(pod: Pod): boolean {
-  return pod.status.phase === 'Succeeded' || pod.status.phase === 'Failed';
-}
+export { isPodTerminal } from '@orrery/api/objects';
 
 /** Neither ended nor being deleted: it counts as a replica. */
 export function isPodActive(pod: Pod): boolean {
@@ -19,7 +15,7 @@ export function podCondition(pod: Pod, type: string): PodCondition | undefined {
 
 /** Whether the pod's `Ready` condition is true. */
 export function isPodReady(pod: Pod): boolean {
-  return podCondition(pod, 'Ready')?.status === 'True';
+  return isReady(pod);
 }
 
 /** When the pod became ready; `undefined` where it is not. */

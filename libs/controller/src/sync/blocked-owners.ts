@@ -31,8 +31,7 @@ export class BlockedOwners {
       return;
     }
     const { uid } = blocker.metadata;
-    const owners = this.byBlocker.get(uid) ?? new Set();
-    this.byBlocker.set(uid, owners.add(owner));
+    const owners = this.byBlocker.getOrInsertComputed(uid, () => new Set()).add(owner);
     this.waits.set(keyText(owner), () => {
       if (owners.delete(owner) && owners.size === 0) this.byBlocker.delete(uid);
     });

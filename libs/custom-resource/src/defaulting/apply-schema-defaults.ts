@@ -51,9 +51,7 @@ function defaultFields(object: Record<string, unknown>, schema: Schema, added: J
 const defaulted = new WeakMap<Schema, readonly (readonly [string, Schema])[]>();
 
 function defaultedProperties(schema: Schema): readonly (readonly [string, Schema])[] {
-  const known =
-    defaulted.get(schema) ??
-    Object.entries(schema.properties ?? {}).filter(([, property]) => property.default !== undefined);
-  defaulted.set(schema, known);
-  return known;
+  return defaulted.getOrInsertComputed(schema, () =>
+    Object.entries(schema.properties ?? {}).filter(([, property]) => property.default !== undefined),
+  );
 }

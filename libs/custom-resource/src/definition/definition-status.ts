@@ -135,8 +135,7 @@ const structuralProblems = new WeakMap<
 >();
 
 function nonStructuralCondition({ spec }: CustomResourceDefinition): ConditionState | undefined {
-  const known = structuralProblems.get(spec) ?? { state: findNonStructural(spec) };
-  structuralProblems.set(spec, known);
+  const known = structuralProblems.getOrInsertComputed(spec, () => ({ state: findNonStructural(spec) }));
   return known.state;
 }
 

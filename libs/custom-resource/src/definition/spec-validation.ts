@@ -166,9 +166,9 @@ class SharedParts {
 
   private isShared(part: PartName): boolean {
     const versions = this.spec.versions ?? [];
-    const isShared = this.shared.get(part) ?? versions.every((other) => deepEqual(other[part], versions[0]?.[part]));
-    this.shared.set(part, isShared);
-    return isShared;
+    return this.shared.getOrInsertComputed(part, () =>
+      versions.every((other) => deepEqual(other[part], versions[0]?.[part])),
+    );
   }
 
   private withAnyStatus(first: CustomResourceDefinitionVersion): CustomResourceDefinitionVersion {

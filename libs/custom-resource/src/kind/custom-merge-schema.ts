@@ -55,9 +55,7 @@ function mapMergeSchema(schema: Schema, preserves: boolean, isFieldless: boolean
     field: (name) => {
       const property = propertyOf(schema, name);
       if (!property) return undefined;
-      const known = fields.get(name) ?? customMergeSchema(property, false, preserves);
-      fields.set(name, known);
-      return known;
+      return fields.getOrInsertComputed(name, () => customMergeSchema(property, false, preserves));
     },
     values:
       typeof values === 'object' ? customMergeSchema(values, false, preserves) : open ? deducedMergeSchema : undefined,

@@ -105,9 +105,7 @@ export class DefinedKind implements CustomKind {
   inVersion(version: string): CustomKind | undefined {
     const defined = this.source.spec.versions.find(({ name }) => name === version);
     if (defined === undefined) return undefined;
-    const kind = this.otherVersions.get(version) ?? new DefinedKind(this.source, defined, this.release);
-    this.otherVersions.set(version, kind);
-    return kind;
+    return this.otherVersions.getOrInsertComputed(version, () => new DefinedKind(this.source, defined, this.release));
   }
 
   applyDefaults(object: ApiObject): void {

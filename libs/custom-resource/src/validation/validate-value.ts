@@ -276,11 +276,10 @@ function lengthErrors(text: string, { minLength, maxLength }: Schema, path: stri
 /** Upstream converts a number to the type of each allowed value, and never accepts `null`. */
 function enumErrors(value: unknown, { enum: allowed }: Schema, path: string, budget: ValidationBudget): FieldError[] {
   if (!allowed?.length) return [];
-  const known = enums.get(allowed) ?? {
+  const known = enums.getOrInsertComputed(allowed, () => ({
     texts: new Set(allowed.map(canonicalJson)),
     error: notInEnum('', null, allowed),
-  };
-  enums.set(allowed, known);
+  }));
   const text = canonicalJson(value);
   budget.spend(text.length / (typeof value === 'object' ? 5 : smallStepsPerStep));
   const isAllowed = known.texts.has(text) || (typeof value === 'number' && known.texts.has(convertedText(value)));

@@ -1,11 +1,5 @@
 import { createHmac } from 'node:crypto';
-import {
-  type BrokerCertificates,
-  busUserName,
-  natsServerConfiguration,
-  servedSubjects,
-  serviceUsers,
-} from '@orrery/bus';
+import { busUserName, servedSubjects, serviceUsers } from '@orrery/bus';
 import {
   busServices,
   type ClusterCertificates,
@@ -15,6 +9,7 @@ import {
   shapeOf,
 } from '@orrery/cluster';
 import { natsAccessOf, withNatsFiles } from '@orrery/cluster/basics';
+import { type BrokerCertificates, natsServerConfiguration } from '@orrery/nats-server';
 import type { ClusterNetwork, ServiceFile } from '@orrery/service';
 import {
   brokerHostsOf,

@@ -1,3 +1,4 @@
+import { simulatedGreeting } from '@orrery/api/simulation';
 import type { ObjectRef } from '@orrery/history';
 import { forEachBounded } from '@orrery/runtime';
 import { diagnose, findProblems } from '../diagnose.ts';
@@ -90,6 +91,9 @@ async function read(source: ClusterSource): Promise<Reading & { readonly moment?
 
 async function logLinesOf({ chain }: Diagnosis, readLog: LogReader | undefined): Promise<readonly string[]> {
   const source = chain.findLast(({ logs }) => logs)?.logs;
+  if (!source || !readLog) return [];
   // The node may be down, or the user may lack the permission.
-  return source && readLog ? readLog(source).catch(() => []) : [];
+  const lines = await readLog(source).catch(() => []);
+  // Every simulated container logs it, so it explains nothing.
+  return lines.filter((line) => line.trim() !== simulatedGreeting(source.container));
 }

@@ -11,6 +11,9 @@ export interface ExaminedHost {
   readonly trouble?: { readonly message: string; readonly isUp?: boolean; readonly isStarting?: boolean } | undefined;
 }
 
+/** Why an instance is not healthy. `Leaderless`: all instances of its service stand by. */
+export type HealthReason = 'Unresponsive' | 'DiskFull' | 'Leaderless';
+
 /** A row of `orrery status`. */
 export interface ExaminedInstance {
   readonly service: string;
@@ -18,7 +21,10 @@ export interface ExaminedInstance {
   readonly state: 'running' | 'stopped' | 'restarting';
   readonly processId: number;
   readonly healthy: boolean;
+  /** It is only quoted: conclusions come from `reason`. */
   readonly message: string;
+  /** Absent for a problem of another kind, and from earlier releases. */
+  readonly reason?: HealthReason | undefined;
   readonly lastExitCode?: number | undefined;
   readonly leader?: boolean | undefined;
   /** Absent unless the launcher was asked to examine it. */

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type { Examination, ExaminedHost, ExaminedInstance } from './examined-cluster.ts';
+import type { Examination, ExaminedHost, ExaminedInstance, HealthReason } from './examined-cluster.ts';
 import { judgeServices } from './judge-services.ts';
 import { serviceProblemLines } from './problem-lines.ts';
 
@@ -7,8 +7,8 @@ type Change = Partial<ExaminedInstance> & Partial<Examination>;
 
 const services = ['nats', 'storage', 'apiserver', 'scheduler', 'dns'];
 const twice = (...round: (number | null)[]) => ({ responseTimes: [round, round] });
-const unhealthy = (message: string) => ({ healthy: false, message });
-const silent = { ...unhealthy('does not answer'), ...twice(null, null, null, null) };
+const unhealthy = (message: string, reason?: HealthReason) => ({ healthy: false, message, reason });
+const silent = { ...unhealthy('does not answer', 'Unresponsive'), ...twice(null, null, null, null) };
 const slow = twice(900, 900, 900, 900);
 const showing = (kind: string, ageMs = 0) => ({ symptoms: [{ kind, detail: 'detail', ageMs }] });
 const everywhere = (service: string, change: Change) =>
@@ -61,7 +61,7 @@ it.each<[string, Record<string, Change>, string[]]>([
   ['lost messages', { 'dns-3': twice(null, 4, null, 5) }, ['LosesMessages dns-3']],
   [
     'a frozen NATS server',
-    { 'nats-2': unhealthy('does not answer'), 'dns-2': silent, 'storage-2': silent, 'dns-3': silent },
+    { 'nats-2': unhealthy('does not answer', 'Unresponsive'), 'dns-2': silent, 'storage-2': silent, 'dns-3': silent },
     ['Unresponsive nats-2', 'Unresponsive dns-3'],
   ],
   [
@@ -71,12 +71,15 @@ it.each<[string, Record<string, Change>, string[]]>([
   ],
   [
     'a leader that cannot renew its Lease',
-    { ...everywhere('scheduler', unhealthy('no instance leads')), 'scheduler-2': showing('requests-conflict') },
+    {
+      ...everywhere('scheduler', unhealthy('no instance leads', 'Leaderless')),
+      'scheduler-2': showing('requests-conflict'),
+    },
     ['RequestsFailing scheduler-2'],
   ],
   [
     'a crash of the leader',
-    { ...everywhere('scheduler', unhealthy('no instance leads')), 'scheduler-2': { crashAges: [4_000] } },
+    { ...everywhere('scheduler', unhealthy('no instance leads', 'Leaderless')), 'scheduler-2': { crashAges: [4_000] } },
     ['Restarted scheduler-2'],
   ],
   [
@@ -107,9 +110,22 @@ it.each<[string, Record<string, Change>, string[]]>([
     ['WatchesFailing dns-1'],
   ],
   ['a skewed instance', { 'dns-1': { clockOffsetMs: -300_000, ...showing('watches-late') } }, ['ClockSkew dns-1']],
+  [
+    'a full disk',
+    { 'storage-1': unhealthy('the disk is full', 'DiskFull'), 'storage-2': unhealthy('no leader is known') },
+    ['DiskFailing storage-1'],
+  ],
+  ['a standby without a leader', { 'scheduler-1': unhealthy('no instance leads', 'Leaderless') }, []],
+  ['a full disk of an earlier release', { 'storage-1': unhealthy('the disk is full') }, ['Unhealthy storage-1']],
+  ['a frozen NATS server of an earlier release', { 'nats-1': unhealthy('does not answer') }, ['Unhealthy nats-1']],
+  ['a reason of a later release', { 'dns-1': unhealthy('hot', 'Overheated' as HealthReason) }, ['Unhealthy dns-1']],
   ['a symptom of a later release', { 'dns-1': showing('constructor') }, []],
-])('%s', (_, changes, causes) => {
+])('%s, however its messages are worded', (_, changes, causes) => {
   expect(causesOf(servers(changes))).toEqual(causes);
+  for (const message of ['reworded', 'does not answer', 'the disk is full', 'no instance leads']) {
+    const reworded = Object.entries(changes).map(([instance, change]) => [instance, { ...change, message }]);
+    expect(causesOf(servers(Object.fromEntries(reworded)))).toEqual(causes);
+  }
 });
 
 it('names who is missing from a lost quorum, before what follows from it', () => {

@@ -3,8 +3,6 @@ import { idText } from '../model/object-id.ts';
 import { oneLine } from './words.ts';
 
 const logLinesMax = 5;
-/** Every simulated container logs it, so it explains nothing. */
-const simulatedGreeting = /^simulated container \S+ started$/;
 const quotedLengthMax = 200;
 
 /** A clause, for a reader in the namespace `from`. */
@@ -25,7 +23,7 @@ export function sentenceOf(chain: readonly Statement[]): string {
 
 /** Adds the last lines of the log that a statement's `logs` names, oldest first: the last one to the sentence, and several as evidence. */
 export function withLogLines(diagnosis: Diagnosis, lines: readonly string[]): Diagnosis {
-  const texts = lines.map((line) => oneLine(line)).filter((text) => text !== '' && !simulatedGreeting.test(text));
+  const texts = lines.map((line) => oneLine(line)).filter((text) => text !== '');
   const last = texts.at(-1);
   if (last === undefined) return diagnosis;
   const logs = texts.slice(-logLinesMax).map((text): Evidence => ({ source: 'log', text }));

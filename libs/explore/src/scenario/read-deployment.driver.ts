@@ -119,7 +119,7 @@ function mappingOf(command: readonly string[], env: ImageMapping['env']): ImageM
 /** `undefined` for namespaces mode. */
 async function plainReason({ mode, containers }: DeployOptions): Promise<string | undefined> {
   if (containers) return undefined;
-  const reason = mode === 'plain' ? '--run-mode plain' : await namespacesProblem();
+  const reason = mode === 'plain' ? '--run-mode plain' : (await namespacesProblem())?.message;
   if (reason && mode === 'namespaces') throw new ExploreError(`namespaces mode is not available: ${reason}`);
   return reason;
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type ApiObject, isRecord, type Pod, type Secret } from '@orrery/api/objects';
+import { type ApiObject, isReady, isRecord, type Pod, type Secret } from '@orrery/api/objects';
 import { isProgressRecord } from './delayed-retries.ts';
 
 /** The values of an object that two runs should agree on, by path: `spec.ports[http].port`. */
@@ -66,7 +66,7 @@ function builtInContent(object: ApiObject): object {
   if (object.kind === 'Secret') return { ...object, data: digests((object as Secret).data) };
   if (object.kind !== 'Pod') return { ...object, status: undefined };
   const { spec, status } = object as Pod;
-  const ready = status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
+  const ready = status.conditions && isReady({ status });
   const containers = spec.containers.map(({ volumeMounts: _, ...container }) => container);
   return { spec: { containers }, status: { phase: status.phase, ready } };
 }

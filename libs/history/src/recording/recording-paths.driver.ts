@@ -66,13 +66,9 @@ async function openSegment(path: string): Promise<Segment | undefined> {
 function readOnlyFile(path: string, size: number): SegmentFile {
   const refuse = () => Promise.reject(new Error(`${path} is open for reading only`));
   const read = async (offset: number, length: number): Promise<Uint8Array> => {
-    const handle = await open(path, 'r');
-    try {
-      const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(length, size - offset)));
-      return buffer.subarray(0, (await handle.read(buffer, 0, buffer.length, offset)).bytesRead);
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(path, 'r');
+    const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(length, size - offset)));
+    return buffer.subarray(0, (await handle.read(buffer, 0, buffer.length, offset)).bytesRead);
   };
   return {
     size,

@@ -1,4 +1,4 @@
-import { type Bus, type BusRights, endsStreamsOf, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
+import { type Bus, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
 import { encodeMessage, historyv1 } from '@orrery/proto';
 import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import { changeOf, versionOf } from '../events.ts';
@@ -24,11 +24,6 @@ const timeoutMs = 15_000;
 
 /** In one response; the client requests the rest. */
 export const changesPerResponseMax = 2_000;
-
-/** The NATS permissions of a `RemoteHistory`. They give access to every object, Secrets included: for administrators only. */
-export function queriesHistory(subjects: Subjects): BusRights {
-  return { publish: [subjects.history(), endsStreamsOf('recorder')], subscribe: [] };
-}
 
 /** A running cluster's past, from its recorder. Each call sees the writes that were acknowledged before it, unless the recorder is seconds behind. */
 export class RemoteHistory implements History {

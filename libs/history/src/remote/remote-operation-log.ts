@@ -16,7 +16,7 @@ import { isOperation, jsonOf } from '../operations/operation-files.ts';
 const timeoutMs: Milliseconds = 3_000;
 const leaseDuration: Milliseconds = 30_000;
 
-/** For a process without the recorder's disk. It needs the permissions of `queriesHistory`. */
+/** For a process without the recorder's disk. It needs an administrator's NATS permissions. */
 export class RemoteOperationLog implements OperationLog {
   constructor(
     private readonly bus: Pick<Bus, 'request'>,

@@ -35,13 +35,15 @@ export function fieldHead(field: number, length: number): Uint8Array {
 
 const LENGTH_DELIMITED = 2;
 
-function lengthBytes(length: number): number {
+/** Bytes of a length as a varint. */
+export function lengthBytes(length: number): number {
   let bytes = 1;
   for (let rest = length; rest >= 0x80; rest >>>= 7) bytes++;
   return bytes;
 }
 
-function writeLength(target: Uint8Array, start: number, length: number): number {
+/** Writes a length as a varint, and returns the position behind it. */
+export function writeLength(target: Uint8Array, start: number, length: number): number {
   let at = start;
   let rest = length;
   for (; rest >= 0x80; rest >>>= 7) target[at++] = (rest & 0x7f) | 0x80;

@@ -19,9 +19,7 @@ export class WatcherIndex {
       return;
     }
     const { key } = watcher.range;
-    const watchers = this.#byKey.get(key);
-    if (watchers === undefined) this.#byKey.set(key, new Set([watcher]));
-    else watchers.add(watcher);
+    this.#byKey.getOrInsertComputed(key, () => new Set()).add(watcher);
   }
 
   /** False: it was not there. */

@@ -1,4 +1,5 @@
 import { parseExactJson } from '@orrery/api/objects';
+import { decodeText } from '@orrery/runtime';
 import { ManifestError, parseDocuments } from '../manifests/parse-manifests.ts';
 
 const logsBegin = '==== START logs for ';
@@ -8,8 +9,7 @@ const redactedScalar = /(?<= )\*{3}HIDDEN\*{3}/g;
 
 /** PowerShell redirects output as UTF-16. Logs may be in any encoding, so invalid bytes are no error. */
 export function decodeDump(bytes: Uint8Array): string {
-  const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes).replaceAll('\r\n', '\n');
+  return decodeText(bytes).replaceAll('\r\n', '\n');
 }
 
 /** The YAML or JSON documents that kubectl has printed. `name` is for errors. Throws `ManifestError`. */

@@ -1,18 +1,7 @@
 import { decodeText } from '@orrery/runtime';
-import {
-  type ManifestDocument,
-  parseDocuments,
-  type ScannedDocument,
-  scanValue,
-  withoutDefects,
-} from './parse-manifests.ts';
+import { parseDocuments, type ScannedDocument, scanValue } from './parse-manifests.ts';
 
-/** As `parseManifests`, with the template that Helm's `# Source:` comment names in each origin. */
-export function parseWithTemplates(...input: Parameters<typeof scanWithTemplates>): ManifestDocument[] {
-  return withoutDefects(scanWithTemplates(...input));
-}
-
-/** As `parseWithTemplates`, with the objects that have a defect. */
+/** The objects of a file, also those that have a defect, with the template that Helm's `# Source:` comment names in each origin. */
 export function scanWithTemplates(
   bytes: Uint8Array,
   name: string,

@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { type Bus, LogExpiredError, MemoryBroker, NatsBus, NatsServer, openRegistryLog, Subjects } from '@orrery/bus';
+import { type Bus, LogExpiredError, MemoryBroker, NatsBus, openRegistryLog, Subjects } from '@orrery/bus';
+import { NatsServer } from '@orrery/nats-server';
 import { type Host, MemoryLogger, systemHost, systemProcesses, VirtualTime } from '@orrery/runtime';
 import { RecordedSource } from '../testing/recorded-source.ts';
 import { RegistryCatchUp } from './registry-catch-up.ts';

@@ -1,7 +1,8 @@
 /** @needs nats-server */
 
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { type Log, NatsBus, NatsServer, PAYLOAD_BYTES_MAX, Subjects } from '@orrery/bus';
+import { type Log, NatsBus, PAYLOAD_BYTES_MAX, Subjects } from '@orrery/bus';
+import { NatsServer } from '@orrery/nats-server';
 import { type Host, MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import { checkWholeRegistryLog, readRegistryLog } from '../testing/check-registry-log.ts';
 import { ModelFollower } from '../testing/model-follower.ts';

@@ -32,3 +32,9 @@ describe('a full bounded map', () => {
     expect(map.size).toBe(1);
   });
 });
+
+it('keeps its bound with getOrInsert and getOrInsertComputed', () => {
+  const map = new BoundedMap<string, number>(1);
+  expect([map.getOrInsert('a', 1), map.getOrInsert('a', 2), map.getOrInsert('b', 3), map.size]).toEqual([1, 1, 3, 1]);
+  expect([map.getOrInsertComputed('c', () => 4), [...map.keys()]]).toEqual([4, ['c']]);
+});

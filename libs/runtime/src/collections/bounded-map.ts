@@ -22,6 +22,16 @@ export class BoundedMap<K, V> extends Map<K, V> {
     return this;
   }
 
+  /** The inherited one does not call `set`, and would evict nothing. */
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
+  override getOrInsertComputed(key: K, create: (key: K) => V): V {
+    if (!this.has(key)) this.set(key, create(key));
+    return this.get(key) as V;
+  }
+
   override clear(): void {
     super.clear();
     this.oldest = undefined;

@@ -31,44 +31,44 @@ export class MemoryDisk implements Disk {
   private broken = false;
 
   async open(path: string): Promise<DiskFile> {
-    const key = normalized(path);
+    const key = normalizedPath(path);
     return this.fileAt(key).open((length) => this.claim(key, length));
   }
 
   async readFile(path: string): Promise<Uint8Array | undefined> {
-    const file = this.files.get(normalized(path));
+    const file = this.files.get(normalizedPath(path));
     return typeof file === 'string' ? new Uint8Array(Buffer.from(file, 'latin1')) : file?.contents();
   }
 
   async writeFile(path: string, data: Uint8Array): Promise<void> {
-    const key = normalized(path);
+    const key = normalizedPath(path);
     this.claim(key, data.length);
     const isSmall = data.length <= textBytesMax;
     this.files.set(key, isSmall ? interned(Buffer.from(data).toString('latin1')) : MemoryFile.durable(data));
   }
 
   async writeFileOnRead(path: string, size: number, contents: () => Uint8Array): Promise<void> {
-    const key = normalized(path);
+    const key = normalizedPath(path);
     this.claim(key, size);
     this.files.set(key, { size, contents });
   }
 
   async rename(from: string, to: string): Promise<void> {
-    const file = this.files.get(normalized(from));
+    const file = this.files.get(normalizedPath(from));
     if (file === undefined) throw Object.assign(new Error(`there is no file ${from}`), { code: 'ENOENT' });
-    this.files.delete(normalized(from));
-    this.files.set(normalized(to), file);
+    this.files.delete(normalizedPath(from));
+    this.files.set(normalizedPath(to), file);
   }
 
   async list(path: string): Promise<string[]> {
-    const folder = normalized(path);
+    const folder = normalizedPath(path);
     const prefix = folder === '' ? '' : `${folder}/`;
     const names = [...this.files.keys()].filter((key) => key.startsWith(prefix));
     return [...new Set(names.map((key) => key.slice(prefix.length).split('/')[0] ?? ''))].sort();
   }
 
   async remove(path: string): Promise<void> {
-    const target = normalized(path);
+    const target = normalizedPath(path);
     const prefix = `${target}/`;
     for (const key of this.files.keys()) {
       if (target === '' || key === target || key.startsWith(prefix)) this.files.delete(key);
@@ -82,7 +82,7 @@ export class MemoryDisk implements Disk {
 
   /** Bit rot: inverts bits of one byte that was safe on the device. */
   damage(path: string, offset: number, bits = 0xff): void {
-    const key = normalized(path);
+    const key = normalizedPath(path);
     invariant(this.files.has(key), `there is no file ${path} to damage`);
     this.fileAt(key).damage(offset, bits);
   }
@@ -128,7 +128,8 @@ export class MemoryDisk implements Disk {
   }
 }
 
-function normalized(path: string): string {
+/** Without empty and `.` parts. */
+export function normalizedPath(path: string): string {
   const parts = path.split('/').filter((part) => part !== '' && part !== '.');
   invariant(!parts.includes('..'), `the path ${path} leaves the disk`);
   return parts.join('/');

@@ -21,6 +21,10 @@ it.each([
   expect([systemCas(environment).includes(pem), caProblems(environment)]).toEqual([true, []]);
 });
 
+it('reads a CA in big-endian UTF-16', () => {
+  expect(systemCas(environmentWith(Buffer.from(`\ufeff${pem}`, 'utf16le').swap16()))).toContain(pem);
+});
+
 it('names a variable whose file is binary or missing', () => {
   const environment = { ...environmentWith(Buffer.from([0x30, 0x82])), NODE_EXTRA_CA_CERTS: join(folder, 'absent') };
   expect(caProblems(environment)).toEqual([

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import tls from 'node:tls';
+import { decodeText } from '../text/decode-text.ts';
 
 /** Where distributions keep their CAs, as Go knows them. Only the first bundle that exists is read. */
 const bundleFiles = [
@@ -42,9 +43,9 @@ export function caProblems(environment: NodeJS.ProcessEnv): string[] {
   });
 }
 
-/** macOS' keychains and Windows' certificate store, which Node reads from 22.15 on. */
+/** macOS' keychains and Windows' certificate store. */
 function nativeStore(): readonly string[] {
-  return process.platform === 'linux' ? [] : (tls.getCACertificates?.('system') ?? []);
+  return process.platform === 'linux' ? [] : tls.getCACertificates('system');
 }
 
 function filesIn(folder: string): string[] {
@@ -57,9 +58,7 @@ function filesIn(folder: string): string[] {
 
 function contentOf(path: string): string {
   try {
-    const bytes = readFileSync(path);
-    // Windows PowerShell redirects output as UTF-16.
-    return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
+    return decodeText(readFileSync(path));
   } catch {
     return '';
   }

@@ -42,14 +42,10 @@ export async function readMountTable(): Promise<MountEntry[]> {
 
 /** The mount that holds a path, or that would hold it if it were created. The kernel is asked, because mounts may hide each other. */
 export async function mountOf(path: string, table: readonly MountEntry[]): Promise<MountEntry | undefined> {
-  const handle = await open(path, handleOnly).catch(() => undefined);
+  await using handle = await open(path, handleOnly).catch(() => undefined);
   if (!handle) return dirname(path) === path ? undefined : mountOf(dirname(path), table);
-  try {
-    const id = Number(/^mnt_id:\s*(\d+)/m.exec(await procText(`fdinfo/${handle.fd}`))?.[1]);
-    return table.find((mount) => mount.id === id);
-  } finally {
-    await handle.close();
-  }
+  const id = Number(/^mnt_id:\s*(\d+)/m.exec(await procText(`fdinfo/${handle.fd}`))?.[1]);
+  return table.find((mount) => mount.id === id);
 }
 
 /** In a user namespace the kernel locks the flags of the mounts that came from outside. */

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { ifAlive, threadStates } from './process-stat.ts';
 
 /** In the environment of a process, with a value of its own. Its descendants inherit it, also those that leave its process group. */
 export const familyVariable = 'ORRERY_PROCESS_FAMILY';
@@ -31,16 +32,5 @@ export function killFamily(mark: string, leader?: number): void {
 
 /** Does a thread run, or wait for a CPU or the disk? Unlike CPU time, this also holds on a host that is too busy to run it. */
 export function isRunnable(pid: number): boolean {
-  return (ifAlive(() => readdirSync(`/proc/${pid}/task`)) ?? []).some((thread) =>
-    /\) [RD] [^)]*$/.test(ifAlive(() => readFileSync(`/proc/${pid}/task/${thread}/stat`, 'latin1')) ?? ''),
-  );
-}
-
-/** `undefined` if the process has exited meanwhile, or is somebody else's. */
-export function ifAlive<T>(access: () => T): T | undefined {
-  try {
-    return access();
-  } catch {
-    return undefined;
-  }
+  return /[RD]/.test(threadStates(pid));
 }

@@ -17,3 +17,12 @@ it('replaces invalid bytes, or rejects them on request', () => {
   expect(decodeText(latin1)).toBe('Jos\uFFFD');
   expect(() => decodeText(latin1, { fatal: true })).toThrow('not valid');
 });
+
+it('accepts a replacement character that a UTF-8 file really contains', () => {
+  expect(decodeText(Buffer.from('Jos\uFFFD'), { fatal: true })).toBe('Jos\uFFFD');
+});
+
+it('rejects truncated UTF-16 on request', () => {
+  const truncated = Buffer.from('\uFEFFJosé', 'utf16le').subarray(0, -1);
+  expect(() => decodeText(truncated, { fatal: true })).toThrow('not valid');
+});

@@ -50,3 +50,8 @@ export class AbortedError extends Error {
 }
 
 shareIdentity({ AbortedError });
+
+/** For `catch`: an abort is no failure, and every other error is thrown again. */
+export function ignoreAbort(error: unknown): void {
+  if (!(error instanceof AbortedError)) throw error;
+}

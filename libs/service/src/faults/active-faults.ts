@@ -186,9 +186,7 @@ export class ActiveFaults {
   }
 
   private totalOf({ kind }: ActiveFault): { begun: number; endedStrikes: number } {
-    const total = this.totals.get(kind) ?? { begun: 0, endedStrikes: 0 };
-    this.totals.set(kind, total);
-    return total;
+    return this.totals.getOrInsertComputed(kind, () => ({ begun: 0, endedStrikes: 0 }));
   }
 
   private announce(): void {

@@ -32,7 +32,8 @@ export class InstanceStatus {
     const providers = this.providers();
     const checks = providers.filter(isHealthCheck).map((part) => {
       const problem = part.health();
-      return { name: part.checkName, healthy: problem === undefined, message: problem ?? '' };
+      if (problem === undefined) return { name: part.checkName, healthy: true, message: '' };
+      return { name: part.checkName, healthy: false, message: problem, reason: part.healthReason };
     });
     const { starting, seams } = this;
     const progress = {

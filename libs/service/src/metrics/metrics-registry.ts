@@ -154,9 +154,7 @@ function indexed<V>(root: Branch<V>, entry: Entry<V>): Branch<V> {
   let at = root;
   for (const label of entry.labels) {
     at.next ??= new Map();
-    const next = at.next.get(label) ?? branch();
-    at.next.set(label, next);
-    at = next;
+    at = at.next.getOrInsertComputed(label, branch);
   }
   at.entry = entry;
   return root;

@@ -75,7 +75,7 @@ function isReplaced(
   return writes.every(({ key }, at) => isSame(state.get(key), previous[at]));
 }
 
-function isSame(a: Held | undefined, b: Held | undefined): boolean {
+export function isSame(a: Held | undefined, b: Held | undefined): boolean {
   return a?.value === b?.value && a?.version === b?.version;
 }
 

@@ -58,8 +58,7 @@ export class KnownHistory {
   }
 
   #add({ revision, key, uid, type, seenAt }: LoggedChange): void {
-    const points = this.#keys.get(key) ?? [];
-    this.#keys.set(key, points);
+    const points = this.#keys.getOrInsert(key, []);
     if (type === Type.TYPE_DELETED) {
       points.push({ revision, held: undefined });
       this.#note(revision, key, undefined);

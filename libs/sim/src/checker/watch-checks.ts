@@ -1,5 +1,5 @@
 import type { StoreWatcher, WatchedChange, WatchedStretch } from '../storage/store-watcher.ts';
-import type { Held } from './key-group-model.ts';
+import { type Held, isSame } from './key-group-model.ts';
 import type { KnownHistory } from './known-history.ts';
 import { Violation } from './violation.ts';
 
@@ -15,8 +15,7 @@ export function checkWatches(watchers: readonly Pick<StoreWatcher, 'stretches'>[
 }
 
 function checkSame(told: Map<number, WatchedChange>, change: WatchedChange): void {
-  const before = told.get(change.revision) ?? change;
-  told.set(change.revision, before);
+  const before = told.getOrInsert(change.revision, change);
   if (before.key !== change.key || !isSame(before.held, change.held)) {
     throw new Violation('watchers are told the same', `${describe(before)} and ${describe(change)}`);
   }
@@ -44,10 +43,6 @@ function checkWhole({ from, to, changes, beginnings }: WatchedStretch, history: 
   }
   const surplus = changes[at];
   if (surplus !== undefined) throw new Violation('watches tell the history', `${describe(surplus)} never happened`);
-}
-
-function isSame(a: Held | undefined, b: Held | undefined): boolean {
-  return a?.value === b?.value && a?.version === b?.version;
 }
 
 function describe({ revision, key, held, previous }: WatchedChange): string {

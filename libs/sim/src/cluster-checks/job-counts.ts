@@ -19,11 +19,10 @@ export function jobCounts(): Invariant {
     if (pod?.status.phase === 'Succeeded') ledgers.get(controllerOf(pod)?.uid ?? '')?.succeeded.add(pod.metadata.uid);
     const job = changeOf(Job, change)?.object;
     if (job === undefined || job.spec.managedBy !== undefined) return undefined;
-    const ledger = ledgers.get(job.metadata.uid) ?? {
+    const ledger = ledgers.getOrInsertComputed(job.metadata.uid, () => ({
       succeeded: new Set(),
       listed: { succeeded: new Set(), failed: new Set() },
-    };
-    ledgers.set(job.metadata.uid, ledger);
+    }));
     return miscount(job, ledger, 'failed') ?? miscount(job, ledger, 'succeeded');
   };
 }

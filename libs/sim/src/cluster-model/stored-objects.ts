@@ -37,9 +37,7 @@ export class StoredObjects implements ClusterObjects {
 
   private of({ group, resource }: { group: string; resource: string }): Map<string, ApiObject> {
     const id = `${resource}.${group}`;
-    const objects = this.resources.get(id) ?? new Map<string, ApiObject>();
-    this.resources.set(id, objects);
-    return objects;
+    return this.resources.getOrInsertComputed(id, () => new Map());
   }
 }
 

@@ -9,6 +9,7 @@ import {
   MemoryDisk,
   type Milliseconds,
   never,
+  normalizedPath,
   type Random,
   type VirtualTime,
 } from '@orrery/runtime';
@@ -48,12 +49,12 @@ export class SimulatedDisk {
 
   /** The disk as one process sees it: for a dead one no operation ever ends. */
   mount(life: Life): Disk {
-    const file = (path: string): SimulatedFile | undefined => this.#files.get(normalized(path));
+    const file = (path: string): SimulatedFile | undefined => this.#files.get(normalizedPath(path));
     const wait = (ms: Milliseconds): Promise<void> => this.#wait(ms, life);
     return {
       open: async (path) => {
         await wait(READ_MS);
-        return this.#handle(normalized(path), life);
+        return this.#handle(normalizedPath(path), life);
       },
       readFile: async (path) => {
         await wait(READ_MS);
@@ -61,19 +62,19 @@ export class SimulatedDisk {
       },
       writeFile: async (path, data) => {
         await wait(this.#syncMs());
-        this.#replace(normalized(path), data);
+        this.#replace(normalizedPath(path), data);
       },
       rename: async (from, to) => {
         await wait(this.#syncMs());
-        this.#rename(normalized(from), normalized(to));
+        this.#rename(normalizedPath(from), normalizedPath(to));
       },
       list: async (path) => {
         await wait(READ_MS);
-        return this.#list(normalized(path));
+        return this.#list(normalizedPath(path));
       },
       remove: async (path) => {
         await wait(READ_MS);
-        this.#remove(normalized(path));
+        this.#remove(normalizedPath(path));
       },
     };
   }
@@ -124,8 +125,7 @@ export class SimulatedDisk {
   }
 
   #handle(path: string, life: Life): DiskFile {
-    const file = this.#files.get(path) ?? new SimulatedFile();
-    this.#files.set(path, file);
+    const file = this.#files.getOrInsertComputed(path, () => new SimulatedFile());
     let closed = false;
     const ready = (): Promise<void> | undefined => {
       invariant(!closed, `${path} is closed`);
@@ -244,10 +244,4 @@ export class SimulatedDisk {
       this.time.after(ms, () => life.run(resolve));
     });
   }
-}
-
-function normalized(path: string): string {
-  const parts = path.split('/').filter((part) => part !== '' && part !== '.');
-  invariant(!parts.includes('..'), `the path ${path} leaves the disk`);
-  return parts.join('/');
 }

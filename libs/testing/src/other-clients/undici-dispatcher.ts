@@ -33,8 +33,7 @@ export function dispatcherOf(fetch: Fetch): object {
       };
       const exchange = async (): Promise<void> => {
         const { origin, path, method, headers } = options;
-        const parts: Uint8Array[] = [];
-        for await (const part of options.body ?? []) parts.push(part);
+        const parts = await Array.fromAsync(options.body ?? []);
         const body = parts.length > 0 ? Buffer.concat(parts) : null;
         const response = await fetch(origin + path, { method, headers, body, signal: aborting.signal });
         controller.rawHeaders = [...response.headers].flat().map((text) => Buffer.from(text));

@@ -15,24 +15,20 @@ const program = fileURLToPath(new URL('../../../../apps/orrery/bin/orrery.js', i
  */
 export async function runOrrery<Result>(command: string, args: readonly string[]): Promise<Result> {
   const path = join(tmpdir(), `orrery-messages-${randomUUID()}`);
-  const file = await open(path, 'wx+', 0o600);
-  try {
-    await unlink(path);
-    const child = spawn(process.execPath, [program, ...command.split(' '), '--json', ...args], {
-      detached: true,
-      windowsHide: true,
-      stdio: ['ignore', 'pipe', file.fd],
-    });
-    const [output, [exitCode, signal]] = await Promise.all([
-      child.stdout ? text(child.stdout) : '',
-      once(child, 'close'),
-    ]);
-    const messages = await text(file.createReadStream({ start: 0, autoClose: false }));
-    if (exitCode !== 0)
-      throw new Error(`orrery ${command} failed (${signal ?? `exit code ${exitCode}`}):\n${messages.trim()}`);
-    process.stderr.write(messages);
-    return JSON.parse(output);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'wx+', 0o600);
+  await unlink(path);
+  const child = spawn(process.execPath, [program, ...command.split(' '), '--json', ...args], {
+    detached: true,
+    windowsHide: true,
+    stdio: ['ignore', 'pipe', file.fd],
+  });
+  const [output, [exitCode, signal]] = await Promise.all([
+    child.stdout ? text(child.stdout) : '',
+    once(child, 'close'),
+  ]);
+  const messages = await text(file.createReadStream({ start: 0, autoClose: false }));
+  if (exitCode !== 0)
+    throw new Error(`orrery ${command} failed (${signal ?? `exit code ${exitCode}`}):\n${messages.trim()}`);
+  process.stderr.write(messages);
+  return JSON.parse(output);
 }

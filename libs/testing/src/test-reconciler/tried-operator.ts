@@ -134,9 +134,9 @@ export class TriedOperator {
 
   private delayOf(resource: string): Milliseconds | 'missed' {
     if (this.isBlind) return 'missed';
-    const delay = this.delays.get(resource) ?? (this.record.strikes('stale-cache', resource) ? staleness : 0);
-    this.delays.set(resource, delay);
-    return delay;
+    return this.delays.getOrInsertComputed(resource, () =>
+      this.record.strikes('stale-cache', resource) ? staleness : 0,
+    );
   }
 
   private strikes(fault: RequestFault, { text, change }: AnsweredCall): boolean {

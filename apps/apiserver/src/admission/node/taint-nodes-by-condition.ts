@@ -1,4 +1,4 @@
-import { Node } from '@orrery/api';
+import { isReady, Node } from '@orrery/api';
 import { simulatedRuntimeName } from '@orrery/api/simulation';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -26,6 +26,6 @@ function isReadyInFleet({ metadata, spec, status }: Node, { user }: AdmissionAtt
     user.name === `system:node:${metadata.name}` &&
     spec?.podCIDR !== undefined &&
     status?.nodeInfo?.containerRuntimeVersion?.startsWith(`${simulatedRuntimeName}:`) === true &&
-    status.conditions?.find(({ type }) => type === 'Ready')?.status === 'True'
+    isReady({ status })
   );
 }

@@ -1,4 +1,4 @@
-import { type Feature, Node, Pod, semanticEqual } from '@orrery/api';
+import { type Feature, isSidecar, Node, Pod, semanticEqual } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -10,8 +10,7 @@ const guardedParts: readonly (readonly [Feature, (pod: Pod) => unknown])[] = [
   ['InPlacePodLevelResourcesVerticalScaling', ({ spec }) => spec.resources],
   [
     'InPlacePodVerticalScalingInitContainers',
-    ({ spec }) =>
-      spec.initContainers?.filter(({ restartPolicy }) => restartPolicy !== 'Always').map(({ resources }) => resources),
+    ({ spec }) => spec.initContainers?.filter((init) => !isSidecar(init)).map(({ resources }) => resources),
   ],
 ];
 

@@ -4,6 +4,7 @@ import { MatchConditionsError } from '../../expressions/match-conditions.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
+import { freshRound, requireCalled } from '../matching/first-round.ts';
 import { namespaceOf, type RequestMatcher } from '../matching/request-matcher.ts';
 import type { Reinvocation } from '../reinvocation.ts';
 import type { Invocation } from '../webhook/webhook.ts';
@@ -21,13 +22,6 @@ interface Mutator {
   readonly binding: Binding;
   readonly param: ApiObject | undefined;
   readonly invocation: Invocation;
-}
-
-/** What the second round has to know of the first: mutators by key, and the object as they left it. */
-interface FirstRound {
-  readonly called: Set<string>;
-  readonly required: Set<string>;
-  output: unknown;
 }
 
 /** A failure that a policy does not ignore. */
@@ -127,15 +121,6 @@ async function conditionsHold({ policy, binding }: Mutator, evaluate: Evaluate, 
     fail(failures, policy, binding, error.message, 'Invalid');
     return false;
   }
-}
-
-function freshRound(): FirstRound {
-  return { called: new Set(), required: new Set(), output: undefined };
-}
-
-function requireCalled({ called, required }: FirstRound): void {
-  for (const key of called) required.add(key);
-  called.clear();
 }
 
 function keyOf({ policy, binding, param }: Mutator): string {

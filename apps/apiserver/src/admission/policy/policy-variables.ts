@@ -38,9 +38,7 @@ export class PolicyVariables {
     const fieldOf = (name: string): CelValue | undefined => {
       const compilation = this.compilations.get(name);
       if (compilation === undefined) return undefined;
-      const value = known.get(name) ?? evaluate(name, compilation, bound, budget);
-      known.set(name, value);
-      return value;
+      return known.getOrInsertComputed(name, () => evaluate(name, compilation, bound, budget));
     };
     const variables = new ObjectValue(variablesTypeName, () => this.compilations.keys(), fieldOf);
     const bound: Activation = { ...activation, variables };

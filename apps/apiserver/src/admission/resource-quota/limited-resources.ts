@@ -1,4 +1,10 @@
-import type { ApiObject, QuotaEvaluator, ResourceQuota, ScopedResourceSelectorRequirement } from '@orrery/api';
+import {
+  type ApiObject,
+  type QuotaEvaluator,
+  type ResourceQuota,
+  type ScopedResourceSelectorRequirement,
+  scopesOf,
+} from '@orrery/api';
 import type { LimitedResource } from './resource-quota-configuration.ts';
 
 /** Names of what the object uses though it is limited and no quota covers it. Sorted. `covering`: the quotas that count the object. */
@@ -48,9 +54,4 @@ export function scopesText(scopes: readonly ScopedResourceSelectorRequirement[])
     ({ scopeName, operator, values = [] }) => `{${scopeName} ${operator} [${values.join(' ')}]}`,
   );
   return `[${texts.join(' ')}]`;
-}
-
-function scopesOf({ spec }: ResourceQuota): ScopedResourceSelectorRequirement[] {
-  const plain = (spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: 'Exists' }));
-  return [...plain, ...(spec?.scopeSelector?.matchExpressions ?? [])];
 }

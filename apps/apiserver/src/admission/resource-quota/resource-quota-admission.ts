@@ -16,7 +16,7 @@ import {
   ResourceQuota,
   unknownFailure,
 } from '@orrery/api';
-import { awaited, type Clock, runTask, type Task } from '@orrery/runtime';
+import { awaited, type Clock, runTask, type Task, Turns } from '@orrery/runtime';
 import type { ObjectStore } from '../../registry/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -25,7 +25,6 @@ import type { AdmissionReader } from '../admission-reader.ts';
 import type { ConfigurablePlugin, PluginConfigurations } from '../plugin-configurations.ts';
 import { chargedQuota } from './charged-quota.ts';
 import { scopesText, uncoveredResources, uncoveredScopes } from './limited-resources.ts';
-import { NamespaceTurns } from './namespace-turns.ts';
 import type { LimitedResource } from './resource-quota-configuration.ts';
 
 /** What one quota has been charged with. */
@@ -41,7 +40,7 @@ interface Charge {
  */
 export class ResourceQuotaAdmission implements ConfigurablePlugin {
   readonly name = 'ResourceQuota';
-  private readonly turns = new NamespaceTurns();
+  private readonly turns = new Turns();
   private readonly surroundings: ClaimSurroundings = {
     deviceClasses: () => this.reader.list(DeviceClass),
     pod: (namespace, name) => this.reader.cached(Pod, namespace, name),

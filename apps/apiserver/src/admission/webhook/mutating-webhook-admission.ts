@@ -3,6 +3,7 @@ import { awaited, type Logger, type Task } from '@orrery/runtime';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
+import { freshRound, requireCalled } from '../matching/first-round.ts';
 import type { ConfigurablePlugin, PluginConfigurations } from '../plugin-configurations.ts';
 import type { Reinvocation } from '../reinvocation.ts';
 import type { AdmissionAnswer } from './admission-review.ts';
@@ -16,15 +17,6 @@ import type { WebhookSource } from './webhook-source.ts';
 type Hook = ConfiguredWebhook<MutatingWebhook>;
 
 const annotationDomain = 'webhook.admission.k8s.io';
-
-/** What the second round has to know of the first. */
-interface FirstRound {
-  /** Webhooks that want to be asked again when somebody behind them has changed the object; those of `required` have reason to. */
-  readonly called: Set<string>;
-  readonly required: Set<string>;
-  /** The object as the webhooks left it. */
-  output: unknown;
-}
 
 /** Lets mutating webhooks change the object, one after the other in the order of their names. */
 export class MutatingWebhookAdmission implements ConfigurablePlugin {
@@ -91,15 +83,6 @@ export class MutatingWebhookAdmission implements ConfigurablePlugin {
     }
     return mutated;
   }
-}
-
-function freshRound(): FirstRound {
-  return { called: new Set(), required: new Set(), output: undefined };
-}
-
-function requireCalled({ called, required }: FirstRound): void {
-  for (const id of called) required.add(id);
-  called.clear();
 }
 
 async function applyPatch(

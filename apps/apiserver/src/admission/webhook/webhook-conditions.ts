@@ -15,8 +15,10 @@ export class WebhookConditions {
   async hold(invocation: Invocation, { webhook }: AnyWebhook): Promise<boolean> {
     const { matchConditions = [], failurePolicy } = webhook;
     if (matchConditions.length === 0) return true;
-    const conditions = this.compiled.get(webhook) ?? new MatchConditions(matchConditions, this.environment);
-    this.compiled.set(webhook, conditions);
+    const conditions = this.compiled.getOrInsertComputed(
+      webhook,
+      () => new MatchConditions(matchConditions, this.environment),
+    );
     try {
       return await evaluateFor(invocation, undefined, this.context, undefined, (_, forConditions) =>
         conditions.match(forConditions),

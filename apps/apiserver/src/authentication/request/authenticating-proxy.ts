@@ -2,6 +2,7 @@ import { commonNameOf } from '../certificates/certificate-user.ts';
 import type { PresentedCertificate } from '../certificates/presented-certificate.ts';
 import type { TrustedAuthorities } from '../certificates/trusted-authorities.ts';
 import type { UserInfo } from '../user-info.ts';
+import { decodedKey } from './header-text.ts';
 
 /** Headers in which a proxy names the user, by upstream's flags `--requestheader-…`; their case counts for nothing. */
 export interface ProxyHeaders {
@@ -75,13 +76,4 @@ function extraOf(
     }
   }
   return extra;
-}
-
-/** The name of a header cannot hold everything that a key can; what is no escape stays. */
-function decodedKey(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }

@@ -7,3 +7,12 @@ export function encodeHeader(text: string): string {
 export function decodeHeader(value: string): string {
   return /[\x80-\xff]/.test(value) ? Buffer.from(value, 'latin1').toString() : value;
 }
+
+/** The name of a header cannot hold everything that a key can; what is no escape stays. */
+export function decodedKey(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}

@@ -6,6 +6,7 @@ import {
   type PersistentVolume,
   type ResourceType,
 } from '@orrery/api';
+import { tryParseJson } from '@orrery/runtime';
 
 /** The CSI driver of volume-provisioner. */
 export const localDriver = 'local.orrery.dev';
@@ -42,9 +43,5 @@ export function serversOf(objects: CachedObjects): { readonly nodes: readonly un
 
 /** A damaged ConfigMap must not fail the requests of every node. */
 function fieldsOf(json: string): Record<string, unknown> {
-  try {
-    return JSON.parse(json) ?? {};
-  } catch {
-    return {};
-  }
+  return Object(tryParseJson(json));
 }

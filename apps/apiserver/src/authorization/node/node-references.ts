@@ -104,8 +104,7 @@ export class NodeReferences implements CacheListener {
     this.remove(key);
     const namespace = pod.metadata.namespace ?? '';
     const keys = podReferences(pod).map(({ resource, name }) => referenceKey(resource, namespace, name));
-    const counts = this.counts.get(node) ?? new Map<string, number>();
-    this.counts.set(node, counts);
+    const counts = this.counts.getOrInsertComputed(node, () => new Map());
     for (const one of keys) counts.set(one, (counts.get(one) ?? 0) + 1);
     this.counted.set(key, { node, keys });
   }

@@ -20,13 +20,11 @@ export class RoleGrants {
 
   add(binding: Binding): void {
     const { name, namespace = '' } = binding.metadata;
-    const bySubject = this.namespaces.get(namespace) ?? new Map<string, Map<string, Grant>>();
-    this.namespaces.set(namespace, bySubject);
+    const bySubject = this.namespaces.getOrInsertComputed(namespace, () => new Map());
     for (const subject of binding.subjects ?? []) {
       const key = subjectKey(subject, namespace);
       if (key === undefined) continue;
-      const grants = bySubject.get(key) ?? new Map<string, Grant>();
-      bySubject.set(key, grants);
+      const grants = bySubject.getOrInsertComputed(key, () => new Map());
       if (!grants.has(name)) grants.set(name, { role: binding.roleRef, namespace, source: sourceOf(binding, subject) });
     }
   }

@@ -21,9 +21,8 @@ export function joinedByResource(rights: readonly PolicyRule[]): PolicyRule[] {
   for (const right of rights) {
     const { verbs, ...what } = right;
     const key = right.nonResourceURLs === undefined ? JSON.stringify(what) : JSON.stringify(right);
-    const known = joined.get(key) ?? { ...right, verbs: [] };
+    const known = joined.getOrInsertComputed(key, () => ({ ...right, verbs: [] }));
     known.verbs.push(...verbs);
-    joined.set(key, known);
   }
   return [...joined.values()];
 }

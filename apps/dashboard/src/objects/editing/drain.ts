@@ -1,4 +1,4 @@
-import { Node, Pod } from '@orrery/api/objects';
+import { isPodTerminal, Node, Pod } from '@orrery/api/objects';
 import { type ApiClient, failureOf } from '@orrery/client';
 import type { UserApi } from '../../endpoint/index.ts';
 import { badRequest } from '../problem.ts';
@@ -49,11 +49,11 @@ export async function drainRound(api: UserApi, request: DrainRequest, signal: Ab
 
 function staysOnNode(pod: Pod): boolean {
   const isMirror = pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
-  return isMirror || (controllerKindOf(pod) === 'DaemonSet' && !isFinished(pod));
+  return isMirror || (controllerKindOf(pod) === 'DaemonSet' && !isPodTerminal(pod));
 }
 
 function protectionOf(pod: Pod, { force, deleteEmptyDirData }: DrainRequest): string | undefined {
-  if (isFinished(pod)) return undefined;
+  if (isPodTerminal(pod)) return undefined;
   if (!force && controllerKindOf(pod) === undefined) return 'It has no controller, so nothing would replace it.';
   const losesData = !deleteEmptyDirData && pod.spec.volumes?.some(({ emptyDir }) => emptyDir);
   return losesData ? 'The data in its emptyDir would be lost.' : undefined;
@@ -61,10 +61,6 @@ function protectionOf(pod: Pod, { force, deleteEmptyDirData }: DrainRequest): st
 
 function controllerKindOf({ metadata }: Pod): string | undefined {
   return metadata.ownerReferences?.find(({ controller }) => controller)?.kind;
-}
-
-function isFinished({ status }: Pod): boolean {
-  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
 /** Not through the client, which would wait for a PDB's `Retry-After`. */

@@ -59,7 +59,7 @@ export async function serveAdmin(socketPath: string, handler: AdminHandler): Pro
   }
   const server = createServer({ maxHeaderSize: requestBytesMax }, adminListener(handler));
   await once(listenOnSocket(server, socketPath), 'listening');
-  return { stop: () => closeAdmin(server) };
+  return { stop: () => closeServer(server) };
 }
 
 export function adminListener(handler: AdminHandler): RequestListener {
@@ -157,7 +157,8 @@ function whyNot(socketPath: string, cause: NodeJS.ErrnoException): Error {
   }
 }
 
-export function closeAdmin(server: Server): Promise<void> {
+/** Also closes its open connections. */
+export function closeServer(server: Server): Promise<void> {
   server.closeAllConnections();
   return new Promise((resolve) => server.close(() => resolve()));
 }

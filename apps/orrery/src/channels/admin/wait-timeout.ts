@@ -20,11 +20,18 @@ export class WaitTimeoutError extends Error {
 
 /** The error for a wait that has reached its deadline, with what the launcher says is not ready. */
 export async function timedOut(awaited: string, timeoutMs: number, adminSocket: string): Promise<WaitTimeoutError> {
-  const isPaused = isClockPaused(adminSocket);
+  const [isPaused, parts] = [isClockPaused(adminSocket), awaitedParts(adminSocket)];
   const obstacles = await askAdmin(adminSocket, ['obstacles'], responseTimeoutMs).catch((error: Error) => [
     `the launcher: ${error.message}`,
   ]);
-  return new WaitTimeoutError(awaited, timeoutMs, (await isPaused) ? [...obstacles, pausedClockNotice] : obstacles);
+  obstacles.push(...(await parts));
+  if (await isPaused) obstacles.push(pausedClockNotice);
+  return new WaitTimeoutError(awaited, timeoutMs, obstacles);
+}
+
+/** A line for each part that the launcher is starting or stopping. Empty also where it does not respond, or is of release 0.5.0. */
+export function awaitedParts(adminSocket: string): Promise<string[]> {
+  return askAdmin(adminSocket, ['awaited-parts'], timeoutMs).catch(() => []);
 }
 
 /** Rejects with a `WaitTimeoutError` at the deadline. `work` is not cancelled: the command exits with that error. */

@@ -5,6 +5,7 @@ import { type ServiceProblem, webhookProblems } from '@orrery/diagnosis';
 import { RemoteHistory } from '@orrery/history';
 import { errorMessage, type Milliseconds, SystemTimers } from '@orrery/runtime';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { historyRelay } from '../admin/history-relay.ts';
 
 const timeoutMs: Milliseconds = 8_000;
 
@@ -14,16 +15,8 @@ export async function blockingWebhooks(cluster: ClusterLayout): Promise<ServiceP
   const api = new HttpApiClient(readKubeconfigFile(cluster.kubeconfig), timers, { attemptsMax: 1 });
   const late = Promise.withResolvers<never>();
   const timer = timers.after(timeoutMs, () => late.reject(new Error(`no response within ${timeoutMs / 1_000} s`)));
-  const request = async (_subject: string, query: Uint8Array): Promise<Uint8Array> => {
-    const response = await askAdmin(
-      cluster.adminSocket,
-      ['history', Buffer.from(query).toString('base64url')],
-      timeoutMs,
-    );
-    if ('base64' in response) return Buffer.from(response.base64, 'base64url');
-    throw new Error(`the recorder ${response.problem}`);
-  };
-  const requestLogs = () => new RemoteHistory({ request }, new Subjects(clusterName)).requestLogs();
+  const relay = historyRelay(cluster.adminSocket, timeoutMs, (problem) => new Error(`the recorder ${problem}`));
+  const requestLogs = () => new RemoteHistory(relay, new Subjects(clusterName)).requestLogs();
   const checked = askAdmin(cluster.adminSocket, ['now'], timeoutMs).then((nowMs) =>
     webhookProblems({ api, nowMs, requestLogs }),
   );

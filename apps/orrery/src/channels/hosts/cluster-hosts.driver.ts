@@ -46,6 +46,10 @@ export class ClusterHosts {
     return this.known;
   }
 
+  otherServers(): OtherHost[] {
+    return this.others().filter(({ isServer }) => isServer);
+  }
+
   other(node: string): OtherHost | undefined {
     return this.others().find((host) => host.node === node);
   }

@@ -7,7 +7,7 @@ import type { TLSSocket } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { KeyPair } from '@orrery/certificates';
 import { ConnectionLimit } from '@orrery/runtime/http';
-import { type AdminHandler, adminListener, closeAdmin, requestBytesMax } from '../admin/admin-socket.driver.ts';
+import { type AdminHandler, adminListener, closeServer, requestBytesMax } from '../admin/admin-socket.driver.ts';
 import { isOtherCluster } from './cluster-server-name.ts';
 import { hostApiPort } from './host-ports.ts';
 
@@ -82,7 +82,7 @@ export async function serveHostApi(
       strangers.closeAll();
       if (graceMs) await Promise.race([once(server.close(), 'close'), sleep(graceMs)]);
       strangers.closeAll();
-      await closeAdmin(server);
+      await closeServer(server);
     },
   };
 }

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
-import { createConnection } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import type { KeyPair } from '@orrery/certificates';
 import { errorMessage, plain } from '@orrery/runtime';
 import { asNewConnection, readBody } from '@orrery/runtime/http';
+import { acceptsConnections } from '../../host/port-probes.driver.ts';
 import { AdminTimeoutError, linesOf, NotRunningError, type RemoteLauncher } from '../admin/admin-socket.driver.ts';
 import {
   AdminError,
@@ -68,16 +68,8 @@ export class OtherHost implements RemoteHost {
   }
 
   /** Whether its kernel accepts connections for the launcher, which it does for a frozen one too. */
-  async isUp(): Promise<boolean> {
-    const socket = createConnection(hostApiPort, this.address);
-    try {
-      await once(socket, 'connect', { signal: AbortSignal.timeout(handshakeTimeoutMs) });
-      return true;
-    } catch {
-      return false;
-    } finally {
-      socket.destroy();
-    }
+  isUp(): Promise<boolean> {
+    return acceptsConnections(hostApiPort, this.address, handshakeTimeoutMs);
   }
 
   /** The lines of an `AdminStream`. Throws `AdminError`, and `NotRunningError` where it breaks off. */

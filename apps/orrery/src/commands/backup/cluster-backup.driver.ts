@@ -14,7 +14,6 @@ import { withContents } from '@orrery/cluster/user-files';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { oneOf } from '../../command-line/option-values.ts';
-import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import { backedUpOptions } from '../../data-directory/earlier-defaults.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
@@ -23,7 +22,7 @@ import { bumpRevision } from '../../data-directory/revision-bump.ts';
 import { lastSpec, marking, remembering, writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
 import { ignoreInGit } from '../../host/git-ignore.driver.ts';
-import { specOf } from '../../options/up-options.ts';
+import { type ResolvedOptions, specOf } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { CommandError, type Terminal } from '../../terminal/terminal.ts';
 import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
@@ -40,7 +39,7 @@ const files = {
 interface Manifest {
   readonly format: number;
   /** As the cluster was started. */
-  readonly options: StoredOptions;
+  readonly options: ResolvedOptions;
   /** SHA-256 of each file beside the storage file, which has its own. */
   readonly checksums: Readonly<Record<string, string>>;
 }
@@ -146,7 +145,7 @@ export async function restore(
 
 /** `topology`: another one than the cluster had. */
 function restoredSpec(
-  options: StoredOptions,
+  options: ResolvedOptions,
   { topology, driver }: { readonly topology: string | undefined; readonly driver?: string },
   sameConfig: boolean,
 ) {
@@ -173,7 +172,7 @@ function wordsOf(flags: FlagValues): string[] {
   return flagWords(flags).flatMap((word) => word.split(/=(.*)/s, 2));
 }
 
-async function keysOf(cluster: Cluster, options: StoredOptions): Promise<Map<string, Buffer>> {
+async function keysOf(cluster: Cluster, options: ResolvedOptions): Promise<Map<string, Buffer>> {
   const keys = new Map([[files.keys, readFileSync(join(cluster.root, files.keys))]]);
   const { encryptionProviderConfig: path } = (await lastSpec(cluster, options)).spec;
   if (path && typeof path === 'string') keys.set(files.encryption, readFileSync(path));

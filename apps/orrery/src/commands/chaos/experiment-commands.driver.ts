@@ -46,9 +46,9 @@ export function library({ operands: [name], terminal }: Call): void {
   const questions = Object.entries(experiments).map(([name, { question }]) => [name, question]);
   terminal.result(
     { faults: Object.fromEntries(kinds), experiments },
-    table(['FAULT', 'WHAT HAPPENS', 'FIELDS', 'ALIASES'], faults, terminal.paint, () => undefined),
+    table(['FAULT', 'WHAT HAPPENS', 'FIELDS', 'ALIASES'], faults, terminal.paint),
     '',
-    table(['EXPERIMENT', 'QUESTION'], questions, terminal.paint, () => undefined),
+    table(['EXPERIMENT', 'QUESTION'], questions, terminal.paint),
   );
 }
 

@@ -36,7 +36,7 @@ export async function list(call: Call<typeof reachFlags>): Promise<void> {
     `${strikes}`,
     fault,
   ]);
-  const text = table(['INSTANCE', 'ENDS IN', 'STRUCK', 'FAULT'], rows, terminal.paint, () => undefined);
+  const text = table(['INSTANCE', 'ENDS IN', 'STRUCK', 'FAULT'], rows, terminal.paint);
   terminal.result({ faults, silent }, rows.length === 0 ? 'no faults' : text);
   warnOf(silent, call);
 }

@@ -22,12 +22,11 @@ import { markImageLoaded } from '../../data-directory/loaded-images.driver.ts';
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { containerUmask } from '../../launcher/cluster-process.ts';
-import type { RunOptions } from '../../launcher/plan-server.ts';
 import { withoutServicePods } from '../../launcher/service-pods/service-pod.ts';
 import { ensureExampleImages } from '../../nodes/images/prepare-images.ts';
 import { copyFolder } from '../../nodes/volume-data/volume-places.ts';
 import type { UpCall } from '../../options/up-flags.ts';
-import type { UpOptions } from '../../options/up-options.ts';
+import type { ResolvedOptions, UpOptions } from '../../options/up-options.ts';
 import { sizeText, withProgress } from '../../terminal/with-progress.ts';
 import { ClusterFileError, FileDecoder, fileBytesMax, tooLarge } from './file-format.ts';
 import { type FileHead, readHead } from './file-head.ts';
@@ -115,7 +114,7 @@ export class ClusterImport {
       throw new UsageError(`a snapshot of Kubernetes ${saved} cannot be downgraded to ${asked}`);
   }
 
-  async fill(cluster: Cluster, options: RunOptions, signal: AbortSignal): Promise<void> {
+  async fill(cluster: Cluster, options: ResolvedOptions, signal: AbortSignal): Promise<void> {
     const { root } = cluster;
     const { terminal, values } = this.call;
     if (this.dropped.length > 0) terminal.warn(`dropped from the original cluster: ${this.dropped.join(', ')}`);
@@ -134,7 +133,7 @@ export class ClusterImport {
     return `${this.step} (${sizeText(this.file.position)}${total} read)`;
   }
 
-  private async write(cluster: Cluster, options: RunOptions, signal: AbortSignal): Promise<void> {
+  private async write(cluster: Cluster, options: ResolvedOptions, signal: AbortSignal): Promise<void> {
     const { root } = cluster;
     const { manifest, snapshot } = this.head;
     const nodes = nodeNames(options.nodes, options.nodeNames);

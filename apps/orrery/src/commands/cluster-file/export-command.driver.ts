@@ -8,11 +8,11 @@ import { isSealed, type Snapshot, SnapshotStore, sealSnapshot } from '@orrery/co
 import { VolumeDirectory } from '@orrery/kubelet';
 import { FileDisk } from '@orrery/runtime';
 import type { Call, Values } from '../../command-line/command.ts';
-import { nodesOf, type StoredOptions } from '../../data-directory/cluster-record.ts';
+import { nodesOf } from '../../data-directory/cluster-record.ts';
 import { explainingDenial } from '../../data-directory/folder-owner.driver.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { isImageLoaded } from '../../data-directory/loaded-images.driver.ts';
-import { lastOptions } from '../../data-directory/record-file.driver.ts';
+import { requiredOptions } from '../../data-directory/record-file.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
@@ -20,6 +20,7 @@ import { entriesOf } from '../../host/entries-of.driver.ts';
 import { checkOutput, writePrivately } from '../../host/private-output.driver.ts';
 import { unsavedVolumes } from '../../nodes/volume-data/unsaved-volumes.ts';
 import { copyFolder } from '../../nodes/volume-data/volume-places.ts';
+import type { ResolvedOptions } from '../../options/up-options.ts';
 import { sizeText, withProgress } from '../../terminal/with-progress.ts';
 import type { exportFlags } from '../control/control-flags.ts';
 import { ClusterFileError, encodeFile, type Section, tooLarge } from './file-format.ts';
@@ -78,8 +79,7 @@ export async function exportSnapshot({
 
 async function planExport(cluster: Cluster, name: string, { images: withImages, decrypt }: Values<typeof exportFlags>) {
   const { root, archives } = cluster;
-  const options = lastOptions(cluster);
-  if (!options) throw new UsageError(`there is no cluster in ${root}; orrery list shows the clusters`);
+  const options = requiredOptions(cluster);
   const vault = snapshotVault((await lastSpec(cluster, options)).spec);
   const store = new SnapshotStore(new FileDisk(root), vault);
   const snapshot = await store.get(name).catch((error: Error) => {
@@ -140,7 +140,7 @@ async function planExport(cluster: Cluster, name: string, { images: withImages, 
   };
 }
 
-async function specOfExport(cluster: Cluster, options: StoredOptions, { volumes }: Snapshot) {
+async function specOfExport(cluster: Cluster, options: ResolvedOptions, { volumes }: Snapshot) {
   const { root } = cluster;
   const original: ClusterSpec = (await lastSpec(cluster, options, ({ isSecret }) => !isSecret)).spec;
   const { spec, dropped, warnings } = fileSpec({ ...original, containers: volumes ? 'runc' : options.containers });
@@ -159,7 +159,7 @@ async function specOfExport(cluster: Cluster, options: StoredOptions, { volumes 
 }
 
 /** The owners of files are those that the cluster's containers see, so only the same kind of user can read them. */
-function checkOwners(root: string, { rootless }: StoredOptions): void {
+function checkOwners(root: string, { rootless }: ResolvedOptions): void {
   if (Boolean(rootless) === (process.getuid?.() === 0))
     throw new UsageError(
       `the containers in ${root} ran ${rootless ? 'without' : 'with'} root: export it as the user who started it`,

@@ -2,6 +2,7 @@ import { decodeObject, type Pod } from '@orrery/api/objects';
 import type { UsedImage } from '@orrery/container-runtime';
 import type { Snapshot } from '@orrery/control';
 import { normalizeImageReference } from '@orrery/cri';
+import { orElse } from '../../host/or-else.ts';
 
 /** The images of pods, and of the pod templates in any kind of object. */
 export function usedImages({ objects }: Snapshot): UsedImage[] {
@@ -33,9 +34,5 @@ function* namedImages(value: unknown): Generator<{ readonly name?: string; reado
 
 /** `undefined` for what names no image; a template may have anything there. */
 function fullReference(image: unknown): string | undefined {
-  try {
-    return typeof image === 'string' ? normalizeImageReference(image) : undefined;
-  } catch {
-    return undefined;
-  }
+  return typeof image === 'string' ? orElse(() => normalizeImageReference(image), undefined) : undefined;
 }

@@ -1,7 +1,7 @@
-import { type ClusterSpec, specHeader, UsageError } from '@orrery/cluster/basics';
+import { type ClusterSpec, specHeader } from '@orrery/cluster/basics';
 import type { Call } from '../../command-line/command.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { lastOptions } from '../../data-directory/record-file.driver.ts';
+import { requiredOptions } from '../../data-directory/record-file.driver.ts';
 import { lastSpec, storedRelease } from '../../data-directory/stored-spec.driver.ts';
 import { specText } from '../../options/spec-text.ts';
 
@@ -10,8 +10,7 @@ const redacted = 'REDACTED';
 /** `orrery config view`. Files that are secret as a whole are shown by their paths. */
 export async function view({ values, operands, terminal }: Call): Promise<void> {
   const cluster = chosenCluster(values, operands[0]);
-  const options = lastOptions(cluster);
-  if (!options) throw new UsageError(`there is no cluster in ${cluster.root}; orrery list shows the clusters`);
+  const options = requiredOptions(cluster);
   const { spec, problems } = await lastSpec(cluster, options, ({ isSecret }) => !isSecret);
   for (const problem of problems) terminal.warn(problem);
   // A stopped cluster may have been upgraded.

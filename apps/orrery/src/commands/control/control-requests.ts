@@ -61,8 +61,7 @@ export async function list({ values, terminal }: Call): Promise<void> {
     `${status.objects ?? ''}${status.volumes ? ' + volumes' : ''}`,
     `${status.time ?? status.error}`,
   ]);
-  const text =
-    rows.length === 0 ? 'no snapshots' : table(['NAME', 'OBJECTS', 'TIME'], rows, terminal.paint, () => undefined);
+  const text = rows.length === 0 ? 'no snapshots' : table(['NAME', 'OBJECTS', 'TIME'], rows, terminal.paint);
   terminal.result(
     items.map(({ metadata, status }) => ({ name: metadata.name, ...status })),
     text,

@@ -8,31 +8,28 @@ import { FileDisk, formatTime, systemIds } from '@orrery/runtime';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { timeoutOf } from '../../command-line/option-values.ts';
-import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import { withNodes } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
-import { livingOwner } from '../../data-directory/owner.driver.ts';
-import { readRecord } from '../../data-directory/record-file.driver.ts';
+import { readRecord, requiredOptions } from '../../data-directory/record-file.driver.ts';
 import { localPodsDirectory, readRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
 import { lastSpec } from '../../data-directory/stored-spec.driver.ts';
 import { awaitPods } from '../../nodes/volume-data/await-pods.ts';
-import type { UpOptions } from '../../options/up-options.ts';
+import type { ResolvedOptions } from '../../options/up-options.ts';
 import { withHistory } from '../history/with-history.ts';
 import { printRemarks, runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
 import { checkRealFork, copyNodeData } from './real-fork.driver.ts';
-import { newNamedCluster, startCopy } from './start-copy.driver.ts';
+import { newNamedCluster, ownerOfFork, startCopy } from './start-copy.driver.ts';
 
 /** Starts a named cluster with the objects of another. */
 export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   const { values, operands, terminal } = call;
   const source = chosenCluster(values);
-  const { resolved: sourceOptions, docker } = readRecord(source.root);
-  if (docker) return (await import('./docker-fork.driver.ts')).forkOnDocker(call);
+  if (readRecord(source.root).docker) return (await import('./docker-fork.driver.ts')).forkOnDocker(call);
   if (values.at !== undefined && values.snapshot !== undefined)
     throw new UsageError('choose either --at or --snapshot');
-  if (!sourceOptions) throw new UsageError(`there is no cluster in ${source.root}; orrery list shows the clusters`);
+  const sourceOptions = requiredOptions(source);
   if (values.at !== undefined && values.volumes)
     throw new UsageError('the history has no volumes: choose either --at or --volumes');
   const real = values.volumes;
@@ -45,7 +42,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   });
   const { publish } = specOfFlags({ publish: values.publish });
   if (!real && publish?.length) throw new UsageError('--publish needs --volumes: simulated pods serve no ports');
-  const owner = values['remove-with'] === undefined ? undefined : livingOwner(values['remove-with'], 'remove-with');
+  const owner = ownerOfFork(values);
   const timeoutMs = timeoutOf(values);
   const target = await newNamedCluster(operands[0], 'fork', terminal);
   const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;
@@ -68,7 +65,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
     );
   const { nodes, addOns, imported } = sourceOptions;
   const kept = {
-    ...(spec as Partial<UpOptions>),
+    ...(spec as Partial<ResolvedOptions>),
     nodes,
     addOns,
     imported,
@@ -89,7 +86,7 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
 async function snapshotOf(
   call: Call<typeof forkFlags>,
   source: Cluster,
-  options: StoredOptions,
+  options: ResolvedOptions,
   name: string,
 ): Promise<Snapshot> {
   const { at, snapshot: saved, volumes } = call.values;
@@ -127,7 +124,7 @@ function pastState(call: Call, when: string): Promise<Omit<Snapshot, 'nodes'>> {
 /** What a fork keeps of its original's specification, and what it drops. Throws `UsageError` if a file that it keeps cannot be read. */
 async function forkSpec(
   source: Cluster,
-  options: StoredOptions,
+  options: ResolvedOptions,
   {
     real,
     sameConfig,

@@ -8,7 +8,7 @@ import { isInDriverContainer } from '../../channels/container-link/relay-client.
 import { mustRun } from '../../host/network-commands.ts';
 import { runInUserNamespace } from '../../host/rootless/user-namespace.driver.ts';
 import { copyFolder } from '../../nodes/volume-data/volume-places.ts';
-import type { UpOptions } from '../../options/up-options.ts';
+import type { ResolvedOptions } from '../../options/up-options.ts';
 
 /** Arguments: `link` or `copy`, a source and a target, and so on. Hard links do not cross file systems. */
 const copyScript = `while [ $# -gt 0 ]; do
@@ -17,7 +17,7 @@ const copyScript = `while [ $# -gt 0 ]; do
 done`;
 
 /** Throws `UsageError` where the original cannot have a fork with real containers. */
-export function checkRealFork({ rootless, containers }: UpOptions): void {
+export function checkRealFork({ rootless, containers }: ResolvedOptions): void {
   if (isInDriverContainer() && containers === 'runc') return;
   if (!rootless || process.getuid?.() === 0)
     throw new UsageError(

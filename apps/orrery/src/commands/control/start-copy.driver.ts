@@ -3,10 +3,12 @@ import { type Snapshot, SnapshotStore, sealSnapshot } from '@orrery/control';
 import { FileDisk, systemProcesses } from '@orrery/runtime';
 import { containerApiPort } from '../../channels/container-link/container-layout.ts';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
+import type { Way } from '../../data-directory/cluster-record.ts';
 import { syncFileSystem } from '../../data-directory/free-space.driver.ts';
 import { dropInheritedPermissions } from '../../data-directory/inherited-permissions.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../../data-directory/initial-snapshot.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
+import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { snapshotVault } from '../../data-directory/snapshot-vault.driver.ts';
@@ -15,17 +17,17 @@ import { type Creation, createCluster, vacate } from '../../drivers/create-clust
 import { type Deadline, launch } from '../../drivers/native/launch.driver.ts';
 import { freeApiPort, withoutFixedPorts } from '../../host/api-port.driver.ts';
 import { withoutServicePods } from '../../launcher/service-pods/service-pod.ts';
-import { specOf, type UpOptions } from '../../options/up-options.ts';
+import { type ResolvedOptions, specOf } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { announceMappings, currentMappings } from '../image/mapping-client.ts';
 
-interface CopyOptions extends Partial<UpOptions> {
+/** A copy with an `owner` is ephemeral. */
+interface CopyOptions extends Partial<ResolvedOptions> {
   readonly runChoice?: RunChoice;
   /** The options become a file of `--config`, which later starts and copies use. */
   readonly hasConfig?: boolean;
-  /** The copy is ephemeral, and ends with this process. */
-  readonly owner?: number | undefined;
+
   /** The copy can be restored to its snapshot under this name. */
   readonly snapshotName?: string | undefined;
   /** Adds files to the new data directory. */
@@ -69,7 +71,7 @@ export async function startCopy(
     if (hasConfig) await writeOwnConfig(root, specOf(asked));
   };
   const creation: Creation = {
-    way: snapshot.origin?.kind ?? 'fork',
+    way: snapshot.origin?.kind === 'import' ? 'import' : 'fork',
     ephemeral: owner !== undefined,
     fill: write,
     // The host starts it, in a container of its own.
@@ -95,10 +97,19 @@ export function launchCopy(
 }
 
 /** Throws `UsageError` where a cluster has that name. */
-export async function newNamedCluster(name: string | undefined, way: string, terminal: Terminal): Promise<Cluster> {
+export async function newNamedCluster(name: string | undefined, way: Way, terminal: Terminal): Promise<Cluster> {
   const target = chosenCluster({ name });
   if ((await vacate(target.root, way, terminal)).length === 0) return target;
   throw new UsageError(`a cluster named ${name} exists; orrery down ${name} --remove deletes it`);
+}
+
+/** The process with which a fork is deleted. Throws `UsageError`. */
+export function ownerOfFork({
+  'remove-with': typed,
+}: {
+  readonly 'remove-with': string | undefined;
+}): number | undefined {
+  return typed === undefined ? undefined : livingOwner(typed, 'remove-with');
 }
 
 /** For the terminal. */

@@ -7,6 +7,7 @@ import {
   namedClusters,
   temporaryClusters,
 } from '../../data-directory/known-clusters.driver.ts';
+import { orElse } from '../../host/or-else.ts';
 
 interface Kubeconfig {
   readonly 'current-context'?: string;
@@ -38,9 +39,5 @@ function currentServer(files: readonly string[]): string | undefined {
 
 /** A missing or invalid file names no cluster. */
 function read(file: string): Kubeconfig {
-  try {
-    return firstDocumentOf(file) ?? {};
-  } catch {
-    return {};
-  }
+  return orElse(() => firstDocumentOf(file), undefined) ?? {};
 }

@@ -12,6 +12,7 @@ import { iptablesModules } from '../../host/kernel-modules.driver.ts';
 import { missingLoopbackAliases } from '../../host/loopback-aliases.driver.ts';
 import { rootlessChecks } from '../../host/rootless-checks.ts';
 import { chooseMode } from '../../options/mode-choice.ts';
+import { optionsOfSpec } from '../../options/up-options.ts';
 import type { Paint } from '../../terminal/terminal.ts';
 import { type EngineCheck, engineCheck } from './engine-check.driver.ts';
 import { runModeCheck } from './run-mode-check.ts';
@@ -29,7 +30,7 @@ export async function doctor({ values, terminal }: Call): Promise<void> {
   const [checks, rootless] = [hostChecks(facts), rootlessChecks(facts)];
   const aliases = await missingLoopbackAliases();
   if (aliases) checks.push(aliases);
-  const { bus, containers } = chooseMode({ bus: 'auto', containers: 'auto', nodes: 1, processes: false }, checks);
+  const { bus, containers } = chooseMode(optionsOfSpec({}), checks);
   const { platform, arch } = process;
   const { node } = process.versions;
   const pods = containers === 'runc' ? 'real containers' : 'simulated pods';

@@ -1,3 +1,4 @@
+import type { NamespacesProblem } from '@orrery/container-runtime';
 import type { RunMode } from '@orrery/service';
 
 /** How pods would run a local binary on this host. */
@@ -28,7 +29,7 @@ const limits: Record<RunMode, string[]> = {
 };
 
 /** `problem`: why the host gives pods no namespaces. */
-export function runModeCheck(platform: NodeJS.Platform, problem: string | undefined): RunModeCheck {
+export function runModeCheck(platform: NodeJS.Platform, problem: NamespacesProblem | undefined): RunModeCheck {
   if (platform === 'win32')
     return { detail: 'pods cannot run local binaries on Windows', fix: 'use WSL 2', limits: [] };
   if (problem === undefined) {
@@ -36,11 +37,13 @@ export function runModeCheck(platform: NodeJS.Platform, problem: string | undefi
     return { mode: 'namespaces', detail, limits: limits.namespaces };
   }
   const fix = platform === 'linux' ? linuxFix(problem) : 'use a Linux virtual machine';
-  return { mode: 'plain', detail: `pods run in plain mode: ${problem}`, fix, limits: limits.plain };
+  return { mode: 'plain', detail: `pods run in plain mode: ${problem.message}`, fix, limits: limits.plain };
 }
 
-function linuxFix(problem: string): string {
-  const [, sysctl, value] = /the sysctl (\S+) is (\d)/.exec(problem) ?? [];
-  if (sysctl) return `sudo sysctl -w ${sysctl}=${sysctl.startsWith('user.max') ? 15_000 : 1 - Number(value)}`;
+function linuxFix({ sysctl }: NamespacesProblem): string {
+  if (sysctl) {
+    const allowing = sysctl.name.startsWith('user.max') ? 15_000 : 1 - Number(sysctl.value);
+    return `sudo sysctl -w ${sysctl.name}=${allowing}`;
+  }
   return 'install util-linux, iproute2 and hostname; in a container, allow user namespaces in its seccomp and AppArmor profiles';
 }

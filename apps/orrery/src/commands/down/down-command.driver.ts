@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { clusterMarks, isKnownEntry } from '../../data-directory/cluster-entries.ts';
+import { creationStateOf } from '../../data-directory/cluster-record.ts';
 import { explainingDenial, handOver } from '../../data-directory/folder-owner.driver.ts';
 import { lifetimeWith, readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { checkUnmounted, removeEntries } from '../../data-directory/remove-data.driver.ts';
@@ -18,7 +19,8 @@ export async function down(
   timeoutMs?: number,
   kept?: readonly string[],
 ): Promise<void> {
-  const { lifetime: { ephemeral = false, merged } = {}, docker, creation, unfilled } = readRecord(root);
+  const record = readRecord(root);
+  const { lifetime: { ephemeral = false, merged } = {}, docker } = record;
   // A container whose volume goes has nothing to save.
   const graceMs = docker && (ephemeral || remove) ? 0 : timeoutMs;
   const { stopped, leftovers } = await stopCluster(root, terminal, graceMs).catch(explainingDenial(root));
@@ -28,7 +30,7 @@ export async function down(
   const removed = (ephemeral || remove) && !leftovers && existsSync(root);
   if (removed) await removeCluster(root, terminal, ephemeral ? undefined : kept);
   // Only if it has to, because the disk may be full.
-  else if (merged || (creation && !unfilled))
+  else if (merged || creationStateOf(record) === 'filled')
     await updateRecord(root, { ...lifetimeWith(root, { merged: undefined }), creation: undefined });
   else if (stopped) handOver(root);
   const [gone, place] = docker

@@ -67,7 +67,7 @@ async function replay(adminSocket: string, request: ReplayRequest, terminal: Ter
 async function acknowledgeLoss({ adminSocket, root }: Cluster, stream: string, terminal: Terminal): Promise<void> {
   const request = ['acknowledge-loss', stream] as const;
   const own = await askAdmin(adminSocket, request, responseTimeoutMs);
-  const servers = new ClusterHosts(root).others().filter(({ isServer }) => isServer);
+  const servers = new ClusterHosts(root).otherServers();
   const others = servers.map((server) =>
     server.ask(request, responseTimeoutMs).catch((error: unknown) => {
       terminal.warn(
@@ -76,7 +76,7 @@ async function acknowledgeLoss({ adminSocket, root }: Cluster, stream: string, t
       return [];
     }),
   );
-  const sequences = (await import('@orrery/bus')).unionOf([own, ...(await Promise.all(others))].flat());
+  const sequences = (await import('@orrery/nats-server')).unionOf([own, ...(await Promise.all(others))].flat());
   if (sequences.length === 0)
     throw new AdminError(`the stream "${stream}" has no unacknowledged loss; orrery status names those that have`);
   const ranges = sequences.map(({ from, to }) => `from #${from} to #${to}`).join(', ');

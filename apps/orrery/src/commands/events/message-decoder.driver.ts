@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { topicOf, topics } from '@orrery/cluster/basics';
 import type { DecodedEvent } from '@orrery/cluster/events';
 import protobuf from 'protobufjs';
+import { orElse } from '../../host/or-else.ts';
 import { ownRoot } from '../../host/own-package.ts';
 import type { RawEvent } from '../../launcher/verbs/event-feed.ts';
 
@@ -42,9 +43,5 @@ function readable(value: unknown): unknown {
 function contentOf(bytes: Buffer): unknown {
   if (!isUtf8(bytes)) return { base64: bytes.toString('base64') };
   const text = bytes.toString();
-  try {
-    return /^[{[]/.test(text) ? JSON.parse(text) : text;
-  } catch {
-    return text;
-  }
+  return /^[{[]/.test(text) ? orElse(() => JSON.parse(text), text) : text;
 }

@@ -3,7 +3,7 @@ import { plain } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import type { exploreFlags } from './explore-flags.ts';
 
-type ExploreCall = Call<typeof exploreFlags>;
+export type ExploreCall = Call<typeof exploreFlags>;
 
 /** Whether an inconclusive run fails. `--require-core` has no other way to fail one. */
 export function isStrict({ values }: ExploreCall): boolean {

@@ -24,7 +24,6 @@ import {
 } from '@orrery/explore';
 import { ManifestError } from '@orrery/manifests';
 import { formatDuration, type Milliseconds, parseDurationWithDays, plainLines } from '@orrery/runtime';
-import type { Call } from '../../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../../command-line/option-values.ts';
 import { ignoreInGit } from '../../host/git-ignore.driver.ts';
 import { releaseOptions } from '../../options/up-options.ts';
@@ -32,9 +31,7 @@ import { quoted } from '../../terminal/quoted.ts';
 import { containersOf, workerProgramOf } from './container-choice.driver.ts';
 import { deployFlagNames, deployOptionsOf } from './deploy-options.ts';
 import { exploreFlags } from './explore-flags.ts';
-import { exitCodeOf, isStrict, printReport, warnIfInconclusive } from './print-report.ts';
-
-type ExploreCall = Call<typeof exploreFlags>;
+import { type ExploreCall, exitCodeOf, isStrict, printReport, warnIfInconclusive } from './print-report.ts';
 
 const durationMax: Milliseconds = 24 * 3_600_000;
 /** Each takes the memory of a cluster. */

@@ -12,6 +12,7 @@ import {
 } from '@orrery/history';
 import type { Logger } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
+import { historyRelay } from '../../channels/admin/history-relay.ts';
 import type { Call } from '../../command-line/command.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
@@ -77,13 +78,8 @@ export function operationsThroughLauncher(cluster: Cluster, logger: Logger): Ope
 }
 
 function launcherRelay(cluster: Cluster) {
-  const request = async (_subject: string, query: Uint8Array): Promise<Uint8Array> => {
-    const base64 = Buffer.from(query).toString('base64url');
-    const response = await askAdmin(cluster.adminSocket, ['history', base64], launcherTimeoutMs);
-    if ('base64' in response) return Buffer.from(response.base64, 'base64url');
-    throw new HistoryError('unavailable', await explanation(cluster, response.problem));
-  };
-  return { request };
+  const failure = async (problem: string) => new HistoryError('unavailable', await explanation(cluster, problem));
+  return historyRelay(cluster.adminSocket, launcherTimeoutMs, failure);
 }
 
 /** What is on disk is not read unasked: its end would pass for the present. */

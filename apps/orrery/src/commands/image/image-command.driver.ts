@@ -46,7 +46,7 @@ export async function imageLoad(
   const engines = chosenEngines(from);
   const check: ImageCheck = (reference, config) => {
     if (!config) throw new UnusableImageError(plain(reference));
-    const warning = platformWarning(reference, config ?? {});
+    const warning = platformWarning(reference, config);
     if (warning) terminal.warn(warning);
   };
   const store = async (archive: string) =>

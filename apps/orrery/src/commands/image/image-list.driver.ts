@@ -32,7 +32,7 @@ export async function imageList(root: string, terminal: Terminal): Promise<void>
     isLoaded ? 'yes' : 'no',
     nodes.join(',') || '<none>',
   ]);
-  const text = table(['IMAGE', 'ID', 'SIZE', 'LOADED', 'NODES'], rows, terminal.paint, () => undefined);
+  const text = table(['IMAGE', 'ID', 'SIZE', 'LOADED', 'NODES'], rows, terminal.paint);
   terminal.result({ images }, rows.length > 0 ? text : 'there are no images; orrery image load adds one');
 }
 
@@ -104,9 +104,8 @@ async function reachableNodes(root: string, terminal: Terminal): Promise<string[
   const { containers, runtimeSocket } = readRecord(root).resolved ?? {};
   if (containers !== 'runc') return [];
   const nodes = runtimeSocket ? undefined : await runningNodes(clusterLayout(root).adminSocket);
-  if (Array.isArray(nodes)) return nodes;
+  if (nodes) return nodes;
   if (runtimeSocket) terminal.warn("this covers only loaded images; crictl manages the external runtime's copies");
-  else if (nodes) terminal.warn("this covers only loaded images; the nodes' copies need orrery upgrade");
   else
     terminal.warn(
       'this covers only loaded images, because the cluster is not running; its nodes follow at their next start',

@@ -32,7 +32,7 @@ export function mappingTable(report: MappingReport, paint: Paint): string {
     const cells = running.length > 0 ? running : [['<none>', '-', '-']];
     return cells.map((container) => [mapping.image, ...container, commandText(mapping)]);
   });
-  return `${table(['IMAGE', 'POD', 'CONTAINER', 'PID', 'COMMAND'], rows, paint, () => undefined)}\n${modeLine(report)}`;
+  return `${table(['IMAGE', 'POD', 'CONTAINER', 'PID', 'COMMAND'], rows, paint)}\n${modeLine(report)}`;
 }
 
 /** A mistyped image would otherwise go unnoticed: its pods become Ready as simulated ones. */

@@ -28,13 +28,16 @@ import { checkVacant } from '../up/vacancy.driver.ts';
 import { enrollServer, joinIdFile, joinIdOf, startServer } from './join-server.driver.ts';
 
 export function join(call: Call<typeof joinFlags>): Promise<void> {
-  const { token, 'token-file': file } = call.values;
-  if (token !== undefined && file !== undefined) throw new UsageError('--token and --token-file exclude each other');
-  const chosen = file === undefined ? (token ?? (process.env.ORRERY_JOIN_TOKEN || undefined)) : textOf(file).trim();
+  const values = { ...call.values, token: tokenOf(call.values) };
   // The launcher and its services have no use for it.
   delete process.env.ORRERY_JOIN_TOKEN;
-  const values = { ...call.values, token: chosen };
   return withForeground({ ...call, values }, chosenCluster(values).root, joinHost);
+}
+
+function tokenOf({ token, 'token-file': file }: Values<typeof joinFlags>): string | undefined {
+  if (file === undefined) return token ?? (process.env.ORRERY_JOIN_TOKEN || undefined);
+  if (token !== undefined) throw new UsageError('--token and --token-file exclude each other');
+  return textOf(file).trim();
 }
 
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
@@ -56,18 +59,11 @@ async function joinHost(call: Call<typeof joinFlags>): Promise<void> {
   const node = values['node-name'] ?? known?.node ?? hostname().toLowerCase().replace(/\..*/, '');
   checkNodeName(node);
   await checkVacant(place, false);
-  if (known ? known.node !== node || values['control-plane'] : resolved || docker || found.includes('services')) {
-    throw new UsageError(
-      `${root} contains ${known ? `the node ${known.node}` : 'a cluster'}; choose another directory with --data`,
-    );
-  }
-  const checks = hostChecks(hostFacts(root));
-  const needsNats = values.processes || values['control-plane'];
-  const obstacles = [...obstaclesTo('containers', checks), ...(needsNats ? obstaclesTo('nats', checks) : [])].map(
-    problemAndFix,
-  );
-  if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
-  const inTime = <T>(role: string, admission: Promise<T>, signal = new AbortController().signal) =>
+  const hasCluster = resolved !== undefined || docker !== undefined || found.includes('services');
+  if (known && (known.node !== node || values['control-plane'])) throw occupied(root, `the node ${known.node}`);
+  if (!known && hasCluster) throw occupied(root, 'a cluster');
+  checkHost(root, values.processes || values['control-plane']);
+  const inTime = <T>(role: string, admission: Promise<T>, signal?: AbortSignal) =>
     unlessAborted(within(admission, `${server} to admit the ${role} ${node}`, timeoutMs, new SystemTimers()), signal);
   if (values['control-plane']) {
     const application = { ...invitationOf(values), node, own: spec, joinId: await joinIdOf(root) };
@@ -89,6 +85,16 @@ async function joinHost(call: Call<typeof joinFlags>): Promise<void> {
     { node, server, data: root, pid },
     `this host is the node ${node} of ${server}; its data is in ${root}`,
   );
+}
+
+function occupied(root: string, content: string): UsageError {
+  return new UsageError(`${root} contains ${content}; choose another directory with --data`);
+}
+
+function checkHost(root: string, needsNats: boolean): void {
+  const checks = hostChecks(hostFacts(root));
+  const obstacles = obstaclesTo('containers', checks).concat(needsNats ? obstaclesTo('nats', checks) : []);
+  if (obstacles.length > 0) throw new UsageError(obstacles.map(problemAndFix).join('\n'));
 }
 
 async function credentialsFor(

@@ -31,8 +31,7 @@ import { natsProblem } from '../../launcher/servers/membership-rules.ts';
 import type { Admission } from '../../launcher/servers/server-requests.ts';
 import type { joinFlags } from '../../options/join-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { upCall } from '../up/up-choices.ts';
-import { up } from '../up/up-command.driver.ts';
+import { upAsStep } from '../up/up-command.driver.ts';
 
 export const joinIdFile = 'join-id';
 const retryDelayMs = 1_000;
@@ -95,9 +94,7 @@ export async function startServer(
   if (!isRepeat(root) && (await isRunning(adminSocket))) {
     await within(askAdmin(adminSocket, ['ready']), 'the server to be ready', timeoutOf(values), new SystemTimers());
   } else {
-    await up(
-      upCall({ data: root, timeout: values.timeout, ...flagsOfSpec(own) }, { ...terminal, result: () => undefined }),
-    );
+    await upAsStep({ data: root, timeout: values.timeout, ...flagsOfSpec(own) }, terminal);
   }
   terminal.result(
     { node, server, data: root, kubeconfig },

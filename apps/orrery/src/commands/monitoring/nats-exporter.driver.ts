@@ -1,7 +1,8 @@
 import { UsageError } from '@orrery/cluster/basics';
+import { closeServer } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call } from '../../command-line/command.ts';
 import { wholeNumber } from '../../command-line/option-values.ts';
-import { closePages, servePages } from '../../launcher/scrapes/page-server.driver.ts';
+import { servePages } from '../../launcher/scrapes/page-server.driver.ts';
 import { scrapeNats } from '../../launcher/scrapes/scrape-nats.driver.ts';
 
 /** For a deployment, which has no launcher. It connects only to the servers that its command line names. */
@@ -14,7 +15,7 @@ export async function exportNats({ operands: [port = '', ...addresses], terminal
   const stopped = new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
   terminal.note(`serving ${[...servers.keys()].join(', ')} on port ${port}`);
   await stopped;
-  await closePages(listener);
+  await closeServer(listener);
 }
 
 function serverAt(address: string): { host: string; port: number } {

@@ -1,6 +1,7 @@
+import type { UnitStatus } from '@orrery/cluster';
 import { plain } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
-import { consumerStatus } from '../../channels/admin/consumer-status.ts';
+import { type ConsumerStatus, consumerStatus } from '../../channels/admin/consumer-status.ts';
 import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { surveyHosts } from '../../channels/hosts/host-survey.ts';
@@ -9,17 +10,10 @@ import { fullDisks } from '../../data-directory/free-space.driver.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
 import { withHostProcessIds } from '../../host/rootless/host-process-ids.driver.ts';
+import { CommandError } from '../../terminal/terminal.ts';
 import { consumerTable } from '../events/consumer-table.ts';
 import { currentMappings, mappingTable, mappingWarnings } from '../image/mapping-client.ts';
 import { clusterStatus, hostSection, statusTable } from './status-table.ts';
-
-class UnhealthyError extends Error {
-  override readonly name = 'UnhealthyError';
-  constructor(names: readonly string[], failsAnyway: boolean) {
-    const advice = failsAnyway ? '' : "; --all=false checks only the servers' own services";
-    super(`not healthy: ${[...new Set(names)].join(', ') || 'the cluster is still starting'}${advice}`);
-  }
-}
 
 export const statusCommand = onRunningCluster({
   name: 'status',
@@ -44,7 +38,7 @@ export const statusCommand = onRunningCluster({
     const warnOfServices = async () => {
       for (const line of (await checked).warnings) terminal.warn(line);
     };
-    const [reported, { consumers, problems, unreadable, isBlind }, surveyed] = await Promise.all([
+    const [reported, events, surveyed] = await Promise.all([
       askAdmin(adminSocket, ['status'], responseTimeoutMs).catch(async (error: unknown) => {
         if (error instanceof AdminTimeoutError) await warnOfServices();
         throw error;
@@ -52,6 +46,7 @@ export const statusCommand = onRunningCluster({
       consumerStatus(adminSocket),
       isRunning(adminSocket).then((runs) => surveyHosts(runs ? hosts.others() : [])),
     ]);
+    const { consumers, problems } = events;
     const options = lastOptions(cluster);
     const units = options?.rootless ? await withHostProcessIds(root, reported) : reported;
     units.push(...fullDisks(root));
@@ -73,14 +68,32 @@ export const statusCommand = onRunningCluster({
     if (run.mappings.length > 0 && !values.json) terminal.print(`\n${mappingTable(run, terminal.paint)}`);
     for (const warning of mappingWarnings(run)) terminal.warn(warning);
     if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
-    const unhealthy = judged.filter(({ healthy }) => !healthy).map(({ instance }) => instance);
-    const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
-    // Without NATS servers of our own, the account may merely lack a permission.
-    const hasOwnNats = units.some(({ service }) => service === 'nats');
-    const failsAnyway = !hasServices || usual.some(({ healthy }) => !healthy) || (hasOwnNats && unreadable.length > 0);
-    if (coversAll) unhealthy.push(...(await checked).names);
-    const isUnchecked = isBlind && coversAll && hasServices;
-    if (isUnchecked || (unreadable.length > 0 && (coversAll || hasOwnNats))) unhealthy.push('the event streams');
-    if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy, failsAnyway);
+    if (!values.check) return;
+    const own = ownFindings(units, usual, events);
+    const names = coversAll ? [...unhealthyOf(all), ...(await checked).names] : unhealthyOf(usual);
+    const streamsFail = own.streamsFail || (coversAll && mayHideProblems(events, own.hasServices));
+    if (streamsFail) names.push('the event streams');
+    if (names.length === 0 && own.hasServices) return;
+    const advice = own.passes ? "; --all=false checks only the servers' own services" : '';
+    throw new CommandError(
+      `not healthy: ${[...new Set(names)].join(', ') || 'the cluster is still starting'}${advice}`,
+    );
   },
 });
+
+/** What `--check --all=false` goes by. `units` are those of this host, and `rows` those that it covers. */
+function ownFindings(units: readonly UnitStatus[], rows: readonly UnitStatus[], { unreadable }: ConsumerStatus) {
+  const hasServices = units.some(({ service }) => !['nats', 'external-nats', 'load-balancer'].includes(service));
+  // Without NATS servers of our own, the account may merely lack a permission.
+  const streamsFail = unreadable.length > 0 && units.some(({ service }) => service === 'nats');
+  return { hasServices, streamsFail, passes: hasServices && !streamsFail && unhealthyOf(rows).length === 0 };
+}
+
+/** A launcher that has no services yet cannot report on streams. */
+function mayHideProblems({ unreadable, isBlind }: ConsumerStatus, hasServices: boolean): boolean {
+  return unreadable.length > 0 || (isBlind === true && hasServices);
+}
+
+function unhealthyOf(units: readonly UnitStatus[]): string[] {
+  return units.filter(({ healthy }) => !healthy).map(({ instance }) => instance);
+}

@@ -75,7 +75,7 @@ export async function restoreMembers(root: string, file: string, choices: Restor
 /** The place for a restored member holds something already. Nothing was changed. */
 export class FolderNotEmptyError extends Error {
   override readonly name = 'FolderNotEmptyError';
-  constructor(readonly folder: string) {
+  constructor(folder: string) {
     super(`${folder} is not empty: stop the cluster and move it away, or restore into another directory`);
   }
 }

@@ -6,7 +6,7 @@ import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, lifetimeWith, readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { ownCommand, ownRoot } from '../../host/own-package.ts';
 import { sudoCaller } from '../../host/sudo.driver.ts';
-import type { UpOptions } from '../../options/up-options.ts';
+import type { ResolvedOptions } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 
@@ -35,7 +35,7 @@ export async function announce(
 ): Promise<'signal' | 'stopped' | undefined> {
   const ending = stays && pid !== undefined ? stayUntilSignal(pid) : undefined;
   const { name, root: data, kubeconfig } = cluster;
-  const options = lastOptions(cluster) as UpOptions;
+  const options = lastOptions(cluster) as ResolvedOptions;
   const { port, kubernetesVersion: version } = options;
   const text = greeting({
     ...placeOf(cluster),
@@ -102,7 +102,7 @@ export function placeOf({
   };
 }
 
-function modeOf({ bus, processes, nodeProcesses, topology, natsUrl }: UpOptions): string {
+function modeOf({ bus, processes, nodeProcesses, topology, natsUrl }: ResolvedOptions): string {
   if (topology) return 'the control plane as on three machines';
   if (bus === 'memory') return 'in one process, without a broker';
   const separate =

@@ -11,7 +11,6 @@ import {
   withoutFields,
 } from '@orrery/cluster/basics';
 import { listed } from '../../command-line/option-values.ts';
-import type { NextStart } from '../../data-directory/cluster-record.ts';
 import { localBinaryFlags } from '../../options/local-binary-flags.ts';
 import { flagsToRemember, type GivenFlags, inheritedFlags, oneTimeFields } from '../../options/remembered-flags.ts';
 import type { UpCall } from '../../options/up-flags.ts';
@@ -19,10 +18,8 @@ import type { UpOptions } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { optionsOf } from './up-choices.ts';
 
-export type AskedOptions = UpOptions & Pick<NextStart, 'flags'>;
-
 /**
- * The options of a command line, on top of those that the cluster remembers. Flags override the file of `--config`. A file that is given now replaces
+ * The options of a command line, on top of those that the cluster remembers, and the flags to remember. Flags override the file of `--config`. A file that is given now replaces
  * the remembered flags of its fields. `carried` takes the place of such a file. `isServer`: the cluster has other servers.
  * Throws `UsageError`.
  */
@@ -32,7 +29,7 @@ export async function askedOptions(
   isNamed: boolean,
   carried?: WrittenSpec,
   isServer = false,
-): Promise<AskedOptions> {
+): Promise<{ options: UpOptions; flags: GivenFlags }> {
   const reset = values.reset?.flatMap(listed).filter((flag) => !Object.hasOwn(localBinaryFlags, flag)) ?? [];
   const givenFile = carried ?? (await fileOf(given.config));
   const replaced = fieldEntries.flatMap(([field, { flag }]) => (givenFile && field in givenFile.spec ? flag : []));
@@ -57,7 +54,7 @@ export async function askedOptions(
   const spec = { ...specOfFlags(values), ...withoutFields(written, displacedFields(written, overrides)), ...overrides };
   const resolve = () => optionsOf(spec, values.ephemeral, isNamed);
   return {
-    ...(file ? file.locating(overrides, resolve) : resolve()),
+    options: file ? file.locating(overrides, resolve) : resolve(),
     flags: flagsToRemember(flags, process.cwd()),
   };
 }

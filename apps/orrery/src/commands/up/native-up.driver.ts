@@ -4,10 +4,10 @@ import { featureGateWarnings } from '@orrery/api/basics';
 import { checkModes, machineCniFolder, modesOf, specOfFlags } from '@orrery/cluster/basics';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../../channels/admin/wait-timeout.ts';
-import type { NextStart } from '../../data-directory/cluster-record.ts';
+import { creationStateOf, type NextStart } from '../../data-directory/cluster-record.ts';
 import { explainingDenial, handOver } from '../../data-directory/folder-owner.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
-import { lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
+import { hasOtherServers, lastOptions, readRecord } from '../../data-directory/record-file.driver.ts';
 import { type RunChoice, readRunChoice, writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { ownConfigFile, rememberedFlags, withStoredRelease } from '../../data-directory/stored-spec.driver.ts';
 import { vacate } from '../../drivers/create-cluster.driver.ts';
@@ -21,7 +21,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { withProgress } from '../../terminal/with-progress.ts';
 import type { ClusterImport } from '../cluster-file/cluster-import.driver.ts';
 import { announceMappings, currentMappings } from '../image/mapping-client.ts';
-import { type AskedOptions, askedOptions } from './asked-options.driver.ts';
+import { askedOptions } from './asked-options.driver.ts';
 import { brokerChangeWarning, checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { modeOnHost, pointingToDoctor } from './mode-on-host.driver.ts';
 import { fittedToDriver, wayOf, withPort } from './up-choices.ts';
@@ -41,7 +41,9 @@ export async function planNative(call: UpCall, chosen?: Cluster): Promise<UpPlan
   if (chosen && (await mapIfRunning(chosen, givenChoice, call))) return undefined;
   const file = values.from === undefined ? undefined : await (await importing()).ClusterImport.open(values.from, call);
   const found = chosen && (await checkedDirectory(chosen, call, file));
-  const asked = await (chosen ? fittedTo(chosen, call, file) : askedOptions(call, {}, false, file?.spec));
+  const { options: asked, flags: lasting } = await (chosen
+    ? fittedTo(chosen, call, file)
+    : askedOptions(call, {}, false, file?.spec));
   file?.checkOptions(asked);
   for (const warning of featureGateWarnings(asked)) terminal.warn(warning);
   // What is wrong with these is better said before anything starts.
@@ -54,9 +56,9 @@ export async function planNative(call: UpCall, chosen?: Cluster): Promise<UpPlan
 
   return async (cluster, { owner, timeoutMs, create }) => {
     const options = fittedToDriver({ ...(await withPort(asked, cluster)), bus, containers });
-    const flags = { ...asked.flags, ...(file && { config: join(cluster.root, ownConfigFile) }) };
+    const flags = { ...lasting, ...(file && { config: join(cluster.root, ownConfigFile) }) };
     // The other servers need this one for their quorum.
-    const keepsTrying = (readRecord(cluster.root).server?.list.servers.length ?? 1) > 1;
+    const keepsTrying = hasOtherServers(cluster.root);
     const awaited = keepsTrying
       ? 'the server to be ready; its services keep trying until orrery down'
       : 'the cluster to be ready';
@@ -93,7 +95,7 @@ async function checkedDirectory(cluster: Cluster, call: UpCall, file?: ClusterIm
     modesOf(typed).filter((mode) => mode !== 'oneProcess'),
   );
   checkDataPath(root, values.data);
-  const isRetry = readRecord(root).unfilled !== undefined;
+  const isRetry = creationStateOf(readRecord(root)) === 'filling';
   const found = await vacate(root, file && wayOf(call), terminal).catch(explainingDenial(root));
   file?.checkContents(root, found, isRetry);
   await checkVacant(cluster, values.ephemeral);
@@ -101,19 +103,25 @@ async function checkedDirectory(cluster: Cluster, call: UpCall, file?: ClusterIm
 }
 
 /** The options with what the data directory has decided. Throws where they contradict it. */
-async function fittedTo(cluster: Cluster, call: UpCall, file?: ClusterImport): Promise<AskedOptions> {
+async function fittedTo(cluster: Cluster, call: UpCall, file?: ClusterImport): ReturnType<typeof askedOptions> {
   const { root, name } = cluster;
   const { values, terminal } = call;
   const remembered = rememberedFlags(root);
-  const isServer = (readRecord(root).server?.list.servers.length ?? 1) > 1;
-  const asked = await askedOptions(call, remembered ?? {}, name !== undefined, file?.spec, isServer);
+  const isServer = hasOtherServers(root);
+  const { options: asked, flags } = await askedOptions(
+    call,
+    remembered ?? {},
+    name !== undefined,
+    file?.spec,
+    isServer,
+  );
   checkFixedOptions(root, asked);
   for (const warning of [nodeCountWarning(root, asked.nodes), brokerChangeWarning(lastOptions(cluster), asked)])
     if (warning) terminal.warn(warning);
   const options = withStoredRelease(asked, root);
-  if (!options.runtimeConfig || values['runtime-config'] || values.config !== undefined) return options;
+  if (!options.runtimeConfig || values['runtime-config'] || values.config !== undefined) return { options, flags };
   // The cluster may have been upgraded since the option was given.
-  return (await import('@orrery/cluster/runtime-config')).withoutAbsentApis(options);
+  return { options: (await import('@orrery/cluster/runtime-config')).withoutAbsentApis(options), flags };
 }
 
 async function start(

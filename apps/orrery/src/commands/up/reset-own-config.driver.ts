@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readYaml } from '@orrery/api/yaml';
 import { type ClusterSpec, fieldOfFlag, listed, specFields, withoutFields } from '@orrery/cluster/basics';
 import { replaceFile } from '@orrery/runtime';
-import { readRecord } from '../../data-directory/record-file.driver.ts';
+import { hasOtherServers } from '../../data-directory/record-file.driver.ts';
 import { ownConfigFile, rememberedFlags } from '../../data-directory/stored-spec.driver.ts';
 import { specText } from '../../options/spec-text.ts';
 
@@ -14,8 +14,7 @@ export async function resetOwnConfig(root: string, reset: readonly string[]): Pr
     .flatMap(listed)
     .flatMap((flag) => fieldOfFlag(flag) ?? [])
     .filter((field) => !('isSecret' in specFields[field]));
-  const isServer = (readRecord(root).server?.list.servers.length ?? 1) > 1;
-  if (fields.length === 0 || isServer || rememberedFlags(root)?.config !== path) return;
+  if (fields.length === 0 || hasOtherServers(root) || rememberedFlags(root)?.config !== path) return;
   const spec = readYaml(await readFile(path)).value as ClusterSpec;
   if (fields.some((field) => field in spec)) await replaceFile(path, specText(withoutFields(spec, fields)));
 }

@@ -10,6 +10,7 @@ import { containerApiPort } from '../../channels/container-link/container-layout
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import { commonFlags } from '../../command-line/command.ts';
 import { defaultValues } from '../../command-line/command-line.ts';
+import type { Way } from '../../data-directory/cluster-record.ts';
 import { type Cluster, chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { livingOwner } from '../../data-directory/owner.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
@@ -43,7 +44,7 @@ export function ownerOf({ owner, ephemeral, detach }: UpValues): number | undefi
 }
 
 /** For `createCluster`. */
-export function wayOf({ values }: UpCall): string {
+export function wayOf({ values }: UpCall): Way {
   return values.from === undefined ? 'up' : 'up --from FILE';
 }
 

@@ -1,13 +1,15 @@
-import { UsageError } from '@orrery/cluster/basics';
+import { type FlagValues, UsageError } from '@orrery/cluster/basics';
 import { oneOf, timeoutOf } from '../../command-line/option-values.ts';
+import { creationStateOf } from '../../data-directory/cluster-record.ts';
 import { type Cluster, newTemporaryCluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../data-directory/record-file.driver.ts';
 import { wrongDriver } from '../../data-directory/stored-spec.driver.ts';
 import { type Creation, createCluster } from '../../drivers/create-cluster.driver.ts';
 import type { UpCall } from '../../options/up-flags.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
 import { announce, mergeKubeconfig, type Started } from './announce.driver.ts';
 import { withForeground } from './stay-with-cluster.driver.ts';
-import { directoryOf, ownerOf, wayOf } from './up-choices.ts';
+import { directoryOf, ownerOf, upCall, wayOf } from './up-choices.ts';
 
 /** What a driver does once its checks have passed. */
 export type UpPlan = (
@@ -25,9 +27,10 @@ export async function up(call: UpCall): Promise<void> {
   if (values.foreground && values.detach) throw new UsageError('--foreground and --detach exclude each other');
   if (values.reattach && values.ephemeral) throw new UsageError('--reattach and --ephemeral exclude each other');
   const chosen = directoryOf(call);
-  const { docker, resolved, unfilled } = chosen ? readRecord(chosen.root) : {};
-  const { ORRERY_DRIVER: preferred, ORRERY_DRIVER_IMAGE: preferredImage } =
-    !(docker || resolved) || unfilled ? process.env : {};
+  const record = chosen ? readRecord(chosen.root) : {};
+  const { docker, resolved } = record;
+  const hasDriver = (docker ?? resolved) !== undefined && creationStateOf(record) !== 'filling';
+  const { ORRERY_DRIVER: preferred, ORRERY_DRIVER_IMAGE: preferredImage } = hasDriver ? {} : process.env;
   const driver = values.driver ?? (preferred || (docker ? 'docker' : 'native'));
   if (oneOf('driver', driver, ['native', 'docker']) === 'docker') {
     if (values.reattach) throw new UsageError('--driver docker cannot have --reattach');
@@ -42,6 +45,11 @@ export async function up(call: UpCall): Promise<void> {
   await (chosen && !values.ephemeral
     ? withForeground(call, chosen.root, (own) => bringUp(own, planNative))
     : bringUp(call, planNative));
+}
+
+/** `orrery up` with these flags, for another command, which prints a result of its own. */
+export function upAsStep(flags: FlagValues, terminal: Terminal): Promise<void> {
+  return up(upCall(flags, { ...terminal, result: () => undefined }));
 }
 
 /** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */

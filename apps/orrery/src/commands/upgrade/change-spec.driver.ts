@@ -16,7 +16,6 @@ import { errorMessage, FileDisk } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { configFileOf } from '../../data-directory/cluster-entries.ts';
-import type { StoredOptions } from '../../data-directory/cluster-record.ts';
 import { keptSpec, withKept } from '../../data-directory/earlier-defaults.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { readRecord, updateRecord } from '../../data-directory/record-file.driver.ts';
@@ -26,12 +25,12 @@ import { checkCopiedSpec, withReloadedFiles } from '../../launcher/servers/copie
 import { type SharedSpec, sharedSpecOf } from '../../launcher/servers/shared-spec.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { offeredSpecFile } from '../../launcher/verbs/own-commands.driver.ts';
-import { optionsOfSpec, specOf } from '../../options/up-options.ts';
+import { optionsOfSpec, type ResolvedOptions, specOf } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { askedOptions } from '../up/asked-options.driver.ts';
 import { checkFixedOptions } from '../up/fixed-options.ts';
 import { upCall } from '../up/up-choices.ts';
-import { up } from '../up/up-command.driver.ts';
+import { upAsStep } from '../up/up-command.driver.ts';
 import { checkKeyChange } from './key-change.ts';
 import { relaunch } from './upgrade-command.driver.ts';
 import { guardQuorum, stoppedServer } from './upgrade-hosts.ts';
@@ -64,20 +63,18 @@ export async function changeSpec(
   if (!(await isRunning(cluster.adminSocket))) throw new UsageError(stoppedServer);
   const shared = file === offeredSpecFile(root) ? takeOffer(file) : await sharedSpecIn(root, file, running, terminal);
   checkCopiedSpec(shared.spec);
-  const own = decisionsOf('server', specOf(running)).map(({ field }) => field);
-  const complete = (spec: ClusterSpec) => ({
-    ...withoutFields(spec, keptFields),
-    ...only(running, [...own, ...keptFields]),
-  });
-  checkFixedOptions(root, optionsOfSpec(complete(shared.spec)));
+  checkFixedOptions(root, optionsOfSpec(withOwnFields(shared.spec, running)));
   await guardQuorum(root, terminal);
 
+  const config = join(root, ownConfigFile);
   const restoreFiles = await savedFiles(root);
   const deadline = Math.min(timeoutMs, startTimeoutMaxMs);
   try {
+    const spec = await withReloadedFiles(root, shared, terminal);
     // Before the start, which may write with a new key: a power cut must not lose that.
-    await writeOwnConfig(root, complete(await withReloadedFiles(root, shared, terminal)));
-    await relaunch(cluster, replacing(optionsOfSpec(readSpec(join(root, ownConfigFile)).spec)), deadline, terminal);
+    await writeOwnConfig(root, withOwnFields(spec, running));
+    const options = optionsOfSpec(readSpec(config).spec);
+    await relaunch(cluster, replacing(options), deadline, terminal);
   } catch (cause) {
     terminal.note('putting the earlier specification back');
     await restoreFiles();
@@ -90,9 +87,14 @@ export async function changeSpec(
     throw new UpgradeError(`this server did not become healthy; ${outcome}\n${reason}`, { cause });
   }
   const { node } = new ClusterHosts(root).own();
-  const config = join(root, ownConfigFile);
   terminal.result({ host: node, config }, `${node} runs the new specification, and keeps it in ${config}`);
   return shared;
+}
+
+/** The shared specification, with what this server chooses for itself and what cannot change while it runs. */
+function withOwnFields(shared: ClusterSpec, running: ResolvedOptions): ClusterSpec {
+  const own = decisionsOf('server', specOf(running)).map(({ field }) => field);
+  return { ...withoutFields(shared, keptFields), ...only(running, [...own, ...keptFields]) };
 }
 
 function takeOffer(file: string): SharedSpec {
@@ -101,7 +103,7 @@ function takeOffer(file: string): SharedSpec {
   return offer;
 }
 
-async function sharedSpecIn(root: string, file: string, running: StoredOptions, terminal: Terminal) {
+async function sharedSpecIn(root: string, file: string, running: ResolvedOptions, terminal: Terminal) {
   const written = readSpec(file).spec;
   const changed = keptFields.find((field) => isChanged(field, written, running));
   if (changed)
@@ -109,13 +111,14 @@ async function sharedSpecIn(root: string, file: string, running: StoredOptions, 
   // They are this host's own, whatever the file says, and some fields need them.
   const { nodeIps = [], nodeNames } = running;
   const flags = { config: file, 'node-ip': nodeIps.join(), ...(nodeNames && { 'node-names': nodeNames.join() }) };
-  const asked = await askedOptions(upCall(flags, terminal), rememberedFlags(root) ?? {}, false);
+  const { options: asked } = await askedOptions(upCall(flags, terminal), rememberedFlags(root) ?? {}, false);
   // A field that restates its default stays, since it overrides what a server of an earlier release keeps.
-  const shared = sharedSpecOf(specOf(withKept({ ...asked, ...only(running, keptFields) }, keptSpec(readRecord(root)))));
+  const wanted = withKept({ ...asked, ...only(running, keptFields) }, keptSpec(readRecord(root)));
+  const shared = sharedSpecOf(specOf(wanted));
   for (const warning of shared.warnings) terminal.warn(warning);
   const before = sharedSpecOf(withoutDefaults(specOf(running))).spec;
-  const dropped = fieldEntries.filter(([field]) => field in before && !(field in shared.spec));
-  if (dropped.length > 0) terminal.warn(`the servers lose ${dropped.map(([field]) => field).join(', ')}`);
+  const dropped = fieldEntries.map(([field]) => field).filter((field) => field in before && !(field in shared.spec));
+  if (dropped.length > 0) terminal.warn(`the servers lose ${dropped.join(', ')}`);
   await checkKeyChange(root, running, shared.spec);
   return shared;
 }
@@ -147,9 +150,9 @@ async function savedFiles(root: string): Promise<() => Promise<void>> {
   };
 }
 
-async function startAgain(cluster: Cluster, earlier: StoredOptions, timeoutMs: number, terminal: Terminal) {
+async function startAgain(cluster: Cluster, earlier: ResolvedOptions, timeoutMs: number, terminal: Terminal) {
   if (await isRunning(cluster.adminSocket))
     return void (await relaunch(cluster, replacing(earlier), timeoutMs, terminal));
   const flags = { data: cluster.root, port: `${earlier.port}`, timeout: `${Math.ceil(timeoutMs / 1_000)}s` };
-  await up(upCall(flags, { ...terminal, result: () => undefined }));
+  await upAsStep(flags, terminal);
 }

@@ -11,7 +11,7 @@ const field = 'encryptionProviderConfig';
 
 /** Throws `UpgradeError` unless the other servers can read what this one writes after the change. */
 export async function checkKeyChange(root: string, running: ClusterSpec, next: ClusterSpec): Promise<void> {
-  const servers = new ClusterHosts(root).others().filter(({ isServer }) => isServer);
+  const servers = new ClusterHosts(root).otherServers();
   const specs = [running, next].map((spec) => withContents(spec[field] ? { [field]: spec[field] } : {}, '.').spec);
   const [current, wanted] = specs.map((spec) => spec[field] as EncryptionRules | undefined);
   const unreadable = servers.length > 0 ? unreadableWrites(current, wanted) : [];

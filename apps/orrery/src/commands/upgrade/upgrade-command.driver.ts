@@ -4,7 +4,7 @@ import { withoutAbsentApis } from '@orrery/cluster/runtime-config';
 import { askAdmin, isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import { tooOldMessage } from '../../channels/admin/verb-requests.ts';
 import { responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
-import type { NextStart, StoredOptions } from '../../data-directory/cluster-record.ts';
+import type { NextStart } from '../../data-directory/cluster-record.ts';
 import { whileLocked } from '../../data-directory/folder-lock.driver.ts';
 import { explainingDenial } from '../../data-directory/folder-owner.driver.ts';
 import { fullDiskIn } from '../../data-directory/free-space.driver.ts';
@@ -15,7 +15,7 @@ import { launch, StartError } from '../../drivers/native/launch.driver.ts';
 import { buildText, ownBuild } from '../../host/own-build.ts';
 import { UpgradeError } from '../../launcher/take-over/take-over.ts';
 import { nodeSpecOf } from '../../options/join-flags.ts';
-import { specOf, type UpOptions } from '../../options/up-options.ts';
+import { type ResolvedOptions, specOf, type UpOptions } from '../../options/up-options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { guardQuorum } from './upgrade-hosts.ts';
 
@@ -84,7 +84,7 @@ export function checkRoom(root: string): void {
   if (problem) throw new UpgradeError(`nothing was upgraded: ${problem}`);
 }
 
-function nextStart(options: StoredOptions): NextStart {
+function nextStart(options: UpOptions & Pick<ResolvedOptions, 'joined' | 'owner'>): NextStart {
   if (options.joined) return { isWorker: true, spec: nodeSpecOf(flagsOfSpec(options)) };
   return { spec: specOf(withoutAbsentApis(options)), owner: options.owner, takesOver: true };
 }

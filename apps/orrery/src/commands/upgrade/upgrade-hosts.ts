@@ -57,7 +57,7 @@ export async function upgradeOtherHosts(
 
 /** Before a change of the specification, which a missed server would keep. Throws `UpgradeError`. */
 export async function requireEqualServers({ root }: Cluster): Promise<void> {
-  const servers = await surveyHosts(new ClusterHosts(root).others().filter(({ isServer }) => isServer));
+  const servers = await surveyHosts(new ClusterHosts(root).otherServers());
   const problems = servers.flatMap(({ host, report, problem }) => {
     if (!report) return `${host.node}: ${problem}; start it, or run orrery host remove ${host.node}`;
     const isEqual = report.build.version === ownBuild.version;
@@ -125,7 +125,7 @@ export async function reportOtherBuilds({ root, adminSocket }: Cluster, terminal
 
 /** Before this server's storage member restarts. Throws `UpgradeError` unless the other servers are a healthy quorum; one other never is. */
 export async function guardQuorum(root: string, terminal: Terminal): Promise<void> {
-  const others = new ClusterHosts(root).others().filter(({ isServer }) => isServer);
+  const others = new ClusterHosts(root).otherServers();
   if (others.length === 1) terminal.warn('two servers have no quorum while one restarts: writes stop until it is back');
   if (others.length < 2) return;
   const problems = (await surveyHosts(others)).flatMap((server) => problemsOf(server)[0] ?? []);

@@ -1,9 +1,8 @@
 import { once } from 'node:events';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { FolderLock, FolderLockedError } from '../../data-directory/folder-lock.driver.ts';
+import { cacheFolder } from '../../host/user-cache.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { buildProblem, stepOf } from './build-output.ts';
 import { DockerError, docker, spawnDocker, unlessMissing } from './docker-cli.driver.ts';
@@ -69,8 +68,7 @@ async function buildInTurn(image: string, terminal: Terminal): Promise<void> {
 async function takeTurn(terminal: Terminal): Promise<FolderLock | undefined> {
   for (let tries = 1; ; tries++) {
     try {
-      const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
-      return await FolderLock.acquire(join(cache, 'orrery/driver-image'), 'command');
+      return await FolderLock.acquire(cacheFolder('driver-image'), 'command');
     } catch (error) {
       if (!(error instanceof FolderLockedError)) return undefined;
       if (tries === 1) terminal.warn("waiting for another orrery command, which is building the driver's image");

@@ -1,7 +1,5 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -11,6 +9,7 @@ import { CommandError } from '../../terminal/terminal.ts';
 import { mustRun } from '../network-commands.ts';
 import { rootlessFacts } from '../rootless-facts.driver.ts';
 import { idCount, idMapArguments } from '../subordinate-ids.ts';
+import { cacheFolder } from '../user-cache.driver.ts';
 
 /** The highest ID in a user namespace of root. */
 export const rootIdMax = 2 ** 32 - 3;
@@ -93,6 +92,6 @@ export function describeHost(socket: string, hasCgroups: boolean): RootlessHost 
     hasCgroups,
     uidMax: isRoot ? rootIdMax : idCount(uids),
     gidMax: isRoot ? rootIdMax : idCount(gids),
-    imageCache: resolve(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery', 'images'),
+    imageCache: cacheFolder('images'),
   };
 }

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import { PortTakenError } from '@orrery/bus';
 import { CannotKillError, type Unit, type UnitStatus } from '@orrery/cluster/basics';
+import { PortTakenError } from '@orrery/nats-server';
 import { joinLingering, type Milliseconds, type Timer } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
 import { Backend, type BackendAddress, type BackendOptions } from './backend.driver.ts';

@@ -5,7 +5,7 @@ import { dial } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
 import { isInDriverContainer } from '../../channels/container-link/relay-client.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
-import type { UpOptions } from '../../options/up-options.ts';
+import type { ResolvedOptions } from '../../options/up-options.ts';
 import { explaining, relayTcp, relayUdp } from './relays.driver.ts';
 
 const loopback = '127.0.0.1';
@@ -17,7 +17,7 @@ const triesMax = 20;
  * dashboard's, which is another if the wanted one is taken. Throws `UsageError`.
  */
 export async function publishServicePorts(
-  options: UpOptions,
+  options: ResolvedOptions,
   optional: readonly number[],
   dashboard: number,
 ): Promise<number> {
@@ -39,7 +39,7 @@ export async function publishServicePorts(
 
 /** Opens the ports of `--publish`. Where nothing has port 80 or 443 of the node, the built-in Ingress controller responds. Throws `UsageError`. */
 export async function publishNodePorts(
-  { publish = [], rootless }: UpOptions,
+  { publish = [], rootless }: ResolvedOptions,
   { hosts, gatewayIp }: ClusterNetwork,
   api: () => ApiClient,
 ): Promise<void> {

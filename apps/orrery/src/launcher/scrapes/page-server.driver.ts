@@ -45,10 +45,6 @@ export async function servePages({ address, port, token }: PageServerOptions, pa
   return server;
 }
 
-export function closePages(server: Server): Promise<void> {
-  return new Promise((resolve) => server.close(() => resolve()).closeAllConnections());
-}
-
 async function pageReply({ url = '', headers: { host = '' } }: IncomingMessage, pages: Pages): Promise<Reply> {
   try {
     const page = await pages(url.split('?')[0] ?? '', { host, signal: AbortSignal.timeout(pageTimeoutMs) });

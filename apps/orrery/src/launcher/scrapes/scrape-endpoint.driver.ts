@@ -3,10 +3,11 @@ import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
 import { metricsPathsOf } from '@orrery/monitoring';
 import { errorMessage, type Host } from '@orrery/runtime';
 import type { Part } from '@orrery/service';
+import { closeServer } from '../../channels/admin/admin-socket.driver.ts';
 import { handOver } from '../../data-directory/folder-owner.driver.ts';
 import { freeApiPort } from '../../host/api-port.driver.ts';
 import { otherKubelets } from './other-kubelets.driver.ts';
-import { closePages, type PageRequest, servePages } from './page-server.driver.ts';
+import { type PageRequest, servePages } from './page-server.driver.ts';
 import { type ScrapeTarget, targetGroups, targetsOf } from './scrape-targets.ts';
 
 /** In the data directory. A cluster without it opens no port. */
@@ -59,7 +60,7 @@ export class ScrapeEndpoint implements Part {
 
   async stop(): Promise<void> {
     this.isStopped = true;
-    if (this.server) await closePages(this.server);
+    if (this.server) await closeServer(this.server);
   }
 
   private async resume(): Promise<void> {
@@ -91,8 +92,8 @@ export class ScrapeEndpoint implements Part {
     });
     const former = this.server;
     this.server = server;
-    if (former) await closePages(former);
-    if (this.isStopped) await closePages(server);
+    if (former) await closeServer(former);
+    if (this.isStopped) await closeServer(server);
   }
 
   private async page(path: string, { host, signal }: PageRequest): Promise<string | object | undefined> {

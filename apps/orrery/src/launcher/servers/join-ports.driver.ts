@@ -1,6 +1,7 @@
 import { once } from 'node:events';
-import { connect, createServer, type Server } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { hostApiPort, natsRoutePort } from '../../channels/hosts/host-ports.ts';
+import { acceptsConnections } from '../../host/port-probes.driver.ts';
 import { JoinError } from '../node-bootstrap/join-error.ts';
 
 const kubeletPort = 10_250;
@@ -34,14 +35,8 @@ export async function withPortsOpen<T>(
 
 /** Those of a joining server's ports that this host cannot connect to. */
 export async function closedPorts(address: string, apiPort: number | undefined): Promise<number[]> {
-  const probes = portsOf(apiPort).map((port) => {
-    const socket = connect(port, address);
-    return once(socket, 'connect', { signal: AbortSignal.timeout(connectTimeoutMs) })
-      .then(
-        () => [],
-        () => [port],
-      )
-      .finally(() => socket.destroy());
-  });
+  const probes = portsOf(apiPort).map(async (port) =>
+    (await acceptsConnections(port, address, connectTimeoutMs)) ? [] : [port],
+  );
   return (await Promise.all(probes)).flat();
 }

@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
-import type { ClusterCertificates, ClusterLauncher, CopyReport, HostPlacement, PeerCopy } from '@orrery/cluster';
+import type { ClusterCertificates, ClusterLauncher } from '@orrery/cluster';
+import type { CopyReport, HostPlacement, PeerCopy } from '@orrery/nats-server';
 import { invariant, type Milliseconds } from '@orrery/runtime';
 import { type AdminTarget, askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { natsRoutePort, natsStandInPort } from '../../channels/hosts/host-ports.ts';

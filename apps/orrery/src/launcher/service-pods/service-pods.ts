@@ -9,9 +9,9 @@ import {
   servicePodNamespace,
 } from '@orrery/api/objects';
 import { type ApiClient, clusterSource, createInformers, type Lister, withCause } from '@orrery/client';
-import { alertInterval, type ClusterLauncher } from '@orrery/cluster';
+import type { ClusterLauncher } from '@orrery/cluster';
 import { formatTime, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
-import type { Part } from '@orrery/service';
+import { alertInterval, type Part } from '@orrery/service';
 import { withKindPods } from './kind-pods.ts';
 import { isOfLaunch, servicePod } from './service-pod.ts';
 import { servicePodStatus } from './service-pod-status.ts';

@@ -1,6 +1,6 @@
-import { usersInConfiguration } from '@orrery/bus';
 import type { Predecessor, ProcessRecords } from '@orrery/cluster';
 import { type SharedProcessFile, sharedProcessName } from '@orrery/cluster/basics';
+import { usersInConfiguration } from '@orrery/nats-server';
 import type { Disk } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { readRecord } from '../../data-directory/record-file.driver.ts';

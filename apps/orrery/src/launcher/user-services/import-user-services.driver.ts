@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { loadUserServices, UsageError, type UserService } from '@orrery/cluster';
 import { textOf } from '@orrery/cluster/user-files';
 import { ORRERY_VERSION, runService } from '@orrery/service';
+import { orElse } from '../../host/or-else.ts';
 
 /** A service gets this process's bus and host, whose interfaces have only grown since the first of these. */
 const compatibleVersions = ['0.5.0', ORRERY_VERSION];
@@ -10,7 +11,8 @@ const compatibleVersions = ['0.5.0', ORRERY_VERSION];
 /** Imports the files of `--service` into this process. Throws `UsageError`. */
 export function importUserServices(files: readonly string[] = []): Promise<UserService[]> {
   return loadUserServices(files, async (file) => {
-    const version = packageVersionAt(file) ?? ORRERY_VERSION;
+    // The file may have no `orrery` package to import.
+    const version = orElse(() => createRequire(file)('orrery/package.json').version, undefined) ?? ORRERY_VERSION;
     if (!compatibleVersions.includes(version))
       throw new UsageError(
         `its project has Orrery ${version}, and this command is ${ORRERY_VERSION}; install the same version there`,
@@ -19,15 +21,6 @@ export function importUserServices(files: readonly string[] = []): Promise<UserS
       throw new UsageError(importProblem(file, cause), { cause });
     });
   });
-}
-
-/** `undefined` where the file has no `orrery` package to import. */
-function packageVersionAt(file: string): string | undefined {
-  try {
-    return createRequire(file)('orrery/package.json').version;
-  } catch {
-    return undefined;
-  }
 }
 
 function importProblem(file: string, error: unknown): string {

@@ -40,6 +40,7 @@ function jsonVerb<Result, Args extends [unknown?]>(handle: (cluster: Target, ...
 export const verbs = {
   status: async ({ launcher }) => (await launcher.status()).map(withReplacement),
   obstacles: ({ readiness }) => readiness.obstacles(),
+  'awaited-parts': ({ parts }) => parts.obstacles(),
   ready: ({ ready }) => ready.promise,
   'initial-pods': ({ control }) => control?.awaitInitialPods() ?? { unready: [], stale: [], notices: [] },
   now: ({ host }) => host.clock.now(),

@@ -1,7 +1,5 @@
-import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { delimiter, join, resolve } from 'node:path';
+import { delimiter, resolve } from 'node:path';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { flagsOfSpec, flagWords, UsageError } from '@orrery/cluster/basics';
 import { findProgram } from '@orrery/runtime';
@@ -9,6 +7,7 @@ import type { Call } from '../../command-line/command.ts';
 import { runnableChoiceOf } from '../../commands/image/run-choice.driver.ts';
 import { writeScriptsRunChoice } from '../../data-directory/run-choice-file.driver.ts';
 import { ownCommand } from '../../host/own-package.ts';
+import { cachePathOf } from '../../host/user-cache.driver.ts';
 import { releaseOptions } from '../../options/up-options.ts';
 import { exitAs } from '../../terminal/foreground.driver.ts';
 import { isForeign, writeScripts } from '../wrapper-scripts/script-files.driver.ts';
@@ -39,7 +38,9 @@ export async function envtest(call: Call<typeof envtestCommandFlags>): Promise<v
     ...flagWords(flagsOfSpec(releaseOptions(values))),
   ];
   const facts = { orrery: [process.execPath, ownCommand], choices, kubectl: realKubectl() };
-  const folder = resolve(directory ?? cacheFolder({ ...envtestPrograms(facts), ...(values.run && { run }) }));
+  const folder = resolve(
+    directory ?? cachePathOf('envtest', { ...envtestPrograms(facts), ...(values.run && { run }) }),
+  );
   const mappings = values.run ? [`--mappings-from=${folder}`] : [];
   await writeScripts('envtest', folder, envtestPrograms({ ...facts, choices: [...choices, ...mappings] }));
   await writeScriptsRunChoice(folder, run);
@@ -52,12 +53,6 @@ function namesDirectory(word = ''): boolean {
   return (
     word.startsWith('-') || (!findProgram(word) && statSync(word, { throwIfNoEntry: false })?.isDirectory() === true)
   );
-}
-
-/** Named after the content, so that projects with other versions or choices do not overwrite each other's. */
-function cacheFolder(programs: object): string {
-  const name = createHash('sha256').update(JSON.stringify(programs)).digest('hex').slice(0, 12);
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery/envtest', name);
 }
 
 function realKubectl(): string | undefined {

@@ -2,20 +2,20 @@ import { addressInCidr, parseCidrs } from '@orrery/api/objects';
 import { specOfFlags } from '@orrery/cluster/basics';
 import { oneOf, wholeNumber } from '../../command-line/option-values.ts';
 import { withoutFixedPorts } from '../../host/api-port.driver.ts';
-import type { RunOptions } from '../../launcher/plan-server.ts';
 import { apiFileFlags } from '../../options/up-flags.ts';
+import type { ResolvedOptions } from '../../options/up-options.ts';
 import type { Components } from './presets.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 
 /** The flags of upstream's API server that `orrery up` has too, as its options. Throws `UsageError`. */
-export function envtestOptions(flags: ApiServerFlags, { nodes, controllers, addOns }: Components): RunOptions {
+export function envtestOptions(flags: ApiServerFlags, { nodes, controllers, addOns }: Components): ResolvedOptions {
   const spec = specOfFlags({
     ...Object.fromEntries(apiFileFlags.map((name) => [name, flags.text(name)])),
     'audit-policy': flags.text('audit-policy-file'),
     'start-time': flags.text('orrery-start-time'),
   });
   return {
-    ...(spec as Partial<RunOptions>),
+    ...(spec as Partial<ResolvedOptions>),
     bus: 'memory',
     processes: false,
     containers: 'simulated',
@@ -35,7 +35,7 @@ export function envtestOptions(flags: ApiServerFlags, { nodes, controllers, addO
 }
 
 /** What pods need that run a local binary and reach the API at `port`; `undefined` without such pods. */
-export function localPodOptions(flags: ApiServerFlags, port: number | undefined): Partial<RunOptions> {
+export function localPodOptions(flags: ApiServerFlags, port: number | undefined): Partial<ResolvedOptions> {
   if (port === undefined) return { podApi: 'none' };
   const cidrs = flags.text('service-cluster-ip-range');
   // envtest disables this plugin by default, and pods would have no token.

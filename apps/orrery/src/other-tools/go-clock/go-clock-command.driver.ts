@@ -1,12 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve, sep } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { replaceFile } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { ownRoot } from '../../host/own-package.ts';
+import { cachePathOf } from '../../host/user-cache.driver.ts';
 import { CaughtSignals, exitAs, runInForeground } from '../../terminal/foreground.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { appendGoFiles } from './append-go-files.ts';
@@ -73,7 +72,7 @@ function isDownloaded({ GOROOT, GOMODCACHE }: Toolchain): boolean {
 
 /** Gives a toolchain a path outside the module cache. */
 function linkTo(root: string): string {
-  const link = cachePath(root);
+  const link = cachePathOf('go-clock', root);
   mkdirSync(dirname(link), { recursive: true });
   try {
     symlinkSync(root, link, 'junction');
@@ -88,7 +87,7 @@ async function writeOverlay({ GOVERSION }: Toolchain, root: string): Promise<str
   const files = editStandardLibrary(GOVERSION, (path) => readFileSync(join(root, 'src', path), 'utf8'));
   for (const [path, source] of Object.entries(files))
     if (extendedFiles.includes(path)) files[path] = appendGoFiles(source, additionsTo(dirname(path)));
-  const directory = cachePath([root, files]);
+  const directory = cachePathOf('go-clock', [root, files]);
   const replaced = Object.keys(files).map((path) => [join(root, 'src', path), join(directory, path)]);
   files['overlay.json'] = JSON.stringify({ Replace: Object.fromEntries(replaced) });
   // Another build may be reading them.
@@ -105,9 +104,4 @@ function additionsTo(goPackage: string): Record<string, string> {
   return Object.fromEntries(
     names.sort().map((name) => [basename(name, '.txt'), readFileSync(join(directory, name), 'utf8')]),
   );
-}
-
-function cachePath(content: unknown): string {
-  const name = createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 12);
-  return resolve(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery/go-clock', name);
 }

@@ -3,8 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { chosenVersion } from '@orrery/api/basics';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { errorMessage, parseDuration, SystemTimers } from '@orrery/runtime';
-import { upCall } from '../../commands/up/up-choices.ts';
-import { up } from '../../commands/up/up-command.driver.ts';
+import { upAsStep } from '../../commands/up/up-command.driver.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
 import { writeRunChoice } from '../../data-directory/run-choice-file.driver.ts';
@@ -64,7 +63,7 @@ async function create(plan: KindPlan, call: KindCall): Promise<void> {
 }
 
 async function start(layout: Cluster, { flags }: KindPlan, terminal: Terminal): Promise<void> {
-  await up(upCall({ ...flags, name: layout.name }, terminal));
+  await upAsStep({ ...flags, name: layout.name }, terminal);
   const options = lastOptions(layout);
   const isSimulated = options?.containers === 'simulated';
   const mode = `Kubernetes ${chosenVersion(options ?? {})}, ${isSimulated ? 'simulated nodes' : 'real containers'}${usesDocker(flags) ? ', in Docker' : ''}`;

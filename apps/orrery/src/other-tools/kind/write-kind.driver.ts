@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { flagsOfSpec, flagWords, UsageError } from '@orrery/cluster/basics';
+import { flagsOfSpec, flagWords, specOfFlags, UsageError } from '@orrery/cluster/basics';
 import type { Call } from '../../command-line/command.ts';
 import { defaultValues } from '../../command-line/command-line.ts';
 import { runChoiceOf } from '../../commands/image/run-choice.driver.ts';
@@ -10,7 +10,7 @@ import { refuseLocalBinaries } from '../../options/local-binary-flags.ts';
 import { runObstacle } from '../../options/pod-api.ts';
 import { flagsToRemember } from '../../options/remembered-flags.ts';
 import { clusterFlags } from '../../options/up-flags.ts';
-import { upOptions } from '../../options/up-options.ts';
+import { optionsOfSpec } from '../../options/up-options.ts';
 import { writeScripts } from '../wrapper-scripts/script-files.driver.ts';
 import { scriptFormat } from '../wrapper-scripts/script-format.ts';
 import { type kindFlags, scriptFlags, usesDocker } from './kind-flags.ts';
@@ -27,7 +27,7 @@ export async function writeKind({
     ...(driver && { containers: 'runc' }),
     ...Object.fromEntries(Object.entries(given).filter(([name]) => name in scriptFlags)),
   };
-  const options = upOptions({ ...defaultValues(clusterFlags), ...flags });
+  const options = optionsOfSpec(specOfFlags({ ...defaultValues(clusterFlags), ...flags }));
   if (driver) refuseLocalBinaries(given);
   const obstacle = values.run && runObstacle(options);
   if (obstacle) throw new UsageError(obstacle);

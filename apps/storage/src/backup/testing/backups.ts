@@ -11,8 +11,7 @@ export function memoryFile(bytes: Uint8Array): RandomAccess {
 /** The whole file of a backup. `meanwhile` is called in each of its pauses. */
 export async function backupBytes(content: FrozenStore, meanwhile: () => void = () => {}): Promise<Uint8Array> {
   const backup = await Backup.plan(content, async () => meanwhile());
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of backup.chunks()) chunks.push(chunk);
+  const chunks = await Array.fromAsync(backup.chunks());
   return new Uint8Array(Buffer.concat(chunks));
 }
 

@@ -76,9 +76,7 @@ function hostNamespacesOf(spec: Fields): Fields {
 }
 
 function layoutOf(schema: ObjectSchema): Layout {
-  const layout = layouts.get(schema) ?? readLayout(schema);
-  layouts.set(schema, layout);
-  return layout;
+  return layouts.getOrInsertComputed(schema, () => readLayout(schema));
 }
 
 /** Fields that the table does not list, such as those of later releases, come last. */

@@ -1,6 +1,6 @@
 import { type FieldError, invalidValue, notSupported, required } from '../../errors/field-error.ts';
 import type { CronJob, CronJobSpec } from '../../generated/kinds.ts';
-import { CronScheduleError, isKnownTimeZone, parseCronSchedule } from '../../schedule/cron-schedule.ts';
+import { CronScheduleError, parseCronSchedule } from '../../schedule/cron-schedule.ts';
 import { isIanaTimeZone } from '../../schedule/iana-time-zones.ts';
 import { validateChoice } from '../choice-validation.ts';
 import { validateNonNegatives } from '../field-validation.ts';
@@ -75,7 +75,7 @@ function validateTimeZone(timeZone: string | undefined, field: string): FieldErr
     const text = 'timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones';
     return [invalidValue(field, timeZone, text), ...(timeZone === 'Local' ? [] : [unknown])];
   }
-  return isIanaTimeZone(timeZone) && isKnownTimeZone(timeZone) ? [] : [unknown];
+  return isIanaTimeZone(timeZone) ? [] : [unknown];
 }
 
 function validateJobTemplate({ jobTemplate }: CronJobSpec, path: string): FieldError[] {

@@ -1,6 +1,6 @@
 import type { Container, PodSpec } from '../../generated/kinds.ts';
 import { Quantity } from '../../quantity/quantity.ts';
-import { isRestartable } from './container-validation.ts';
+import { isSidecar } from '../../status/pod-predicates.ts';
 
 type Totals = Map<string, Quantity>;
 type Kind = 'requests' | 'limits';
@@ -17,7 +17,7 @@ export function aggregateContainers({ containers = [], initContainers = [] }: Po
   for (const container of initContainers) {
     const needed: Totals = new Map(sidecars);
     addAll(needed, amountsOf(container, kind));
-    if (isRestartable(container)) {
+    if (isSidecar(container)) {
       addAll(total, amountsOf(container, kind));
       addAll(sidecars, amountsOf(container, kind));
     }

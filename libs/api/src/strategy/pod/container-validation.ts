@@ -2,6 +2,7 @@ import { duplicateValue, type FieldError, forbiddenField, invalidTexts, required
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, EphemeralContainer } from '../../generated/kinds.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
+import { isSidecar } from '../../status/pod-predicates.ts';
 import { validateChoice } from '../choice-validation.ts';
 import { repeatsIn } from '../repeats.ts';
 import { validateContainerRestartPolicy, validateInitContainerRestartPolicy } from './container-restart-validation.ts';
@@ -48,15 +49,10 @@ export function validateInitContainers(
       ...validateInitContainerRestartPolicy(container, at),
       ...validateUnique(container.name, names, `${at}.name`),
       ...validateHostPortConflicts([container], path),
-      ...(isRestartable(container) ? validateProbes(container, pod, at) : validateNoProbes(container, at)),
-      ...(isRestartable(container) ? [] : validateInitResizePolicy(container, `${at}.resizePolicy`)),
+      ...(isSidecar(container) ? validateProbes(container, pod, at) : validateNoProbes(container, at)),
+      ...(isSidecar(container) ? [] : validateInitResizePolicy(container, `${at}.resizePolicy`)),
     ];
   });
-}
-
-/** A sidecar: an init container that keeps running beside the others. */
-export function isRestartable(container: Pick<Container, 'restartPolicy'>): boolean {
-  return container.restartPolicy === 'Always';
 }
 
 /** What containers of every sort must hold. */

@@ -58,8 +58,7 @@ export function warningsOfPortNames(spec: PodSpec, path: string): string[] {
     ports.flatMap(({ name }, i) => {
       if (!name) return [];
       const field = `${at}.ports[${i}]`;
-      const first = firstFields.get(name) ?? field;
-      firstFields.set(name, first);
+      const first = firstFields.getOrInsert(name, field);
       const effect = `services and probes that select ports by name will use ${first}`;
       return first === field ? [] : [`${field}: duplicate port name ${JSON.stringify(name)} with ${first}, ${effect}`];
     }),

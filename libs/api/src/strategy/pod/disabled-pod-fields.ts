@@ -1,7 +1,7 @@
 import type { Container, PodSpec, PodTemplateSpec } from '../../generated/kinds.ts';
 import { releaseOf } from '../../release/kubernetes-release.ts';
 import type { ResourceInfo } from '../../resource/resource-table.ts';
-import { isRestartable } from './container-validation.ts';
+import { isSidecar } from '../../status/pod-predicates.ts';
 import { containersOf } from './containers-of.ts';
 
 interface TemplateHolder {
@@ -59,6 +59,6 @@ function dropSignalOnlyLifecycles(spec: PodSpec): void {
 }
 
 function withGatedRestartPolicy({ containers, initContainers = [] }: Partial<PodSpec> = {}): Container[] {
-  const others = [...(containers ?? []), ...initContainers.filter((container) => !isRestartable(container))];
+  const others = [...(containers ?? []), ...initContainers.filter((container) => !isSidecar(container))];
   return others.filter(({ restartPolicy }) => restartPolicy !== undefined);
 }

@@ -3,9 +3,9 @@ import type { Container, Pod, PodSpec } from '../../generated/kinds.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
+import { isSidecar } from '../../status/pod-predicates.ts';
 import type { SubresourceRules } from '../kind-rules.ts';
 import { keepMetadata } from '../object-meta/status-metadata.ts';
-import { isRestartable } from './container-validation.ts';
 import { mirrorAnnotation } from './pod-annotations-validation.ts';
 import { qosClassOf } from './pod-preparation.ts';
 import { completePodResources } from './pod-resources-defaults.ts';
@@ -117,7 +117,7 @@ function validateContainers({ spec }: Pod, { spec: old }: Pod): FieldError[] {
 }
 
 function isResizableInit(container: Container): boolean {
-  return isRestartable(container) || isEnabled('InPlacePodVerticalScalingInitContainers');
+  return isSidecar(container) || isEnabled('InPlacePodVerticalScalingInitContainers');
 }
 
 function validateInitResize({ now, before, path }: Resize): FieldError[] {
@@ -128,7 +128,7 @@ function validateInitResize({ now, before, path }: Resize): FieldError[] {
     ? forbiddenField(path, 'only cpu and memory resources for init or sidecar containers are mutable')
     : forbiddenField('spec', 'only cpu and memory resources for sidecar containers are mutable');
   const restarts =
-    !isRestartable(before) && now.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer');
+    !isSidecar(before) && now.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer');
   const text = 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized';
   return [...(differsInSizeOnly(now, before) ? [] : [immutable]), ...(restarts ? [forbiddenField(path, text)] : [])];
 }

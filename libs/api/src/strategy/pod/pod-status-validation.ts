@@ -11,12 +11,12 @@ import {
 import type { Container, ContainerStatus, Pod, PodSpec } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { isSidecar } from '../../status/pod-predicates.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { withoutRatcheted } from '../ratcheting.ts';
 import { repeatsIn } from '../repeats.ts';
 import { isDualStack, validateIp } from '../service/ip-validation.ts';
 import { standardIp, validateLegacyIp } from '../service/legacy-ip-fields.ts';
-import { isRestartable } from './container-validation.ts';
 import { validateExtendedClaimStatus } from './extended-claim-status-validation.ts';
 import { validateId } from './id-validation.ts';
 import { validatePodAnnotations, validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
@@ -96,7 +96,7 @@ function validateTransitions({ status }: Pod, { status: old, spec }: Pod): Field
 }
 
 function mayRestart(container: Container | undefined, podPolicy: string | undefined, exitCode: number): boolean {
-  if (container && (isRestartable(container) || (container.restartPolicyRules?.length ?? 0) > 0)) return true;
+  if (container && (isSidecar(container) || (container.restartPolicyRules?.length ?? 0) > 0)) return true;
   const policy = container?.restartPolicy ?? podPolicy;
   return podPolicy === 'Always' || policy === 'Always' || (policy === 'OnFailure' && exitCode !== 0);
 }

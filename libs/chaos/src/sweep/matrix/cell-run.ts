@@ -3,6 +3,7 @@ import { formatDuration, type Milliseconds, sleepOrStop, unlessAborted, withDead
 import type { Chaos } from '../../chaos.ts';
 import { answerTimeout, type ServiceInstance } from '../../cluster/chaos-cluster.ts';
 import { problemOfInstance } from '../../cluster/instance-orders.ts';
+import { pollUntil } from '../../cluster/poll-until.ts';
 import { messageOf } from '../../description/chaos-error.ts';
 import { durationOf, type Fault } from '../../description/fault.ts';
 import type { FaultRound } from '../../description/result.ts';
@@ -55,7 +56,7 @@ export class CellRun {
     const running = AbortSignal.any([this.signal, this.over.signal]);
     const watch = events && new EventWatch(events, host, running);
     await watch?.start();
-    for (const sampler of this.probes.samplers.values()) sampler.forget();
+    this.probes.forget();
     this.from = host.clock.now();
     const examining = this.keepExamining(running);
     try {
@@ -173,9 +174,9 @@ export class CellRun {
     }
   }
 
-  private async until(deadline: Milliseconds, holds: () => boolean | Promise<boolean>, pause = tick): Promise<void> {
-    const { clock, timers } = this.chaos.cluster.host;
-    while (!this.signal.aborted && !(await holds()) && clock.now() < deadline)
-      await sleepOrStop(timers, pause, this.signal);
+  private until(deadline: Milliseconds, holds: () => boolean | Promise<boolean>, interval = tick): Promise<boolean> {
+    const { chaos, signal } = this;
+    const timeout = deadline - chaos.cluster.host.clock.now();
+    return pollUntil(chaos.cluster, { timeout, interval, signal }, () => signal.aborted || holds());
   }
 }

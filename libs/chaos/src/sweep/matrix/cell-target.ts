@@ -1,5 +1,5 @@
-import { statusv1 } from '@orrery/proto';
 import type { ChaosCluster, ServiceInstance } from '../../cluster/chaos-cluster.ts';
+import { leaderAmong } from '../../cluster/instance-orders.ts';
 import { ChaosError } from '../../description/chaos-error.ts';
 import { replicasOf } from './matrix-plan.ts';
 
@@ -31,8 +31,7 @@ export async function chooseTarget(
   const replicas = replicasOf(service, cluster.instances);
   const own = byPreference(candidates.filter((one) => one.service.name === service));
   const replicated = own.filter((one) => replicas.includes(one));
-  const leads = await Promise.all(replicated.map((one) => isLeader(cluster, one)));
-  const leader = replicated[leads.indexOf(true)];
+  const leader = await leaderAmong(cluster, replicated);
   const struck = leader ?? replicated[0] ?? own[0];
   if (struck === undefined) throw new ChaosError(`${service} has no instance`);
   const localNodes = cluster.instances.filter((one) => !one.host && one.service.perNode).map((one) => one.instance);
@@ -45,9 +44,4 @@ export async function chooseTarget(
     isElected: leader !== undefined && service !== 'storage' && service !== 'nats',
   };
   return { struck, target };
-}
-
-async function isLeader(cluster: ChaosCluster, instance: ServiceInstance): Promise<boolean> {
-  const { data } = await cluster.ask('status', instance, new Uint8Array());
-  return data !== undefined && statusv1.StatusResponse.decode(data).leader === true;
 }

@@ -1,18 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ServiceProblem } from '@orrery/diagnosis';
+import type { Attempt } from '../../probes/probe-loop.ts';
 import type { CellTarget } from './cell-target.ts';
 import { type CellObservation, judgeCell, needsMoreTime } from './judge-cell.ts';
 import { matrixPage } from './matrix-page.ts';
 import { isFailure, type ProbeName } from './matrix-result.ts';
 import { cellFindings, cellLine, matrixLines } from './matrix-text.ts';
-import type { Sample } from './probe-samples.ts';
 import { confirmedCell } from './sweep-matrix.ts';
 
 const target: CellTarget = { service: 'dns', instance: 'dns-2', hosts: ['host-2'], hasPeers: true, isElected: false };
 
 /** An attempt each 500 ms: `.` succeeds in 100 ms, `x` fails in 100 ms, a digit succeeds after so many seconds, and `?` is pending. */
 function attempts(pattern: string, name: ProbeName = 'dns'): Pick<CellObservation, 'probes' | 'now'> {
-  const samples = [...pattern].map((letter, index): Sample => {
+  const samples = [...pattern].map((letter, index): Attempt => {
     const askedAt = index * 500;
     const at = askedAt + (Number(letter) * 1_000 || 100);
     return letter === '?'

@@ -1,13 +1,14 @@
 import { Ingress, Service } from '@orrery/api/objects';
-import { formatDuration, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import { formatDuration, type Milliseconds } from '@orrery/runtime';
 import { answerTimeout, type ChaosCluster } from '../../cluster/chaos-cluster.ts';
 import { patiently } from '../../cluster/patiently.ts';
+import { pollUntil } from '../../cluster/poll-until.ts';
 import { ChaosError } from '../../description/chaos-error.ts';
 import type { Manifest } from '../../description/experiment.ts';
 import { Stage } from '../../experiment/stage.ts';
+import { type Attempt, ProbeLoop } from '../../probes/probe-loop.ts';
 import { type ProbeName, probeTitles } from './matrix-result.ts';
-import { currentFailure, hasSucceededSince } from './probe-samples.ts';
-import { type SampledQuestion, Sampler } from './sampler.ts';
+import { currentFailure, hasSucceededSince, type ProbeSamples, type SampledQuestion } from './probe-samples.ts';
 import { schedulingQuestion } from './scheduling-question.ts';
 import { dnsQuestion, ingressQuestion } from './traffic-questions.driver.ts';
 import { WriteLanes } from './write-lanes.ts';
@@ -17,7 +18,13 @@ export const recoveryTime: Milliseconds = 120_000;
 /** A cluster whose DNS or Ingress does not work by then is swept without that probe. */
 const trafficTimeout: Milliseconds = 30_000;
 const pollInterval: Milliseconds = 100;
+const probeInterval: Milliseconds = 500;
 const writeLatencyMax: Milliseconds = 1_500;
+
+interface Sampler extends ProbeSamples {
+  samples: Attempt[];
+  readonly loop: ProbeLoop;
+}
 
 /** The namespace and the probes of one matrix. They keep running from cell to cell. */
 export class MatrixProbes {
@@ -69,15 +76,28 @@ export class MatrixProbes {
     return undefined;
   }
 
+  /** Keeps only the pending attempts. */
+  forget(): void {
+    for (const sampler of this.samplers.values()) sampler.samples = sampler.samples.filter(({ answer }) => !answer);
+  }
+
   async close(): Promise<void> {
-    await Promise.all([...this.samplers.values()].map((sampler) => sampler.stop()));
+    await Promise.all([...this.samplers.values()].map(({ loop }) => loop.stop()));
     await this.stage.close(this.signal);
   }
 
   private add(name: ProbeName, question: SampledQuestion): Sampler {
-    const sampler = new Sampler(this.cluster.host, question);
+    const { claim, latencyMax, timeout } = question;
+    const began = (attempt: Attempt) => void sampler.samples.push(attempt);
+    const options = { interval: probeInterval, timeout, overlaps: timeout !== undefined, began };
+    const sampler: Sampler = {
+      claim,
+      latencyMax,
+      samples: [],
+      loop: new ProbeLoop(this.cluster.host, question, options),
+    };
     this.samplers.set(name, sampler);
-    sampler.start();
+    sampler.loop.start();
     return sampler;
   }
 
@@ -103,7 +123,7 @@ export class MatrixProbes {
     if (sampler && (await this.until(trafficTimeout, () => hasSucceededSince(sampler, 0, clock.now())))) return;
     const reason = sampler ? currentFailure(sampler, clock.now()) : 'it has no address';
     this.samplers.delete(name);
-    await sampler?.stop();
+    await sampler?.loop.stop();
     warn(
       `${probeTitles[name]} is not measured, because it did not work within ${formatDuration(trafficTimeout)}: ${reason}`,
     );
@@ -132,14 +152,9 @@ export class MatrixProbes {
   }
 
   private async until(timeout: Milliseconds, holds: () => boolean | Promise<boolean>): Promise<boolean> {
-    const { clock, timers } = this.cluster.host;
-    const deadline = clock.monotonic() + timeout;
-    while (!(await holds())) {
-      this.signal.throwIfAborted();
-      if (clock.monotonic() >= deadline) return false;
-      await sleepOrStop(timers, pollInterval, this.signal);
-    }
-    return true;
+    const hasHeld = await pollUntil(this.cluster, { timeout, interval: pollInterval, signal: this.signal }, holds);
+    if (!hasHeld) this.signal.throwIfAborted();
+    return hasHeld;
   }
 }
 

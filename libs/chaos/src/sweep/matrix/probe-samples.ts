@@ -1,11 +1,12 @@
 import type { Milliseconds } from '@orrery/runtime';
-import type { ProbeAnswer, ProbeRecord } from '../../description/result.ts';
+import type { ProbeRecord } from '../../description/result.ts';
+import type { Attempt } from '../../probes/probe-loop.ts';
+import type { Question } from '../../probes/question.ts';
 
-/** One attempt of a probe. */
-export interface Sample {
-  readonly askedAt: Milliseconds;
-  /** Left out: it is pending. */
-  answer?: ProbeAnswer & { readonly at: Milliseconds };
+/** A question of the matrix, in which each answer but `ok` is a failure. */
+export interface SampledQuestion extends Question, Pick<ProbeSamples, 'latencyMax'> {
+  /** With it, attempts overlap. Without it, each takes as long as it needs. */
+  readonly timeout?: Milliseconds;
 }
 
 /** The attempts of one probe, in the order in which they began. They may overlap. */
@@ -13,11 +14,12 @@ export interface ProbeSamples {
   readonly claim: string;
   /** An attempt that takes longer is late, which a user would notice. */
   readonly latencyMax: Milliseconds;
-  readonly samples: readonly Sample[];
+  readonly samples: readonly Attempt[];
 }
 
 /** Failures that are closer are one stop: where one of several instances is sick, some attempts succeed by chance. */
 export const calmTime: Milliseconds = 2_000;
+const messageLengthMax = 200;
 
 /** The longer of the longest wait for a late success, and the longest series of failures up to the next success. 0 without either. */
 export function longestStop(probe: ProbeSamples, now: Milliseconds): Milliseconds {
@@ -73,21 +75,22 @@ export function probeRecord(probe: ProbeSamples, from: Milliseconds, now: Millis
   return { claim: probe.claim, answers, longestFailure: longestStop(probe, now) };
 }
 
-function isBad({ latencyMax }: ProbeSamples, sample: Sample, now: Milliseconds): boolean {
+function isBad({ latencyMax }: ProbeSamples, sample: Attempt, now: Milliseconds): boolean {
   return hasFailed(sample) || waitOf(sample, now) > latencyMax;
 }
 
-export function hasFailed({ answer }: Sample): boolean {
+export function hasFailed({ answer }: Attempt): boolean {
   return answer !== undefined && answer.state !== 'ok';
 }
 
-function waitOf({ askedAt, answer }: Sample, now: Milliseconds): Milliseconds {
+function waitOf({ askedAt, answer }: Attempt, now: Milliseconds): Milliseconds {
   return (answer?.at ?? now) - askedAt;
 }
 
-function messageOf(sample: Sample, now: Milliseconds): string {
+function messageOf(sample: Attempt, now: Milliseconds): string {
   const { answer } = sample;
   const seconds = (waitOf(sample, now) / 1_000).toFixed(1);
   if (!answer) return `no result after ${seconds} s`;
-  return hasFailed(sample) ? answer.message : `it took ${seconds} s${answer.message && `, ${answer.message}`}`;
+  const message = answer.message.slice(0, messageLengthMax);
+  return hasFailed(sample) ? message : `it took ${seconds} s${message && `, ${message}`}`;
 }

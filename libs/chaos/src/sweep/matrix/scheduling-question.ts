@@ -4,7 +4,7 @@ import { type Milliseconds, sleepOrStop, unlessAborted, withDeadline } from '@or
 import { answerTimeout, type ChaosCluster } from '../../cluster/chaos-cluster.ts';
 import { ok } from '../../probes/question.ts';
 import { replacementTime } from '../../probes/replacement-question.ts';
-import type { SampledQuestion } from './sampler.ts';
+import type { SampledQuestion } from './probe-samples.ts';
 
 const pollInterval: Milliseconds = 250;
 

@@ -3,7 +3,7 @@ import { get } from 'node:http';
 import type { Milliseconds } from '@orrery/runtime';
 import type { ProbeAnswer } from '../../description/result.ts';
 import { failing, ok } from '../../probes/question.ts';
-import type { SampledQuestion } from './sampler.ts';
+import type { SampledQuestion } from './probe-samples.ts';
 
 /** Of one attempt, each on a new connection: so most attempts reach each of several instances. */
 const requestCount = 3;

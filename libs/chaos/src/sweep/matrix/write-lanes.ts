@@ -1,6 +1,6 @@
 import type { ApiClient } from '@orrery/client';
 import type { ProbeAnswer } from '../../description/result.ts';
-import { failing, type Question } from '../../probes/question.ts';
+import { failing } from '../../probes/question.ts';
 import { writesQuestion } from '../../probes/writes-question.ts';
 
 /** With so many writes pending, a further attempt fails at once. */
@@ -9,7 +9,7 @@ const lanesMax = 64;
 const lossesMax = 10;
 
 interface Lane {
-  question: Question;
+  question: ReturnType<typeof writesQuestion>;
   isBusy: boolean;
   /** It has been written since the last `confirm`. */
   isUsed: boolean;
@@ -68,7 +68,7 @@ export class WriteLanes {
     }
   }
 
-  private questionOf(index: number): Question {
+  private questionOf(index: number): Lane['question'] {
     return writesQuestion(this.api, this.namespace, `writes-${index}`);
   }
 }

@@ -1,5 +1,6 @@
 import { type ApiObject, Service } from '@orrery/api/objects';
 import { missingObject } from '../../engine/causes.ts';
+import { rejectedCreationText } from '../../engine/rejected-requests.ts';
 import type { Finding } from '../../engine/rule.ts';
 import type { Statement } from '../../model/diagnosis.ts';
 import { type ObjectId, objectId } from '../../model/object-id.ts';
@@ -48,9 +49,10 @@ export function backendTrouble(
 /** As `missingObject`, with the namespaces that do have an object of that name. */
 export function missingInNamespace(view: ClusterView, id: ObjectId): Statement | undefined {
   const cause = missingObject(view, id);
-  const namesakes =
-    cause?.text === 'does not exist' ? view.list(id).filter(({ metadata }) => metadata.name === id.name) : [];
-  if (!cause || namesakes.length === 0) return cause;
+  // A rejected request to create it says more.
+  if (!cause || rejectedCreationText(view, id)) return cause;
+  const namesakes = view.list(id).filter(({ metadata }) => metadata.name === id.name);
+  if (namesakes.length === 0) return cause;
   const namespaces = listText(namesakes.map(({ metadata }) => metadata.namespace ?? ''));
   return { ...cause, text: `does not exist in namespace ${id.namespace}, only in ${namespaces}` };
 }

@@ -31,6 +31,7 @@ const symptoms = new Map([
   ['FailedSync', 'cannot be synced by its kubelet'],
   ['NetworkNotReady', 'cannot get a network'],
 ]);
+const volumeReasons = ['FailedMount', 'FailedMapVolume', 'FailedAttachVolume'];
 const progressReasons = ['Pulling', 'Pulled', 'Created', 'Started', 'SuccessfulAttachVolume'];
 
 /** Of a pod that has a node, and waits for volumes, a sandbox or an image. */
@@ -50,7 +51,8 @@ export function podSetup(view: ClusterView, pod: Pod): Finding {
     (id) => view.get(PersistentVolumeClaim, id.namespace, id.name)?.status?.phase !== 'Bound',
   );
   if (event && symptom) {
-    const details = { evidence, dependsOn, symptom, fields: symptom.includes('volume') ? ['spec.volumes'] : undefined };
+    const fields = volumeReasons.includes(event.reason) ? ['spec.volumes'] : undefined;
+    const details = { evidence, dependsOn, symptom, fields };
     const rivals = event.message.includes('already used by pod') ? rolloutHints(view, pod) : [];
     return (waitedMs > graceMs.retries ? problem : progressing)(
       event.reason,

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { Node } from '@orrery/api/objects';
 import { type ClusterSpec, withDefaults } from '@orrery/cluster/basics';
-import { optionsOfSpec } from '../../../options/up-options.ts';
+import { resolvedOptions } from '../../../options/up-options.ts';
 import { type CheckResult, failed, passed, type Step, steps } from './check-result.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { clusterReport, reportLines } from './cluster-report.ts';
@@ -14,7 +14,7 @@ const node = (name: string, status: string, containerRuntimeVersion = 'orrery://
 const allPassed = (Object.keys(steps) as Step[]).map((step) => passed({ step }));
 
 function reported(results: readonly CheckResult[], spec: ClusterSpec = {}) {
-  const options = withDefaults(optionsOfSpec({ containers: 'runc', nodeIps: ['192.0.2.1'], ...spec }));
+  const options = withDefaults(resolvedOptions({ containers: 'runc', nodeIps: ['192.0.2.1'], ...spec }));
   const report = clusterReport(results, { podCidr: '10.244.0.0/16', nodeIps: ['192.0.2.1', '192.0.2.2'], options });
   return { ...report, text: reportLines(report, (_, text) => text).join('\n') };
 }

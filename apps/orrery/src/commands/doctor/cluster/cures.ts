@@ -1,5 +1,5 @@
 import { type ChosenPorts, firewalldRules, firewallRules } from '../../../host/firewall-rules.ts';
-import type { UpOptions } from '../../../options/up-options.ts';
+import type { ResolvedOptions } from '../../../options/up-options.ts';
 import type { Cause, CheckResult } from './check-result.ts';
 import { testImage } from './test-objects.ts';
 
@@ -9,7 +9,7 @@ export interface ClusterAddresses {
   /** Of all nodes. */
   readonly nodeIps: readonly string[];
   /** As the launcher runs them, with their defaults. */
-  readonly options?: UpOptions | undefined;
+  readonly options?: ResolvedOptions | undefined;
 }
 
 /** A likely cause, with fixes that are alternatives. */
@@ -119,7 +119,7 @@ function cureTable(addresses: ClusterAddresses, mtu: string): Record<Cause, Omit
 }
 
 /** A launcher of release 0.5.0 records no range where its ports are random. */
-function portsOf(options: UpOptions | undefined): ChosenPorts {
+function portsOf(options: ResolvedOptions | undefined): ChosenPorts {
   return { api: options?.port, servers: options?.nodeIps && (options.serverPorts ?? 'random') };
 }
 

@@ -15,10 +15,10 @@ import { runtimeOptionsFile } from '../../../data-directory/initial-snapshot.ts'
 import { chosenCluster } from '../../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../../data-directory/record-file.driver.ts';
 import { forwardedResult } from '../../../drivers/docker/forward-command.driver.ts';
+import { orElse } from '../../../host/or-else.ts';
 import { ownProgram } from '../../../host/own-package.ts';
 import type { Terminal } from '../../../terminal/terminal.ts';
-import { upCall } from '../../up/up-choices.ts';
-import { up } from '../../up/up-command.driver.ts';
+import { upAsStep } from '../../up/up-command.driver.ts';
 import { judgePod, type PodStep } from './judge-pod.ts';
 import { storeProbeImage } from './probe-image.driver.ts';
 import { probeClaim, probeKey, probePod, probeService } from './probe-objects.ts';
@@ -65,7 +65,7 @@ export class ProbeCluster {
       timeout: `${probeSteps.cluster.timeoutMs}ms`,
     };
     const driver = driverImage !== undefined && { driver: 'docker', 'driver-image': driverImage };
-    await up(upCall({ ...given, ...driver, data: root }, silent));
+    await upAsStep({ ...given, ...driver, data: root }, silent);
     if (driver) {
       await forwardedResult(chosenCluster({ data: root }), { name: 'store-probe-image' }, silent);
     } else {
@@ -142,10 +142,5 @@ function placeFor(userData: string): string {
 }
 
 function isWritable(directory: string): boolean {
-  try {
-    accessSync(directory, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return orElse(() => accessSync(directory, constants.W_OK) === undefined, false);
 }
