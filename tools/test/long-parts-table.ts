@@ -57,7 +57,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
     files: /^test\/(logs|monitoring)\//,
     sources: [/^(apps\/(log-collector|metrics-server)|libs\/(log-search|monitoring))\//],
   },
-  modes: { files: /^test\/(modes|own-nats)\//, sources: [bus, launcher] },
+  modes: { files: /^test\/(bus|modes|own-nats)\//, sources: [bus, launcher] },
   releases: { files: /^test\/releases\//, sources: [bus, creation, docker, storage] },
   sdk: { files: /^test\/sdk\//, sources: [sdk] },
   seeded: { files: /^test\/seeded\//, sources: [clients, node, /^examples\/seeded-shop\//] },
