@@ -32,7 +32,7 @@ metadata: {name: policy}
 webhooks:
   - name: policy.example.com
     clientConfig: {caBundle: Cg==, service: {namespace: default, name: policy}}
-    rules: [{operations: ['*'], apiGroups: [''], apiVersions: [v1], resources: [configmaps, pods, pods/status]}]
+    rules: [{operations: ['*'], apiGroups: [''], apiVersions: [v1], resources: [configmaps, events, pods, pods/status]}]
     admissionReviewVersions: [v1]
     sideEffects: None
     failurePolicy: ${failurePolicy}`;
@@ -69,11 +69,15 @@ describe('by default, an admission webhook whose pods are simulated', () => {
     await cluster.waitForAll(Pod, (pods) => pods.length === 0);
   });
 
-  it('is skipped with a warning under failurePolicy: Ignore', async () => {
+  it('fails under failurePolicy: Ignore too, which applies only to an outage', async () => {
     await start();
     await cluster.apply(webhook('Ignore'));
-    await expect(write()).resolves.toBeDefined();
+    await expect(write()).rejects.toThrow(notRun);
     await warned('SimulatedBackend');
+
+    const outage = '{name: policy, annotations: {simulation.orrery.dev/backend: unreachable}}\nwebhooks';
+    await cluster.apply(webhook('Ignore').replace('{name: policy}\nwebhooks', outage));
+    await expect(write()).resolves.toBeDefined();
   });
 
   it("allows requests if it is cert-manager's or a rule allows it, also before it has pods", async () => {

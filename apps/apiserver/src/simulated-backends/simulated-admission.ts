@@ -35,9 +35,10 @@ export class SimulatedAdmission {
     return serving.some((pod) => servers(pod).some((one) => isAllowedSimulated(pod, one)));
   }
 
-  /** The cluster would be stuck without this request: it is a component's update or deletion, or it creates a pod of the webhook itself. */
+  /** The cluster would be stuck without this request: it is a component's update, deletion, Event or Lease, or it creates a pod of the webhook itself. */
   isEssential({ operation, userInfo, object, namespace }: AdmissionRequest, backend: BackendService): boolean {
-    if (operation !== 'CREATE') return componentUser.test(userInfo.username ?? '');
+    if (operation !== 'CREATE' || object?.kind === 'Event' || object?.kind === 'Lease')
+      return componentUser.test(userInfo.username ?? '');
     if (object?.kind !== 'Pod' || namespace !== backend.namespace) return false;
     return selects(this.services.service(namespace, backend.name), object as Pod);
   }

@@ -40,13 +40,13 @@ export class SimulatedBackends {
     return chosen === 'healthy' || chosen === 'unreachable' ? chosen : this.mode;
   }
 
-  /** The failure of an admission call. It is also a Warning event on `owner`, because `failurePolicy: Ignore` hides it from the client. */
+  /** The failure of an admission call. It is also a Warning event on `owner`, because the client may be a controller. */
   notRun(owner: ApiObject, { namespace, name }: BackendService): SimulatedWebhookError {
     const annotate = `kubectl annotate ${owner.kind.toLowerCase()} ${owner.metadata.name} ${modeAnnotation}=healthy`;
     const message =
       `the pods of service ${namespace}/${name} are simulated, so the webhook did not run. Run it with --run IMAGE=COMMAND, ` +
       `or admit requests unchecked with "${annotate}". To do so for all webhooks, set simulatedBackends: 'healthy' (--simulated-backends healthy)`;
-    this.warnings.warn(owner, `Calls fail, and failurePolicy decides: ${message}.`);
+    this.warnings.warn(owner, `Requests that match it fail: ${message}.`);
     return new SimulatedWebhookError(message);
   }
 

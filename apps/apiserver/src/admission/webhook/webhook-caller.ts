@@ -70,7 +70,7 @@ export class WebhookCaller {
 
   /** Asks. Leaves the answer's warnings and annotations with the request. Throws `CallingWebhookError`, or an `ApiError` that no policy ignores. */
   async call(invocation: Invocation, hook: AnyWebhook, mutating: boolean): Promise<AdmissionAnswer> {
-    const { name, failurePolicy } = hook.webhook;
+    const { name } = hook.webhook;
     const { operation } = invocation.attributes;
     const startedAt = this.host.clock.now();
     const count = (outcome: WebhookCall['outcome'], code: number): void => {
@@ -85,7 +85,7 @@ export class WebhookCaller {
       return answer;
     } catch (error) {
       if (!(error instanceof CallingWebhookError)) count('failed', 0);
-      else count(failurePolicy === 'Ignore' ? 'ignored' : 'unreachable', 0);
+      else count(failsOpen(hook, error) ? 'ignored' : 'unreachable', 0);
       throw error;
     }
   }
@@ -157,9 +157,14 @@ export class WebhookCaller {
  * What a webhook's failure comes to: the error to refuse the request with, or nothing where the webhook could not be asked and its policy
  * is to go on then.
  */
-export function refusalOf({ webhook }: AnyWebhook, error: unknown): unknown {
+export function refusalOf(hook: AnyWebhook, error: unknown): unknown {
   if (!(error instanceof CallingWebhookError)) return error;
-  return webhook.failurePolicy === 'Ignore' ? undefined : internal(error);
+  return failsOpen(hook, error) ? undefined : internal(error);
+}
+
+/** `Ignore` is a policy for outages. A simulated webhook is ready, and on a real cluster would have checked the request. */
+function failsOpen({ webhook }: AnyWebhook, { cause }: CallingWebhookError): boolean {
+  return webhook.failurePolicy === 'Ignore' && !(cause instanceof SimulatedWebhookError);
 }
 
 function criteriaOf({

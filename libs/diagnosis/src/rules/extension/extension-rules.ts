@@ -12,7 +12,7 @@ import type { ClusterView } from '../../view/cluster-view.ts';
 import { type Backend, backendTrouble } from '../network/service-backend.ts';
 import { graceMs, problemAfter } from '../relations/grace-period.ts';
 import { reportedText } from '../relations/reported-text.ts';
-import { blockingFinding, failedCalls } from './failed-calls.ts';
+import { blockingFinding, failedCalls, hasRejected } from './failed-calls.ts';
 
 const ofWebhooks = {
   problems: ['a missing or failing Service', 'a webhook whose last call failed, in the last five minutes'],
@@ -54,7 +54,7 @@ function checkWebhooks(
     const field = `webhooks[${index}].clientConfig`;
     const trouble = service && requiredBackend(view, configuration, service, `cannot call its webhook ${name}`);
     const failure = failedCalls(view, configuration, name, service);
-    if (failurePolicy === 'Ignore') {
+    if (failurePolicy === 'Ignore' && !hasRejected(view, configuration, name)) {
       const text = `skips its webhook ${name}${failure && !trouble ? `, whose last call failed (${failure.error})` : ''}`;
       if (trouble || failure) findings.push(unknown('WebhookSkipped', text, { cause: trouble?.cause }));
     } else if (failure && !explainsFailure(trouble)) {

@@ -35,6 +35,16 @@ export function failedCalls(
   return readyTimes.some((timeMs) => timeMs + endpointDelayMs > failure.last.timeMs) ? undefined : failure;
 }
 
+/** A failed call has rejected a request since `owner` was written. A simulated webhook does so under any `failurePolicy`. */
+export function hasRejected(
+  { observations: { rejections = [] } }: ClusterView,
+  owner: ApiObject,
+  webhook: string,
+): boolean {
+  const written = Number(owner.metadata.resourceVersion);
+  return rejections.some(({ failedWebhook, last }) => failedWebhook === webhook && last.revision >= written);
+}
+
 /** One finding for the failures of one object's webhooks. `effect` precedes the resources: `blocks writes of`. */
 export function blockingFinding(
   view: ClusterView,

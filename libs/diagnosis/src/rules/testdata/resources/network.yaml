@@ -110,6 +110,13 @@
     CustomResourceDefinition//boxes.example.org: {spec: {versions: [{}, {}], conversion: {webhook: {clientConfig: *gone}}}}
   problem: {ValidatingWebhookConfiguration//strict: is scaled to zero, CustomResourceDefinition//boxes.example.org: Service shop/gone does not exist}
   unknown: {MutatingWebhookConfiguration//lenient: skips its webhook}
+- title: a webhook with failurePolicy Ignore has rejected a request
+  observations:
+    webhookFailures: [{resource: mutatingwebhookconfigurations, name: simulated, webhook: a.test, error: did not run, requested: [pods], last: &last {revision: 7, timeMs: 1893459590000}}]
+    rejections: [{verb: create, group: '', resource: pods, subresource: '', namespace: shop, name: web, failedWebhook: a.test, last: *last}]
+  objects:
+    MutatingWebhookConfiguration//simulated: {metadata: {resourceVersion: '7'}, webhooks: [{name: a.test, failurePolicy: Ignore, rules: [{}], clientConfig: {url: 'https://127.0.0.1:1'}}]}
+  problem: {MutatingWebhookConfiguration//simulated: blocks writes of pods}
 - title: the last call of a webhook has failed
   observations:
     webhookFailures:
