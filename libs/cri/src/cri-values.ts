@@ -1,4 +1,4 @@
-import type { CriErrorCode } from './cri.ts';
+import { errorMessage } from '@orrery/runtime';
 import { CriError } from './cri.ts';
 
 /** The standard's numbers by name. Apart from the generated enums because those bring gRPC with them, which in-memory mode never loads. */
@@ -11,19 +11,11 @@ export const portProtocols = { tcp: 0, udp: 1, sctp: 2 } as const;
 export const seccompProfileTypes = { runtimeDefault: 0, unconfined: 1, localhost: 2 } as const;
 export const cgroupDrivers = { systemd: 0, cgroupfs: 1 } as const;
 
-const codeNames: Record<CriErrorCode, string> = {
-  unknown: 'Unknown',
-  invalidArgument: 'InvalidArgument',
-  notFound: 'NotFound',
-  alreadyExists: 'AlreadyExists',
-  unavailable: 'Unavailable',
-  unimplemented: 'Unimplemented',
-  deadlineExceeded: 'DeadlineExceeded',
-};
-
 /** The text that upstream's kubelet shows for a failed call: `rpc error: code = NotFound desc = …`. */
-export function describeCriError(error: CriError): string {
-  return `rpc error: code = ${codeNames[error.code]} desc = ${error.message}`;
+export function describeCriError(error: unknown): string {
+  if (!(error instanceof CriError)) return errorMessage(error);
+  const name = error.code.charAt(0).toUpperCase() + error.code.slice(1);
+  return `rpc error: code = ${name} desc = ${error.message}`;
 }
 
 export function isCriNotFound(error: unknown): error is CriError {

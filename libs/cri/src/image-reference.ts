@@ -49,3 +49,12 @@ function splitOnce(text: string, separator: string): [string, string | undefined
   const at = text.indexOf(separator);
   return at < 0 ? [text, undefined] : [text.slice(0, at), text.slice(at + 1)];
 }
+
+/** `undefined` for a text that is no image reference. */
+export function tryParseImageReference(image: string): ImageReference | undefined {
+  try {
+    return parseImageReference(image);
+  } catch {
+    return undefined;
+  }
+}

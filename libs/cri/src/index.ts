@@ -1,5 +1,5 @@
 export * from './cri.ts';
-export { callUnary, forwardingCri, type UnaryMethod, unaryCri } from './cri-methods.ts';
+export { callUnary, forwardingCri, type UnaryMethod } from './cri-methods.ts';
 export * from './cri-signals.ts';
 export * from './cri-values.ts';
 export * from './image-annotations.ts';

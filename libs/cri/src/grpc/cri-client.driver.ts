@@ -46,10 +46,7 @@ class Connection {
 
   close(): void {
     this.closed = true;
-    this.clients?.runtime.close();
-    this.clients?.image.close();
-    this.address?.release();
-    this.clients = undefined;
+    if (this.clients) this.fail(this.clients);
   }
 }
 

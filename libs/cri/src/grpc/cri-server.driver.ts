@@ -18,7 +18,7 @@ import {
   runtimeServiceMethods,
   type UnaryMethod,
 } from '../cri-methods.ts';
-import { toGrpcCode } from './status-codes.ts';
+import { grpcCodes } from './status-codes.ts';
 
 /** As upstream's kubelet: large lists fit into one message. */
 const messageBytesMax = 16 * 1024 * 1024;
@@ -124,8 +124,8 @@ function drained(call: ServerWritableStream<unknown, unknown>, left: AbortSignal
 }
 
 function asStatus(error: unknown): { code: number; details: string } {
-  if (error instanceof CriError) return { code: toGrpcCode(error.code), details: error.message };
-  return { code: toGrpcCode('unknown'), details: errorMessage(error) };
+  if (error instanceof CriError) return { code: grpcCodes[error.code], details: error.message };
+  return { code: grpcCodes.unknown, details: errorMessage(error) };
 }
 
 function isAnswered(path: string): Promise<boolean> {

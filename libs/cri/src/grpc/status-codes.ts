@@ -1,7 +1,7 @@
 import type { CriErrorCode } from '../cri.ts';
 
 /** gRPC's numbers of the codes that CRI gives a meaning. */
-const grpcCodes: Record<CriErrorCode, number> = {
+export const grpcCodes: Record<CriErrorCode, number> = {
   unknown: 2,
   invalidArgument: 3,
   deadlineExceeded: 4,
@@ -10,10 +10,6 @@ const grpcCodes: Record<CriErrorCode, number> = {
   unimplemented: 12,
   unavailable: 14,
 };
-
-export function toGrpcCode(code: CriErrorCode): number {
-  return grpcCodes[code];
-}
 
 /** What a call gets whose server went away while it ran. We never cancel calls with an answer to come ourselves. */
 const cancelled = 1;
