@@ -1,10 +1,6 @@
-import { decodeHuffman, HuffmanError } from './huffman.ts';
+import { HeaderBlockError } from './header-block-error.ts';
+import { decodeHuffman } from './huffman.ts';
 import { STATIC_TABLE } from './static-table.ts';
-
-/** The block cannot be decoded, and with it every later one of the connection. */
-export class HeaderBlockError extends Error {
-  override readonly name = 'HeaderBlockError';
-}
 
 /** Header fields by name; several of one name are joined by a comma. Pseudo-headers keep their colon. */
 export type Headers = ReadonlyMap<string, string>;
@@ -133,21 +129,12 @@ class BlockReader {
     const bytes = this.block.subarray(this.#at, this.#at + length);
     if (bytes.length < length) throw new HeaderBlockError('the block ends inside a string');
     this.#at += length;
-    return huffman ? huffmanText(bytes) : bytes.toString('latin1');
+    return huffman ? decodeHuffman(bytes) : bytes.toString('latin1');
   }
 
   #next(): number {
     const byte = this.peek();
     this.#at++;
     return byte;
-  }
-}
-
-function huffmanText(bytes: Buffer): string {
-  try {
-    return decodeHuffman(bytes);
-  } catch (error) {
-    if (error instanceof HuffmanError) throw new HeaderBlockError(error.message, { cause: error });
-    throw error;
   }
 }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { HeaderBlockError, HeaderDecoder } from './header-decoder.ts';
+import { HeaderBlockError } from './header-block-error.ts';
+import { HeaderDecoder } from './header-decoder.ts';
 import { encodeHeaders } from './header-encoder.ts';
-import { codeLengths, decodeHuffman, HuffmanError } from './huffman.ts';
+import { codeLengths, decodeHuffman } from './huffman.ts';
 
 const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(' ', ''), 'hex');
 
@@ -20,7 +21,7 @@ describe("HPACK's Huffman code", () => {
   });
 
   it.each([['ffff'], ['f1e3 c2e5 f23a 6ba0 ab90 f400'], ['ffff ffff']])('refuses wrong padding: %s', (hex) => {
-    expect(() => decodeHuffman(bytes(hex))).toThrow(HuffmanError);
+    expect(() => decodeHuffman(bytes(hex))).toThrow(HeaderBlockError);
   });
 });
 

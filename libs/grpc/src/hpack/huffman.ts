@@ -1,3 +1,5 @@
+import { HeaderBlockError } from './header-block-error.ts';
+
 /**
  * Lengths of the codes of RFC 7541, appendix B, by symbol; 256 is the end of the string. The code is canonical: codes of one length count up
  * with the symbol, and longer ones follow shorter ones, so the lengths say it all. Runs are written as `length*count`.
@@ -12,12 +14,7 @@ const END_OF_STRING = 256;
 /** Padding is shorter than a byte and made of the first bits of the end of string, which are ones. */
 const PADDING_BITS_MAX = 7;
 
-/** The string is no Huffman code, or its padding is wrong (RFC 7541, 5.2). */
-export class HuffmanError extends Error {
-  override readonly name = 'HuffmanError';
-}
-
-/** Undoes HPACK's Huffman code. Throws `HuffmanError`. */
+/** Undoes HPACK's Huffman code. Throws `HeaderBlockError` if the string is no such code, or its padding is wrong (RFC 7541, 5.2). */
 export function decodeHuffman(bytes: Uint8Array): string {
   const symbols: number[] = [];
   let node = 0;
@@ -35,14 +32,14 @@ export function decodeHuffman(bytes: Uint8Array): string {
         continue;
       }
       const symbol = -next - 1;
-      if (symbol === END_OF_STRING) throw new HuffmanError('the end of string stands inside a string');
+      if (symbol === END_OF_STRING) throw new HeaderBlockError('the end of string stands inside a string');
       symbols.push(symbol);
       node = 0;
       bits = 0;
       ones = true;
     }
   }
-  if (bits > PADDING_BITS_MAX || !ones) throw new HuffmanError('the padding is wrong');
+  if (bits > PADDING_BITS_MAX || !ones) throw new HeaderBlockError('the padding is wrong');
   return Buffer.from(symbols).toString('latin1');
 }
 

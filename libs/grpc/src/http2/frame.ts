@@ -18,7 +18,6 @@ export const Flag = { endStream: 0x1, acknowledge: 0x1, endHeaders: 0x4, padded:
 export const ErrorCode = {
   noError: 0,
   protocolError: 1,
-  internalError: 2,
   flowControlError: 3,
   streamClosed: 5,
   frameSizeError: 6,
@@ -29,8 +28,6 @@ export const ErrorCode = {
 } as const;
 
 export const Setting = {
-  headerTableSize: 1,
-  enablePush: 2,
   maxConcurrentStreams: 3,
   initialWindowSize: 4,
   maxFrameSize: 5,

@@ -1,4 +1,5 @@
-import { HeaderBlockError, HeaderDecoder, type Headers } from '../hpack/header-decoder.ts';
+import { HeaderBlockError } from '../hpack/header-block-error.ts';
+import { HeaderDecoder, type Headers } from '../hpack/header-decoder.ts';
 import {
   ConnectionError,
   ErrorCode,
@@ -90,17 +91,13 @@ export class ServerConnection implements StreamPort {
       this.#giveRoom();
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
-      this.#fail(error);
+      this.#goAway(error.code, error.message);
     }
   }
 
   /** Says farewell behind what was sent, and ends the transport. */
   end(): void {
-    if (this.#closed) return;
-    this.#sayGoAway(ErrorCode.noError, '');
-    this.#flush();
-    this.lost();
-    this.parts.close();
+    if (!this.#closed) this.#goAway(ErrorCode.noError, '');
   }
 
   /** The transport is gone. */
@@ -323,16 +320,12 @@ export class ServerConnection implements StreamPort {
 
   // Leaving and sending.
 
-  #fail(error: ConnectionError): void {
-    this.#sayGoAway(error.code, error.message);
+  #goAway(code: number, reason: string): void {
+    const payload = Buffer.concat([encodeUint32(this.#lastStream), encodeUint32(code), Buffer.from(reason, 'latin1')]);
+    this.#queue(encodeFrame(FrameType.goAway, 0, 0, payload));
     this.#flush();
     this.lost();
     this.parts.close();
-  }
-
-  #sayGoAway(code: number, reason: string): void {
-    const payload = Buffer.concat([encodeUint32(this.#lastStream), encodeUint32(code), Buffer.from(reason, 'latin1')]);
-    this.#queue(encodeFrame(FrameType.goAway, 0, 0, payload));
   }
 
   #queue(bytes: Uint8Array): void {

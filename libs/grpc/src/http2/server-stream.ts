@@ -1,4 +1,4 @@
-import { ErrorCode, Flag, FrameType } from './frame.ts';
+import { ErrorCode, encodeUint32, Flag, FrameType } from './frame.ts';
 
 /** What the connection does for its streams. */
 export interface StreamPort {
@@ -111,17 +111,13 @@ export class ServerStream {
   consumed(bytes: number): void {
     this.receiveWindow += bytes;
     if (this.remoteEnded || this.isGone || bytes === 0) return;
-    const update = Buffer.allocUnsafe(4);
-    update.writeUInt32BE(bytes);
-    this.port.write(FrameType.windowUpdate, 0, this.id, update);
+    this.port.write(FrameType.windowUpdate, 0, this.id, encodeUint32(bytes));
   }
 
   /** Ends the stream at once, for both sides. */
   reset(code: number = ErrorCode.cancel): void {
     if (this.isGone) return;
-    const payload = Buffer.allocUnsafe(4);
-    payload.writeUInt32BE(code);
-    this.port.write(FrameType.resetStream, 0, this.id, payload);
+    this.port.write(FrameType.resetStream, 0, this.id, encodeUint32(code));
     this.vanish();
   }
 

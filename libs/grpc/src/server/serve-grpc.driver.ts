@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createPlainServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type SecureContextOptions, Server as TlsServer } from 'node:tls';
@@ -62,18 +63,13 @@ class Listener {
     if (this.#server instanceof TlsServer) this.#server.setSecureContext(secureContext(tls));
   }
 
-  listen(): Promise<string> {
+  async listen(): Promise<string> {
     const { listen } = this.options;
     const colon = listen.lastIndexOf(':');
     const host = listen.slice(0, colon).replace(/^\[|\]$/g, '');
-    return new Promise((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(Number(listen.slice(colon + 1)), host, () => {
-        this.#server.off('error', reject);
-        const { address, port, family } = this.#server.address() as AddressInfo;
-        resolve(`${family === 'IPv6' ? `[${address}]` : address}:${port}`);
-      });
-    });
+    await once(this.#server.listen(Number(listen.slice(colon + 1)), host), 'listening');
+    const { address, port, family } = this.#server.address() as AddressInfo;
+    return `${family === 'IPv6' ? `[${address}]` : address}:${port}`;
   }
 
   stop(): Promise<void> {
