@@ -1,6 +1,6 @@
-import { KubernetesRelease, type Node, type Pod, type Service } from '@orrery/api/objects';
+import { KubernetesRelease } from '@orrery/api/objects';
 import { parseResolvConf } from '@orrery/api/routing';
-import { ApiEventRecorder, type ClusterSource, type Informer } from '@orrery/client';
+import { ApiEventRecorder, type ClusterSource } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
 import type { Host } from '@orrery/runtime';
@@ -19,6 +19,7 @@ import { type Machine, type MachineFacts, simulatedMachine } from './node/machin
 import { nodeAllocatable } from './node/node-allocatable.ts';
 import { initialNodeState } from './node/node-state.ts';
 import { nodeCapacity } from './node/node-status.ts';
+import type { NodeCaches } from './node-caches.ts';
 import { ContainerLogLinks } from './pod-workers/container-log-links.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
 import { SyncCauses } from './pod-workers/pod-cause.ts';
@@ -37,15 +38,12 @@ import { PodFolders } from './volumes/pod-folders.ts';
 import { PodVolumes } from './volumes/pod-volumes.ts';
 
 /** What a kubelet has once it has reached its cluster and its runtime. */
-export interface NodeBase {
+export interface NodeBase extends NodeCaches {
   readonly config: KubeletConfig;
   readonly policy: NodePolicy;
   readonly host: Host;
   readonly startup: Startup;
   readonly api: ClusterSource['api'];
-  readonly pods: Informer<Pod>;
-  readonly services: Informer<Service>;
-  readonly node: Informer<Node>;
   readonly cri: Cri;
   /** Holds the counters of `/metrics`. */
   readonly metrics: MetricsRegistry;

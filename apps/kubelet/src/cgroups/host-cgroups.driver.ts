@@ -1,5 +1,6 @@
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ignoring } from '../volumes/machine-files.driver.ts';
 import { type CgroupLimits, type CgroupTree, cgroupFiles } from './cgroup-files.ts';
 
 /** Where the processes of a container's root cgroup are moved, under the name that Docker-in-Docker uses. */
@@ -41,13 +42,7 @@ export class HostCgroups implements CgroupTree {
 
   async remove(path: string): Promise<void> {
     const folders = new Set(this.controllers.map((controller) => this.folderOf(controller, path)));
-    await Promise.all(
-      [...folders].map((folder) =>
-        rmdir(folder).catch((error: NodeJS.ErrnoException) => {
-          if (error.code !== 'ENOENT') throw error;
-        }),
-      ),
-    );
+    await Promise.all([...folders].map((folder) => rmdir(folder).catch(ignoring('ENOENT'))));
   }
 
   private folderOf(controller: string, path: string): string {
@@ -63,10 +58,7 @@ export class HostCgroups implements CgroupTree {
         .filter((pid) => Number(pid) > 0);
       if (pids.length === 0) return;
       await mkdir(join(this.mount, leafName), { recursive: true });
-      for (const pid of pids)
-        await writeFile(join(this.mount, leafName, 'cgroup.procs'), pid).catch((error: NodeJS.ErrnoException) => {
-          if (error.code !== 'ESRCH') throw error;
-        });
+      for (const pid of pids) await writeFile(join(this.mount, leafName, 'cgroup.procs'), pid).catch(ignoring('ESRCH'));
     }
   }
 

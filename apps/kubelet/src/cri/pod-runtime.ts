@@ -28,6 +28,7 @@ interface Known {
 }
 
 const nothingKnown: Known = { sandboxes: [], hasNoContainers: false };
+const stateNames = ['created', 'running', 'exited'] as const;
 
 /** Reads pods back from the runtime: the only truth about what runs, also after a restart of the kubelet. */
 export class PodRuntime {
@@ -73,10 +74,9 @@ export class PodRuntime {
     for (const { labels } of [...sandboxes.items, ...containers.containers]) {
       const uid = labels[podUidLabel];
       if (!uid) continue;
-      const pod = pods.get(uid) ?? { labels, containerNames: [] };
+      const pod = pods.getOrInsert(uid, { labels, containerNames: [] });
       const name = labels[containerNameLabel];
       if (name && !pod.containerNames.includes(name)) pod.containerNames.push(name);
-      pods.set(uid, pod);
     }
     return pods;
   }
@@ -139,7 +139,7 @@ function runtimeContainer(listed: cri.Container, status: cri.ContainerStatus): R
     id: status.id,
     sandboxId: listed.podSandboxId,
     name: status.labels[containerNameLabel] ?? status.metadata?.name ?? '',
-    state: stateOf(status.state),
+    state: stateNames.find((name) => containerStates[name] === Number(status.state)) ?? 'unknown',
     createdAt: millisecondsOf(status.createdAt),
     startedAt: millisecondsOf(status.startedAt),
     finishedAt: millisecondsOf(status.finishedAt),
@@ -163,19 +163,6 @@ function runtimeContainer(listed: cri.Container, status: cri.ContainerStatus): R
 /** The runtime's name for the image, such as `docker.io/library/nginx:1.27`. Ours reports an id, and the name that it was given. */
 function imageName({ image = '', userSpecifiedImage = '' }: Partial<cri.ImageSpec> = {}): string {
   return userSpecifiedImage ? interned(normalizeImageReference(userSpecifiedImage)) : image;
-}
-
-function stateOf(state: cri.ContainerState): RuntimeContainer['state'] {
-  switch (state as number) {
-    case containerStates.created:
-      return 'created';
-    case containerStates.running:
-      return 'running';
-    case containerStates.exited:
-      return 'exited';
-    default:
-      return 'unknown';
-  }
 }
 
 function newestFirst(a: RuntimeContainer, b: RuntimeContainer): number {

@@ -57,8 +57,8 @@ export function resourceValue(
   resource: string,
   divisor: string | undefined,
 ): string | undefined {
-  const [kind, name = ''] = splitOnce(resource, '.');
-  if (kind !== 'limits' && kind !== 'requests') return undefined;
+  const [, kind, name = ''] = /^(limits|requests)(?:\.(.*))?$/s.exec(resource) ?? [];
+  if (kind === undefined) return undefined;
   const limit = limitOf(context.pod, container, name) ?? context.allocatable[name];
   const value = (kind === 'limits' ? limit : container.resources?.requests?.[name]) ?? '0';
   const unit = divisor === undefined || divisor === '0' || divisor === '' ? '1' : divisor;
@@ -70,9 +70,4 @@ function formatMap(map: Readonly<Record<string, string>> | undefined): string {
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
     .join('\n');
-}
-
-function splitOnce(text: string, separator: string): [string, string | undefined] {
-  const at = text.indexOf(separator);
-  return at < 0 ? [text, undefined] : [text.slice(0, at), text.slice(at + 1)];
 }

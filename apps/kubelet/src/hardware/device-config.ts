@@ -1,21 +1,13 @@
-import { mountPropagations } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { ContainerAllocateResponse } from '@orrery/proto/device-plugin';
-
-const plainMount = {
-  selinuxRelabel: false,
-  propagation: mountPropagations.private,
-  uidMappings: [],
-  gidMappings: [],
-  recursiveReadOnly: false,
-  image: undefined,
-  imageSubPath: '',
-};
+import { hostMount } from '../cri/cri-values.ts';
 
 /** A container with what a device plugin adds to it. What the container has already wins. */
 export function withDevices(config: cri.ContainerConfig, added: ContainerAllocateResponse): cri.ContainerConfig {
   const envs = Object.entries(added.envs).map(([key, value]) => ({ key, value: Buffer.from(value, 'utf8') }));
-  const mounts = added.mounts.map(({ readOnly, ...paths }) => ({ ...plainMount, ...paths, readonly: readOnly }));
+  const mounts = added.mounts.map(({ hostPath, containerPath, readOnly }) =>
+    hostMount(hostPath, containerPath, readOnly),
+  );
   return {
     ...config,
     envs: joined(config.envs, envs, 'key'),

@@ -1,7 +1,7 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { type Cri, CriError, describeCriError, fallbackAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import { type Clock, errorMessage, type Milliseconds, type RecordedSpan, SmallMap } from '@orrery/runtime';
+import { type Clock, type Milliseconds, type RecordedSpan, SmallMap } from '@orrery/runtime';
 import { imageSpec } from '../cri/cri-values.ts';
 import type { PodEvents } from '../events/pod-events.ts';
 import { afterRetry, type BackOffEntry, imagePullLimits, retryAt } from '../pod-lifecycle/restart-back-off.ts';
@@ -151,7 +151,7 @@ export class ImagePuller {
         this.events.containerEvent(pod, container.name, 'Normal', 'Pulled', message);
         pull.outcome = { imageRef: found.id };
       } catch (error) {
-        const text = failureText(error);
+        const text = describeCriError(error);
         this.events.containerEvent(
           pod,
           container.name,
@@ -208,11 +208,6 @@ function fallbackReason({ spec }: cri.Image, image: string): string | undefined 
   return Object.keys(annotations).some((key) => key.startsWith('orrery.dev/'))
     ? annotations[fallbackAnnotation(image)]
     : undefined;
-}
-
-function failureText(error: unknown): string {
-  if (error instanceof CriError) return describeCriError(error);
-  return errorMessage(error);
 }
 
 /** Go's `Duration` cut to milliseconds. */

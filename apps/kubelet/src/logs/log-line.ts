@@ -1,3 +1,5 @@
+import { tryParseJson } from '@orrery/runtime';
+
 /** One line of a CRI log: `<RFC3339Nano> <stdout|stderr> <F|P> <text>`. `P`: the text goes on in the next line of the stream. */
 export interface LogLine {
   /** As written, with nanoseconds. */
@@ -21,13 +23,7 @@ export function parseLogLine(line: Uint8Array): LogLine | undefined {
 
 /** `{"log":"text\n","stream":"stdout","time":"<RFC3339Nano>"}`. Without its line feed, the text goes on in the next line. */
 function parseDockerLine(line: Uint8Array): LogLine | undefined {
-  let entry: Record<string, unknown>;
-  try {
-    entry = JSON.parse(Buffer.from(line).toString('utf8'));
-  } catch {
-    return undefined;
-  }
-  const { log, stream, time } = entry;
+  const { log, stream, time } = Object(tryParseJson(Buffer.from(line).toString('utf8')));
   if (typeof log !== 'string' || typeof time !== 'string' || (stream !== 'stdout' && stream !== 'stderr'))
     return undefined;
   const partial = !log.endsWith('\n');

@@ -1,21 +1,11 @@
-import {
-  isAlreadyExists,
-  isNotFound,
-  isReady,
-  type KubernetesRelease,
-  Node,
-  type NodeStatus,
-  type Taint,
-} from '@orrery/api/objects';
+import { isAlreadyExists, isNotFound, isReady, Node, type NodeStatus, type Taint } from '@orrery/api/objects';
 import { importedConditionsOf } from '@orrery/api/simulation';
 import type { ApiClient, EventRecorder, EventType, Lister } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { formatTime, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
 import { meansTheSame } from '../pod-lifecycle/canonical-json.ts';
-import type { MachineFacts } from './machine.ts';
-import type { NodeState } from './node-state.ts';
-import { allocatableOf, nodeStatus, nodeStatusPatch, runtimeProblem } from './node-status.ts';
+import { allocatableOf, type NodeStatusInput, nodeStatus, nodeStatusPatch, runtimeProblem } from './node-status.ts';
 
 /** What controllers would add to a new Node. A node that registers with it is Ready from its first write. */
 export interface NodeAssignment {
@@ -23,23 +13,13 @@ export interface NodeAssignment {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-export interface NodeRegistrationOptions {
-  readonly release: KubernetesRelease;
-  readonly nodeName: string;
-  readonly nodeIp: string;
-  readonly nodeIpv6: string | undefined;
-  readonly state: NodeState;
+export interface NodeRegistrationOptions
+  extends Omit<NodeStatusInput, 'runtime' | 'images' | 'before' | 'imported' | 'now'> {
   /** Of a new Node object only. */
   readonly taints: readonly Taint[];
   readonly labels: Readonly<Record<string, string>>;
   /** Of the first Node object only: after a deletion, its CIDRs may be another node's. */
   readonly assignment: NodeAssignment | undefined;
-  readonly facts: MachineFacts;
-  readonly nodeInfo?: NodeStatus['nodeInfo'];
-  readonly capacity: Readonly<Record<string, string>>;
-  readonly allocatable: Readonly<Record<string, string>>;
-  readonly runtimeVersion: string;
-  readonly kubeletPort: number | undefined;
   readonly statusIntervalMs: Milliseconds;
   /** Called each time that the runtime answers without being ready. */
   readonly onRuntimeNotReady: () => void;

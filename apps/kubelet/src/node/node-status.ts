@@ -127,19 +127,11 @@ export function nodeCapacity(
 /** Why the runtime is not ready, as the Ready condition tells; undefined when it is. */
 export function runtimeProblem(runtime: cri.RuntimeStatus | undefined): string | undefined {
   if (!runtime) return 'container runtime is down';
-  const problems: string[] = [];
-  const condition = (type: string) => runtime.conditions.find((candidate) => candidate.type === type);
-  const ready = condition('RuntimeReady');
-  if (!ready?.status)
-    problems.push(
-      `container runtime not ready: RuntimeReady=false reason:${ready?.reason ?? ''} message:${ready?.message ?? ''}`,
-    );
-  const network = condition('NetworkReady');
-  if (!network?.status) {
-    problems.push(
-      `container runtime network not ready: NetworkReady=false reason:${network?.reason ?? ''} message:${network?.message ?? ''}`,
-    );
-  }
+  const subjects = { RuntimeReady: 'container runtime', NetworkReady: 'container runtime network' };
+  const problems = Object.entries(subjects).flatMap(([type, subject]) => {
+    const { status, reason = '', message = '' } = runtime.conditions.find((one) => one.type === type) ?? {};
+    return status ? [] : `${subject} not ready: ${type}=false reason:${reason} message:${message}`;
+  });
   return problems.length === 0 ? undefined : problems.length === 1 ? problems[0] : `[${problems.join(', ')}]`;
 }
 

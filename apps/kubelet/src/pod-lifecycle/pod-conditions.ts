@@ -114,10 +114,7 @@ function initializedOutcome({ pod, phase, init, initialized }: ConditionsInput):
 function containersReadyOutcome({ pod, phase, main, init }: ConditionsInput): Outcome {
   const ended = endedOutcome(phase);
   if (ended) return ended;
-  const sidecars = init.filter((_, index) => {
-    const container = initContainersOf(pod)[index];
-    return container !== undefined && isSidecar(container);
-  });
+  const sidecars = init.filter((_, index) => isSidecar(initContainersOf(pod)[index] ?? {}));
   const inSpecOrder = pod.spec.containers.flatMap(({ name }) => main.find((status) => status.name === name) ?? []);
   const unready = [...sidecars, ...inSpecOrder].filter((status) => !status.ready).map((status) => status.name);
   if (unready.length === 0) return yes;

@@ -56,17 +56,12 @@ function count(statuses: readonly ContainerStatus[]) {
 }
 
 function initializationState(pod: Pod, statuses: readonly ContainerStatus[]): 'done' | 'pending' | 'failed' {
-  const containers = initContainersOf(pod);
-  let state: 'done' | 'pending' | 'failed' = 'done';
-  for (const [index, container] of containers.entries()) {
+  let state: 'done' | 'pending' = 'done';
+  for (const [index, container] of initContainersOf(pod).entries()) {
     const status = statuses[index];
     const terminated = status?.state?.terminated;
-    if (isSidecar(container)) {
-      if (!status?.started) state = state === 'failed' ? state : 'pending';
-      continue;
-    }
-    if (terminated && terminated.exitCode !== 0) state = 'failed';
-    else if (!terminated && state !== 'failed') state = 'pending';
+    if (!isSidecar(container) && terminated && terminated.exitCode !== 0) return 'failed';
+    if (isSidecar(container) ? !status?.started : !terminated) state = 'pending';
   }
   return state;
 }

@@ -1,4 +1,11 @@
-import type { Container, ContainerRestartRule, ContainerStatus, EphemeralContainer, Pod } from '@orrery/api/objects';
+import type {
+  Container,
+  ContainerRestartRule,
+  ContainerStatus,
+  EphemeralContainer,
+  Pod,
+  PodStatus,
+} from '@orrery/api/objects';
 
 export function initContainersOf(pod: Pod): Container[] {
   return pod.spec.initContainers ?? [];
@@ -91,4 +98,9 @@ export function hasMappedImage({ spec }: Pod, localPods: { isMapped(image: strin
   return [spec.containers, spec.initContainers, spec.ephemeralContainers].some((containers) =>
     containers?.some(({ image = '' }) => localPods.isMapped(image)),
   );
+}
+
+export function allStatusesOf(status: PodStatus): ContainerStatus[] {
+  const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = status;
+  return [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
 }

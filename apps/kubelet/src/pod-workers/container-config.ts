@@ -1,6 +1,7 @@
 import { type Container, isSidecar, type Pod } from '@orrery/api/objects';
 import { criSignal, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
+import { imageSpec } from '../cri/cri-values.ts';
 import { containerAnnotations, containerLabels } from '../cri/pod-labels.ts';
 import { expandCommand } from '../environment/container-environment.ts';
 import { environmentEntry } from '../environment/environment-entry.ts';
@@ -38,13 +39,7 @@ export function containerConfig(input: ContainerConfigInput): cri.ContainerConfi
   const { pod, container, restartCount, environment } = input;
   return {
     metadata: { name: container.name, attempt: restartCount },
-    image: {
-      image: input.imageRef,
-      annotations: {},
-      userSpecifiedImage: withDefaultTag(container.image ?? ''),
-      runtimeHandler: '',
-      imageRef: '',
-    },
+    image: { ...imageSpec(input.imageRef), userSpecifiedImage: withDefaultTag(container.image ?? '') },
     command: expandCommand(container.command, environment),
     args: expandCommand(container.args, environment),
     workingDir: container.workingDir ?? '',

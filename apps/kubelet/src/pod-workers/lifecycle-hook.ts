@@ -1,14 +1,7 @@
-import type { Container, LifecycleHandler, Pod } from '@orrery/api/objects';
+import type { LifecycleHandler } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
-import { httpProbe } from '../probes/probe-request.ts';
+import { httpProbe, type RequestTarget } from '../probes/probe-request.ts';
 import type { NodeContext } from './node-context.ts';
-
-export interface HookTarget {
-  readonly pod: Pod;
-  readonly container: Container;
-  readonly containerId: string;
-  readonly podIp: string;
-}
 
 const requestTimeout: Milliseconds = 600_000;
 
@@ -16,7 +9,7 @@ const requestTimeout: Milliseconds = 600_000;
 export async function runHook(
   context: NodeContext,
   handler: LifecycleHandler,
-  target: HookTarget,
+  target: Omit<RequestTarget, 'timeoutMs'>,
   timeoutMs: Milliseconds | undefined,
   signal: AbortSignal,
 ): Promise<void> {

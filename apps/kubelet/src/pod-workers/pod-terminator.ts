@@ -1,8 +1,8 @@
-import { isConflict, isNotFound, isSidecar, Pod } from '@orrery/api/objects';
+import { isConflict, isNotFound, Pod, sidecarsOf } from '@orrery/api/objects';
 import { type ApiClient, withCause } from '@orrery/client';
 import { isCriNotFound } from '@orrery/cri';
 import { awaited, SmallMap, type Task } from '@orrery/runtime';
-import { findContainer, initContainersOf } from '../pod-lifecycle/pod-shape.ts';
+import { findContainer } from '../pod-lifecycle/pod-shape.ts';
 import {
   type RuntimeContainer,
   type RuntimePod,
@@ -67,10 +67,8 @@ export class PodTerminator {
   *collectGarbage(pod: Pod, runtime: RuntimePod): Task<void> {
     const { cri, podLogs } = this.context;
     const { name: podName, namespace = '', uid } = pod.metadata;
-    const names = new Set(runtime.containers.map(({ name }) => name));
     const kept = new Set(runtime.containers.map(({ id }) => id));
-    for (const name of names) {
-      const runs = runtime.containers.filter((container) => container.name === name);
+    for (const [name, runs] of Map.groupBy(runtime.containers, (container) => container.name)) {
       for (const old of runs.slice(1 + endedRunsKept)) {
         if (old.state === 'running') continue;
         yield* awaited(ignoreMissing(cri.removeContainer({ containerId: old.id })));
@@ -116,9 +114,7 @@ export async function deleteFromApi(api: ApiClient, pod: Pod, cause = podCause(p
 
 /** All but sidecars at once; sidecars after them, one by one, the last first. */
 export function nextToStop(pod: Pod, running: readonly RuntimeContainer[]): RuntimeContainer[] {
-  const sidecars = initContainersOf(pod)
-    .filter(isSidecar)
-    .map(({ name }) => name);
+  const sidecars = sidecarsOf(pod.spec).map(({ name }) => name);
   const others = running.filter(({ name }) => !sidecars.includes(name));
   if (others.length > 0) return others;
   for (const name of sidecars.reverse()) {

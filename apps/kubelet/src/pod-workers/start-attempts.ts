@@ -34,7 +34,7 @@ export class StartAttempts {
   }
 
   retryNow(): void {
-    for (const name of [...this.notBefore.keys()]) this.notBefore.delete(name);
+    this.notBefore.clear();
   }
 
   /** The result tells when to try again: `retryAt`, or after a while that grows. */

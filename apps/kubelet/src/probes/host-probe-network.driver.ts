@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { request as httpsRequest } from 'node:https';
@@ -5,7 +6,7 @@ import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { connectIn } from '@orrery/runtime';
-import { asNewConnection, responseHeaderBytesMax } from '@orrery/runtime/http';
+import { asNewConnection, portOf, responseHeaderBytesMax } from '@orrery/runtime/http';
 import { decodeHealthResponse, encodeHealthRequest } from './grpc-health.ts';
 import type { GrpcProbe, HttpProbe, ProbeNetwork, TcpProbe } from './probe-network.ts';
 
@@ -37,15 +38,10 @@ export class HostProbeNetwork implements ProbeNetwork {
   async tcp({ host, port, timeoutMs }: TcpProbe): Promise<void> {
     const connected = await this.dial(host, port, timeoutMs);
     if (connected) return void connected.destroy();
-    return new Promise((resolve, reject) => {
-      const socket = connect({ host, port });
-      socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)));
-      socket.once('connect', () => {
-        socket.destroy();
-        resolve();
-      });
-      socket.once('error', (error) => reject(new Error(dialText(error, host, port))));
-    });
+    const socket = connect({ host, port });
+    socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)));
+    await once(socket, 'connect').catch((error: Error) => Promise.reject(new Error(dialText(error, host, port))));
+    socket.destroy();
   }
 
   async grpc({ host, port, service, timeoutMs, usesTls }: GrpcProbe): Promise<void> {
@@ -150,10 +146,6 @@ function get(
 }
 
 /** `URL` leaves out a port that the protocol has by default; Go's client is given it, and shows it. */
-function portOf({ port, protocol }: URL): number {
-  return Number(port || (protocol === 'https:' ? 443 : 80));
-}
-
 export function withPort(url: URL): string {
   return `${url.protocol}//${url.hostname}:${portOf(url)}${url.pathname}${url.search}`;
 }

@@ -89,11 +89,10 @@ export function nonRootProblem(
   if (chosen !== undefined) {
     return chosen === 0 ? `container's runAsUser breaks non-root policy ${where}` : undefined;
   }
-  if (imageUid === 0n) return `container has runAsNonRoot and image will run as root ${where}`;
   if (imageUid === undefined && imageUser !== '') {
     return `container has runAsNonRoot and image has non-numeric user (${imageUser}), cannot verify user is non-root ${where}`;
   }
-  if (imageUid === undefined) return `container has runAsNonRoot and image will run as root ${where}`;
+  if (!imageUid) return `container has runAsNonRoot and image will run as root ${where}`;
   return undefined;
 }
 

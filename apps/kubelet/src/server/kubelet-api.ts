@@ -3,6 +3,7 @@ import { containerStates } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { formatTime } from '@orrery/runtime';
 import { type LogOptions, type LogWatch, readLog } from '../logs/log-reader.ts';
+import { allStatusesOf, findContainer } from '../pod-lifecycle/pod-shape.ts';
 import { currentSandbox, type RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { PodWorkers } from '../pod-workers/pod-workers.ts';
@@ -18,24 +19,17 @@ export interface ContainerPath {
   readonly container: string;
 }
 
+interface ContainerStreams {
+  readonly path: ContainerPath;
+  readonly tty: boolean;
+  readonly stdin: boolean;
+  readonly stdout: boolean;
+  readonly stderr: boolean;
+}
+
 export type StreamRequest =
-  | {
-      readonly kind: 'exec';
-      readonly path: ContainerPath;
-      readonly command: readonly string[];
-      readonly tty: boolean;
-      readonly stdin: boolean;
-      readonly stdout: boolean;
-      readonly stderr: boolean;
-    }
-  | {
-      readonly kind: 'attach';
-      readonly path: ContainerPath;
-      readonly tty: boolean;
-      readonly stdin: boolean;
-      readonly stdout: boolean;
-      readonly stderr: boolean;
-    }
+  | (ContainerStreams & { readonly kind: 'exec'; readonly command: readonly string[] })
+  | (ContainerStreams & { readonly kind: 'attach' })
   | {
       readonly kind: 'portForward';
       readonly namespace: string;
@@ -92,7 +86,8 @@ export class KubeletApi {
     if (servicePod) return this.servicePods.read(servicePod, options, changed, signal);
     const pod = this.podOf(path);
     const { uid } = pod.metadata;
-    this.checkContainer(pod, path.container);
+    if (!findContainer(pod, path.container))
+      throw new KubeletApiError(404, `container "${path.container}" not found in pod "${pod.metadata.name}"`);
     const runs = await this.runsOf(uid, path.container);
     const folder = podLogFolder(path.namespace, path.pod, uid);
     const status = this.statusOf(pod, path.container);
@@ -173,7 +168,10 @@ export class KubeletApi {
 
   /** The pods that have running containers, as far as the runtime knows them. */
   async runningPods(): Promise<object> {
-    const { sandboxes, containers } = await this.inRuntime();
+    const [{ items: sandboxes }, { containers }] = await Promise.all([
+      this.context.cri.listPodSandbox({ filter: undefined }),
+      this.context.cri.listContainers({ filter: undefined }),
+    ]);
     const running = Map.groupBy(
       containers.filter(({ state }) => state === containerStates.running),
       ({ podSandboxId }) => podSandboxId,
@@ -196,27 +194,11 @@ export class KubeletApi {
     return this.context.counters.text();
   }
 
-  private async inRuntime(): Promise<{ sandboxes: cri.PodSandbox[]; containers: cri.Container[] }> {
-    const all = { filter: undefined };
-    const [{ items }, { containers }] = await Promise.all([
-      this.context.cri.listPodSandbox(all),
-      this.context.cri.listContainers(all),
-    ]);
-    return { sandboxes: items, containers };
-  }
-
   private podOf({ namespace, pod }: { namespace: string; pod: string }): Pod {
     this.servicePods.refuseContainerAccess({ namespace, pod });
     const found = this.workers.find(namespace, pod);
     if (!found) throw new KubeletApiError(404, `pod "${pod}" does not exist`);
     return found;
-  }
-
-  private checkContainer({ spec, metadata }: Pod, name: string): void {
-    const all = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
-    if (!all.some((container) => container.name === name)) {
-      throw new KubeletApiError(404, `container "${name}" not found in pod "${metadata.name}"`);
-    }
   }
 
   private async runsOf(uid: string, name: string): Promise<RuntimeContainer[]> {
@@ -236,12 +218,7 @@ export class KubeletApi {
 
   private statusOf(pod: Pod, name: string): ContainerStatus | undefined {
     const known = this.context.statuses.current(pod.metadata.uid) ?? pod.status;
-    const all = [
-      ...(known.containerStatuses ?? []),
-      ...(known.initContainerStatuses ?? []),
-      ...(known.ephemeralContainerStatuses ?? []),
-    ];
-    return all.find((status) => status.name === name);
+    return allStatusesOf(known).find((status) => status.name === name);
   }
 
   private waitingReason(pod: Pod, name: string): string {

@@ -66,6 +66,7 @@ export function cadvisorMetrics(
 function addMachine(registry: MetricsRegistry, facts: MachineFacts, memoryCapacity: number): void {
   const { bootId, machineId, systemUuid, cpus, kernelVersion, osImage } = facts;
   const values = [bootId, machineId, systemUuid];
+  const gauge = (name: string, help: string) => registry.gauge({ name, help, labels: machineLabels }).of(...values);
   registry
     .gauge({
       name: 'cadvisor_version_info',
@@ -74,20 +75,8 @@ function addMachine(registry: MetricsRegistry, facts: MachineFacts, memoryCapaci
     })
     .of('', '', '', kernelVersion, osImage)
     .set(1);
-  const cores = { name: 'machine_cpu_cores', help: 'Number of logical CPU cores.', labels: machineLabels };
-  registry
-    .gauge(cores)
-    .of(...values)
-    .set(cpus);
-  const memory = {
-    name: 'machine_memory_bytes',
-    help: 'Amount of memory installed on the machine.',
-    labels: machineLabels,
-  };
-  registry
-    .gauge(memory)
-    .of(...values)
-    .set(memoryCapacity);
+  gauge('machine_cpu_cores', 'Number of logical CPU cores.').set(cpus);
+  gauge('machine_memory_bytes', 'Amount of memory installed on the machine.').set(memoryCapacity);
 }
 
 function addUsage(registry: MetricsRegistry, cgroups: readonly Cgroup[]): void {

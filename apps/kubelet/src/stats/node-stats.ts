@@ -32,7 +32,11 @@ export class NodeStats {
 
   /** Says so itself where the runtime does not answer. */
   async resources(): Promise<string> {
-    const usage = await this.reader.read().catch((error: unknown) => this.failed(error));
+    const usage = await this.reader
+      .read()
+      .catch(
+        (error: unknown) => void this.source.logger.warn('the resource usage of pods could not be read', { error }),
+      );
     // Zeros would pass for measurements.
     return resourceMetrics(usage && this.source.lacksCgroups ? { ...usage, pods: [] } : usage);
   }
@@ -45,10 +49,5 @@ export class NodeStats {
 
   probes(): string {
     return this.probeMetrics.text();
-  }
-
-  private failed(error: unknown): NodeUsage | undefined {
-    this.source.logger.warn('the resource usage of pods could not be read', { error });
-    return undefined;
   }
 }

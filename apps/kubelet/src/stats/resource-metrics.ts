@@ -42,24 +42,14 @@ function addUsage(
   labels: readonly string[],
   usages: readonly Labelled<ResourceUsage>[],
 ): void {
-  registry.computed(
-    'counter',
-    {
-      name: `${what}_cpu_usage_seconds_total`,
-      help: `[STABLE] Cumulative cpu time consumed by the ${what} in core-seconds`,
-      labels,
-    },
-    () => usages.map(({ usage, labels: values }) => [values, usage.cpuNanoseconds / 1e9, usage.at]),
-  );
-  registry.computed(
-    'gauge',
-    {
-      name: `${what}_memory_working_set_bytes`,
-      help: `[STABLE] Current working set of the ${what} in bytes`,
-      labels,
-    },
-    () => usages.map(({ usage, labels: values }) => [values, usage.memoryWorkingSetBytes, usage.at]),
-  );
+  const add = (type: 'counter' | 'gauge', name: string, help: string, value: (usage: ResourceUsage) => number) =>
+    registry.computed(type, { name: `${what}_${name}`, help: `[STABLE] ${help}`, labels }, () =>
+      usages.map(({ usage, labels: values }) => [values, value(usage), usage.at]),
+    );
+  const cpuHelp = `Cumulative cpu time consumed by the ${what} in core-seconds`;
+  add('counter', 'cpu_usage_seconds_total', cpuHelp, (usage) => usage.cpuNanoseconds / 1e9);
+  const memoryHelp = `Current working set of the ${what} in bytes`;
+  add('gauge', 'memory_working_set_bytes', memoryHelp, (usage) => usage.memoryWorkingSetBytes);
 }
 
 function podLabels({ pod }: PodUsage): string[] {

@@ -20,7 +20,7 @@ export function withOperationCounters(runtime: Connection, registry: MetricsRegi
     buckets,
   });
   const forward = (method: UnaryMethod, request: unknown) => {
-    const type = operationType(method);
+    const type = operationTypes.getOrInsertComputed(method, operationType);
     calls.of(type).add();
     const startedAt = clock.monotonic();
     const response = callUnary(runtime, method, request);
@@ -41,10 +41,6 @@ export function withOperationCounters(runtime: Connection, registry: MetricsRegi
 
 /** Upstream's name: `run_podsandbox` for `runPodSandbox`. */
 function operationType(method: string): string {
-  const known = operationTypes.get(method);
-  if (known !== undefined) return known;
   const words = method.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
-  const type = words.replace('pod_sandbox', 'podsandbox').replace('container_resources', 'container');
-  operationTypes.set(method, type);
-  return type;
+  return words.replace('pod_sandbox', 'podsandbox').replace('container_resources', 'container');
 }

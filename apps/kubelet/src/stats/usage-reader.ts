@@ -5,6 +5,7 @@ import { type Clock, type Milliseconds, parseTime } from '@orrery/runtime';
 import { millisecondsOf } from '../cri/cri-values.ts';
 import { containerNameLabel, podUidLabel } from '../cri/pod-labels.ts';
 import type { Machine, MachineUsage } from '../node/machine.ts';
+import { allStatusesOf } from '../pod-lifecycle/pod-shape.ts';
 import { cgroupParent } from '../resources/linux-resources.ts';
 import { CpuRates } from './cpu-rates.ts';
 import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage, SystemContainerUsage } from './node-usage.ts';
@@ -120,11 +121,7 @@ export class UsageReader {
     { attributes, cpu, memory, writableLayer }: cri.ContainerStats,
   ): ContainerUsage {
     const { id = '', labels = {}, metadata } = attributes ?? {};
-    const known = [
-      ...(status.containerStatuses ?? []),
-      ...(status.initContainerStatuses ?? []),
-      ...(status.ephemeralContainerStatuses ?? []),
-    ].find(({ containerID }) => containerID?.endsWith(`//${id}`));
+    const known = allStatusesOf(status).find(({ containerID }) => containerID?.endsWith(`//${id}`));
     const startedAt = parseTime(known?.state?.running?.startedAt ?? '') ?? 0;
     const at = cpu ? millisecondsOf(cpu.timestamp) : this.source.clock.now();
     const cpuNanoseconds = Number(cpu?.usageCoreNanoSeconds?.value ?? 0n);

@@ -1,8 +1,7 @@
 import { posix } from 'node:path';
 import type { Container, Pod } from '@orrery/api/objects';
-import { mountPropagations } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import { imageSpec } from '../cri/cri-values.ts';
+import { hostMount, imageSpec } from '../cri/cri-values.ts';
 import { ContainerConfigError } from '../environment/container-config-error.ts';
 import { expandVariables } from '../environment/expand-variables.ts';
 import type { PodFolders } from './pod-folders.ts';
@@ -39,9 +38,10 @@ export async function containerMounts(input: MountsInput): Promise<cri.Mount[]> 
   }
   const mounted = (path: string) => mounts.some(({ containerPath }) => posix.resolve(containerPath) === path);
   mounts.push(...nested.filter(({ containerPath }) => !mounted(containerPath)));
-  if (input.hostsFile && !mounted('/etc/hosts')) mounts.push(mount(input.hostsFile, '/etc/hosts', false));
+  if (input.hostsFile && !mounted('/etc/hosts')) mounts.push(hostMount(input.hostsFile, '/etc/hosts', false));
   const messagePath = input.container.terminationMessagePath ?? '/dev/termination-log';
-  if (messagePath !== '' && !mounted(messagePath)) mounts.push(mount(input.terminationMessageFile, messagePath, false));
+  if (messagePath !== '' && !mounted(messagePath))
+    mounts.push(hostMount(input.terminationMessageFile, messagePath, false));
   return mounts;
 }
 
@@ -69,7 +69,7 @@ async function mountOfVolume(input: MountsInput, volumeMount: VolumeMount, index
   const containerPath = mountPath.startsWith('/') ? mountPath : `/${mountPath}`;
   if (volume.kind === 'image') {
     const image = { ...imageSpec(volume.imageRef ?? volume.reference), userSpecifiedImage: volume.reference };
-    return { ...mount('', containerPath, true), image, imageSubPath: subPath };
+    return { ...hostMount('', containerPath, true), image, imageSubPath: subPath };
   }
   if (recursiveReadOnly === 'Enabled' && !input.hasRecursiveReadOnly) {
     throw new ContainerConfigError(
@@ -79,7 +79,7 @@ async function mountOfVolume(input: MountsInput, volumeMount: VolumeMount, index
   const [folder, part] = folderWith(volume, subPath);
   const hostPath = part === '' ? folder.path : await partOfVolume(input, volumeMount, index, folder, part);
   return {
-    ...mount(hostPath, containerPath, readOnly || volume.readOnly, mountPropagation),
+    ...hostMount(hostPath, containerPath, readOnly || volume.readOnly, mountPropagation),
     recursiveReadOnly: recursiveReadOnly !== 'Disabled' && input.hasRecursiveReadOnly,
     selinuxRelabel: volume.isOfPod === true,
   };
@@ -132,31 +132,5 @@ async function partOfVolume(
       `failed to prepare subPath for volumeMount "${name}" of container "${container.name}"`,
       { cause },
     );
-  }
-}
-
-function mount(hostPath: string, containerPath: string, readonly: boolean, propagation?: string): cri.Mount {
-  return {
-    containerPath,
-    hostPath,
-    readonly,
-    selinuxRelabel: false,
-    propagation: propagationOf(propagation),
-    uidMappings: [],
-    gidMappings: [],
-    recursiveReadOnly: false,
-    image: undefined,
-    imageSubPath: '',
-  };
-}
-
-function propagationOf(propagation: string | undefined): cri.MountPropagation {
-  switch (propagation) {
-    case 'HostToContainer':
-      return mountPropagations.hostToContainer;
-    case 'Bidirectional':
-      return mountPropagations.bidirectional;
-    default:
-      return mountPropagations.private;
   }
 }

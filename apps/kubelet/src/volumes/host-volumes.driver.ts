@@ -5,7 +5,7 @@ import { type NodeRoot, type Processes, rootlessHost, systemProcesses } from '@o
 import type { NodeMount } from '@orrery/service';
 import { writeAtomically } from './atomic-payload.driver.ts';
 import { HostMounter } from './host-mounter.driver.ts';
-import { changeOwner, handleOnly, isMissing, isRoot, mayMount, pathOf, unlessMissing } from './machine-files.driver.ts';
+import { changeOwner, handleOnly, isRoot, mayMount, pathOf, unlessMissing } from './machine-files.driver.ts';
 import type { Mounter } from './mounter.ts';
 import { cannotBeCreated, inNodeMount } from './node-paths.driver.ts';
 import { OwnHostPaths, type OwnHostPathsSettings } from './own-host-paths.driver.ts';
@@ -103,14 +103,9 @@ export class HostVolumes implements VolumeDriver {
   }
 
   async readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined> {
-    try {
-      await using file = await open(path);
-      const { buffer, bytesRead } = await file.read(new Uint8Array(bytesMax), 0, bytesMax, 0);
-      return buffer.subarray(0, bytesRead);
-    } catch (error) {
-      if (isMissing(error)) return undefined;
-      throw error;
-    }
+    await using file = await unlessMissing(open(path));
+    const read = await file?.read(new Uint8Array(bytesMax), 0, bytesMax, 0);
+    return read?.buffer.subarray(0, read.bytesRead);
   }
 
   async readInside(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined> {
@@ -119,15 +114,11 @@ export class HostVolumes implements VolumeDriver {
     // Other systems have neither `O_PATH` nor /proc, and no real container that could change the path.
     if (process.platform !== 'linux')
       return (await this.kindOf(resolved)) === 'file' ? this.readFile(resolved, bytesMax) : undefined;
-    const handle = await unlessMissing(open(resolved, handleOnly));
+    await using handle = await unlessMissing(open(resolved, handleOnly));
     if (handle === undefined) return undefined;
-    try {
-      // What the handle holds is judged, since a container may have changed the path meanwhile.
-      const isInside = (await realpath(pathOf(handle))).startsWith((await realpath(folder)) + sep);
-      return isInside && (await handle.stat()).isFile() ? await this.readFile(pathOf(handle), bytesMax) : undefined;
-    } finally {
-      await handle.close();
-    }
+    // What the handle holds is judged, since a container may have changed the path meanwhile.
+    const isInside = (await realpath(pathOf(handle))).startsWith((await realpath(folder)) + sep);
+    return isInside && (await handle.stat()).isFile() ? await this.readFile(pathOf(handle), bytesMax) : undefined;
   }
 
   async locate(hostPath: string): Promise<string> {
@@ -145,40 +136,28 @@ export class HostVolumes implements VolumeDriver {
   }
 
   async kindOf(path: string): Promise<PathKind> {
-    try {
-      const stat = await lstat(await realpath(path));
-      if (stat.isDirectory()) return 'folder';
-      if (stat.isSocket()) return 'socket';
-      if (stat.isCharacterDevice()) return 'characterDevice';
-      return stat.isBlockDevice() ? 'blockDevice' : 'file';
-    } catch (error) {
-      if (isMissing(error)) return 'missing';
-      throw error;
-    }
+    const stat = await unlessMissing(realpath(path).then((real) => lstat(real)));
+    if (stat === undefined) return 'missing';
+    if (stat.isDirectory()) return 'folder';
+    if (stat.isSocket()) return 'socket';
+    if (stat.isCharacterDevice()) return 'characterDevice';
+    return stat.isBlockDevice() ? 'blockDevice' : 'file';
   }
 
   async resolveInside(folder: string, path: string): Promise<string | undefined> {
     const root = await realpath(folder);
     const wanted = join(folder, path);
     for (let existing = wanted; existing.startsWith(folder); existing = dirname(existing)) {
-      try {
-        const real = await realpath(existing);
-        if (real !== root && !real.startsWith(root + sep)) return undefined;
-        return join(real, wanted.slice(existing.length));
-      } catch (error) {
-        if (!isMissing(error)) throw error;
-      }
+      const real = await unlessMissing(realpath(existing));
+      if (real === undefined) continue;
+      if (real !== root && !real.startsWith(root + sep)) return undefined;
+      return join(real, wanted.slice(existing.length));
     }
     return undefined;
   }
 
   async list(path: string): Promise<string[]> {
-    try {
-      return (await readdir(path)).sort();
-    } catch (error) {
-      if (isMissing(error)) return [];
-      throw error;
-    }
+    return (await unlessMissing(readdir(path)))?.sort() ?? [];
   }
 
   async remove(path: string): Promise<void> {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readFile, readlink, stat, symlink, writeFile } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { unlessMissing } from './machine-files.driver.ts';
+import { ignoring, unlessMissing } from './machine-files.driver.ts';
 import { VolumeError } from './volume-error.ts';
 
 export interface OwnHostPathsSettings {
@@ -95,11 +95,4 @@ export class OwnHostPaths {
     const file = this.root + path;
     await writeFile(file, content, { flag: 'wx' }).then(() => chmod(file, 0o644), ignoring('EEXIST'));
   }
-}
-
-function ignoring(...codes: readonly string[]): (error: NodeJS.ErrnoException) => undefined {
-  return (error) => {
-    if (codes.includes(error.code ?? '')) return undefined;
-    throw error;
-  };
 }

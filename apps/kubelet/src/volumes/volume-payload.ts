@@ -1,4 +1,4 @@
-import type { ConfigMap, KeyToPath, Pod, Secret } from '@orrery/api/objects';
+import type { ConfigMap, DownwardAPIVolumeFile, KeyToPath, Secret } from '@orrery/api/objects';
 import { type FieldContext, fieldValue, resourceValue } from '../environment/field-reference.ts';
 import type { PayloadFile } from './volume-driver.ts';
 import { VolumeError } from './volume-error.ts';
@@ -28,13 +28,9 @@ export function secretFiles(name: string, secret: Secret | undefined, selection:
   return selectKeys(data, selection, 'secret');
 }
 
-type DownwardItem = NonNullable<
-  NonNullable<NonNullable<Pod['spec']['volumes']>[number]['downwardAPI']>['items']
->[number];
-
 export function downwardApiFiles(
   context: FieldContext,
-  items: readonly DownwardItem[],
+  items: readonly DownwardAPIVolumeFile[],
   mode = defaultModeOfFiles,
   owner?: number,
 ): PayloadFile[] {
@@ -46,7 +42,7 @@ export function downwardApiFiles(
   }));
 }
 
-function downwardValue(context: FieldContext, { fieldRef, resourceFieldRef }: DownwardItem): string {
+function downwardValue(context: FieldContext, { fieldRef, resourceFieldRef }: DownwardAPIVolumeFile): string {
   if (fieldRef) {
     const value = fieldValue(context, fieldRef.fieldPath);
     if (value === undefined) throw new VolumeError(`unsupported fieldPath: ${fieldRef.fieldPath}`);

@@ -10,7 +10,7 @@ import {
   type Task,
   unlessAborted,
 } from '@orrery/runtime';
-import { ClaimedVolumes } from './claimed-volumes.ts';
+import { claimedVolumeOf } from './claimed-volumes.ts';
 import type { VolumeUsage } from './mounter.ts';
 import type { PodFolders } from './pod-folders.ts';
 import type { StorageOperations } from './storage-operations.ts';
@@ -165,7 +165,7 @@ export class VolumesOfPod {
         if (signal.aborted) return;
         let order: VolumeOrder = { ...context, volume, claimed: undefined, signal };
         try {
-          order = { ...order, claimed: await new ClaimedVolumes(this.tools.api).find(context.pod, volume) };
+          order = { ...order, claimed: await claimedVolumeOf(this.tools.api, context.pod, volume) };
           await step(order);
         } catch (error) {
           if (!signal.aborted && !(error instanceof VolumePendingError)) this.tell(order, error);

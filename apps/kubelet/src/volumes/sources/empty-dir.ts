@@ -1,4 +1,5 @@
 import { type Pod, podSpecLimits } from '@orrery/api/objects';
+import { plannedContainersOf } from '../../pod-lifecycle/pod-shape.ts';
 import { bytesOf } from '../../resources/resource-amount.ts';
 import { VolumeError } from '../volume-error.ts';
 import type { VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts';
@@ -31,7 +32,7 @@ export function emptyDirPlugin({ driver, folders }: VolumeTools): VolumePlugin {
 /** The least of what volume, pod and node allow; 0 where none has a limit. */
 export function memoryBytes({ pod, volume, allocatable }: VolumeOrder): number {
   const isLimited =
-    pod.spec.resources?.limits?.memory ?? containersOf(pod).every(({ resources }) => resources?.limits?.memory);
+    pod.spec.resources?.limits?.memory ?? plannedContainersOf(pod).every(({ resources }) => resources?.limits?.memory);
   const ofPod = isLimited ? podSpecLimits(pod).get('memory')?.toString() : undefined;
   const limits = [volume.emptyDir?.sizeLimit, ofPod, allocatable.memory]
     .map((limit) => bytesOf(limit ?? '0'))
@@ -41,7 +42,9 @@ export function memoryBytes({ pod, volume, allocatable }: VolumeOrder): number {
 
 function pageBytes(pod: Pod, medium: string): number {
   const sizeOf = (name: string) => bytesOf(name.slice('hugepages-'.length));
-  const requested = [pod.spec, ...containersOf(pod)].flatMap(({ resources }) => Object.keys(resources?.requests ?? {}));
+  const requested = [pod.spec, ...plannedContainersOf(pod)].flatMap(({ resources }) =>
+    Object.keys(resources?.requests ?? {}),
+  );
   const sizes = new Set(requested.filter((name) => name.startsWith('hugepages-')).map(sizeOf));
   const [size, other] = [...sizes].filter((one) => medium === 'HugePages' || one === sizeOf(medium));
   if (other !== undefined)
@@ -50,8 +53,4 @@ function pageBytes(pod: Pod, medium: string): number {
   throw new VolumeError(
     `medium ${medium}: hugePages storage requested, but there is no resource request for huge pages`,
   );
-}
-
-function containersOf({ spec }: Pod) {
-  return [...(spec.initContainers ?? []), ...spec.containers];
 }

@@ -41,9 +41,7 @@ export class PodCertificates {
 
   /** Takes the next step, and answers the newest credential. Throws `VolumeError` before the first, and after a refusal. */
   async current(pod: Pod, place: string, source: PodCertificateProjection): Promise<Credential> {
-    const ofPod = this.pods.get(pod.metadata.uid) ?? new Map<string, Progress>();
-    const progress = ofPod.get(place) ?? {};
-    this.pods.set(pod.metadata.uid, ofPod.set(place, progress));
+    const progress = this.pods.getOrInsert(pod.metadata.uid, new Map()).getOrInsert(place, {});
     await this.collect(pod, progress);
     if (progress.issued) this.warnIfLate(pod, progress.issued);
     if (progress.rejection !== undefined) throw new VolumeError(progress.rejection);
