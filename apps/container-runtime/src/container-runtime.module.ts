@@ -7,12 +7,12 @@ import { measuredCri } from './cri-service/measured-cri.ts';
 import type { RuntimeDriver } from './cri-service/runtime-driver.ts';
 import { createDriver } from './drivers.ts';
 import { NodeNetwork } from './simulated-routing/node-network.ts';
-import type { StreamingServer } from './streaming/streaming-server.ts';
+import type { HttpStreamingServer } from './streaming/http-streaming-server.driver.ts';
 
 const RUNTIME_CONFIG: Token<ContainerRuntimeConfig> = CONFIG;
 const NETWORK = token<NodeNetwork | undefined>('NETWORK');
 const DRIVER = token<RuntimeDriver>('DRIVER');
-const STREAMING = token<StreamingServer | undefined>('STREAMING');
+const STREAMING = token<HttpStreamingServer | undefined>('STREAMING');
 
 /** A container runtime: CRI v1 over a driver. */
 @Module({

@@ -2,7 +2,6 @@ import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/
 import type { Cri, CriEndpoint } from '@orrery/cri';
 import { type Part, Startup } from '@orrery/service';
 import type { CriService } from './cri-service/cri-service.ts';
-import type { StreamingServer } from './streaming/streaming-server.ts';
 
 /** Brings the parts up in the order in which they need each other, and down again. Containers stay. */
 export class ContainerRuntime implements OnApplicationBootstrap, BeforeApplicationShutdown {
@@ -11,7 +10,7 @@ export class ContainerRuntime implements OnApplicationBootstrap, BeforeApplicati
   constructor(
     private readonly endpoint: CriEndpoint,
     private readonly cri: CriService,
-    private readonly streaming: StreamingServer | undefined,
+    private readonly streaming: Part | undefined,
     private readonly network: Part | undefined,
     /** What clients get of `cri`. */
     private readonly served: Cri,

@@ -125,7 +125,7 @@ export class Cni {
   private keepHostPorts({ list, result }: Attachment, sandbox: SandboxRecord, netnsPath: string): void {
     const plugin = list.plugins.find((one) => one.type === 'portmap' && hasWork(one, sandbox));
     if (!plugin || !result.ips?.length) return;
-    const map = () => this.call('ADD', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result });
+    const map = () => this.call('ADD', plugin, { list, sandbox, netnsPath, previous: result });
     this.hostPorts.keep(sandbox.id, { ips: result.ips.map(({ address }) => address), map });
   }
 
@@ -141,7 +141,7 @@ export class Cni {
       await this.remember(sandbox, { list, result });
       for (const plugin of plugins)
         result = JSON.parse(
-          await this.call('ADD', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result, ips }),
+          await this.call('ADD', plugin, { list, sandbox, netnsPath, previous: result, ips }),
         ) as CniResult;
       await this.remember(sandbox, { list, result });
       this.keepHostPorts({ list, result }, sandbox, netnsPath);
@@ -174,7 +174,7 @@ export class Cni {
 
   private async undo({ list, result }: Attachment, sandbox: SandboxRecord, netnsPath: string): Promise<void> {
     const { abandonAfterMs } = this.options;
-    const to = { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result };
+    const to = { list, sandbox, netnsPath, previous: result };
     for (const plugin of list.plugins.filter((one) => hasWork(one, sandbox)).reverse()) {
       if (abandonAfterMs === undefined) await this.call('DEL', plugin, to);
       else
@@ -192,14 +192,13 @@ export class Cni {
       list: NetworkConfigList;
       sandbox: SandboxRecord;
       netnsPath: string;
-      interfaceName: string;
       previous?: CniResult;
       /** The addresses to ask the IPAM plugin for. */
       ips?: readonly string[];
     },
     signal?: AbortSignal,
   ): Promise<string> {
-    const { list, sandbox, netnsPath, interfaceName, previous, ips = [] } = to;
+    const { list, sandbox, netnsPath, previous, ips = [] } = to;
     const input = JSON.stringify({
       ...plugin,
       cniVersion: list.cniVersion,
@@ -224,7 +223,7 @@ export class Cni {
         CNI_COMMAND: command,
         CNI_CONTAINERID: sandbox.id,
         CNI_NETNS: netnsPath,
-        CNI_IFNAME: interfaceName,
+        CNI_IFNAME: 'eth0',
         CNI_PATH: folders.map((folder) => this.seen(folder)).join(':'),
         CNI_ARGS: `IgnoreUnknown=1;K8S_POD_NAMESPACE=${namespace};K8S_POD_NAME=${name};K8S_POD_INFRA_CONTAINER_ID=${sandbox.id};K8S_POD_UID=${uid}`,
       },

@@ -75,11 +75,7 @@ export class ContainerOperations {
     const { driver, records } = this.context;
     const container = records.container(containerId);
     const sandbox = records.sandbox(container.sandboxId);
-    if (container.lifecycle.phase !== 'created')
-      throw new CriError(
-        'unknown',
-        `container "${container.id}" is in ${container.lifecycle.phase.toUpperCase()} state`,
-      );
+    mustBeIn('created', container);
     if (sandbox.phase !== 'ready') throw new CriError('unknown', `sandbox container "${sandbox.id}" is not running`);
     try {
       const { startedAt, exit } = await driver.startContainer(container, sandbox);
@@ -161,11 +157,7 @@ export class ContainerOperations {
   /** The container, which runs. */
   running(containerId: string): ContainerRecord {
     const container = this.context.records.container(containerId);
-    if (container.lifecycle.phase !== 'running')
-      throw new CriError(
-        'unknown',
-        `container "${container.id}" is in ${container.lifecycle.phase.toUpperCase()} state`,
-      );
+    mustBeIn('running', container);
     return container;
   }
 
@@ -238,4 +230,9 @@ export class ContainerOperations {
         `failed to reserve container name "${name}": name "${name}" is reserved for "${other.id}"`,
       );
   }
+}
+
+function mustBeIn(phase: 'created' | 'running', { id, lifecycle }: ContainerRecord): void {
+  if (lifecycle.phase !== phase)
+    throw new CriError('unknown', `container "${id}" is in ${lifecycle.phase.toUpperCase()} state`);
 }

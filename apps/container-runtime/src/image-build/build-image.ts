@@ -1,9 +1,11 @@
-import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { normalizeImageReference } from '@orrery/cri';
 import { type TarMember, writeTar } from '@orrery/runtime/tar';
 import {
+  blobPath,
   type Descriptor,
+  digestOf,
+  hostArchitecture,
   type ImageConfig,
   type ImageIndex,
   type ImageManifest,
@@ -67,7 +69,7 @@ class ImageLayout {
     const manifest: ImageManifest = { schemaVersion: 2, mediaType: mediaTypes.ociManifest, config, layers };
     this.manifests.push({
       ...this.blob(mediaTypes.ociManifest, encodeJson(manifest)),
-      platform: { os: 'linux', architecture: imageArchitecture() },
+      platform: { os: 'linux', architecture: hostArchitecture },
       annotations: { 'org.opencontainers.image.ref.name': name },
     });
     this.dockerManifests.push({ Config: blobPath(config), RepoTags: [name], Layers: layers.map(blobPath) });
@@ -104,10 +106,6 @@ class ImageLayout {
   }
 }
 
-function blobPath({ digest }: Descriptor): string {
-  return `blobs/${digest.replace(':', '/')}`;
-}
-
 function layerMembers(files: ImageRecipe['files']): TarMember[] {
   const members = new Map<string, TarMember>();
   for (const folder of ['etc', 'tmp', 'root', 'proc', 'sys', 'dev', 'var'])
@@ -134,7 +132,7 @@ function memberOf(path: string, file: ImageFile): TarMember {
 function imageConfig(recipe: ImageRecipe, layers: readonly Layer[]): ImageConfig {
   const env = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...recipe.env };
   return {
-    architecture: imageArchitecture(),
+    architecture: hostArchitecture,
     os: 'linux',
     config: {
       Env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
@@ -148,15 +146,6 @@ function imageConfig(recipe: ImageRecipe, layers: readonly Layer[]): ImageConfig
     },
     rootfs: { type: 'layers', diff_ids: layers.map(({ diffId }) => diffId) },
   };
-}
-
-/** This machine's, in Go's words. */
-function imageArchitecture(): string {
-  return process.arch === 'x64' ? 'amd64' : process.arch;
-}
-
-function digestOf(bytes: Uint8Array): string {
-  return `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
 }
 
 function encodeJson(value: unknown): Uint8Array {

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { streamedMember, writeTar } from '@orrery/runtime/tar';
 import { ArchiveSource } from '../images/archive-source.driver.ts';
-import { type Descriptor, findLoadedManifest, mediaTypes } from '../images/image-manifest.ts';
+import { blobPath, type Descriptor, findLoadedManifest, mediaTypes } from '../images/image-manifest.ts';
 import type { Load } from '../images/loaded-image.driver.ts';
 import { LoadedImages } from './loaded-images.driver.ts';
 
@@ -46,15 +46,14 @@ async function* archiveOf({ references, blob }: Load): AsyncGenerator<Uint8Array
   );
   const { mediaType = mediaTypes.ociManifest, config, layers } = document;
   const manifest: Descriptor = { mediaType, digest, size: (await buffer(blob(digest))).length };
-  const pathOf = (descriptor: Descriptor) => `blobs/${descriptor.digest.replace(':', '/')}`;
-  for (const [path, one] of new Map([manifest, config, ...layers].map((each) => [pathOf(each), each])))
+  for (const [path, one] of new Map([manifest, config, ...layers].map((each) => [blobPath(each), each])))
     yield* streamedMember(path, one.size, blob(one.digest));
   const annotations = { 'io.containerd.image.name': name, 'org.opencontainers.image.ref.name': name };
   const documents = {
     'oci-layout': { imageLayoutVersion: '1.0.0' },
     'index.json': { schemaVersion: 2, mediaType: mediaTypes.ociIndex, manifests: [{ ...manifest, annotations }] },
     'manifest.json': [
-      { Config: pathOf(config), RepoTags: name.includes('@') ? [] : [name], Layers: layers.map(pathOf) },
+      { Config: blobPath(config), RepoTags: name.includes('@') ? [] : [name], Layers: layers.map(blobPath) },
     ],
   };
   yield writeTar(

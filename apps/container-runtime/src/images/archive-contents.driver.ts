@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path/posix';
 import { normalizeImageReference } from '@orrery/cri';
 import { readTar } from '@orrery/runtime/tar';
-import { type Descriptor, type ImageIndex, type ImageManifest, mediaTypes } from './image-manifest.ts';
+import { type Descriptor, digestOf, type ImageIndex, type ImageManifest, mediaTypes } from './image-manifest.ts';
 
 /** JSON documents beyond this are none of an image. */
 const documentBytesMax = 4 * 1024 * 1024;
@@ -100,7 +100,7 @@ function fromDockerSave(
       layers: entry.Layers.map((layer) => describe(layer, mediaTypes.ociLayer)),
     };
     const bytes = Buffer.from(JSON.stringify(manifest));
-    const digest = `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
+    const digest = digestOf(bytes);
     documents.set(digest, bytes);
     for (const tag of entry.RepoTags ?? []) references.set(normalizeImageReference(tag), digest);
   }

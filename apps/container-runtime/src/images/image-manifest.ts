@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { CriError } from '@orrery/cri';
 
 const nestedIndexesMax = 8;
@@ -121,4 +122,12 @@ function chooseManifest(index: ImageIndex, architecture: string): Descriptor | u
     fitting[0] ??
     index.manifests.find(({ platform }) => platform === undefined)
   );
+}
+
+export function digestOf(bytes: Uint8Array): string {
+  return `sha256:${hash('sha256', bytes)}`;
+}
+
+export function blobPath({ digest }: Descriptor): string {
+  return `blobs/${digest.replace(':', '/')}`;
 }

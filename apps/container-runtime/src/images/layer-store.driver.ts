@@ -66,11 +66,7 @@ export class LayerStore {
     diffId: string,
   ): Promise<void> {
     const making = join(this.folder, `new-${this.ids.suffix(8)}`);
-    const [upper, work, merged] = ['upper', 'work', 'merged'].map((name) => join(making, name)) as [
-      string,
-      string,
-      string,
-    ];
+    const [upper, work, merged] = [join(making, 'upper'), join(making, 'work'), join(making, 'merged')];
     for (const path of [upper, work, merged]) await mkdir(path, { recursive: true });
     try {
       const lower = below.map((layer) => this.pathOf(layer));

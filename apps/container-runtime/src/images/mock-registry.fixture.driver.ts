@@ -1,9 +1,8 @@
-import { createHash } from 'node:crypto';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { listenAt, type Milliseconds, SeededRandom } from '@orrery/runtime';
-import { type Descriptor, mediaTypes } from './image-manifest.ts';
+import { type Descriptor, digestOf, mediaTypes } from './image-manifest.ts';
 import type { RetryHost } from './registry-http.driver.ts';
 
 /** Returns whether it has taken the request over. */
@@ -74,8 +73,4 @@ export class MockRegistry {
     const described = { 'docker-content-digest': digestOf(bytes), 'content-length': bytes.length - start };
     response.writeHead(start > 0 ? 206 : 200, described).end(bytes.subarray(start));
   }
-}
-
-function digestOf(bytes: Uint8Array): string {
-  return `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
 }

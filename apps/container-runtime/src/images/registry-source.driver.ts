@@ -1,10 +1,9 @@
-import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { CriError, formatImageReference, type ImageReference } from '@orrery/cri';
 import { isLoopback } from '@orrery/runtime/http';
 import type { RegistriesConfig } from '../container-runtime.config.ts';
 import type { RegistryCredentials } from '../cri-service/images.ts';
-import { mediaTypes } from './image-manifest.ts';
+import { digestOf, mediaTypes } from './image-manifest.ts';
 import { type FoundImage, type ImageSource, RegistryUnreachableError } from './image-source.ts';
 import { resumed } from './registry-download.driver.ts';
 import {
@@ -114,7 +113,7 @@ class Repository {
     });
     if (response.statusCode === 404) return void discard(response);
     const document = await readDocument(await this.successful(response, path));
-    return this.found(`sha256:${createHash('sha256').update(document).digest('hex')}`, document);
+    return this.found(digestOf(document), document);
   }
 
   private found(digest: string, document?: Uint8Array): FoundImage {

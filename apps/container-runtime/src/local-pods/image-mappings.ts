@@ -1,4 +1,4 @@
-import { formatImageReference, type ImageReference, parseImageReference } from '@orrery/cri';
+import { formatImageReference, type ImageReference, tryParseImageReference } from '@orrery/cri';
 
 /** A mapping was rejected. The message is for users. */
 export class ImageMappingError extends Error {
@@ -39,7 +39,7 @@ export class ImageMappings<T> {
 
   /** The most specific mapping for a container's image: by digest, then by tag, then by repository. */
   find(image: string): T | undefined {
-    const reference = this.byImage.size > 0 ? referenceOf(image) : undefined;
+    const reference = this.byImage.size > 0 ? tryParseImageReference(image) : undefined;
     if (!reference) return undefined;
     const { tag, digest } = reference;
     const by = (part: Partial<ImageReference>) =>
@@ -49,16 +49,8 @@ export class ImageMappings<T> {
 }
 
 function keyOf(image: string): string {
-  const reference = referenceOf(image);
+  const reference = tryParseImageReference(image);
   if (!reference) throw new ImageMappingError(`${JSON.stringify(image)} is not a valid image reference`);
   const isByTag = reference.digest === undefined && image.endsWith(`:${reference.tag}`);
   return formatImageReference({ ...reference, tag: isByTag ? reference.tag : undefined });
-}
-
-function referenceOf(image: string): ImageReference | undefined {
-  try {
-    return parseImageReference(image);
-  } catch {
-    return undefined;
-  }
 }

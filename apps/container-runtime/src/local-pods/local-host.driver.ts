@@ -16,9 +16,10 @@ import {
 import type { RunMode } from '@orrery/service';
 import type { CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import type { ContainerPlan } from '../cri-service/runtime-driver.ts';
-import { createLocalNetwork } from '../local-network/create-local-network.ts';
 import type { LocalNetwork, NetworkedCluster } from '../local-network/local-network.ts';
+import { NamespaceNetwork } from '../local-network/namespace-network.ts';
 import { namespacesProblem } from '../local-network/namespaces-problem.driver.ts';
+import { plainNetwork } from '../local-network/plain-network.ts';
 import type { Build } from '../local-process/binary-watch.driver.ts';
 import { ContainerFiles } from '../local-process/container-files.driver.ts';
 import { normalizePath } from '../local-process/container-paths.ts';
@@ -85,7 +86,8 @@ export class LocalHost {
     readonly reason: string,
     cluster: NetworkedCluster,
   ) {
-    this.network = createLocalNetwork(mode, { apiServer: () => this.options.apiServer, cluster });
+    const apiServer = () => this.options.apiServer;
+    this.network = mode === 'namespaces' ? new NamespaceNetwork({ apiServer, cluster }) : plainNetwork;
   }
 
   attach(record: SandboxRecord): Promise<LocalSandbox> {

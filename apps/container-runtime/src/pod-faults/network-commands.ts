@@ -1,4 +1,5 @@
 import type { Fault } from '@orrery/proto/chaos';
+import { shellQuoted } from '../runc/container-shim.ts';
 
 /** A command in a pod's network namespace, and the one that reverts it. */
 export interface Step {
@@ -49,13 +50,9 @@ function isIpv6(ip: string): boolean {
 
 /** Applies the steps, prints a line, and reverts those that succeeded when its input ends. */
 export function holdingScript(steps: readonly Step[]): string {
-  const line = (words: readonly string[]) => words.map(quoted).join(' ');
+  const line = (words: readonly string[]) => words.map(shellQuoted).join(' ');
   const applied = steps.map(
-    ({ apply, revert }) => `${line(apply)} || exit 1; revert=${quoted(`${line(revert)};`)}$revert`,
+    ({ apply, revert }) => `${line(apply)} || exit 1; revert=${shellQuoted(`${line(revert)};`)}$revert`,
   );
   return [`revert=; trap 'eval "$revert"' EXIT; trap exit TERM INT HUP PIPE`, ...applied, 'echo; read -r _'].join('\n');
-}
-
-function quoted(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readdir, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type InterfaceCounters, interfaceCounters } from '@orrery/runtime';
+import { type InterfaceCounters, ifAlive, interfaceCounters } from '@orrery/runtime';
 import { cgroupCounters } from '../cgroup-counters/cgroup-counters.ts';
 import type { ContainerUsage } from '../cri-service/runtime-driver.ts';
 
@@ -64,9 +64,5 @@ function isRemoved(path: string): Promise<boolean> {
 
 /** The kernel answers from memory: the thread pool would cost more than the read. */
 async function read(path: string): Promise<string | undefined> {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return undefined;
-  }
+  return ifAlive(() => readFileSync(path, 'utf8'));
 }

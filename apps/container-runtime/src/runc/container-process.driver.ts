@@ -6,6 +6,7 @@ import type { Host, Milliseconds, Processes, Timer } from '@orrery/runtime';
 import { LogFollower } from '../container-log/log-follower.driver.ts';
 import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit } from '../cri-service/records.ts';
+import { nowNanoseconds } from '../cri-service/runtime-context.ts';
 import type { ProcessIo } from '../cri-service/runtime-driver.ts';
 import { exists } from '../files/exists.driver.ts';
 import { oomKills } from './cgroups.driver.ts';
@@ -226,12 +227,7 @@ export class ContainerProcess {
 
   /** The machine was restarted, or somebody killed the shim: nobody knows how the container ended. */
   private lostExit(): ContainerExit {
-    return {
-      finishedAt: BigInt(Math.floor(this.host.clock.now())) * 1_000_000n,
-      exitCode: 255,
-      reason: 'Unknown',
-      message: '',
-    };
+    return { finishedAt: nowNanoseconds(this.host), exitCode: 255, reason: 'Unknown', message: '' };
   }
 
   private watchFolder(): void {

@@ -1,3 +1,5 @@
+import { tryParseJson } from '@orrery/runtime';
+
 /**
  * The scripts that stand between this service and a container, so that the container outlives the service: no memory to speak of, and
  * all that they know goes into files of the container's folder. Arguments: runc, its state folder, the container's id.
@@ -41,13 +43,10 @@ function runToEnd({ tty, stdin, needsPipes }: ShimOptions): string {
 
 /** The reason in runc's JSON log, without the words that every line starts with. */
 export function lastRuncError(log: string): string | undefined {
-  const errors = log.split('\n').flatMap((line) => {
-    try {
-      const { level, msg } = JSON.parse(line) as { level?: string; msg?: string };
-      return level === 'error' && msg !== undefined ? [msg] : [];
-    } catch {
-      return [];
-    }
-  });
-  return errors.at(-1);
+  const entries: { level?: string; msg?: string }[] = log.split('\n').map((line) => Object(tryParseJson(line)));
+  return entries.findLast(({ level, msg }) => level === 'error' && msg !== undefined)?.msg;
+}
+
+export function shellQuoted(word: string): string {
+  return `'${word.replaceAll("'", `'\\''`)}'`;
 }

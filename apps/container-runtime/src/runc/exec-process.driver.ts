@@ -4,8 +4,9 @@ import type { Readable } from 'node:stream';
 import { CriError } from '@orrery/cri';
 import { exitCodeOf, type Processes, type StreamedProcess, type StreamingProcesses } from '@orrery/runtime';
 import type { ExecCommand, PortIo, ProcessIo } from '../cri-service/runtime-driver.ts';
+import { exists } from '../files/exists.driver.ts';
 import type { Runc } from './container-process.driver.ts';
-import { lastRuncError } from './container-shim.ts';
+import { lastRuncError, shellQuoted } from './container-shim.ts';
 import type { OciProcess } from './oci-spec.ts';
 import { resizeTerminal } from './terminal.driver.ts';
 
@@ -47,17 +48,14 @@ export async function execInContainer(
   let kill = (): void => undefined;
   try {
     const child = command.tty
-      ? await processes.stream('script', ['-qefc', [runc.path, ...args].map(quote).join(' '), '/dev/null'])
+      ? await processes.stream('script', ['-qefc', [runc.path, ...args].map(shellQuoted).join(' '), '/dev/null'])
       : await processes.stream(runc.path, args);
     kill = () => void killInside(processes, file('pid'), child);
     signal.addEventListener('abort', kill, { once: true });
     if (signal.aborted) kill();
     void resizeEach(processes, child, io);
     const exitCode = await connect(child, io);
-    const started = await readFile(file('pid'), 'utf8').then(
-      () => true,
-      () => false,
-    );
+    const started = await exists(file('pid'));
     if (started || signal.aborted) return exitCode;
     const why = lastRuncError(await readFile(file('log'), 'utf8').catch(() => '')) ?? `exit code ${exitCode}`;
     throw new CriError(
@@ -141,8 +139,4 @@ async function killInside(processes: Processes, pidFile: string, child: Streamed
   const pid = await readFile(pidFile, 'utf8').catch(() => '');
   if (/^\d+$/.test(pid.trim())) await processes.run('kill', ['-KILL', pid.trim()]);
   child.kill('SIGKILL');
-}
-
-function quote(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
 }

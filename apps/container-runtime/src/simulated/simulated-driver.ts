@@ -145,11 +145,10 @@ export class SimulatedDriver implements RuntimeDriver {
     if (!image) throw new CriError('notFound', `failed to get image from containerd "${reference}": not found`);
     const name = plan.config.metadata?.name ?? '';
     const script = readContainerScript(name, { ...podAnnotations, ...plan.config.annotations });
-    const effects = this.podEffects.get(sandbox.id) ?? {
+    const effects = this.podEffects.getOrInsertComputed(sandbox.id, () => ({
       hasUnknownWrites: false,
       execWrites: new ExecWrites(this.host, uidOf(sandbox)),
-    };
-    this.podEffects.set(sandbox.id, effects);
+    }));
     if (resumed) await effects.execWrites.load();
     const files = new SimulatedFiles(
       plan.config,

@@ -5,11 +5,10 @@ import { type Host, invariant, lingerMax, type Timer } from '@orrery/runtime';
 import { proxiedHeaderBytesMax, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { RuntimeDriver } from '../cri-service/runtime-driver.ts';
-import type { StreamingRequest } from '../cri-service/streaming-sessions.ts';
+import type { StreamingRequest, StreamingSessions } from '../cri-service/streaming-sessions.ts';
 import { SpdyConnection } from './spdy/spdy-connection.driver.ts';
 import { serveCommand, servePortForward } from './spdy/spdy-sessions.ts';
 import { spokenOverSpdy, tunnelProtocol, webSocketProtocol } from './stream-protocols.ts';
-import type { StreamingServer } from './streaming-server.ts';
 import { serveCommandOverWebSocket, servePortForwardOverWebSocket, tunnel } from './websocket-sessions.driver.ts';
 
 /** A URL is good for that long, as containerd's. */
@@ -21,7 +20,7 @@ const messageBytesMax = 32 * 1024 * 1024;
 const webSocketOptions = { noServer: true, maxPayload: messageBytesMax, closeTimeout: lingerMax };
 
 /** Interactive connections over HTTP: WebSocket and SPDY/3.1, in each version that clients of any age speak. */
-export class HttpStreamingServer implements StreamingServer {
+export class HttpStreamingServer implements StreamingSessions {
   private readonly tokens = new Map<string, { request: StreamingRequest; timer: Timer }>();
   private readonly sockets = new Set<Duplex>();
   private server: Server | undefined;

@@ -20,7 +20,6 @@ export interface SpdyStream {
   write(chunk: Uint8Array): Promise<void>;
   /** No more from us, and what still comes is not read. */
   end(): void;
-  reset(): void;
 }
 
 /** The server's side of a SPDY/3.1 connection over any byte stream: the client opens streams, we answer each. */
@@ -109,11 +108,6 @@ export class SpdyConnection {
     this.incoming.set(streamId, incoming);
     await this.send({ type: 'synReply', streamId, fin: false, headerBlock: await this.codec.compress(new Map()) });
     let ended = false;
-    const leave = (): void => {
-      ended = true;
-      incoming.discard();
-      this.incoming.delete(streamId);
-    };
     void this.streams.push({
       id: streamId,
       headers,
@@ -124,11 +118,9 @@ export class SpdyConnection {
       },
       end: () => {
         if (!ended) void this.send({ type: 'data', streamId, fin: true, data: new Uint8Array() });
-        leave();
-      },
-      reset: () => {
-        if (!ended) void this.send({ type: 'rstStream', streamId, status: 5 });
-        leave();
+        ended = true;
+        incoming.discard();
+        this.incoming.delete(streamId);
       },
     });
   }

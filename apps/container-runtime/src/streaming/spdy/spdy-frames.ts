@@ -77,7 +77,7 @@ function control(type: number, fin: boolean, body: Buffer): Buffer {
   return Buffer.concat([header, body]);
 }
 
-function uint32(...values: number[]): Buffer {
+export function uint32(...values: number[]): Buffer {
   const bytes = Buffer.alloc(values.length * 4);
   for (const [at, value] of values.entries()) bytes.writeUInt32BE(value, at * 4);
   return bytes;

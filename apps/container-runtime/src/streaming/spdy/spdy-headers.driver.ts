@@ -1,5 +1,6 @@
 import { constants, createDeflate, createInflate, type Deflate, type Inflate } from 'node:zlib';
 import { spdyDictionary } from './spdy-dictionary.ts';
+import { uint32 } from './spdy-frames.ts';
 
 /**
  * Header blocks of one direction of one connection: they share a compression context, so they have to be coded in the order in which
@@ -50,9 +51,9 @@ export class HeaderCodec {
 }
 
 function writeHeaders(headers: ReadonlyMap<string, string>): Buffer {
-  const parts: Buffer[] = [count(headers.size)];
+  const parts: Buffer[] = [uint32(headers.size)];
   for (const [name, value] of headers)
-    for (const text of [name, value]) parts.push(count(Buffer.byteLength(text)), Buffer.from(text));
+    for (const text of [name, value]) parts.push(uint32(Buffer.byteLength(text)), Buffer.from(text));
   return Buffer.concat(parts);
 }
 
@@ -69,10 +70,4 @@ function readHeaders(block: Buffer): Map<string, string> {
     headers.set(name, text());
   }
   return headers;
-}
-
-function count(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeUInt32BE(value);
-  return bytes;
 }
