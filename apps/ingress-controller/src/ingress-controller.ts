@@ -1,6 +1,7 @@
 import { CustomResourceDefinition, EndpointSlice, Ingress } from '@orrery/api/objects';
 import { CoalescedSync } from '@orrery/client';
 import type { controlv1 } from '@orrery/proto';
+import { holdTime } from '@orrery/runtime';
 import type { Leadership, Manager, Startup, TrafficCarrier } from '@orrery/service';
 import type { ControllerContext, EntranceKeeper } from './entrances/entrance-keeper.ts';
 import { gatewayGroup, type IngressConfig } from './ingress-config.ts';
@@ -55,7 +56,8 @@ export class IngressController implements TrafficCarrier {
   private async runNeededParts(): Promise<void> {
     const { context, parts } = this;
     if (!parts.has('ingresses') && context.informers.for(Ingress).lister.list().length > 0) {
-      const { servedIngresses } = await this.held(import('./ingresses/served-ingresses.ts'));
+      // Virtual time must not run on while a module is read.
+      const { servedIngresses } = await holdTime(context.host.timers, import('./ingresses/served-ingresses.ts'));
       this.launch('ingresses', servedIngresses(context));
     }
     const versions = gatewayResources.map((resource) => this.servedVersion(resource));
@@ -63,18 +65,12 @@ export class IngressController implements TrafficCarrier {
       await parts.get('gateways')?.stop();
       parts.delete('gateways');
     } else if (!parts.has('gateways')) {
-      const { servedGateways } = await this.held(import('./gateways/served-gateways.ts'));
+      const { servedGateways } = await holdTime(context.host.timers, import('./gateways/served-gateways.ts'));
       this.launch(
         'gateways',
         servedGateways(context, (resource) => this.servedVersion(resource) ?? 'v1'),
       );
     }
-  }
-
-  /** Virtual time must not run on while a module is read. */
-  private held<T>(loading: Promise<T>): Promise<T> {
-    this.context.host.timers.hold?.(loading);
-    return loading;
   }
 
   /** The start is not awaited: it lasts until the part's resources can be listed, or until the part is stopped. */

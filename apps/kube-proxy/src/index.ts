@@ -1,7 +1,6 @@
 import { type BuiltInService, inEachFamily, packetFilterTools, serviceModule } from '@orrery/service';
 import { type KubeProxyConfig, statusPorts } from './kube-proxy-config.ts';
 
-export { cleanupKubeProxy } from './iptables-rules/iptables-plane.ts';
 export type { KubeProxyConfig } from './kube-proxy-config.ts';
 export { proxyModeObstacle } from './modes/mode-obstacle.ts';
 export { removeServiceRules } from './modes/remove-rules.ts';

@@ -7,11 +7,7 @@ export function parseTables(text: string): Tables {
   let chains = new Map<string, string[]>();
   for (const line of text.split('\n')) {
     const [first = '', second = ''] = line.split(' ', 2);
-    if (first === '-A')
-      chains
-        .set(second, chains.get(second) ?? [])
-        .get(second)
-        ?.push(line);
+    if (first === '-A') chains.getOrInsert(second, []).push(line);
     else if (first.startsWith(':')) chains.set(first.slice(1), []);
     else if (first.startsWith('*')) chains = inner(tables, first.slice(1));
   }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { EndpointSlice, Node, type ObjectKey, Service } from '@orrery/api/objects';
+import { EndpointSlice, keyText, Node, type ObjectKey, Service } from '@orrery/api/objects';
 import { addressesIn, type RoutedPort, routedPorts } from '@orrery/api/routing';
 import type { Informer, Informers } from '@orrery/client';
 import type { IpFamily } from '@orrery/packet-filter';
@@ -8,7 +8,7 @@ import type { ServerEndpoints } from '../server-endpoints/server-endpoints.ts';
 import type { ChangeMetrics } from './change-metrics.ts';
 
 const sliceIndexes = {
-  service: (slice: EndpointSlice) => [textOf(serviceOf(slice))],
+  service: (slice: EndpointSlice) => [keyText(serviceOf(slice))],
   ofServers: (slice: EndpointSlice) => (isServerSlice(slice) ? ['true'] : []),
 };
 
@@ -32,7 +32,7 @@ export class ServiceChanges {
   /** The first `take` after this call has all services: rules made from a part would cut the others off. */
   async follow(startup: Startup, metrics: ChangeMetrics, onChange: () => void): Promise<void> {
     const note = ({ namespace = '', name }: { namespace?: string; name: string }): void => {
-      this.changed.set(textOf({ namespace, name }), { namespace, name });
+      this.changed.set(keyText({ namespace, name }), { namespace, name });
       onChange();
     };
     const noteAll = (): void => {
@@ -94,7 +94,7 @@ export class ServiceChanges {
   }
 
   slicesOf(service: ObjectKey): EndpointSlice[] {
-    return this.slices.lister.byIndex('service', textOf(service));
+    return this.slices.lister.byIndex('service', keyText(service));
   }
 
   private serverSlices(): EndpointSlice[] {
@@ -106,10 +106,6 @@ export class ServiceChanges {
 
 function serviceOf({ metadata }: EndpointSlice): ObjectKey {
   return { namespace: metadata.namespace ?? '', name: metadata.labels?.['kubernetes.io/service-name'] ?? '' };
-}
-
-function textOf({ namespace, name }: ObjectKey): string {
-  return `${namespace}/${name}`;
 }
 
 function placeOf(node: Node | undefined): { zone: string | undefined; addresses: string[] } {
