@@ -24,7 +24,6 @@ import { LeaderDuties } from './leader-duties/leader-duties.ts';
 import { measuredApply, measuredLog } from './metrics/measured-log.ts';
 import { PeerTraffic } from './metrics/peer-traffic.ts';
 import { MemberRepair } from './repair/member-repair.ts';
-import { replicatedState } from './request-executor/replicated-state.ts';
 import { StateMachine } from './state-machine/state-machine.ts';
 import {
   checkStorageConfig,
@@ -242,11 +241,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       random: host.random,
       logger: host.logger.child({ member }),
       owner: this.#owner,
-      wal: {
-        encodeEntry: encodedEntry,
-        ...(segmentBytesMax !== undefined && { segmentBytesMax }),
-        ...(allocateBytes !== undefined && { allocateBytes }),
-      },
+      wal: { encodeEntry: encodedEntry, segmentBytesMax, allocateBytes },
       firstConfiguration: joins(config) ? undefined : votersOnly(members),
       restore: (chunks) => state.restore(chunks),
     });
@@ -321,12 +316,10 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       registry: this.registry,
       serveEtcd: this.serveEtcd,
       node,
-      state: replicatedState(state, timers),
-      store: state.store,
+      state,
       leases: duties.leases,
       publishedRevision: () => duties.publishedRevision,
       patienceMs: PATIENCE_MS,
-      freeze: () => state.store.freeze(),
     });
     const freeing = new GradualFreeing(timers, state.store);
     return { node, state, snapshots, faces, duties, freeing };

@@ -25,10 +25,6 @@ export class CommandRun {
     this.#startRevision = state.revision;
   }
 
-  get hasChanged(): boolean {
-    return this.state.revision > this.#startRevision;
-  }
-
   /** The first revision with a change of a key that wants a revision for itself. */
   get firstOwnRevision(): number | undefined {
     return this.#firstOwnRevision;

@@ -25,12 +25,6 @@ export interface ApplyContext {
   readonly time: Milliseconds;
 }
 
-export interface Applied {
-  readonly result: CommandResult;
-  /** False: the store is what it was before, as after a transaction that only read. */
-  readonly changed: boolean;
-}
-
 /** A single put as a command. */
 export function putCommand(key: string, value: Uint8Array, lease: LeaseId = '0'): Command {
   const put = storagev1.Put.fromPartial({ key: keyBytes(key), value, lease });

@@ -54,8 +54,8 @@ describe('the store', () => {
       number: 0,
     });
     const create = txn({ compare: [isNew], success: [putOf('a', '1'), putOf('b', '1')], failure: [] });
-    expect(store.apply(create, at(0)).result).toMatchObject({ value: { succeeded: true, revision: 2 } });
-    expect(store.apply(create, at(0)).result).toMatchObject({ value: { succeeded: false, revision: 2 } });
+    expect(store.apply(create, at(0))).toMatchObject({ value: { succeeded: true, revision: 2 } });
+    expect(store.apply(create, at(0))).toMatchObject({ value: { succeeded: false, revision: 2 } });
     expect(store.revision).toBe(2);
   });
 
@@ -111,7 +111,7 @@ describe('the store', () => {
   it('revokes a lease with the keys that still hang on it', () => {
     const store = new KvStore({ leaseTtlMinSeconds: 2 });
     const granted = store.apply({ $case: 'leaseGrant', value: { id: '9007199254740993', ttlSeconds: 1 } }, at(0));
-    expect(granted.result.value).toEqual({ id: '9007199254740993', ttlSeconds: 2, revision: 1 });
+    expect(granted.value).toEqual({ id: '9007199254740993', ttlSeconds: 2, revision: 1 });
     store.apply(put('a', '1', '9007199254740993'), at(0));
     store.apply(put('b', '1', '9007199254740993'), at(0));
     store.apply(put('b', '2'), at(0)); // No longer on the lease.
@@ -124,8 +124,7 @@ describe('the store', () => {
 
   it('chooses identifiers of leases that are free', () => {
     const store = new KvStore();
-    const grant = (id: string) =>
-      store.apply({ $case: 'leaseGrant', value: { id, ttlSeconds: 9 } }, at(0)).result.value;
+    const grant = (id: string) => store.apply({ $case: 'leaseGrant', value: { id, ttlSeconds: 9 } }, at(0)).value;
     grant('1');
     expect(grant('0')).toEqual({ id: '2', ttlSeconds: 9, revision: 1 });
     expect(() => grant('2')).toThrow(LeaseExistsError);

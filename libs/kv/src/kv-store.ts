@@ -1,6 +1,6 @@
 import type { storagev1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
-import type { Applied, ApplyContext, Command, CommandResult } from './command.ts';
+import type { ApplyContext, Command, CommandResult } from './command.ts';
 import { CommandRun } from './command-run.ts';
 import { hashVersions, type StoreHash } from './hash/store-hash.ts';
 import { revisionOlderThan } from './history/aged-revision.ts';
@@ -84,12 +84,12 @@ export class KvStore {
   }
 
   /** Changes nothing where it throws a `KvError`. */
-  apply(command: Command, context: ApplyContext): Applied {
+  apply(command: Command, context: ApplyContext): CommandResult {
     const run = new CommandRun(this.#state, this.#ownRevision, context.time);
     const result = this.#apply(command, run);
     this.#ownRevisionsFrom ??= run.firstOwnRevision;
     this.#state.versions.freeSlice();
-    return { result, changed: command.$case !== 'txn' || run.hasChanged };
+    return result;
   }
 
   /** Throws `CompactedError`, `FutureRevisionError` and `InvalidCommandError`. */

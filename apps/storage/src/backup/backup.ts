@@ -9,7 +9,7 @@ export const TRAILER_BYTES = 32;
 /** A pause in which others may work; a backup never holds the member up for long. */
 export type Pause = () => Promise<void>;
 
-/** A backup that is ready to be written: a file in the format of `etcdctl snapshot save`. */
+/** A backup that is ready to be written: a file in the format of `etcdctl snapshot save`, consistent at one revision. */
 export class Backup {
   private constructor(
     private readonly content: FrozenStore,

@@ -194,7 +194,7 @@ export class RaftNode {
     return done;
   }
 
-  /** Resolves when the change is committed. Throws what the Raft core refuses it with, `LostProposalError` and `NoSnapshotError`. */
+  /** Resolves when the change is committed. Throws what the Raft core refuses it with, `UnhealthyClusterError`, `LostProposalError` and `NoSnapshotError`. */
   proposeConfiguration(change: ConfigurationChange): Promise<void> {
     if (this.#stopped) return Promise.reject(new NotLeaderError(this.parts.raft.id, ''));
     return this.#changes.propose(change);

@@ -1,4 +1,4 @@
-import type { Disk } from '@orrery/runtime';
+import { type Disk, tryParseJson } from '@orrery/runtime';
 import { checksum } from '../wal/checksum.ts';
 import { DataFormatError, ForeignDataError } from './data-format-errors.ts';
 import type { DataIdentity } from './data-identity.ts';
@@ -104,13 +104,11 @@ async function readFormatFile(disk: Disk, path: string) {
 
 /** Releases before 0.5.0 wrote no checksum. */
 function parse(text: string): FormatFile | undefined {
-  try {
-    const { checksum: sum, ...content } = JSON.parse(text) as FormatFile & { format?: unknown; checksum?: unknown };
-    const isIntact = sum === undefined || sum === checksumOf(content);
-    return isIntact && content.format === 'orrery-storage' ? content : undefined;
-  } catch {
-    return undefined;
-  }
+  const { checksum: sum, ...content }: FormatFile & { format?: unknown; checksum?: unknown } = Object(
+    tryParseJson(text),
+  );
+  const isIntact = sum === undefined || sum === checksumOf(content);
+  return isIntact && content.format === 'orrery-storage' ? content : undefined;
 }
 
 function checksumOf(content: object): number {

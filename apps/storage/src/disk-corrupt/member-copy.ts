@@ -1,7 +1,7 @@
-import { isUnanswered } from '@orrery/bus';
-import { storagev1 } from '@orrery/proto';
+import type { storagev1 } from '@orrery/proto';
 import type { Disk, Milliseconds } from '@orrery/runtime';
 import type { DataCopy, ServiceContext } from '@orrery/service';
+import { askMember } from '../key-value-service/ask-member.ts';
 import type { StorageMember } from '../storage-member.ts';
 
 /** With fewer, the others are no quorum. */
@@ -64,15 +64,7 @@ export class MemberCopy implements DataCopy {
   }
 
   private async statusOf(member: string): Promise<storagev1.StatusResponse | undefined> {
-    const { bus, subjects } = this.context;
-    const request = storagev1.Request.encode({ requestId: '', operation: { $case: 'status', value: {} } }).finish();
-    try {
-      const response = await bus.request(subjects.kvMember(member), request, { timeoutMs: catchUpTimeout });
-      const { result } = storagev1.Response.decode(response);
-      return result?.$case === 'status' ? result.value : undefined;
-    } catch (error) {
-      if (!isUnanswered(error)) throw error;
-      return undefined;
-    }
+    const result = await askMember(this.context, member, { $case: 'status', value: {} }, catchUpTimeout);
+    return result?.$case === 'status' ? result.value : undefined;
   }
 }

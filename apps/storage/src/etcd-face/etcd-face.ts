@@ -1,6 +1,6 @@
 import type { GrpcHandler, GrpcServer, ServeGrpc } from '@orrery/grpc';
 import { storagev1 } from '@orrery/proto';
-import { type Clock, type Logger, type Milliseconds, type Random, sleepOrStop, type Timers } from '@orrery/runtime';
+import { type Clock, type Logger, type Milliseconds, sleepOrStop, type Timers } from '@orrery/runtime';
 import { counted } from '../metrics/counted-handler.ts';
 import type { EtcdMetrics } from '../metrics/etcd-metrics.ts';
 import { peerUrlOf } from '../request-executor/member-urls.ts';
@@ -9,7 +9,6 @@ import type { EtcdFaceConfig } from '../storage-config.ts';
 import { nextChange } from './concurrency/next-change.ts';
 import { WaitingLine } from './concurrency/waiting-line.ts';
 import { httpPages } from './http-pages.ts';
-import { MemberRequests } from './member-requests.ts';
 import { authService } from './services/auth.service.ts';
 import { clusterService } from './services/cluster.service.ts';
 import { electionService } from './services/election.service.ts';
@@ -18,26 +17,22 @@ import { kvService } from './services/kv.service.ts';
 import { forLearners } from './services/learner-guard.ts';
 import { leaseService } from './services/lease.service.ts';
 import { lockService } from './services/lock.service.ts';
-import { type Backup, maintenanceService } from './services/maintenance.service.ts';
+import { type MaintenanceParts, maintenanceService } from './services/maintenance.service.ts';
 import { rangeStreamService } from './services/range-stream.service.ts';
 import { WatchService } from './services/watch.service.ts';
 import { alarmName } from './translation/alarms.ts';
 import type { MemberWatches } from './watch/member-watches.ts';
 
-export interface EtcdFaceParts {
+export interface EtcdFaceParts extends MaintenanceParts {
   readonly config: EtcdFaceConfig;
   readonly serve: ServeGrpc;
-  /** Name of the storage cluster: its identifier is made of it. */
-  readonly cluster: string;
   readonly member: string;
   readonly executor: RequestExecutor;
   readonly watches: MemberWatches;
   readonly metrics: EtcdMetrics;
   readonly clock: Clock;
   readonly timers: Timers;
-  readonly random: Random;
   readonly logger: Logger;
-  readonly leads: () => boolean;
   readonly hasLeader: () => boolean;
   readonly isLearner: () => boolean;
   /** How long a watch that asked for a leader goes on without one. */
@@ -45,7 +40,6 @@ export interface EtcdFaceParts {
   readonly term: () => number;
   /** Why this member cannot serve, without asking others. */
   readonly health: () => string | undefined;
-  readonly backup: () => Promise<Backup>;
 }
 
 /** Pause before a member tells its URLs again, which no leader has taken. */
@@ -56,24 +50,16 @@ export class EtcdFace {
   readonly #stopping = new AbortController();
   #server: GrpcServer | undefined;
   #published: Promise<void> | undefined;
-  readonly #requests: MemberRequests;
   readonly #watches: WatchService;
 
   constructor(private readonly parts: EtcdFaceParts) {
-    const { executor, cluster, member, watches, timers, random, metrics, hasLeader, leaderPatienceMs, term } = parts;
-    this.#requests = new MemberRequests({
-      executor,
-      random,
-      cluster,
-      member,
-      countFailure: () => metrics.failedProposals.add(),
-    });
+    const { requests, watches, timers, metrics, hasLeader, leaderPatienceMs, term } = parts;
     this.#watches = new WatchService({
       watches,
       timers,
       hasLeader,
       leaderPatienceMs,
-      header: (revision) => this.#requests.header(revision, term()),
+      header: (revision) => requests.header(revision, term()),
       countEvents: (events) => metrics.watchEvents.add(events),
     });
   }
@@ -117,8 +103,7 @@ export class EtcdFace {
   }
 
   #handlers(): Map<string, GrpcHandler> {
-    const { leads, isLearner, health, timers, backup, metrics } = this.parts;
-    const requests = this.#requests;
+    const { requests, leads, isLearner, health, timers, backup, metrics } = this.parts;
     const line = new WaitingLine({
       requests,
       changed: (prefix, revision, signal) => nextChange(this.parts.watches, prefix, revision, signal),
@@ -131,7 +116,7 @@ export class EtcdFace {
       ...clusterService(requests),
       ...maintenanceService({ requests, leads, backup }),
       ...lockService(line, requests),
-      ...electionService({ line, requests }),
+      ...electionService(line, requests),
       ...authService(requests),
       ...healthService(() => health() === undefined, timers),
     ];

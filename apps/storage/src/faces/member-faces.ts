@@ -1,9 +1,9 @@
-import type { Bus, Subjects } from '@orrery/bus';
 import type { ServeGrpc } from '@orrery/grpc';
-import { type FrozenStore, type KvStore, Quota } from '@orrery/kv';
-import type { Host, Logger, Milliseconds } from '@orrery/runtime';
+import { Quota } from '@orrery/kv';
+import type { Milliseconds } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import { BackupService } from '../backup/backup-service.ts';
+import type { RaftNode } from '../consensus/raft-node.ts';
 import { EtcdFace } from '../etcd-face/etcd-face.ts';
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from '../etcd-face/etcd-version.ts';
 import { LocalEtcd } from '../etcd-face/local-etcd.ts';
@@ -11,31 +11,20 @@ import { MemberRequests } from '../etcd-face/member-requests.ts';
 import { identifierOf } from '../etcd-face/translation/identifiers.ts';
 import { MemberWatches } from '../etcd-face/watch/member-watches.ts';
 import { KeyValueService } from '../key-value-service/key-value-service.ts';
+import type { LeaderDutiesParts } from '../leader-duties/leader-duties.ts';
 import { EtcdMetrics } from '../metrics/etcd-metrics.ts';
-import type { Consensus } from '../request-executor/consensus.ts';
 import { memberStatus } from '../request-executor/member-status.ts';
-import type { ReplicatedState } from '../request-executor/replicated-state.ts';
 import { type LeaseTimes, RequestExecutor } from '../request-executor/request-executor.ts';
-import { ELECTION_TIMEOUT_MS, type EtcdFaceConfig, type StorageConfig } from '../storage-config.ts';
+import { ELECTION_TIMEOUT_MS, type EtcdFaceConfig } from '../storage-config.ts';
 import { countBusRequest } from './bus-request-counter.ts';
 
-export interface MemberFacesParts {
-  readonly config: StorageConfig;
-  readonly host: Host;
-  readonly logger: Logger;
-  readonly bus: Bus;
-  readonly subjects: Subjects;
+export interface MemberFacesParts extends LeaderDutiesParts {
   readonly registry: MetricsRegistry;
   readonly serveEtcd: ServeGrpc;
-  readonly node: Consensus;
-  readonly state: ReplicatedState;
-  readonly store: KvStore;
   readonly leases: LeaseTimes;
   readonly publishedRevision: () => number;
   /** How long a change waits for a leader to be found. */
   readonly patienceMs: Milliseconds;
-  /** The state as it is now, for a backup. */
-  readonly freeze: () => FrozenStore;
 }
 
 /** What others see of a member: requests on the bus, and etcd's API where it is configured. Both have the same executor behind them. */
@@ -49,15 +38,16 @@ export class MemberFaces {
   /** It would fail its share of the API servers' requests. */
   #awaitsMembership = false;
   readonly #executor: RequestExecutor;
+  readonly #requests: MemberRequests;
   readonly #bus: KeyValueService;
   readonly #etcd: EtcdFace | undefined;
 
   constructor(private readonly parts: MemberFacesParts) {
-    const { config, host, logger, bus, subjects, node, store, freeze } = parts;
+    const { config, host, logger, bus, subjects, node, state } = parts;
     const { member } = config;
     const { clock, timers } = host;
     this.#quota = new Quota(config.quotaBytes);
-    this.watches = new MemberWatches(store, timers);
+    this.watches = new MemberWatches(state.store, timers);
     this.metrics = new EtcdMetrics(() => this.#facts(), parts.registry);
     this.#executor = new RequestExecutor({
       ...parts,
@@ -67,6 +57,13 @@ export class MemberFaces {
       random: host.random,
       ids: host.ids,
       quota: this.#quota,
+    });
+    this.#requests = new MemberRequests({
+      executor: this.#executor,
+      random: host.random,
+      cluster: subjects.cluster,
+      member,
+      countFailure: () => this.metrics.failedProposals.add(),
     });
     this.#bus = new KeyValueService({
       member,
@@ -78,19 +75,18 @@ export class MemberFaces {
       served: (served) => countBusRequest(this.metrics, served),
     });
     const readBarrier = (): Promise<unknown> => node.readBarrier();
-    this.backups = new BackupService({ timers, logger, readBarrier, freeze });
+    this.backups = new BackupService({ timers, logger, readBarrier, freeze: () => state.store.freeze() });
     if (config.etcd === undefined) return;
     this.#etcd = new EtcdFace({
       config: config.etcd,
       serve: parts.serveEtcd,
-      cluster: subjects.cluster,
       member,
       executor: this.#executor,
+      requests: this.#requests,
       watches: this.watches,
       metrics: this.metrics,
       clock,
       timers,
-      random: host.random,
       logger,
       leads: () => node.isLeader,
       isLearner: () => node.configuration.learners.includes(member),
@@ -108,15 +104,7 @@ export class MemberFaces {
   }
 
   localEtcd(): LocalEtcd {
-    const { config, host, subjects } = this.parts;
-    const requests = new MemberRequests({
-      executor: this.#executor,
-      random: host.random,
-      cluster: subjects.cluster,
-      member: config.member,
-      countFailure: () => this.metrics.failedProposals.add(),
-    });
-    return new LocalEtcd(requests, this.watches);
+    return new LocalEtcd(this.#requests, this.watches);
   }
 
   /** Something was applied, or the leadership changed. */
@@ -174,7 +162,7 @@ export class MemberFaces {
       bytesAllocated: store.bytesAllocated,
       bytesUsed: store.bytesUsed,
       keys: store.keys,
-      revision: state.revision,
+      revision: state.store.revision,
       compactRevision: store.compactRevision,
       watches: this.#etcd?.watchCounts ?? NO_WATCHES,
     };
@@ -184,7 +172,7 @@ export class MemberFaces {
 const NO_WATCHES = { streams: 0, watchers: 0, slow: 0 };
 
 /** As clients of the store see it: a broker that does not take the registry log is no trouble of theirs. */
-function problemOf({ failure, diskIsFull, leader }: Consensus): string | undefined {
+function problemOf({ failure, diskIsFull, leader }: RaftNode): string | undefined {
   if (failure !== undefined) return failure.message;
   if (diskIsFull) return 'the disk is full, writes are refused';
   return leader === '' ? 'RAFT NO LEADER' : undefined;

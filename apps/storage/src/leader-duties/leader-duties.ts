@@ -5,8 +5,8 @@ import { RegistryCatchUp, RegistryLogPublisher } from '@orrery/registry-log';
 import type { Host, Logger } from '@orrery/runtime';
 import { COMPACTION_INTERVAL_MS, crowdedBytesOf, PeriodicCompaction } from '../compaction/periodic-compaction.ts';
 import type { RaftNode } from '../consensus/raft-node.ts';
-import { askForHash } from '../consistency-check/ask-for-hash.ts';
 import { ConsistencyCheck } from '../consistency-check/consistency-check.ts';
+import { askMember } from '../key-value-service/ask-member.ts';
 import { LeaseExpiry } from '../leases/lease-expiry.ts';
 import { StoreRevisionSource } from '../registry-log/store-revision-source.ts';
 import { encodeOperation, encodeSkipRevisions } from '../state-machine/log-command.ts';
@@ -22,6 +22,9 @@ export interface LeaderDutiesParts {
   readonly node: RaftNode;
   readonly state: StateMachine;
 }
+
+/** A large state takes a while to be read through. */
+const HASH_TIMEOUT_MS = 30_000;
 
 /**
  * What a member does for all while it leads, beside answering requests: it writes the registry log, keeps the time of leases, compacts, and has the members
@@ -123,7 +126,7 @@ export class LeaderDuties {
   }
 
   #newConsistencyCheck(leads: () => boolean): ConsistencyCheck {
-    const { config, host, logger, bus, subjects, node, state } = this.parts;
+    const { config, host, logger, node, state } = this.parts;
     const action = storagev1.AlarmRequest_Action.ACTION_ACTIVATE;
     return new ConsistencyCheck({
       member: config.member,
@@ -132,7 +135,7 @@ export class LeaderDuties {
       timers: host.timers,
       logger,
       leads,
-      ask: (member, revision) => askForHash(bus, subjects, member, revision),
+      ask: (member, revision) => askMember(this.parts, member, { $case: 'hash', value: { revision } }, HASH_TIMEOUT_MS),
       raise: ({ member, type }) => this.#propose({ $case: 'alarm', value: { action, member, type } }),
     });
   }

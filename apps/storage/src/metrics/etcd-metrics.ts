@@ -130,11 +130,9 @@ export class EtcdMetrics {
 
   /** A unary call has ended. */
   timeCall(path: string, seconds: number): void {
-    let histogram = this.#handlingByPath.get(path);
-    if (histogram === undefined) {
-      histogram = this.#handling.of('unary', ...path.split('/').slice(1));
-      this.#handlingByPath.set(path, histogram);
-    }
+    const histogram = this.#handlingByPath.getOrInsertComputed(path, () =>
+      this.#handling.of('unary', ...path.split('/').slice(1)),
+    );
     histogram.observe(seconds);
   }
 

@@ -1,8 +1,8 @@
 import { type Bus, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
 import { storagev1 } from '@orrery/proto';
 import { Backoff, type Clock, type Milliseconds, type Random, sleepOrStop, type Timers } from '@orrery/runtime';
+import type { RaftNode } from '../consensus/raft-node.ts';
 import { unavailable } from '../state-machine/storage-result.ts';
-import type { Consensus } from './consensus.ts';
 
 export interface LeaderCallParts {
   readonly bus: Bus;
@@ -10,7 +10,7 @@ export interface LeaderCallParts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
-  readonly node: Consensus;
+  readonly node: RaftNode;
   /** How long a request waits for a leader to be found. */
   readonly patienceMs: Milliseconds;
 }

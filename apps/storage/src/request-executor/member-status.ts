@@ -1,13 +1,13 @@
 import type { Quota } from '@orrery/kv';
 import type { storagev1 } from '@orrery/proto';
 import { ORRERY_VERSION } from '@orrery/service';
-import type { Consensus } from './consensus.ts';
-import type { ReplicatedState } from './replicated-state.ts';
+import type { RaftNode } from '../consensus/raft-node.ts';
+import type { StateMachine } from '../state-machine/state-machine.ts';
 
 export interface MemberStatusParts {
   readonly member: string;
-  readonly node: Consensus;
-  readonly state: ReplicatedState;
+  readonly node: RaftNode;
+  readonly state: StateMachine;
   readonly quota: Quota;
   readonly publishedRevision: () => number;
 }
@@ -27,13 +27,13 @@ export function memberStatus({
     raftApplied: applied,
     ...(followers.length > 0 && { raftReplicated: Math.min(...followers.map(({ match }) => match)) }),
     raftTerm: term,
-    compactRevision: state.compactRevision,
+    compactRevision: state.store.compactRevision,
     publishedRevision: publishedRevision(),
-    keys: state.keys,
-    bytesUsed: state.bytesUsed,
-    bytesAllocated: state.bytesAllocated,
+    keys: state.store.keys,
+    bytesUsed: state.store.bytesUsed,
+    bytesAllocated: state.store.bytesAllocated,
     quotaBytes: quota.bytesMax,
-    alarms: [...state.alarms()],
+    alarms: [...state.alarms.all()],
     isLearner: configuration.learners.includes(member),
     version: ORRERY_VERSION,
   };

@@ -10,6 +10,7 @@ import {
   TransfereeError,
   TransferringError,
 } from '@orrery/raft';
+import type { RaftNode } from '../consensus/raft-node.ts';
 import { LostProposalError, NoSnapshotError, TransferFailedError } from '../consensus/raft-node-errors.ts';
 import { UnhealthyClusterError } from '../consensus/strict-reconfiguration.ts';
 import {
@@ -19,13 +20,12 @@ import {
   type StorageResult,
   unavailable,
 } from '../state-machine/storage-result.ts';
-import type { Consensus } from './consensus.ts';
 import { memberOfPeerUrl, peerUrlOf } from './member-urls.ts';
 
 const { MemberChangeRequest_Action: Action, Error_Code: Code } = storagev1;
 
 export interface MembershipParts {
-  readonly node: Consensus;
+  readonly node: RaftNode;
   /** What a member has told about itself; `undefined` before it has started for the first time. */
   readonly published: (member: string) => storagev1.Member | undefined;
   /** Replicates what is known of a member. */

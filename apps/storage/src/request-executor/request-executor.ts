@@ -1,10 +1,12 @@
-import { checkRequest, isKvError, mayChange, NoSpaceError, type Quota } from '@orrery/kv';
+import { checkRequest, isKvError, keyBytes, mayChange, NoSpaceError, type Quota } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
 import { awaited, type Ids, sleepOrStop, type Task, taskPromise } from '@orrery/runtime';
 import { ReadUnavailableError, TooManyReadsError } from '../consensus/raft-node-errors.ts';
+import { gradualHash } from '../consistency-check/gradual-hash.ts';
 import { AnsweredRequests } from '../state-machine/answered-requests.ts';
 import { encodeRequest } from '../state-machine/log-command.ts';
 import { encodeStorageRequest } from '../state-machine/put-request.ts';
+import type { StateMachine } from '../state-machine/state-machine.ts';
 import {
   errorResult,
   kvErrorResult,
@@ -15,16 +17,13 @@ import {
   tooManyRequests,
   unavailable,
 } from '../state-machine/storage-result.ts';
-import type { Consensus } from './consensus.ts';
 import { isUnavailable, LeaderCall, type LeaderCallParts } from './leader-call.ts';
 import { memberStatus } from './member-status.ts';
 import { Membership } from './membership.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 
 export interface RequestExecutorParts extends LeaderCallParts {
   readonly member: string;
-  readonly node: Consensus;
-  readonly state: ReplicatedState;
+  readonly state: StateMachine;
   readonly leases: LeaseTimes;
   readonly quota: Quota;
   readonly ids: Ids;
@@ -75,7 +74,7 @@ export class RequestExecutor {
     this.#leader = new LeaderCall(parts, this.#stopping.signal);
     this.#membership = new Membership({
       node: parts.node,
-      published: (member) => parts.state.member(member),
+      published: (member) => parts.state.members.get(member),
       publish: (member) => this.#propose({ requestId: '', operation: { $case: 'publishMember', value: { member } } }),
     });
   }
@@ -118,31 +117,37 @@ export class RequestExecutor {
 
   /** With the revision, because seeded ids may begin anew after a restart. */
   #newRequestId(): string {
-    return `${this.parts.state.revision}/${this.parts.ids.uuid()}`;
+    return `${this.parts.state.store.revision}/${this.parts.ids.uuid()}`;
   }
 
   // Reads.
 
   /** How to answer it here; `undefined` where it takes the leader. */
   #asRead(operation: Operation): Read | undefined {
-    const { state } = this.parts;
+    const { state, timers } = this.parts;
     switch (operation.$case) {
       case 'status':
         return { barrier: false, answer: () => ({ $case: 'status', value: memberStatus(this.parts) }) };
       case 'range': {
         const { value } = operation;
-        return { barrier: !value.serializable, answer: () => ({ $case: 'range', value: state.range(value) }) };
+        return { barrier: !value.serializable, answer: () => ({ $case: 'range', value: state.store.range(value) }) };
       }
       case 'txn':
         if (mayChange(operation.value)) return undefined;
-        return { barrier: true, answer: () => ({ $case: 'txn', value: state.readTxn(operation.value) }) };
+        return { barrier: true, answer: () => ({ $case: 'txn', value: state.store.readTxn(operation.value) }) };
       case 'hash':
         return {
           barrier: false,
-          answer: async () => ({ $case: 'hash', value: await state.hash(operation.value.revision) }),
+          answer: async () => ({
+            $case: 'hash',
+            value: await gradualHash(state.store, operation.value.revision, timers),
+          }),
         };
       case 'leaseLeases':
-        return { barrier: true, answer: () => ({ $case: 'leaseLeases', value: { ids: state.leaseIds() } }) };
+        return {
+          barrier: true,
+          answer: () => ({ $case: 'leaseLeases', value: { ids: state.store.leases().map(({ id }) => id) } }),
+        };
       case 'memberList':
         return {
           barrier: operation.value.linearizable,
@@ -152,7 +157,7 @@ export class RequestExecutor {
         if (operation.value.action !== storagev1.AlarmRequest_Action.ACTION_GET) return undefined;
         return {
           barrier: true,
-          answer: () => ({ $case: 'alarm', value: { alarms: [...state.alarmsMeant(operation.value)] } }),
+          answer: () => ({ $case: 'alarm', value: { alarms: [...state.alarms.matching(operation.value)] } }),
         };
       default:
         return undefined;
@@ -163,7 +168,7 @@ export class RequestExecutor {
     try {
       if (barrier) await this.parts.node.readBarrier();
       // Taken with the content: more entries may be applied during any `await`.
-      const { revision } = this.parts.state;
+      const { revision } = this.parts.state.store;
       const result = await answer();
       return this.#response(result, revision);
     } catch (error) {
@@ -228,9 +233,9 @@ export class RequestExecutor {
   /** What would exceed the quota is refused, and has an alarm raised that refuses the rest until an operator has made space. */
   #withinQuota(operation: Operation): Promise<StorageResult> | undefined {
     const { quota, state, member, node } = this.parts;
-    if (!quota.exceededBy(state.bytesUsed, operation)) return undefined;
+    if (!quota.exceededBy(state.store.bytesUsed, operation)) return undefined;
     const type = storagev1.AlarmType.ALARM_TYPE_NO_SPACE;
-    const raised = state.alarmsMeant({ member, type }).length > 0;
+    const raised = state.alarms.matching({ member, type }).length > 0;
     const action = storagev1.AlarmRequest_Action.ACTION_ACTIVATE;
     const alarm: Operation = { $case: 'alarm', value: { action, member, type } };
     // The answer does not wait for it: where it is lost, the next request that is too much raises it.
@@ -249,10 +254,11 @@ export class RequestExecutor {
   #timeToLive({ id, keys }: storagev1.LeaseTimeToLiveRequest): Promise<storagev1.Response> {
     const { state, leases } = this.parts;
     const answer = (): StorageResult => {
-      const lease = state.lease(id);
+      const lease = state.store.lease(id);
       if (lease === undefined) return timeToLive({ id, ttlSeconds: -1, grantedTtlSeconds: 0, keys: [] });
       const ttlSeconds = leases.remainingSeconds(id);
-      return timeToLive({ id, ttlSeconds, grantedTtlSeconds: lease.ttlSeconds, keys: keys ? lease.keys : [] });
+      const attached = keys ? [...lease.keys].sort().map(keyBytes) : [];
+      return timeToLive({ id, ttlSeconds, grantedTtlSeconds: lease.ttlSeconds, keys: attached });
     };
     return this.#read({ barrier: true, answer });
   }
@@ -262,7 +268,7 @@ export class RequestExecutor {
     const { node, state, publishedRevision, timers } = this.parts;
     const { signal } = this.#stopping;
     const isUnpublished = (): boolean =>
-      revision > Math.max(1, state.compactRevision, publishedRevision()) && revision <= state.revision;
+      revision > Math.max(1, state.store.compactRevision, publishedRevision()) && revision <= state.store.revision;
     for (let waitedMs = 0; isUnpublished(); waitedMs += publishPollMs) {
       if (waitedMs >= publishWaitMsMax || signal.aborted || !node.isLeader)
         return unavailable('etcdserver: request timed out');
@@ -272,7 +278,7 @@ export class RequestExecutor {
   }
 
   /** `revision`: at which the result was produced. */
-  #response(result: storagev1.Response['result'], revision = this.parts.state.revision): storagev1.Response {
+  #response(result: storagev1.Response['result'], revision = this.parts.state.store.revision): storagev1.Response {
     const { member, node } = this.parts;
     return { header: { member, term: node.term, revision }, result };
   }

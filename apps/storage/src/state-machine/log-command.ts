@@ -1,5 +1,6 @@
 import { sharedMessage, shareMessage, type storagev1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
+import { viewOf } from '../wal/wal-record.ts';
 import { decodeStorageRequest, encodeStorageRequest } from './put-request.ts';
 
 /** What one Raft entry holds: a client's request, or something that the leader itself wants done. */
@@ -71,8 +72,4 @@ function head(kind: number, time: Milliseconds, bodyBytes: number): Uint8Array {
   bytes[0] = kind;
   viewOf(bytes).setFloat64(1, time);
   return bytes;
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

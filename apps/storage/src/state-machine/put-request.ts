@@ -1,4 +1,4 @@
-import { lengthBytes, writeLength } from '@orrery/kv';
+import { varintBytes, writeVarint } from '@orrery/kv';
 import { encodeMessage, storagev1 } from '@orrery/proto';
 
 /**
@@ -46,9 +46,9 @@ function onlyPut({ operation }: storagev1.Request): storagev1.Put | undefined {
 function encodePutRequest(requestId: string, { key, value }: storagev1.Put): Uint8Array {
   const id = requestId === '' ? NO_BYTES : Buffer.from(requestId);
   const putBytes = fieldBytes(key) + fieldBytes(value);
-  const operationBytes = 1 + lengthBytes(putBytes) + putBytes;
-  const txnBytes = 1 + lengthBytes(operationBytes) + operationBytes;
-  const bytes = Buffer.allocUnsafe(fieldBytes(id) + 1 + lengthBytes(txnBytes) + txnBytes);
+  const operationBytes = 1 + varintBytes(putBytes) + putBytes;
+  const txnBytes = 1 + varintBytes(operationBytes) + operationBytes;
+  const bytes = Buffer.allocUnsafe(fieldBytes(id) + 1 + varintBytes(txnBytes) + txnBytes);
   let at = writeField(bytes, 0, TAG.requestId, id);
   at = writeHead(bytes, at, TAG.txn, txnBytes);
   at = writeHead(bytes, at, TAG.success, operationBytes);
@@ -114,12 +114,12 @@ function textOf(bytes: Uint8Array): string {
 }
 
 function fieldBytes({ length }: Uint8Array): number {
-  return length === 0 ? 0 : 1 + lengthBytes(length) + length;
+  return length === 0 ? 0 : 1 + varintBytes(length) + length;
 }
 
 function writeHead(target: Uint8Array, start: number, tag: number, length: number): number {
   target[start] = tag;
-  return writeLength(target, start + 1, length);
+  return writeVarint(target, start + 1, length);
 }
 
 function writeField(target: Uint8Array, start: number, tag: number, value: Uint8Array): number {

@@ -159,7 +159,7 @@ export class StateMachine {
 
   #command(command: Command, time: Milliseconds): StorageResult {
     try {
-      return this.store.apply(command, { time }).result;
+      return this.store.apply(command, { time });
     } catch (error) {
       if (isKvError(error)) return kvErrorResult(error);
       throw error;

@@ -39,31 +39,18 @@ export function revisionOfChange(result: storagev1.Response['result']): number |
 
 /** The one place where errors of the store become answers. */
 export function kvErrorResult(error: KvError): StorageResult {
-  return errorResult(codeOf(error), error.message, error instanceof CompactedError ? error.compactRevision : 0);
+  const compactRevision = error instanceof CompactedError ? error.compactRevision : 0;
+  return errorResult(KV_ERROR_CODES[error.name], error.message, compactRevision);
 }
 
-function codeOf(error: KvError): storagev1.Error_Code {
-  const Code = storagev1.Error_Code;
-  switch (error.name) {
-    case 'CompactedError':
-      return Code.CODE_COMPACTED;
-    case 'FutureRevisionError':
-      return Code.CODE_FUTURE_REVISION;
-    case 'LeaseNotFoundError':
-      return Code.CODE_LEASE_NOT_FOUND;
-    case 'LeaseExistsError':
-      return Code.CODE_LEASE_EXISTS;
-    case 'LeaseTtlTooLargeError':
-      return Code.CODE_LEASE_TTL_TOO_LARGE;
-    case 'KeyNotFoundError':
-      return Code.CODE_KEY_NOT_FOUND;
-    case 'NoSpaceError':
-      return Code.CODE_NO_SPACE;
-    case 'CorruptError':
-      return Code.CODE_CORRUPT;
-    case 'InvalidCommandError':
-      return Code.CODE_INVALID_ARGUMENT;
-    default:
-      return error satisfies never;
-  }
-}
+const KV_ERROR_CODES: Record<KvError['name'], storagev1.Error_Code> = {
+  CompactedError: storagev1.Error_Code.CODE_COMPACTED,
+  FutureRevisionError: storagev1.Error_Code.CODE_FUTURE_REVISION,
+  LeaseNotFoundError: storagev1.Error_Code.CODE_LEASE_NOT_FOUND,
+  LeaseExistsError: storagev1.Error_Code.CODE_LEASE_EXISTS,
+  LeaseTtlTooLargeError: storagev1.Error_Code.CODE_LEASE_TTL_TOO_LARGE,
+  KeyNotFoundError: storagev1.Error_Code.CODE_KEY_NOT_FOUND,
+  NoSpaceError: storagev1.Error_Code.CODE_NO_SPACE,
+  CorruptError: storagev1.Error_Code.CODE_CORRUPT,
+  InvalidCommandError: storagev1.Error_Code.CODE_INVALID_ARGUMENT,
+};

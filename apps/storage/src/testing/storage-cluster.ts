@@ -1,4 +1,4 @@
-import { type LogEntry, MemoryBroker, type MemoryBus, Subjects } from '@orrery/bus';
+import { type LogEntry, MemoryBroker, type MemoryBus, openRegistryLog, Subjects } from '@orrery/bus';
 import { MemoryGrpcServer } from '@orrery/grpc';
 import { keyBytes } from '@orrery/kv';
 import { raftv1, registryv1, storagev1 } from '@orrery/proto';
@@ -41,23 +41,15 @@ export class StorageCluster {
 
   async start(...names: string[]): Promise<void> {
     for (const name of names.length > 0 ? names : this.members) {
-      const place = this.#place(name);
-      place.bus = this.broker.connect();
-      const config = { member: name, members: this.members, ...this.config };
-      place.member = this.#newMember(config, place);
-      await place.member.start();
+      await this.#startMember({ member: name, members: this.members, ...this.config }, this.#place(name));
     }
     await this.time.settle();
   }
 
   /** Starts a member that joins the cluster, with an empty disk where it is new. */
   async join(name: string): Promise<void> {
-    this.#places.set(name, this.#places.get(name) ?? this.#newPlace(name));
-    const place = this.#place(name);
-    place.bus = this.broker.connect();
-    const config = { member: name, members: [], join: true, ...this.config };
-    place.member = this.#newMember(config, place);
-    await place.member.start();
+    const place = this.#places.getOrInsertComputed(name, () => this.#newPlace(name));
+    await this.#startMember({ member: name, members: [], join: true, ...this.config }, place);
     await this.time.settle();
   }
 
@@ -214,10 +206,7 @@ export class StorageCluster {
 
   /** Everything in the registry log. */
   async registryLog(): Promise<{ entry: LogEntry; event: registryv1.Event }[]> {
-    const log = await this.client.log(this.subjects.registryLog(), {
-      subjects: [this.subjects.registryOfAll()],
-      bytesMax: 1024 * 1024 * 1024,
-    });
+    const log = await openRegistryLog(this.client, this.subjects, 1024 * 1024 * 1024);
     await this.time.settle();
     const last = await log.lastPosition();
     const first = await log.firstPosition();
@@ -230,14 +219,16 @@ export class StorageCluster {
     return entries;
   }
 
-  #newMember(config: StorageConfig, place: Place): StorageMember {
+  #startMember(config: StorageConfig, place: Place): Promise<void> {
+    place.bus = this.broker.connect();
     place.etcd = new MemoryGrpcServer();
     const publish = place.bus.publish.bind(place.bus);
     place.bus.publish = (subject, data) => {
       const isCut = [...this.#isolated].some((name) => name === config.member || subject === this.subjects.raft(name));
       if (!isCut) publish(subject, data);
     };
-    return new StorageMember(config, place.host, place.bus, this.subjects, {}, undefined, place.etcd.serve);
+    place.member = new StorageMember(config, place.host, place.bus, this.subjects, {}, undefined, place.etcd.serve);
+    return place.member.start();
   }
 
   #newPlace(name: string): Place {

@@ -100,6 +100,6 @@ function numbers(...values: readonly number[]): Uint8Array {
   return bytes;
 }
 
-function viewOf(bytes: Uint8Array): DataView {
+export function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -113,7 +113,7 @@ export function doStep(store: KvStore, model: ObviousStore, step: HistoryStep, t
   try {
     switch (step.kind) {
       case 'txn': {
-        const { result } = store.apply({ $case: 'txn', value: step.txn }, { time });
+        const result = store.apply({ $case: 'txn', value: step.txn }, { time });
         const succeeded = model.txn(step.txn);
         if (result.$case !== 'txn' || result.value.succeeded !== succeeded) {
           throw new Error(`the store says ${JSON.stringify(result)}, the model ${succeeded}`);

@@ -73,7 +73,7 @@ function numberField(value: number): number {
   return value === 0 ? 0 : 1 + varintBytes(value);
 }
 
-function varintBytes(value: number): number {
+export function varintBytes(value: number): number {
   let bytes = 1;
   for (let rest = value; rest >= 128; rest = Math.floor(rest / 128)) bytes++;
   return bytes;
@@ -85,7 +85,7 @@ function writeNumber(target: Buffer, at: number, tag: number, value: number): nu
   return writeVarint(target, at + 1, value);
 }
 
-function writeVarint(target: Buffer, offset: number, value: number): number {
+export function writeVarint(target: Uint8Array, offset: number, value: number): number {
   let at = offset;
   let rest = value;
   for (; rest >= 128; rest = Math.floor(rest / 128)) target[at++] = (rest % 128) | 128;

@@ -58,42 +58,11 @@ export class VersionStore implements RecordMoves {
   }
 
   put(version: PutVersion): number {
-    const row = this.#table.allocate();
-    const length = recordBytes(version);
-    const offset = this.#arena.reserve(row, length);
-    const slab = this.#arena.reservedSlab;
-    writeRecord(this.#arena.bytes(slab), offset, version);
-    const table = this.#table;
-    table.slab[row] = slab;
-    table.offset[row] = offset;
-    table.length[row] = length;
-    table.valueAt[row] = valueOffset(version);
-    table.valueLength[row] = version.value.length;
-    table.createRevision[row] = version.createRevision;
-    table.version[row] = version.version;
-    table.lease[row] = version.lease;
-    this.#append(row, version, true);
-    return row;
+    return this.#add(version, version, true);
   }
 
   delete(deletion: NewVersion): number {
-    const row = this.#table.allocate();
-    const fields = { ...NO_FIELDS, key: deletion.key };
-    const length = recordBytes(fields);
-    const offset = this.#arena.reserve(row, length);
-    const slab = this.#arena.reservedSlab;
-    writeRecord(this.#arena.bytes(slab), offset, fields);
-    const table = this.#table;
-    table.slab[row] = slab;
-    table.offset[row] = offset;
-    table.length[row] = length;
-    table.valueAt[row] = length;
-    table.valueLength[row] = 0;
-    table.createRevision[row] = 0;
-    table.version[row] = 0;
-    table.lease[row] = 0n;
-    this.#append(row, deletion, false);
-    return row;
+    return this.#add(deletion, { ...NO_FIELDS, key: deletion.key }, false);
   }
 
   // Reading.
@@ -287,6 +256,25 @@ export class VersionStore implements RecordMoves {
     invariant(older[row] === NONE, `version ${row} is freed before the one it replaced`);
     this.#arena.release(slab[row] as number, length[row] as number);
     this.#table.free(row);
+  }
+
+  #add(made: NewVersion, fields: KeyValueFields, exists: boolean): number {
+    const row = this.#table.allocate();
+    const length = recordBytes(fields);
+    const offset = this.#arena.reserve(row, length);
+    const slab = this.#arena.reservedSlab;
+    writeRecord(this.#arena.bytes(slab), offset, fields);
+    const table = this.#table;
+    table.slab[row] = slab;
+    table.offset[row] = offset;
+    table.length[row] = length;
+    table.valueAt[row] = valueOffset(fields);
+    table.valueLength[row] = fields.value.length;
+    table.createRevision[row] = fields.createRevision;
+    table.version[row] = fields.version;
+    table.lease[row] = fields.lease;
+    this.#append(row, made, exists);
+    return row;
   }
 
   #append(row: number, { key, revision, sub, time }: NewVersion, exists: boolean): void {

@@ -36,9 +36,7 @@ export class WaitingLine {
     const { value: txn } = await this.parts.requests.ask({
       $case: 'txn',
       value: {
-        compare: [
-          storagev1.Compare.fromPartial({ key, target: Target.TARGET_CREATE_REVISION, result: Result.RESULT_EQUAL }),
-        ],
+        compare: [createdAt(key, 0)],
         success: [{ operation: { $case: 'put', value: put } }],
         failure: [{ operation: { $case: 'range', value: storagev1.RangeRequest.fromPartial({ key }) } }],
       },
@@ -89,18 +87,7 @@ export class WaitingLine {
   ): Promise<{ succeeded: boolean; header: etcdserverpb.ResponseHeader }> {
     const { value, header } = await this.parts.requests.ask({
       $case: 'txn',
-      value: {
-        compare: [
-          storagev1.Compare.fromPartial({
-            key,
-            target: Target.TARGET_CREATE_REVISION,
-            result: Result.RESULT_EQUAL,
-            number: revision,
-          }),
-        ],
-        success: [{ operation }],
-        failure: [],
-      },
+      value: { compare: [createdAt(key, revision)], success: [{ operation }], failure: [] },
     });
     return { succeeded: value.succeeded, header };
   }
@@ -126,4 +113,10 @@ export function endOf(prefix: Uint8Array): Uint8Array {
   const end = prefix.slice();
   end[end.length - 1] = (end[end.length - 1] ?? 0) + 1;
   return end;
+}
+
+/** With revision 0, it holds for a key that does not exist. */
+function createdAt(key: Uint8Array, revision: number): storagev1.Compare {
+  const terms = { target: Target.TARGET_CREATE_REVISION, result: Result.RESULT_EQUAL, number: revision };
+  return storagev1.Compare.fromPartial({ key, ...terms });
 }

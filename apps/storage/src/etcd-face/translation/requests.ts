@@ -5,6 +5,21 @@ import { etcdserverpb } from '@orrery/proto/etcd';
 const { Compare_CompareTarget: EtcdTarget, Compare_CompareResult: EtcdResult } = etcdserverpb;
 const { Compare_Target: Target, Compare_Result: Result } = storagev1;
 
+const TARGETS: Record<etcdserverpb.Compare_CompareTarget, storagev1.Compare_Target> = {
+  [EtcdTarget.VERSION]: Target.TARGET_VERSION,
+  [EtcdTarget.CREATE]: Target.TARGET_CREATE_REVISION,
+  [EtcdTarget.MOD]: Target.TARGET_MOD_REVISION,
+  [EtcdTarget.VALUE]: Target.TARGET_VALUE,
+  [EtcdTarget.LEASE]: Target.TARGET_LEASE,
+};
+
+const RESULTS: Record<etcdserverpb.Compare_CompareResult, storagev1.Compare_Result> = {
+  [EtcdResult.EQUAL]: Result.RESULT_EQUAL,
+  [EtcdResult.GREATER]: Result.RESULT_GREATER,
+  [EtcdResult.LESS]: Result.RESULT_LESS,
+  [EtcdResult.NOT_EQUAL]: Result.RESULT_NOT_EQUAL,
+};
+
 /** etcd's requests as storage's. What etcd refuses before it looks at the state is refused here, with the same texts. */
 export function rangeRequest(request: etcdserverpb.RangeRequest): storagev1.RangeRequest {
   mustHaveKey(request.key);
@@ -60,8 +75,9 @@ function comparison({ key, rangeEnd, target, result, targetUnion }: etcdserverpb
   const compare = {
     key,
     rangeEnd,
-    target: targetOf(target),
-    result: resultOf(result),
+    // A number that this release does not know is passed on, for the store to judge.
+    target: TARGETS[target] ?? target,
+    result: RESULTS[result] ?? result,
     number: 0,
     value: NO_BYTES,
     lease: '0',
@@ -79,38 +95,6 @@ function comparison({ key, rangeEnd, target, result, targetUnion }: etcdserverpb
       return compare;
     default:
       return targetUnion satisfies never;
-  }
-}
-
-function targetOf(target: etcdserverpb.Compare_CompareTarget): storagev1.Compare_Target {
-  switch (target) {
-    case EtcdTarget.VERSION:
-      return Target.TARGET_VERSION;
-    case EtcdTarget.CREATE:
-      return Target.TARGET_CREATE_REVISION;
-    case EtcdTarget.MOD:
-      return Target.TARGET_MOD_REVISION;
-    case EtcdTarget.VALUE:
-      return Target.TARGET_VALUE;
-    case EtcdTarget.LEASE:
-      return Target.TARGET_LEASE;
-    default:
-      return target satisfies never;
-  }
-}
-
-function resultOf(result: etcdserverpb.Compare_CompareResult): storagev1.Compare_Result {
-  switch (result) {
-    case EtcdResult.EQUAL:
-      return Result.RESULT_EQUAL;
-    case EtcdResult.GREATER:
-      return Result.RESULT_GREATER;
-    case EtcdResult.LESS:
-      return Result.RESULT_LESS;
-    case EtcdResult.NOT_EQUAL:
-      return Result.RESULT_NOT_EQUAL;
-    default:
-      return result satisfies never;
   }
 }
 

@@ -1,11 +1,11 @@
-import { type Change, keyBytes } from '@orrery/kv';
+import { type Change, fieldHead, keyBytes } from '@orrery/kv';
 import { etcdserverpb, mvccpb } from '@orrery/proto/etcd';
 
 /** As etcd: a watch that asked for it gets what is larger in pieces. The default limit of requests with gRPC's own overhead. */
 export const FRAGMENT_BYTES = 1.5 * 1024 * 1024 + 512 * 1024;
 
 /** Field `events` of a `WatchResponse`, as it stands before each event on the wire: number 11, length-delimited. */
-const EVENT_TAG = (11 << 3) | 2;
+const EVENTS_FIELD = 11;
 const NO_VALUE = new Uint8Array(0);
 
 export type WatchHead = Partial<Omit<etcdserverpb.WatchResponse, 'events'>>;
@@ -25,12 +25,10 @@ export class WatchMessages {
 
   #event(change: Change, withPrevious: boolean): Uint8Array {
     const known = withPrevious ? this.#events.withPrevious : this.#events.plain;
-    const before = known.get(change);
-    if (before !== undefined) return before;
-    const event = mvccpb.Event.encode(eventOf(change, withPrevious)).finish();
-    const bytes = Buffer.concat([Buffer.from([EVENT_TAG, ...lengthOf(event)]), event]);
-    known.set(change, bytes);
-    return bytes;
+    return known.getOrInsertComputed(change, () => {
+      const event = mvccpb.Event.encode(eventOf(change, withPrevious)).finish();
+      return Buffer.concat([fieldHead(EVENTS_FIELD, event.length), event]);
+    });
   }
 }
 
@@ -40,15 +38,6 @@ export function eventOf({ key, revision, current, previous }: Change, withPrevio
   if (current !== undefined) return { type: mvccpb.Event_EventType.PUT, kv: current, prevKv };
   const kv = { key: keyBytes(key), createRevision: 0, modRevision: revision, version: 0, value: NO_VALUE, lease: '0' };
   return { type: mvccpb.Event_EventType.DELETE, kv, prevKv };
-}
-
-/** As protobuf's varint. */
-function lengthOf({ length }: Uint8Array): number[] {
-  const bytes: number[] = [];
-  let rest = length;
-  for (; rest > 0x7f; rest >>>= 7) bytes.push((rest & 0x7f) | 0x80);
-  bytes.push(rest);
-  return bytes;
 }
 
 export const EMPTY_RESPONSE: etcdserverpb.WatchResponse = {
