@@ -514,19 +514,6 @@ const TO_WHO_KNOWS: ReadonlySet<raftv1.Message_Type> = new Set([
   Type.TYPE_READ_INDEX,
   Type.TYPE_SNAPSHOT_RESPONSE,
 ]);
-const KNOWN_TYPES: ReadonlySet<raftv1.Message_Type> = new Set([
-  Type.TYPE_PRE_VOTE,
-  Type.TYPE_PRE_VOTE_RESPONSE,
-  Type.TYPE_VOTE,
-  Type.TYPE_VOTE_RESPONSE,
-  Type.TYPE_APPEND,
-  Type.TYPE_APPEND_RESPONSE,
-  Type.TYPE_HEARTBEAT,
-  Type.TYPE_HEARTBEAT_RESPONSE,
-  Type.TYPE_READ_INDEX,
-  Type.TYPE_READ_INDEX_RESPONSE,
-  Type.TYPE_TIMEOUT_NOW,
-  Type.TYPE_SNAPSHOT,
-  Type.TYPE_SNAPSHOT_RESPONSE,
-  Type.TYPE_REPAIR,
-]);
+const KNOWN_TYPES: ReadonlySet<raftv1.Message_Type> = new Set(
+  Object.values(Type).filter((type) => typeof type === 'number' && type !== Type.TYPE_UNSPECIFIED),
+);

@@ -1,5 +1,6 @@
 import { raftv1 } from '@orrery/proto';
 import type { ConfigurationChange } from '../membership/configuration.ts';
+import { candidateName } from '../membership/incarnations.ts';
 import { RaftWorld } from './raft-world.ts';
 
 const names = new Map(
@@ -223,8 +224,8 @@ function messageOf(type: string, [from = '', to = '', ...fields]: readonly strin
 
 function messageText(message: raftv1.Message): string {
   const { type, term, reject, snapshot } = message;
-  const from = nameText(message.from, message.fromIncarnation);
-  const to = nameText(message.to, message.toIncarnation);
+  const from = candidateName(message.from, message.fromIncarnation);
+  const to = candidateName(message.to, message.toIncarnation);
   const facts = [`${from}->${to}`, names.get(type) ?? String(type), `term ${term}`];
   if (reject) facts.push('refused');
   if (message.leadershipTransfer) facts.push('for a transfer');
@@ -236,10 +237,6 @@ function messageText(message: raftv1.Message): string {
   if (message.rejectHintIndex > 0) facts.push(`hint ${message.rejectHintIndex}/${message.rejectHintTerm}`);
   if (snapshot !== undefined) facts.push(partText(snapshot));
   return facts.join(' ');
-}
-
-function nameText(member: string, incarnation: number): string {
-  return incarnation === 0 ? member : `${member}#${incarnation}`;
 }
 
 function partText({ meta, offset, data, done }: raftv1.SnapshotPart): string {
@@ -268,7 +265,7 @@ function stateText(world: RaftWorld, member: string): string {
 function configurationText({ voters, learners, incarnations }: raftv1.Configuration): string {
   const text = (member: string): string => {
     const incarnation = incarnations?.of[member];
-    return incarnation === 0 ? `${member}#?` : nameText(member, incarnation ?? 0);
+    return incarnation === 0 ? `${member}#?` : candidateName(member, incarnation ?? 0);
   };
   return [...voters.map(text), ...learners.map((learner) => `(${text(learner)})`)].join(' ');
 }
