@@ -18,12 +18,7 @@ export class SubjectTree<Value> {
     let node = this.root;
     for (const token of isOpen ? tokens.slice(0, -1) : tokens) {
       node.children ??= new Map();
-      let child = node.children.get(token);
-      if (child === undefined) {
-        child = newNode();
-        node.children.set(token, child);
-      }
-      node = child;
+      node = node.children.getOrInsertComputed(token, newNode<Value>);
     }
     const field = isOpen ? 'rest' : 'values';
     node[field] = (node[field] ?? new Set<Value>()).add(value);

@@ -49,7 +49,7 @@ export class MemoryBroker {
   private deliveriesOfTurn = 0;
   private isUp = true;
   private connectionCount = 0;
-  private waitingForStart: (() => void)[] = [];
+  private readonly waitingForStart: (() => void)[] = [];
   private readonly startListeners = new Set<() => void>();
 
   constructor(private readonly options: MemoryBrokerOptions) {
@@ -96,9 +96,7 @@ export class MemoryBroker {
   start(): void {
     if (this.isUp) return;
     this.isUp = true;
-    const waiting = this.waitingForStart;
-    this.waitingForStart = [];
-    for (const resolve of waiting) resolve();
+    for (const resolve of this.waitingForStart.splice(0)) resolve();
     for (const listener of [...this.startListeners]) listener();
   }
 
@@ -154,12 +152,7 @@ export class MemoryBroker {
 
   /** The log of that name, made on first use. */
   logStore(name: string, options: LogOptions): MemoryLogStore {
-    let store = this.logs.get(name);
-    if (store === undefined) {
-      store = new MemoryLogStore(name, options, this.payloadBytesMax);
-      this.logs.set(name, store);
-    }
-    return store;
+    return this.logs.getOrInsertComputed(name, () => new MemoryLogStore(name, options, this.payloadBytesMax));
   }
 
   private answerNoResponders(reply: string): void {
@@ -178,14 +171,8 @@ export class MemoryBroker {
     const chosen: Receiver[] = [];
     const groups = new Map<string, Receiver[]>();
     for (const receiver of receivers) {
-      if (receiver.queue === undefined) {
-        chosen.push(receiver);
-        continue;
-      }
-      const group = `${receiver.queue} ${receiver.subject}`;
-      const members = groups.get(group);
-      if (members) members.push(receiver);
-      else groups.set(group, [receiver]);
+      if (receiver.queue === undefined) chosen.push(receiver);
+      else groups.getOrInsert(`${receiver.queue} ${receiver.subject}`, []).push(receiver);
     }
     for (const [group, members] of groups) {
       const turn = this.turns.get(group) ?? 0;

@@ -81,7 +81,9 @@ export class MemoryLogStore {
 
   /** All entries are removed; the log goes on behind them. Readers at its end miss nothing. */
   purge(): void {
-    this.clear();
+    this.entries = [];
+    this.droppedCount = 0;
+    this.bytes = 0;
   }
 
   /** Removes the entries that were there at the previous call. */
@@ -93,7 +95,7 @@ export class MemoryLogStore {
   /** As if the log had never been. */
   deleteAll(): void {
     const lastBefore = this.last;
-    this.clear();
+    this.purge();
     this.last = 0;
     this.tellLoss(lastBefore);
   }
@@ -139,7 +141,7 @@ export class MemoryLogStore {
       const reached = Math.max(reader.reached, this.last);
       if (reached < position - 1) reader.fail(new LogExpiredError(reached, position));
     }
-    this.clear();
+    this.purge();
   }
 
   private tellLoss(lastBefore: LogPosition): void {
@@ -147,12 +149,6 @@ export class MemoryLogStore {
       reader.reached = Math.max(reader.reached, lastBefore);
       reader.logLost();
     }
-  }
-
-  private clear(): void {
-    this.entries = [];
-    this.droppedCount = 0;
-    this.bytes = 0;
   }
 
   /** The newest entry stays. */

@@ -14,7 +14,7 @@ export class OverloadedError extends Error {
 export class ConcurrencyGate {
   private runningCount = 0;
   private readonly waiting = new Fifo<() => void>();
-  private idle: (() => void)[] = [];
+  private readonly idle: (() => void)[] = [];
 
   constructor(
     private readonly runningMax: number,
@@ -52,7 +52,9 @@ export class ConcurrencyGate {
         this.runningCount -= 1;
         next();
       });
-    } else if (--this.runningCount === 0) this.announceIdle();
+    } else if (--this.runningCount === 0) {
+      for (const resolve of this.idle.splice(0)) resolve();
+    }
   };
 
   /** A bug: it is reported as an unhandled rejection. */
@@ -60,10 +62,4 @@ export class ConcurrencyGate {
     this.finished();
     void Promise.reject(error);
   };
-
-  private announceIdle(): void {
-    const { idle } = this;
-    this.idle = [];
-    for (const resolve of idle) resolve();
-  }
 }

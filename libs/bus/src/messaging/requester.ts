@@ -158,8 +158,10 @@ export class Requester {
   private routeOf(group: string | undefined): GroupRoute | undefined {
     const { clock, timers, routes } = this;
     if (group === undefined || clock === undefined) return undefined;
-    if (!routes.has(group)) routes.set(group, new GroupRoute({ clock, timers, callRoll: this.callRoll.bind(this) }));
-    return routes.get(group);
+    return routes.getOrInsertComputed(
+      group,
+      () => new GroupRoute({ clock, timers, callRoll: this.callRoll.bind(this) }),
+    );
   }
 
   private callRoll(subject: string, receive: (response: WireMessage | undefined) => void): () => void {

@@ -1,18 +1,10 @@
 import type { ConnectionOptions, NatsConnection } from '@nats-io/nats-core';
 import { connect } from '@nats-io/transport-node';
-import {
-  Backoff,
-  type Clock,
-  errorMessage,
-  type Logger,
-  type Milliseconds,
-  type Random,
-  type Timers,
-} from '@orrery/runtime';
+import { Backoff, type Clock, errorMessage, type Milliseconds, type Random } from '@orrery/runtime';
 import { BrokerTlsError, BrokerUnreachableError } from '../bus-errors.ts';
 import { natsAuthenticator } from './nats-auth.driver.ts';
-import type { NatsAuth } from './nats-auth.ts';
-import { type NatsTls, natsTlsOptions } from './nats-tls.driver.ts';
+import type { NatsBusOptions } from './nats-bus.ts';
+import { natsTlsOptions } from './nats-tls.driver.ts';
 
 const CONNECT_TIMEOUT_MS = 30_000;
 const BACKOFF = { initialMs: 40, maxMs: 500 };
@@ -23,18 +15,7 @@ const AMONG_SEVERAL = { noRandomize: true, pingInterval: 500, maxPingOut: 3, tim
 /** A frozen server accepts the connection and then says nothing, while the client's requests wait. */
 const RECONNECT_TIMEOUT_MS = 2_000;
 
-export interface DialOptions {
-  readonly servers: readonly string[];
-  readonly user: string;
-  readonly password: string;
-  readonly auth?: NatsAuth;
-  readonly tls?: NatsTls;
-  readonly timers: Timers;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly connectTimeoutMs?: number;
-}
+export type DialOptions = Omit<NatsBusOptions, 'ids' | 'sharesConsumer' | 'requestsSyncs'>;
 
 /** Connects to the first server that answers. From then on the connection renews itself, with any of them, for ever, with backoff. */
 export async function dial(options: DialOptions): Promise<NatsConnection> {

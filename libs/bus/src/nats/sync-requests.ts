@@ -16,8 +16,7 @@ export function syncThrough(requester: Pick<Requester, 'request'>, host: SyncHos
   const bySubject = new Map<string, SyncRequests>();
   return (key, sequence) => {
     const subject = syncSubject(jetStreamName(key));
-    const requests = bySubject.get(subject) ?? new SyncRequests(subject, requester, host);
-    bySubject.set(subject, requests);
+    const requests = bySubject.getOrInsertComputed(subject, () => new SyncRequests(subject, requester, host));
     return requests.through(sequence);
   };
 }

@@ -7,11 +7,7 @@ export class ProcessBroker extends MemoryBroker {
   private readonly logEnds = new Map<string, SharedLogEnd>();
 
   logEnd(name: string, options: LogOptions): SharedLogEnd {
-    const known = this.logEnds.get(name);
-    if (known) return known;
-    const end = new SharedLogEnd(name, options, this.payloadBytesMax);
-    this.logEnds.set(name, end);
-    return end;
+    return this.logEnds.getOrInsertComputed(name, () => new SharedLogEnd(name, options, this.payloadBytesMax));
   }
 
   override expireLogs(): void {

@@ -1,4 +1,5 @@
 import { type CustomTransportStrategy, type MessageHandler, Server } from '@nestjs/microservices';
+import { lastValueFrom, type Observable } from 'rxjs';
 import type { Bus, Message, Subscription } from '../bus.ts';
 import { type Subjects, subjectToken } from '../subjects.ts';
 import { BUS_TRANSPORT, type BusContext, type BusPatternOptions } from './bus-patterns.ts';
@@ -149,21 +150,8 @@ export class BusServer extends Server implements CustomTransportStrategy {
   }
 }
 
-interface Observed {
-  subscribe(observer: { next(value: unknown): void; error(error: unknown): void; complete(): void }): unknown;
-}
-
-function lastOf(observable: Observed): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    let last: unknown;
-    observable.subscribe({
-      next: (value) => {
-        last = value;
-      },
-      error: reject,
-      complete: () => resolve(last),
-    });
-  });
+function lastOf(observable: Observable<unknown>): Promise<unknown> {
+  return lastValueFrom(observable, { defaultValue: undefined });
 }
 
 function isChunks(result: unknown): result is AsyncIterable<Uint8Array> {
