@@ -57,7 +57,7 @@ export * from './options/check-options.ts';
 export { type OptionRule, type OptionRules, rule, shownValue, unknownNames } from './options/option-rules.ts';
 export * from './options/release-flags.ts';
 export * from './process/helper-processes.ts';
-export { nodeProgram } from './process/node-child.ts';
+export { nodeProgram, sourceFlags } from './process/node-child.ts';
 export * from './process/process-family.ts';
 export * from './process/process-stat.ts';
 export * from './process/processes.ts';

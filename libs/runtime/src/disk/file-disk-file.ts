@@ -42,7 +42,7 @@ export class FileDiskFile implements DiskFile {
       await this.write(this.handle, this.end, data);
     } catch (error) {
       if (!this.closed) await this.cutWhatWasHalfWritten();
-      throw this.fullOr(error);
+      throw fullOr(error, this.path);
     }
     this.end += data.length;
   }
@@ -55,7 +55,7 @@ export class FileDiskFile implements DiskFile {
         durable ? this.writeAtItsPace(durable, offset, data) : this.writeAndSync(offset, data),
       );
     } catch (error) {
-      const reason = this.fullOr(error);
+      const reason = fullOr(error, this.path);
       if (reason instanceof DiskFullError) await this.cutDurably(offset);
       throw reason;
     }
@@ -67,7 +67,7 @@ export class FileDiskFile implements DiskFile {
     try {
       writeAllHere(this.handle.fd, offset, data);
     } catch (error) {
-      throw this.fullOr(error);
+      throw fullOr(error, this.path);
     }
   }
 
@@ -79,7 +79,7 @@ export class FileDiskFile implements DiskFile {
       }
       await this.sync();
     } catch (error) {
-      const reason = this.fullOr(error);
+      const reason = fullOr(error, this.path);
       if (reason instanceof DiskFullError) await this.cutDurably(before);
       throw reason;
     }
@@ -163,11 +163,6 @@ export class FileDiskFile implements DiskFile {
     await this.sync();
     this.end = Math.min(this.end, size);
   }
-
-  private fullOr(error: unknown): unknown {
-    const full = hasCode(error, 'ENOSPC') || hasCode(error, 'EDQUOT');
-    return full ? new DiskFullError(this.path, { cause: error }) : error;
-  }
 }
 
 function writeAllHere(fd: number, offset: number, data: Uint8Array): void {
@@ -186,4 +181,8 @@ function writeAll(fd: number, offset: number, data: Uint8Array): Promise<void> {
     };
     writeFrom(0);
   });
+}
+
+export function fullOr(error: unknown, path: string): unknown {
+  return hasCode(error, 'ENOSPC') || hasCode(error, 'EDQUOT') ? new DiskFullError(path, { cause: error }) : error;
 }

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type Disk, type DiskFile, DiskFullError } from './disk.ts';
-import { FileDiskFile } from './file-disk-file.ts';
+import type { Disk, DiskFile } from './disk.ts';
+import { FileDiskFile, fullOr } from './file-disk-file.ts';
 import { draftSuffix, rename, replaceFile } from './replace-file.ts';
 import { syncFolder } from './sync-folder.ts';
 import { hasCode } from './system-error.ts';
@@ -99,8 +99,4 @@ export class FileDisk implements Disk {
       throw fullOr(error, folder);
     }
   }
-}
-
-function fullOr(error: unknown, path: string): unknown {
-  return hasCode(error, 'ENOSPC') || hasCode(error, 'EDQUOT') ? new DiskFullError(path, { cause: error }) : error;
 }

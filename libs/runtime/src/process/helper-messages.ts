@@ -1,4 +1,4 @@
-import type { ProcessExit, RunResult } from './processes.ts';
+import type { ProcessExit, RunOptions, RunResult } from './processes.ts';
 
 /** Where a stream of a program at the helper goes; `stream`: to the process that asked, over a socket. */
 export type HelperTarget = 'ignore' | 'inherit' | 'stream' | { readonly file: string };
@@ -10,12 +10,7 @@ export type HelperRequest =
       readonly id: number;
       readonly command: string;
       readonly args: readonly string[];
-      readonly options: {
-        readonly cwd?: string | undefined;
-        readonly env?: Readonly<Record<string, string>> | undefined;
-        readonly input?: Uint8Array | string | undefined;
-        readonly outputBytesMax?: number | undefined;
-      };
+      readonly options: Omit<RunOptions, 'signal'>;
     }
   | {
       readonly kind: 'spawn';

@@ -42,14 +42,7 @@ async function take(request: HelperRequest): Promise<void> {
 async function run({ id, command, args, options }: Extract<HelperRequest, { kind: 'run' }>): Promise<void> {
   const unwanted = new AbortController();
   running.set(id, { detached: false, kill: () => unwanted.abort() });
-  const { cwd, env, input, outputBytesMax } = options;
-  const runOptions = {
-    ...(cwd !== undefined && { cwd }),
-    ...(env && { env }),
-    ...(input !== undefined && { input }),
-    ...(outputBytesMax !== undefined && { outputBytesMax }),
-    signal: unwanted.signal,
-  };
+  const runOptions = { ...options, signal: unwanted.signal };
   const result = await runProcess(command, args, runOptions, (pid) => answer({ kind: 'started', id, pid }));
   answer({ kind: 'ran', id, result });
 }

@@ -47,12 +47,8 @@ export class ByteReader {
     return Buffer.concat(parts);
   }
 
-  async skip(length: number): Promise<void> {
-    for (let left = length; left > 0;) {
-      const part = await this.next(left);
-      if (part.length === 0) throw new CutOffError();
-      left -= part.length;
-    }
+  skip(length: number): Promise<void> {
+    return this.portion(length).skipRest();
   }
 
   portion(length: number): AsyncIterable<Uint8Array> & { skipRest(): Promise<void> } {
