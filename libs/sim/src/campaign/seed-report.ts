@@ -1,22 +1,11 @@
 import type { StorageRun } from '../storage/run-storage.ts';
 
 /** A `StorageRun` that can cross process borders. */
-export interface SeedReport {
-  readonly seed: number;
+export interface SeedReport extends Omit<StorageRun, 'violation'> {
   /** Undefined: every promise was kept. */
   readonly violation: string | undefined;
   /** The process ended by itself, as when its modules cannot be loaded: no promise was put to the test. */
   readonly isCrash?: boolean;
-  readonly digest: string;
-  readonly story: readonly string[];
-  readonly simulatedMs: number;
-  readonly operations: number;
-  readonly answered: number;
-  readonly revisions: number;
-  readonly faults: number;
-  readonly undecided: number;
-  readonly damages: readonly string[];
-  readonly repairs: number;
   /** CPU time that the run cost. */
   readonly cpuMs: number;
 }

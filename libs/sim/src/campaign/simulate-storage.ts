@@ -1,3 +1,4 @@
+import { firstLine } from '../cluster-campaign/cluster-order.ts';
 import { findMutation, MUTATIONS } from '../mutations/mutations.ts';
 import { SAFETY_MS } from '../storage/storage-scenario.ts';
 import type { SeedReport } from './seed-report.ts';
@@ -54,7 +55,7 @@ async function liveSeeds(options: SimulatorOptions): Promise<SeedReport[]> {
     if (total.done % PROGRESS_EVERY === 0) say(`${total.done} of ${count} seeds, ${failures.length} failed`);
   };
   const seeds = Array.from({ length: count }, (_, at) => from + at);
-  await runCampaign({ ...campaignOf(options), seeds, stopAtFailure: false, report });
+  await runCampaign({ ...options, seeds, stopAtFailure: false, report });
   const hours = (total.simulatedMs / 3_600_000).toFixed(1);
   const cpu = (total.cpuMs / Math.max(1, total.done) / 1000).toFixed(2);
   say(
@@ -111,19 +112,13 @@ async function findMutant(options: SimulatorOptions, name: string, inFull: boole
     if (run.isCrash) crashed ??= run;
     else if (run.violation !== undefined) found ??= run;
   };
-  await runCampaign({ ...campaignOf(options), mutation: name, seeds, stopAtFailure: true, report });
+  await runCampaign({ ...options, mutation: name, seeds, stopAtFailure: true, report });
   if (found !== undefined && inFull) tell(found, options);
   const missed = crashed === undefined ? '' : `: ${crashed.violation}`;
   const outcome =
-    found === undefined ? `NOT found in ${lived} seeds${missed}` : `found by seed ${found.seed}: ${firstLine(found)}`;
+    found === undefined
+      ? `NOT found in ${lived} seeds${missed}`
+      : `found by seed ${found.seed}: ${firstLine(found.violation ?? '')}`;
   say(`${name} (${breaks}): ${outcome}`);
   return found;
-}
-
-function firstLine({ violation = '' }: SeedReport): string {
-  return violation.split('\n')[0] ?? '';
-}
-
-function campaignOf({ safetyMs, jobs, mutation }: SimulatorOptions) {
-  return { safetyMs, jobs, ...(mutation === undefined ? {} : { mutation }) };
 }

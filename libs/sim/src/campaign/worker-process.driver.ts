@@ -1,13 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { sourceFlags } from '@orrery/runtime';
 
 /** What Node has compiled for the workers before. */
 const compiledFolder = fileURLToPath(new URL('../../../../node_modules/.cache/orrery/compiled', import.meta.url));
-/** Sources run as they are. */
-const EXEC_ARGV = [
-  '--conditions=source',
-  `--import=${new URL('../../../../tools/typescript/register.mjs', import.meta.url)}`,
-];
 
 export interface WorkerProgram<Order, Report> {
   readonly file: string;
@@ -59,7 +55,7 @@ export class WorkerProcess<Order extends object, Report> {
   private start(): ChildProcess {
     const { file, args, nodeFlags = [] } = this.program;
     this.child ??= fork(file, args, {
-      execArgv: [...EXEC_ARGV, ...nodeFlags],
+      execArgv: [...sourceFlags(), ...nodeFlags],
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       env: { NODE_COMPILE_CACHE: compiledFolder, ...process.env },
     });

@@ -88,3 +88,7 @@ function written(held: ReadonlyMap<string, Held>, writes: readonly Write[]): Rea
   }
   return new Map([...next].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
+
+export function heldText(held: Held | undefined): string {
+  return held === undefined ? 'nothing' : `${held.value}#${held.version}`;
+}

@@ -62,12 +62,13 @@ export function checkLinearizability<State, Input, Output>(
       const { input, output, returnedAt } = at(history, operation);
       const after = model.step(state, input, output);
       done.add(operation);
-      const isNew = after !== undefined && addTo(seen, `${done.key()}|${model.stateKey(after)}`);
-      if (after === undefined || !isNew) {
+      const key = after === undefined ? '' : `${done.key()}|${model.stateKey(after)}`;
+      if (after === undefined || seen.has(key)) {
         done.delete(operation);
         entry = entry.next;
         continue;
       }
+      seen.add(key);
       path.push({ call: entry, state });
       state = after;
       unlink(entry, returnOf[operation]);
@@ -161,12 +162,6 @@ class DoneSet {
       ? String(this.#firstMissing)
       : `${this.#firstMissing}:${[...this.#beyond].sort((a, b) => a - b).join()}`;
   }
-}
-
-function addTo(set: Set<string>, key: string): boolean {
-  if (set.has(key)) return false;
-  set.add(key);
-  return true;
 }
 
 function at<T>(items: readonly T[], index: number): T {

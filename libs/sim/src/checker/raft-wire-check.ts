@@ -56,21 +56,18 @@ export class RaftWireCheck {
 
   /** A member votes for one candidate in a term, also across restarts (3.4). */
   #vote(member: string, term: number, candidate: string): void {
-    const key = `${member}/${term}`;
-    const before = this.#votes.get(key);
-    if (before !== undefined && before !== candidate) {
+    const before = this.#votes.getOrInsert(`${member}/${term}`, candidate);
+    if (before !== candidate) {
       throw new Violation('one vote in a term', `${member} voted in term ${term} for ${before} and for ${candidate}`);
     }
-    this.#votes.set(key, candidate);
   }
 
   /** Election safety: at most one leader in a term. */
   #lead(member: string, term: number): void {
-    const before = this.#leaders.get(term);
-    if (before !== undefined && before !== member) {
+    const before = this.#leaders.getOrInsert(term, member);
+    if (before !== member) {
       throw new Violation('election safety', `${before} and ${member} both lead in term ${term}`);
     }
-    this.#leaders.set(term, member);
   }
 
   #append(leader: string, message: raftv1.Message): void {

@@ -2,7 +2,7 @@ import { registryv1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
 import type { LoggedChange } from '../storage/log-follower.ts';
 import type { GroupOperation, LeaseRecord } from '../storage/operation-log.ts';
-import { type GroupOutput, type Held, keyGroupModel, type RevisedInput } from './key-group-model.ts';
+import { type GroupOutput, type Held, heldText, isSame, keyGroupModel, type RevisedInput } from './key-group-model.ts';
 import type { KnownHistory } from './known-history.ts';
 import { checkLinearizability, type HistoryOperation } from './linearizability.ts';
 import { Violation } from './violation.ts';
@@ -108,8 +108,8 @@ function checkRead(operation: GroupOperation, held: Readonly<Record<string, Held
   for (const key of keys) {
     const expected = history.at(key, revision);
     const got = held[key];
-    if (expected?.value === got?.value && expected?.version === got?.version) continue;
-    const detail = `${describe(operation)}: ${key} was ${text(expected)} at revision ${revision}, not ${text(got)}`;
+    if (isSame(expected, got)) continue;
+    const detail = `${describe(operation)}: ${key} was ${heldText(expected)} at revision ${revision}, not ${heldText(got)}`;
     throw new Violation('reads show the history', detail);
   }
 }
@@ -193,13 +193,9 @@ function describe({
       ? 'unknown'
       : output.kind === 'read'
         ? Object.entries(output.held)
-            .map(([key, held]) => `${key}:${text(held)}`)
+            .map(([key, held]) => `${key}:${heldText(held)}`)
             .join(' ')
-        : `${output.succeeded}${output.previous ? ` before: ${output.previous.map(text).join(', ')}` : ''}`;
+        : `${output.succeeded}${output.previous ? ` before: ${output.previous.map(heldText).join(', ')}` : ''}`;
   const span = `${(calledAt / 1000).toFixed(3)}–${(returnedAt / 1000).toFixed(3)}s`;
   return `  ${span} ${id} ${what}${expected} → ${told} at ${revision}`;
-}
-
-function text(held: Held | undefined): string {
-  return held === undefined ? 'nothing' : `${held.value}#${held.version}`;
 }

@@ -1,5 +1,5 @@
 import type { StoreWatcher, WatchedChange, WatchedStretch } from '../storage/store-watcher.ts';
-import { type Held, isSame } from './key-group-model.ts';
+import { heldText, isSame } from './key-group-model.ts';
 import type { KnownHistory } from './known-history.ts';
 import { Violation } from './violation.ts';
 
@@ -39,16 +39,12 @@ function checkWhole({ from, to, changes, beginnings }: WatchedStretch, history: 
     }
     const previous = history.at(key, revision - 1);
     if (isSame(change.previous, previous) || (change.previous === undefined && beginnings.has(revision))) continue;
-    throw new Violation('watches tell what was there before', `${describe(change)}: it was ${text(previous)}`);
+    throw new Violation('watches tell what was there before', `${describe(change)}: it was ${heldText(previous)}`);
   }
   const surplus = changes[at];
   if (surplus !== undefined) throw new Violation('watches tell the history', `${describe(surplus)} never happened`);
 }
 
 function describe({ revision, key, held, previous }: WatchedChange): string {
-  return `${revision}: ${key} = ${text(held)} after ${text(previous)}`;
-}
-
-function text(held: Held | undefined): string {
-  return held === undefined ? 'nothing' : `${held.value}#${held.version}`;
+  return `${revision}: ${key} = ${heldText(held)} after ${heldText(previous)}`;
 }

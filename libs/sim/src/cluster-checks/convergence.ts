@@ -7,8 +7,9 @@ import {
   PodDisruptionBudget,
   Service,
 } from '@orrery/api/objects';
+import { isTerminating } from '@orrery/client';
 import { isPodActive, isPodReady, isPodTerminal } from '@orrery/controller';
-import { isDeleting, nameOf, type StoredObjects } from '../cluster-model/stored-objects.ts';
+import { nameOf, type StoredObjects } from '../cluster-model/stored-objects.ts';
 import { workloadNamespace as namespace } from '../cluster-model/topology.ts';
 import type { Sandbox } from '../cluster-world/node-runtimes.ts';
 import { isUsable } from '../cluster-world/start-world.ts';
@@ -47,9 +48,9 @@ function* leftovers(objects: StoredObjects): Generator<string> {
   const pods = objects.list(Pod);
   const inUse = new Set<unknown>(pods.filter(isScheduled).flatMap((pod) => claimsOf(objects, pod)));
   for (const object of objects.byUid.values()) {
-    if (inUse.has(object) && isDeleting(object)) continue;
+    if (inUse.has(object) && isTerminating(object)) continue;
     const { finalizers = [], ownerReferences = [] } = object.metadata;
-    if (isDeleting(object)) yield `${nameOf(object)} is still terminating, with the finalizers [${finalizers}]`;
+    if (isTerminating(object)) yield `${nameOf(object)} is still terminating, with the finalizers [${finalizers}]`;
     const gone = ownerReferences.find(({ uid }) => !objects.byUid.has(uid));
     if (gone) yield `${nameOf(object)} outlives its owner ${gone.kind} ${gone.name}`;
   }

@@ -1,6 +1,7 @@
 import { labelSelectorMatcher, Pod, PodDisruptionBudget } from '@orrery/api/objects';
+import { isTerminating } from '@orrery/client';
 import { isPodReady } from '@orrery/controller';
-import { changeOf, isDeleting, nameOf } from '../cluster-model/stored-objects.ts';
+import { changeOf, nameOf } from '../cluster-model/stored-objects.ts';
 import type { Invariant, Observed } from './invariant.ts';
 
 /** An eviction leaves the pods that its budget needs. Pods that were recently lost in another way still count: the budget's status lags. */
@@ -30,7 +31,7 @@ export function disruptionBudget({ objects, disturbances }: Observed): Invariant
 }
 
 export function isHealthy(pod: Pod): boolean {
-  return isPodReady(pod) && !isDeleting(pod);
+  return isPodReady(pod) && !isTerminating(pod);
 }
 
 export function covers({ metadata, spec }: PodDisruptionBudget, pod: Pod): boolean {

@@ -1,7 +1,7 @@
 import { Job, Pod } from '@orrery/api/objects';
-import { controllerOf } from '@orrery/client';
+import { controllerOf, isTerminating } from '@orrery/client';
 import type { ObjectChange } from '../cluster-model/cluster-simulation.ts';
-import { changeOf, isDeleting, nameOf } from '../cluster-model/stored-objects.ts';
+import { changeOf, nameOf } from '../cluster-model/stored-objects.ts';
 import type { Invariant, Observed } from './invariant.ts';
 
 /** Uids of one Job's pods. */
@@ -47,7 +47,8 @@ export function jobPodsListed({ objects, disturbances }: Observed): Invariant {
   return (change) => {
     const pod = releasedPod(change);
     const job = pod && (objects.byUid.get(controllerOf(pod)?.uid ?? '') as Job | undefined);
-    if (pod?.status.phase !== 'Succeeded' || job === undefined || isDeleting(job) || isFinished(job)) return undefined;
+    if (pod?.status.phase !== 'Succeeded' || job === undefined || isTerminating(job) || isFinished(job))
+      return undefined;
     if (job.spec.completionMode === 'Indexed' || job.metadata.generation !== 1 || disturbances.isDisturbed)
       return undefined;
     const { succeeded = [], failed = [] } = job.status.uncountedTerminatedPods ?? {};

@@ -1,6 +1,7 @@
 import { ConfigMap, Pod } from '@orrery/api/objects';
+import { isTerminating } from '@orrery/client';
 import { isPodTerminal } from '@orrery/controller';
-import { changeOf, isDeleting, nameOf } from '../cluster-model/stored-objects.ts';
+import { changeOf, nameOf } from '../cluster-model/stored-objects.ts';
 import { counterKey } from '../cluster-steps/user-actions.ts';
 import { type Invariant, isBy, type Observed } from './invariant.ts';
 
@@ -8,11 +9,12 @@ import { type Invariant, isBy, type Observed } from './invariant.ts';
 export function ownersKeepDependents({ objects }: Observed): Invariant {
   return (change) => {
     const { previous, object, type } = change;
-    const isDeletion = previous !== undefined && !isDeleting(previous) && (type === 'DELETED' || isDeleting(object));
+    const isDeletion =
+      previous !== undefined && !isTerminating(previous) && (type === 'DELETED' || isTerminating(object));
     if (!isDeletion || !isBy('generic-garbage-collector', change)) return undefined;
     const owner = (previous.metadata.ownerReferences ?? [])
       .flatMap(({ uid }) => objects.byUid.get(uid) ?? [])
-      .find((one) => !isDeleting(one));
+      .find((one) => !isTerminating(one));
     return owner && `${nameOf(object)} was collected, and its owner ${nameOf(owner)} exists`;
   };
 }

@@ -52,10 +52,6 @@ export function changeOf<T extends ApiObject>(
   return change.resource === type.resource && change.group === type.group ? (change as ObjectChange<T>) : undefined;
 }
 
-export function isDeleting({ metadata }: ApiObject): boolean {
-  return metadata.deletionTimestamp !== undefined;
-}
-
 export function nameOf({ kind, metadata }: ApiObject): string {
   return `${kind} ${metadata.name}`;
 }

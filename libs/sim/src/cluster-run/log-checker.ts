@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { LogEntry } from '@orrery/bus';
+import { type LogEntry, openRegistryLog } from '@orrery/bus';
 import { readRegistryEvent } from '@orrery/client';
 import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import type { Invariant } from '../cluster-checks/invariant.ts';
@@ -45,10 +45,7 @@ export class LogChecker {
 
   private async consume(): Promise<void> {
     const { client, subjects, ended } = this.world;
-    const log = await client.bus.log(subjects.registryLog(), {
-      subjects: [subjects.registryOfAll()],
-      bytesMax: logBytesMax,
-    });
+    const log = await openRegistryLog(client.bus, subjects, logBytesMax);
     while ((await log.firstPosition()) === 0) await this.world.time.sleep(50);
     for await (const entry of log.follow({ after: (await log.firstPosition()) - 1, signal: ended, behindPatienceMs })) {
       if (this.world.finding) return;

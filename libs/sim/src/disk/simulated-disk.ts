@@ -120,10 +120,6 @@ export class SimulatedDisk {
     this.#files.clear();
   }
 
-  get bytes(): number {
-    return [...this.#files.values()].reduce((sum, { size }) => sum + size, 0);
-  }
-
   #handle(path: string, life: Life): DiskFile {
     const file = this.#files.getOrInsertComputed(path, () => new SimulatedFile());
     let closed = false;

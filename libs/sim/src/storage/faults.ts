@@ -4,7 +4,7 @@ import { CALM } from '../network/link-weather.ts';
 import { DAMAGE_FAULTS } from './disk-damage.ts';
 import { between, cutLinks, downFor, type Fault, leadingMachine, sides, someMachine } from './fault.ts';
 import { HARD_CASES } from './hard-cases.ts';
-import { canLoseOne, grow, rebuild } from './membership.ts';
+import { canLoseOne, grow, outcome, rebuild } from './membership.ts';
 import type { StorageWorld } from './storage-world.ts';
 
 /**
@@ -217,8 +217,7 @@ export const FAULTS: readonly Fault[] = [
         { $case: 'moveLeader', value: { target: name } },
         { timeoutMs: 4_000 },
       );
-      const outcome = result?.$case === 'error' ? result.value.message : (result?.$case ?? 'no answer');
-      world.story.tell('operator', `moves the leadership to ${name} → ${outcome}`);
+      world.story.tell('operator', `moves the leadership to ${name} → ${outcome(result)}`);
     },
   },
   {
@@ -236,8 +235,7 @@ export const FAULTS: readonly Fault[] = [
       const { revision } = await world.operator.ask({ $case: 'status', value: {} }, { timeoutMs: 2_000 });
       const value = { revision: Math.max(1, revision - random.integer(30)) };
       const { result } = await world.operator.ask({ $case: 'compact', value }, { timeoutMs: 4_000 });
-      const outcome = result?.$case === 'error' ? result.value.message : (result?.$case ?? 'no answer');
-      world.story.tell('operator', `compacts up to ${value.revision} → ${outcome}`);
+      world.story.tell('operator', `compacts up to ${value.revision} → ${outcome(result)}`);
       if (result?.$case !== 'compact') return;
       // The oldest state that stays readable, once what lies before it has been freed.
       await world.time.sleep(1_000);

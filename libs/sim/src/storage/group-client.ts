@@ -159,11 +159,7 @@ export class GroupClient {
     for (let attempt = 0; attempt < attemptsMax && answer.output === undefined; attempt++) {
       if (attempt > 0 && (random.next() < 0.5 || this.#stopped)) break;
       const timeoutMs = 500 + random.integer(5_000);
-      const asked = await client.ask(request, {
-        requestId: id,
-        timeoutMs,
-        ...(member === undefined || attempt > 0 ? {} : { member }),
-      });
+      const asked = await client.ask(request, { requestId: id, timeoutMs, member: attempt === 0 ? member : undefined });
       answer = known(input, asked.result, asked.member);
     }
     return answer;

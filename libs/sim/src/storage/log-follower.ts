@@ -1,4 +1,11 @@
-import { type Bus, type LogEntry, LogExpiredError, RequestTimeoutError, type Subjects } from '@orrery/bus';
+import {
+  type Bus,
+  type LogEntry,
+  LogExpiredError,
+  openRegistryLog,
+  RequestTimeoutError,
+  type Subjects,
+} from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import { Violation } from '../checker/violation.ts';
@@ -47,10 +54,7 @@ export class LogFollower {
 
   async run(): Promise<void> {
     const { bus, subjects, timers, report } = this.parts;
-    const log = await bus.log(subjects.registryLog(), {
-      subjects: [subjects.registryOfAll()],
-      bytesMax: LOG_BYTES_MAX,
-    });
+    const log = await openRegistryLog(bus, subjects, LOG_BYTES_MAX);
     while (!this.#stop.signal.aborted) {
       try {
         const first = await log.firstPosition();

@@ -100,6 +100,6 @@ async function change(
   }
 }
 
-function outcome(result: Answer | undefined): string {
+export function outcome(result: Answer | undefined): string {
   return result?.$case === 'error' ? result.value.message : (result?.$case ?? 'no answer');
 }

@@ -117,8 +117,8 @@ export class StorageWorld {
       log,
       autoPromote,
       etcd: { listen: `${member}:2379` },
-      ...(quotaBytes > 0 && { quotaBytes }),
-      ...(joins && { join: true }),
+      quotaBytes,
+      join: joins,
     };
   }
 

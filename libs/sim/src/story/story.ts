@@ -8,20 +8,14 @@ const LINES_MAX = 400;
 export class Story {
   readonly #digest = createHash('sha256');
   readonly #lines: string[] = [];
-  #count = 0;
 
   constructor(private readonly now: () => Milliseconds) {}
 
   tell(who: string, what: string): void {
     const line = `${(this.now() / 1000).toFixed(3).padStart(9)}s  ${who.padEnd(11)} ${what}`;
     this.#digest.update(line).update('\n');
-    this.#count++;
     this.#lines.push(line);
     if (this.#lines.length > 2 * LINES_MAX) this.#lines.splice(0, LINES_MAX);
-  }
-
-  get count(): number {
-    return this.#count;
   }
 
   /** The last lines, oldest first. */
