@@ -1,4 +1,5 @@
 import { type ApiObject, isEncrypted } from '@orrery/api/objects';
+import { tryParseJson } from '@orrery/runtime';
 import type { ObjectRef, ObjectVersion } from './history.ts';
 
 /** What is shown in place of a Secret's value. `data` has it in base64, so that clients can still decode it. */
@@ -33,13 +34,8 @@ export function maskSecrets<T extends ApiObject>(ref: Pick<ObjectRef, 'group' | 
 /** The parsed object, with its values. `undefined` where it is encrypted, or where an etcd client stored something else under its key. */
 export function objectOf({ object }: Pick<ObjectVersion, 'object'>): ApiObject | undefined {
   if (isEncrypted(object)) return undefined;
-  try {
-    const parsed = JSON.parse(Buffer.from(object.buffer, object.byteOffset, object.length).toString());
-    return typeof parsed?.metadata === 'object' && parsed.metadata !== null ? parsed : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const parsed = Object(tryParseJson(Buffer.from(object.buffer, object.byteOffset, object.length).toString()));
+  return typeof parsed.metadata === 'object' && parsed.metadata !== null ? parsed : undefined;
 }
 
 function mapValues(

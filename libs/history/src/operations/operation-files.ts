@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api/objects';
-import type { Disk } from '@orrery/runtime';
+import { type Disk, tryParseJson } from '@orrery/runtime';
 import { type Operation, operationKinds } from '../operation.ts';
 
 /** On the recorder's disk, beside the segments. */
@@ -52,17 +52,7 @@ export class OperationFiles implements OperationSource {
 
   private async read(name: string): Promise<unknown> {
     const bytes = await this.disk.readFile(`${operationDirectory}/${name}`);
-    return bytes && jsonOf(Buffer.from(bytes).toString());
-  }
-}
-
-/** `undefined` where the text is not JSON. */
-export function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
+    return bytes && tryParseJson(Buffer.from(bytes).toString());
   }
 }
 

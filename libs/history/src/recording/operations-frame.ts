@@ -1,7 +1,8 @@
 import { isRecord } from '@orrery/api/objects';
+import { tryParseJson } from '@orrery/runtime';
 import type { History, RequestLog } from '../history.ts';
 import type { Operation } from '../operation.ts';
-import { isOperation, jsonOf, type OperationSource } from '../operations/operation-files.ts';
+import { isOperation, type OperationSource } from '../operations/operation-files.ts';
 import { requestLogsOf } from '../requests/request-log.ts';
 import { type ByteSource, bytesOf, damaged, encodeFrame, FrameKind, frameHeaderBytes, readPayload } from './frames.ts';
 
@@ -31,7 +32,7 @@ export async function encodeOperations(
 /** Throws `HistoryError`. */
 export async function readOperations(name: string, file: ByteSource, offset: number): Promise<OperationsFrame> {
   const bytes = frameHeaderBytes + bytesOf(await file.read(offset, frameHeaderBytes)).readUInt32LE(0);
-  const entries = jsonOf((await readPayload(file, FrameKind.operations, offset, bytes))?.toString() ?? '');
+  const entries = tryParseJson((await readPayload(file, FrameKind.operations, offset, bytes))?.toString() ?? '');
   if (!Array.isArray(entries)) throw damaged(name, 'its operations cannot be read');
   const records = entries.filter(isRecord);
   return { source: sourceOf(records), requestLogs: requestLogsOf(records.map(({ requestLog }) => requestLog)), bytes };

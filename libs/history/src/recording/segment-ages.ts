@@ -1,6 +1,5 @@
 import { isRecord } from '@orrery/api/objects';
-import { DiskFullError, type Host, type Milliseconds } from '@orrery/runtime';
-import { jsonOf } from '../operations/operation-files.ts';
+import { DiskFullError, type Host, type Milliseconds, tryParseJson } from '@orrery/runtime';
 import type { Segment } from './segment.ts';
 
 /** The real time at which each segment began, by its name. */
@@ -16,7 +15,7 @@ export class SegmentAges {
   async open(segments: readonly Segment[]): Promise<void> {
     const { disk, clock, real } = this.host;
     if (real === undefined) return;
-    const saved = jsonOf(Buffer.from((await disk.readFile(startsFile)) ?? []).toString());
+    const saved = tryParseJson(Buffer.from((await disk.readFile(startsFile)) ?? []).toString());
     for (const { name, first } of segments) {
       const start = isRecord(saved) && saved[name];
       const estimate = real.clock.now() - Math.max(0, clock.now() - first.timeMs);

@@ -1,6 +1,6 @@
 import { type Bus, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
 import { encodeMessage, historyv1 } from '@orrery/proto';
-import { errorMessage, type Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Milliseconds, tryParseJson } from '@orrery/runtime';
 import { changeOf, versionOf } from '../events.ts';
 import {
   type Change,
@@ -14,7 +14,7 @@ import {
   type Span,
 } from '../history.ts';
 import type { Operation } from '../operation.ts';
-import { isOperation, jsonOf } from '../operations/operation-files.ts';
+import { isOperation } from '../operations/operation-files.ts';
 import { requestLogsOf } from '../requests/request-log.ts';
 import { spanOf } from '../spans.ts';
 
@@ -70,12 +70,12 @@ export class RemoteHistory implements History {
   }
 
   async detailsOf(id: string): Promise<unknown> {
-    return jsonOf((await this.query({ method: Method.METHOD_OPERATION_DETAILS, name: id, revision: 0 })).json);
+    return tryParseJson((await this.query({ method: Method.METHOD_OPERATION_DETAILS, name: id, revision: 0 })).json);
   }
 
   private async list(method: historyv1.Query_Method): Promise<unknown[]> {
     const { json } = await this.query({ method, revision: 0 });
-    return [jsonOf(json)].flat();
+    return [tryParseJson(json)].flat();
   }
 
   private async query(query: Partial<historyv1.Query>): Promise<historyv1.QueryResponse> {

@@ -7,10 +7,11 @@ import {
   SystemClock,
   SystemTimers,
   type Timer,
+  tryParseJson,
   withDeadline,
 } from '@orrery/runtime';
 import type { Operation, OperationLog, OperationReport } from '../operation.ts';
-import { isOperation, jsonOf } from '../operations/operation-files.ts';
+import { isOperation } from '../operations/operation-files.ts';
 
 /** Real time, since that of the bus may be virtual and stand still. */
 const timeoutMs: Milliseconds = 3_000;
@@ -40,7 +41,7 @@ export class RemoteOperationLog implements OperationLog {
       const response = await withDeadline(this.real.timers, timeoutMs, (signal) =>
         this.bus.request(this.subjects.history(), request, { signal }),
       );
-      const operation = jsonOf(historyv1.QueryResponse.decode(response).json);
+      const operation = tryParseJson(historyv1.QueryResponse.decode(response).json);
       return isOperation(operation) ? operation : undefined;
     } catch (error) {
       this.logger.info('an operation was not recorded', { kind: report.kind, error });
@@ -53,7 +54,7 @@ export class RemoteOperationLog implements OperationLog {
 export async function respondToReport(request: Uint8Array, log: OperationLog): Promise<Uint8Array | undefined> {
   const { method, json } = historyv1.Query.decode(request);
   if (method !== historyv1.Query_Method.METHOD_REPORT_OPERATION) return undefined;
-  const operation = await log.report({ ...(jsonOf(json) as OperationReport) });
+  const operation = await log.report({ ...(tryParseJson(json) as OperationReport) });
   const response = historyv1.QueryResponse.fromPartial({ json: JSON.stringify(operation) });
   return encodeMessage(historyv1.QueryResponse, response);
 }

@@ -1,8 +1,7 @@
 import { type Bus, isUnanswered, NoResponderError, requestLogPage, type Subjects } from '@orrery/bus';
 import { encodeMessage, statusv1 } from '@orrery/proto';
-import type { Milliseconds } from '@orrery/runtime';
+import { type Milliseconds, tryParseJson } from '@orrery/runtime';
 import type { RequestLog } from '../history.ts';
-import { jsonOf } from '../operations/operation-files.ts';
 import { requestLogsOf } from './request-log.ts';
 
 /** As many as `--topology ha` has. Higher numbers are tried for as long as they respond. */
@@ -23,7 +22,7 @@ export async function fetchRequestLogs(
   for (let number = 1, last = highest - 1 + serversMin; number <= last; number++) {
     try {
       const response = await bus.request(subjects.status('apiserver', `apiserver-${number}`), request, { timeoutMs });
-      const found = requestLogsOf(jsonOf(statusv1.StatusResponse.decode(response).metrics ?? ''));
+      const found = requestLogsOf(tryParseJson(statusv1.StatusResponse.decode(response).metrics ?? ''));
       logs.push(...found);
       isComplete &&= found.length > 0;
       last = Math.max(last, number + 1);

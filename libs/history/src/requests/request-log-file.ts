@@ -1,6 +1,5 @@
-import type { Disk } from '@orrery/runtime';
+import { type Disk, tryParseJson } from '@orrery/runtime';
 import type { RequestLog } from '../history.ts';
-import { jsonOf } from '../operations/operation-files.ts';
 import { requestLogsOf } from './request-log.ts';
 
 /** On the recorder's disk, beside the segments. */
@@ -17,7 +16,7 @@ export class RequestLogFile {
 
   async list(): Promise<RequestLog[]> {
     const bytes = this.logs ? undefined : await this.disk.readFile(path);
-    this.logs ??= requestLogsOf(bytes && jsonOf(Buffer.from(bytes).toString()));
+    this.logs ??= requestLogsOf(bytes && tryParseJson(Buffer.from(bytes).toString()));
     return this.logs;
   }
 
