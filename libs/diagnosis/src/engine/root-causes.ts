@@ -57,9 +57,9 @@ export class RootCauses {
 
   private rulesOf(id: ObjectId): readonly Rule[] {
     const key = kindKey(id);
-    const rules = this.rulesByKind.get(key) ?? this.rules.filter(({ kind }) => !kind || kindKey(kind) === key);
-    this.rulesByKind.set(key, rules);
-    return rules;
+    return this.rulesByKind.getOrInsertComputed(key, () =>
+      this.rules.filter(({ kind }) => !kind || kindKey(kind) === key),
+    );
   }
 
   private check(rule: Rule, object: ApiObject): ReturnType<Rule['check']> {

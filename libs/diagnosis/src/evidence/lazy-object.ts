@@ -1,5 +1,6 @@
 import type { ApiObject } from '@orrery/api/objects';
 import { type ObjectVersion, objectOf } from '@orrery/history';
+import { tryParseJson } from '@orrery/runtime';
 
 const key = '"managedFields":';
 const listEnd = '}]';
@@ -21,12 +22,8 @@ export function lazyObjectOf(version: Pick<ObjectVersion, 'object'>): ApiObject 
 
 /** `undefined` if the cut was wrong: one that ends within the list leaves invalid JSON, and another field's puts the placeholder elsewhere. */
 function withPlaceholder(json: string): ApiObject | undefined {
-  try {
-    const object = JSON.parse(json);
-    return object.metadata?.managedFields === placeholder ? object : undefined;
-  } catch {
-    return undefined;
-  }
+  const object = Object(tryParseJson(json));
+  return object.metadata?.managedFields === placeholder ? object : undefined;
 }
 
 function defineLazily(metadata: object, json: string): void {

@@ -1,9 +1,8 @@
-import type { ApiObject } from '@orrery/api/objects';
+import { type ApiObject, qualifiedResource } from '@orrery/api/objects';
 import { controlGroup } from '@orrery/api/simulation';
 import { listAll, type ServedResource } from '@orrery/client';
 import { forEachBounded } from '@orrery/runtime';
 import { kindKey } from '../model/object-id.ts';
-import { resourceText } from '../view/resource-kinds.ts';
 import type { ListedSource, Reading } from './cluster-source.ts';
 
 const concurrencyMax = 8;
@@ -21,7 +20,7 @@ export async function listObjects({ api, namespace }: ListedSource): Promise<Omi
           kindKey(served),
           items.map((item) => ({ ...item, kind: served.kind })),
         ),
-      () => unreadable.push(resourceText(served)),
+      () => unreadable.push(qualifiedResource(served)),
     );
   });
   const byKind = new Map(resources.map((served) => [kindKey(served), served]));

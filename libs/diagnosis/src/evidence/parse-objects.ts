@@ -1,6 +1,6 @@
-import type { ApiObject, Pod } from '@orrery/api/objects';
+import { type ApiObject, type Pod, qualifiedResource } from '@orrery/api/objects';
 import type { ObjectVersion } from '@orrery/history';
-import { builtInKindOf, resourceText } from '../view/resource-kinds.ts';
+import { builtInKindOf } from '../view/resource-kinds.ts';
 import type { Reading } from './cluster-source.ts';
 import { lazyObjectOf } from './lazy-object.ts';
 
@@ -14,7 +14,7 @@ export function parseObjects(versions: readonly ObjectVersion[]): Omit<Reading, 
   const add = (version: ObjectVersion): void => {
     const object = lazyObjectOf(version);
     if (object) objects.push(object);
-    else encrypted.set(resourceText(version), version);
+    else encrypted.set(qualifiedResource(version), version);
   };
   for (const version of versions) if (version.resource !== 'events') add(version);
   const started = new Set(objects.filter(hasStarted).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));

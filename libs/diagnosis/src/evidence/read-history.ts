@@ -1,6 +1,6 @@
+import { qualifiedResource } from '@orrery/api/objects';
 import { type ObjectVersion, type RejectedRequest, refOf, refText } from '@orrery/history';
 import type { WritePattern } from '../view/observations.ts';
-import { resourceText } from '../view/resource-kinds.ts';
 import type { Reading } from './cluster-source.ts';
 import { deletedJobPods } from './deleted-job-pods.ts';
 import { operationEvidence } from './operation-evidence.ts';
@@ -56,7 +56,7 @@ async function writePatternsAt(moment: RecordedMoment, versions: readonly Object
     replacedAt,
     (await history.revisionAt(timeMs - windowMs, revision).catch(unlessRecorded)) ?? 0,
   );
-  const written = new Map(versions.filter((one) => one.revision > after).map((one) => [resourceText(one), one]));
+  const written = new Map(versions.filter((one) => one.revision > after).map((one) => [qualifiedResource(one), one]));
   const patterns = new Map<string, WritePattern>();
   for (const [name, { group, resource }] of written) {
     if (turnTaking.has(name)) continue;

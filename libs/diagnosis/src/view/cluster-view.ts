@@ -136,24 +136,18 @@ export class ClusterView {
     const id = idOf(object);
     if (id.kind === 'Event' && (id.group === '' || id.group === 'events.k8s.io')) {
       const { kind, namespace, name } = involvedObjectOf(object);
-      append(this.eventsByObject, `${kind}/${namespace ?? ''}/${name}`, object);
+      this.eventsByObject.getOrInsert(`${kind}/${namespace ?? ''}/${name}`, []).push(object);
       return;
     }
     const key = idKey(id);
     if (this.byId.has(key)) return;
     this.byId.set(key, object);
-    append(this.lists, kindKey(id), object);
-    if (id.namespace !== '') append(this.lists, `${kindKey(id)}/${id.namespace}`, object);
-    for (const { uid } of ownerReferencesOf(object)) append(this.byOwnerUid, uid, object);
+    this.lists.getOrInsert(kindKey(id), []).push(object);
+    if (id.namespace !== '') this.lists.getOrInsert(`${kindKey(id)}/${id.namespace}`, []).push(object);
+    for (const { uid } of ownerReferencesOf(object)) this.byOwnerUid.getOrInsert(uid, []).push(object);
   }
 }
 
 function ownerReferencesOf({ metadata: { ownerReferences } }: ApiObject) {
   return Array.isArray(ownerReferences) ? ownerReferences.filter((reference) => reference?.uid) : [];
-}
-
-export function append<T>(index: Map<string, T[]>, key: string, value: T): void {
-  const values = index.get(key);
-  if (values) values.push(value);
-  else index.set(key, [value]);
 }

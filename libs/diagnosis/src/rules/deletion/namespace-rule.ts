@@ -3,7 +3,7 @@ import { type DescribedRule, problem, progressing, ruleFor } from '../../engine/
 import { conditionEvidence } from '../../engine/status.ts';
 import { idOf, type ObjectId } from '../../model/object-id.ts';
 import { listText } from '../../text/words.ts';
-import { append, type ClusterView } from '../../view/cluster-view.ts';
+import type { ClusterView } from '../../view/cluster-view.ts';
 import { absentService, graceMs, problemAfter } from '../relations/grace-period.ts';
 import { reportedText } from '../relations/reported-text.ts';
 
@@ -50,6 +50,6 @@ function terminatingByNamespace(view: ClusterView): Map<string, ObjectId[]> {
   const terminating = [...view.all()].filter(({ metadata }) => metadata.deletionTimestamp);
   const index = new Map<string, ObjectId[]>();
   for (const id of terminating.sort((one, other) => isHeld(other) - isHeld(one)).map(idOf))
-    append(index, id.namespace, id);
+    index.getOrInsert(id.namespace, []).push(id);
   return index;
 }

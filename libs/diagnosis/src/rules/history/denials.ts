@@ -1,8 +1,7 @@
-import { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '@orrery/api/objects';
+import { ClusterRole, ClusterRoleBinding, qualifiedResource, Role, RoleBinding } from '@orrery/api/objects';
 import type { RejectedRequest } from '@orrery/history';
 import type { Statement } from '../../model/diagnosis.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
-import { resourceText } from '../../view/resource-kinds.ts';
 
 const accountUser = /^system:serviceaccount:([^:]+):([^:]+)$/;
 
@@ -16,7 +15,7 @@ export function denialsByAccount(view: ClusterView): Map<string, RejectedRequest
 
 export function denialStatement(denial: RejectedRequest): Statement {
   const [, namespace = '', name = ''] = accountUser.exec(denial.user) ?? [];
-  const resource = [resourceText(denial), denial.subresource].filter(Boolean).join('/');
+  const resource = [qualifiedResource(denial), denial.subresource].filter(Boolean).join('/');
   const scope = denial.namespace === '' ? 'at the cluster scope' : `in the namespace ${denial.namespace}`;
   const text = `has no RBAC permission to ${denial.verb} ${resource} ${scope}`;
   return { object: { group: '', kind: 'ServiceAccount', namespace, name }, reason: 'Forbidden', text };

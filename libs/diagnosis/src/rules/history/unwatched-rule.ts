@@ -1,9 +1,8 @@
-import { type ApiObject, CustomResourceDefinition } from '@orrery/api/objects';
+import { type ApiObject, CustomResourceDefinition, qualifiedResource } from '@orrery/api/objects';
 import { rejectionEvidence } from '../../engine/rejected-requests.ts';
 import { type DescribedRule, note, problem, progressing } from '../../engine/rule.ts';
 import { groupKindOf, kindKey } from '../../model/object-id.ts';
 import type { ClusterView } from '../../view/cluster-view.ts';
-import { resourceText } from '../../view/resource-kinds.ts';
 import { graceMs } from '../relations/grace-period.ts';
 import { denialStatement, denialsByAccount } from './denials.ts';
 
@@ -20,13 +19,13 @@ export const unwatchedRule: DescribedRule = {
     if (!watches || !crd || view.isImported || faults.length > 0) return undefined;
     const { name } = crd.metadata;
     const { namespace, creationTimestamp } = object.metadata;
-    const elsewhere = watches.filter((watch) => resourceText(watch) === name);
+    const elsewhere = watches.filter((watch) => qualifiedResource(watch) === name);
     if (elsewhere.some((watch) => watch.namespace === '' || watch.namespace === namespace)) return undefined;
     const where = elsewhere.length > 0 ? ` in the namespace ${namespace}` : '';
     if (!awaitsController(object, crd)) return note('NotWatched', `is not watched by any controller${where}`);
     const denial = [...view.memo(denialsByAccount).values()]
       .flat()
-      .findLast((one) => resourceText(one) === name && ['list', 'watch'].includes(one.verb) && one.count > 1);
+      .findLast((one) => qualifiedResource(one) === name && ['list', 'watch'].includes(one.verb) && one.count > 1);
     const cause = denial
       ? denialStatement(denial)
       : { reason: 'NotWatched', text: `no controller watches ${name}${where}` };

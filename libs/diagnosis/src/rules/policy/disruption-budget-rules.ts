@@ -11,7 +11,7 @@ import {
 import { conditionOf } from '../../engine/status.ts';
 import { idOf, idText, type ObjectId } from '../../model/object-id.ts';
 import { counted } from '../../text/words.ts';
-import { append, type ClusterView } from '../../view/cluster-view.ts';
+import type { ClusterView } from '../../view/cluster-view.ts';
 import { isServing } from '../network/service-endpoints.ts';
 import { selectedPods } from '../relations/selected-pods.ts';
 
@@ -77,7 +77,7 @@ function blockingBudgetsByNode(view: ClusterView): Map<string, ObjectId[]> {
     for (const pod of selectedPods(view, budget.metadata.namespace, labelSelectorMatcher(budget.spec?.selector))) {
       if (!isOnCordonedNode(pod, view) || isExempt(pod, budget)) continue;
       if (budget.status?.disruptionsAllowed === 0 || covered.has(pod))
-        append(index, pod.spec.nodeName ?? '', idOf(budget));
+        index.getOrInsert(pod.spec.nodeName ?? '', []).push(idOf(budget));
       covered.add(pod);
     }
   }

@@ -1,5 +1,5 @@
 import { type ApiObject, claimOfVolume, Pod } from '@orrery/api/objects';
-import { append, type ClusterView } from '../../view/cluster-view.ts';
+import type { ClusterView } from '../../view/cluster-view.ts';
 
 /** The pods that name a PVC, including terminated ones. */
 export function claimUsers(view: ClusterView, { metadata }: ApiObject): readonly Pod[] {
@@ -12,7 +12,7 @@ function podsByClaim(view: ClusterView): Map<string, Pod[]> {
     if (!Array.isArray(pod.spec?.volumes)) continue;
     for (const volume of pod.spec.volumes) {
       const claim = volume && claimOfVolume(pod, volume);
-      if (claim) append(index, `${claim.namespace}/${claim.name}`, pod);
+      if (claim) index.getOrInsert(`${claim.namespace}/${claim.name}`, []).push(pod);
     }
   }
   return index;

@@ -11,7 +11,7 @@ import {
   StatefulSet,
 } from '@orrery/api/objects';
 import { type KindOf, objectId } from '../../model/object-id.ts';
-import { append, type ClusterView } from '../../view/cluster-view.ts';
+import type { ClusterView } from '../../view/cluster-view.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -82,7 +82,7 @@ class LabelIndex<T extends ApiObject> {
   constructor(private readonly all: readonly T[]) {
     for (const object of all) {
       const labels = Object.entries(podLabelsOf(object)).map(([key, value]) => `${key}=${value}`);
-      for (const key of [object.metadata.namespace ?? '', ...labels]) append(this.lists, key, object);
+      for (const key of [object.metadata.namespace ?? '', ...labels]) this.lists.getOrInsert(key, []).push(object);
     }
   }
 

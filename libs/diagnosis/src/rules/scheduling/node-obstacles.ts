@@ -51,10 +51,7 @@ export function nodeObstacles(view: ClusterView, pod: Pod, message: string): Nod
     resources,
     volumes.map(({ name }) => name),
   ]);
-  const cache = view.memo(newCache);
-  const found = cache.get(key) ?? obstaclesOf(view, pod, message, volumes);
-  cache.set(key, found);
-  return found;
+  return view.memo(newCache).getOrInsertComputed(key, () => obstaclesOf(view, pod, message, volumes));
 }
 
 function obstaclesOf(

@@ -1,7 +1,7 @@
 import { type ApiObject, containerPortsOf, Deployment, Pod, type ReplicaSet } from '@orrery/api/objects';
 import { conditionOf } from '../../engine/status.ts';
 import { idOf, idText } from '../../model/object-id.ts';
-import { append, type ClusterView } from '../../view/cluster-view.ts';
+import type { ClusterView } from '../../view/cluster-view.ts';
 import { replicaSetsOf } from '../relations/replica-sets.ts';
 import { selectedNodes } from './node-selection.ts';
 
@@ -56,7 +56,7 @@ function rolloutsByNewSet(view: ClusterView): Map<ApiObject, Rollout> {
 function podsByHostPort(view: ClusterView): Map<string, Pod[]> {
   const index = new Map<string, Pod[]>();
   for (const pod of view.list(Pod).filter(isPlaced)) {
-    for (const port of hostPortsOf(pod)) append(index, port, pod);
+    for (const port of hostPortsOf(pod)) index.getOrInsert(port, []).push(pod);
   }
   return index;
 }
