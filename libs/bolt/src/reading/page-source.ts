@@ -19,10 +19,6 @@ export class PageSource {
 
   constructor(private readonly file: RandomAccess) {}
 
-  get size(): number {
-    return this.file.size;
-  }
-
   /** Exactly these bytes, or `undefined` where the file ends before. They must not be changed. */
   async read(offset: number, length: number): Promise<Uint8Array | undefined> {
     if (offset + length > this.file.size) return undefined;
