@@ -1,5 +1,5 @@
 import type { ApiObject } from '@orrery/api/objects';
-import { type History, maskSecrets, type ObjectVersion, objectOf } from '@orrery/history';
+import { type History, maskSecrets, type ObjectVersion, objectOf, refOf } from '@orrery/history';
 import { errorMessage, type Host, type Milliseconds } from '@orrery/runtime';
 import { actionsOf } from './editing/actions.ts';
 import { outcomeOf } from './problem.ts';
@@ -71,12 +71,7 @@ export async function watchObject(address: ObjectAddress, options: LiveObjectOpt
 export async function pastObject(moment: PastMoment, address: ObjectAddress): Promise<ObjectState> {
   const { history, revision, nowMs } = moment;
   const printer = await moment.printer(address.kind);
-  const ref = {
-    group: printer.kind.group,
-    resource: printer.kind.resource,
-    namespace: address.namespace,
-    name: address.name,
-  };
+  const ref = refOf({ ...address, ...printer.kind });
   const [version] = await history.objectsAt(revision, ref);
   const known = version ? parsed(version) : await deletion(history, ref, revision);
   const [next] = known ? [] : await history.changes({ ...ref, after: revision, limit: 1 });
@@ -84,8 +79,7 @@ export async function pastObject(moment: PastMoment, address: ObjectAddress): Pr
 }
 
 async function deletion(history: History, ref: Omit<ObjectVersion, 'revision' | 'object'>, upTo?: number) {
-  const { group, resource, namespace, name } = ref;
-  const [last] = await history.changes({ group, resource, namespace, name, upTo, limit: 1, newestFirst: true });
+  const [last] = await history.changes({ ...refOf(ref), upTo, limit: 1, newestFirst: true });
   return last?.type === 'DELETED' ? { ...parsed(last), deleted: { revision: last.revision } } : undefined;
 }
 

@@ -1,18 +1,15 @@
+import type { OwnerSource } from './owners/find-owners.ts';
 import { outcomeOf } from './problem.ts';
-import type { Kind, SearchResult } from './protocol.ts';
-import type { RowStore } from './rows/row-store.ts';
+import type { SearchResult } from './protocol.ts';
 import { commonKinds } from './sources/kinds.ts';
-
-/** The present, or a revision. */
-interface SearchSource {
-  kinds(): Promise<Kind[]>;
-  rows(kindId: string, namespace: string): Promise<RowStore>;
-}
 
 const matchesMax = 8;
 
 /** Searches the common kinds and the custom ones. The result gives the matches as they are at each call. */
-export async function searchKinds({ search, namespace }: { search: string; namespace: string }, source: SearchSource) {
+export async function searchKinds(
+  { search, namespace }: { search: string; namespace: string },
+  source: Pick<OwnerSource, 'kinds' | 'rows'>,
+) {
   const { searched, skipped } = commonKinds(await source.kinds());
   const kinds = searched.filter(({ namespaced }) => namespaced || namespace === '');
   const found = await Promise.all(kinds.map(({ id }) => outcomeOf(() => source.rows(id, namespace))));

@@ -1,5 +1,6 @@
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { tryParseJson } from '@orrery/runtime';
 
 /** Of the end of a file. */
 const bytesMax = 512 * 1024;
@@ -34,10 +35,6 @@ async function endOf(directory: string, name: string): Promise<string[]> {
 
 /** Text that no logger wrote, such as a crash report, becomes the message. */
 function fieldsOf(text: string): Record<string, unknown> {
-  try {
-    const fields = JSON.parse(text);
-    return typeof fields?.message === 'string' ? fields : { message: text };
-  } catch {
-    return { message: text };
-  }
+  const fields = Object(tryParseJson(text));
+  return typeof fields.message === 'string' ? fields : { message: text };
 }

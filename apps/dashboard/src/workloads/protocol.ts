@@ -1,10 +1,7 @@
+import type { ObjectRef } from '@orrery/history';
+
 /** A pod, a node, or an object with a selector of pods. `namespace` is empty for a node. */
-export interface WorkloadRef {
-  readonly group: string;
-  readonly resource: string;
-  readonly namespace: string;
-  readonly name: string;
-}
+export type WorkloadRef = ObjectRef;
 
 export interface LogsQuery extends WorkloadRef {
   /** Of each container's run before its last restart. */

@@ -144,3 +144,21 @@ export function Toasts() {
     </div>
   );
 }
+
+interface CheckboxProps {
+  readonly label: string;
+  readonly checked: boolean;
+  readonly title?: string;
+  readonly name?: string;
+  readonly disabled?: boolean;
+  onChange(isChecked: boolean): void;
+}
+
+export function Checkbox({ label, title, onChange, ...input }: CheckboxProps) {
+  return (
+    <label class="check" title={title}>
+      <input type="checkbox" {...input} onChange={({ currentTarget }) => onChange(currentTarget.checked)} />
+      {label}
+    </label>
+  );
+}

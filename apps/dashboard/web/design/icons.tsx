@@ -21,7 +21,6 @@ const paths = {
   keyboard: 'M3 6h18v12H3zM7 10h.01M12 10h.01M17 10h.01M8 14h8',
   user: 'M12 4a4 4 0 1 0 .01 0M4.500 20.500a7.500 6 0 0 1 15 0',
   warning: 'M12 4l9.500 16h-19zM12 10v4M12 17h.01',
-  chevron: 'M9 6l6 6-6 6',
 };
 
 export type IconName = keyof typeof paths;

@@ -1,7 +1,7 @@
 import { useRef } from 'preact/hooks';
 import type { ChangePage } from '../../src/history/change-log.ts';
 import { useFeed } from '../connection/index.ts';
-import { Empty, Loaded, Page, timeText } from '../design/index.ts';
+import { Checkbox, Empty, Loaded, Page, timeText } from '../design/index.ts';
 import {
   href,
   moment,
@@ -31,10 +31,12 @@ export function ChangesView() {
     <>
       {!byUsers && <SystemSwitch />}
       {!byUsers && <RoutineSwitch />}
-      <label class="check" title="Also the writes of controllers, the scheduler and kubelets">
-        <input type="checkbox" checked={!byUsers} onChange={() => setParams({ by: byUsers ? undefined : 'users' })} />
-        Controllers
-      </label>
+      <Checkbox
+        label="Controllers"
+        title="Also the writes of controllers, the scheduler and kubelets"
+        checked={!byUsers}
+        onChange={() => setParams({ by: byUsers ? undefined : 'users' })}
+      />
       <input
         ref={input}
         class="input"

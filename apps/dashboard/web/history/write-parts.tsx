@@ -1,7 +1,7 @@
 import './history.css';
 import type { ObjectRef } from '@orrery/history';
 import type { Write } from '../../src/history/writes.ts';
-import { Badge, Icon } from '../design/index.ts';
+import { Badge, Checkbox, Icon } from '../design/index.ts';
 import { objectHref, param, setParams } from '../navigation/index.ts';
 
 const types = {
@@ -57,14 +57,11 @@ export function Writer({ write: { cause, isUserRequest } }: { readonly write: Wr
 
 export function RoutineSwitch() {
   return (
-    <label class="check">
-      <input
-        type="checkbox"
-        checked={param('all') !== undefined}
-        onChange={({ currentTarget }) => setParams({ all: currentTarget.checked ? 1 : undefined })}
-      />
-      Leases and Events
-    </label>
+    <Checkbox
+      label="Leases and Events"
+      checked={param('all') !== undefined}
+      onChange={(isChecked) => setParams({ all: isChecked ? 1 : undefined })}
+    />
   );
 }
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { InputOf } from '../connection/index.ts';
-import { countText, Empty, Loaded, Page, sentence } from '../design/index.ts';
+import { Checkbox, countText, Empty, Loaded, Page, sentence } from '../design/index.ts';
 import { href, moment, nowMs, param, setParams, useCommands } from '../navigation/index.ts';
 import { FoundList } from './found-list.tsx';
 import { type Found, type ShownLine, useFoundLines } from './use-found-lines.ts';
@@ -59,24 +59,18 @@ export function LogsView() {
             value={param('q') ?? ''}
             onInput={({ currentTarget }) => setParams({ q: currentTarget.value })}
           />
-          <label class="check">
-            <input
-              type="checkbox"
-              checked={Boolean(param('regex'))}
-              onChange={({ currentTarget }) => setParams({ regex: currentTarget.checked ? 'true' : '' })}
-            />
-            Regular expression
-          </label>
-          <label class="check">
-            <input
-              type="checkbox"
-              name="follow"
-              checked={!held && !query.until}
-              disabled={Boolean(query.until)}
-              onChange={({ currentTarget }) => follow(currentTarget.checked)}
-            />
-            Follow
-          </label>
+          <Checkbox
+            label="Regular expression"
+            checked={Boolean(param('regex'))}
+            onChange={(isChecked) => setParams({ regex: isChecked ? 'true' : '' })}
+          />
+          <Checkbox
+            label="Follow"
+            name="follow"
+            checked={!held && !query.until}
+            disabled={Boolean(query.until)}
+            onChange={follow}
+          />
         </div>
         <div class="logs-fields">
           {fields.map(([name, label, example]) => (

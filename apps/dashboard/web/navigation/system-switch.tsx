@@ -1,3 +1,4 @@
+import { Checkbox } from '../design/index.ts';
 import { param, setParams } from './route.ts';
 
 /** `?system=1` in the address. */
@@ -7,13 +8,11 @@ export function showsSystem(): boolean {
 
 export function SystemSwitch() {
   return (
-    <label class="check" title="Orrery's own objects, and those that every cluster has">
-      <input
-        type="checkbox"
-        checked={showsSystem()}
-        onChange={({ currentTarget }) => setParams({ system: currentTarget.checked ? 1 : undefined })}
-      />
-      System objects
-    </label>
+    <Checkbox
+      label="System objects"
+      title="Orrery's own objects, and those that every cluster has"
+      checked={showsSystem()}
+      onChange={(isChecked) => setParams({ system: isChecked ? 1 : undefined })}
+    />
   );
 }

@@ -2,7 +2,7 @@ import './lanes.css';
 import { useRef } from 'preact/hooks';
 import type { Timeline } from '../../src/timeline/protocol.ts';
 import { useFeed } from '../connection/index.ts';
-import { countText, Empty, Loaded, Page } from '../design/index.ts';
+import { Checkbox, countText, Empty, Loaded, Page } from '../design/index.ts';
 import { position } from '../history/travel.ts';
 import { param, type Query, SystemSwitch, setParams, showsSystem, useCommands } from '../navigation/index.ts';
 import { toneTitles } from '../objects/status.tsx';
@@ -35,10 +35,11 @@ export function TimelineView() {
         />
         <Choice label="Namespace" value={namespace} choices={timeline.data?.namespaces} />
         <Choice label="Kind" value={kind} choices={timeline.data?.kinds} />
-        <label class="check">
-          <input type="checkbox" checked={failing} onChange={() => setFilter({ failing: failing ? undefined : 1 })} />
-          Only with failures
-        </label>
+        <Checkbox
+          label="Only with failures"
+          checked={failing}
+          onChange={() => setFilter({ failing: failing ? undefined : 1 })}
+        />
         <SystemSwitch />
         {owner !== '' && (
           <button type="button" class="button" onClick={() => setFilter({ owner: undefined })}>

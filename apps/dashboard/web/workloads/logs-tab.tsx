@@ -1,7 +1,7 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { LogBatch, LogsQuery, PodLogLine, WorkloadRef } from '../../src/workloads/protocol.ts';
 import { type Remote, subscribe } from '../connection/index.ts';
-import { countText, Empty, Loaded, timeText } from '../design/index.ts';
+import { Checkbox, countText, Empty, Loaded, timeText } from '../design/index.ts';
 import { param, setParams } from '../navigation/index.ts';
 import { LiveOnly, tokenOf } from './live-only.tsx';
 
@@ -49,21 +49,15 @@ function MergedLogs({ query }: { query: LogsQuery }) {
           value={filter}
           onInput={({ currentTarget }) => setParams({ filter: currentTarget.value })}
         />
-        <label class="check">
-          <input type="checkbox" checked={!held} onChange={({ currentTarget }) => follow(currentTarget.checked)} />
-          Follow
-        </label>
-        <label class="check">
-          <input
-            type="checkbox"
-            checked={query.previous}
-            onChange={({ currentTarget }) => {
-              follow(true);
-              setParams({ previous: currentTarget.checked ? 'true' : undefined });
-            }}
-          />
-          Previous run
-        </label>
+        <Checkbox label="Follow" checked={!held} onChange={follow} />
+        <Checkbox
+          label="Previous run"
+          checked={query.previous}
+          onChange={(isChecked) => {
+            follow(true);
+            setParams({ previous: isChecked ? 'true' : undefined });
+          }}
+        />
         <span class="spacer" />
         {remote.data && <span class="muted">{summaryOf(remote.data, matching.length)}</span>}
       </div>

@@ -1,5 +1,5 @@
 import { isPodTerminal, Node, Pod } from '@orrery/api/objects';
-import { type ApiClient, failureOf } from '@orrery/client';
+import { type ApiClient, controllerOf, failureOf } from '@orrery/client';
 import type { UserApi } from '../../endpoint/index.ts';
 import { badRequest } from '../problem.ts';
 import { fieldManager } from './edit-object.ts';
@@ -49,18 +49,14 @@ export async function drainRound(api: UserApi, request: DrainRequest, signal: Ab
 
 function staysOnNode(pod: Pod): boolean {
   const isMirror = pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
-  return isMirror || (controllerKindOf(pod) === 'DaemonSet' && !isPodTerminal(pod));
+  return isMirror || (controllerOf(pod)?.kind === 'DaemonSet' && !isPodTerminal(pod));
 }
 
 function protectionOf(pod: Pod, { force, deleteEmptyDirData }: DrainRequest): string | undefined {
   if (isPodTerminal(pod)) return undefined;
-  if (!force && controllerKindOf(pod) === undefined) return 'It has no controller, so nothing would replace it.';
+  if (!force && controllerOf(pod) === undefined) return 'It has no controller, so nothing would replace it.';
   const losesData = !deleteEmptyDirData && pod.spec.volumes?.some(({ emptyDir }) => emptyDir);
   return losesData ? 'The data in its emptyDir would be lost.' : undefined;
-}
-
-function controllerKindOf({ metadata }: Pod): string | undefined {
-  return metadata.ownerReferences?.find(({ controller }) => controller)?.kind;
 }
 
 /** Not through the client, which would wait for a PDB's `Retry-After`. */

@@ -2,7 +2,7 @@ import './node-dialogs.css';
 import { useRef, useState } from 'preact/hooks';
 import type { DrainedPod } from '../../../src/objects/editing/drain.ts';
 import { CallError, call, isPaused } from '../../connection/index.ts';
-import { Badge, countText } from '../../design/index.ts';
+import { Badge, Checkbox, countText } from '../../design/index.ts';
 import { FormDialog } from './form-dialog.tsx';
 
 interface NodeProps {
@@ -50,10 +50,7 @@ export function DrainDialog({ target: { name }, onClose }: NodeProps) {
     }
   };
   const option = (key: keyof typeof options, label: string) => (
-    <label class="check">
-      <input type="checkbox" checked={options[key]} onChange={() => (options[key] = !options[key])} />
-      {label}
-    </label>
+    <Checkbox label={label} checked={options[key]} onChange={() => (options[key] = !options[key])} />
   );
   const progress = `${countText(pods.length, 'pod')} left. ${isPaused.value ? 'The clock is paused.' : 'Retrying…'}`;
   return (
