@@ -7,11 +7,5 @@ const strategies = new WeakMap<ResourceInfo, Strategy>();
 
 /** The strategy of a resource; a resource without rules of its own has the generic one. */
 export function strategyOf(info: ResourceInfo): Strategy {
-  if (info.strategy) return info.strategy;
-  let strategy = strategies.get(info);
-  if (!strategy) {
-    strategy = new GenericStrategy(info, rulesOf(info));
-    strategies.set(info, strategy);
-  }
-  return strategy;
+  return info.strategy ?? strategies.getOrInsertComputed(info, () => new GenericStrategy(info, rulesOf(info)));
 }

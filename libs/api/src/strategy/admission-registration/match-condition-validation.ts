@@ -1,6 +1,7 @@
-import { duplicateValue, type FieldError, invalidTexts, required, tooMany } from '../../errors/field-error.ts';
+import { duplicateValue, type FieldError, required, tooMany } from '../../errors/field-error.ts';
 import type { MatchCondition } from '../../generated/admissionregistration-v1.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { checkEach, validateRequiredFormat } from '../field-validation.ts';
 import { repeatsIn } from '../repeats.ts';
 
 const conditionCountMax = 64;
@@ -11,13 +12,10 @@ export function validateMatchConditions(conditions: readonly MatchCondition[], p
   const repeats = repeatsIn(names);
   return [
     ...(conditions.length > conditionCountMax ? [tooMany(path, conditions.length, conditionCountMax)] : []),
-    ...conditions.flatMap(({ expression = '', name = '' }, i) => {
-      const at = `${path}[${i}]`;
-      return [
-        ...(expression.trim() === '' ? [required(`${at}.expression`)] : []),
-        ...(name === '' ? [required(`${at}.name`)] : invalidTexts(`${at}.name`, name, qualifiedNameErrors(name))),
-        ...(name !== '' && repeats.has(i) ? [duplicateValue(`${at}.name`, name)] : []),
-      ];
-    }),
+    ...checkEach(conditions, path, ({ expression = '', name = '' }, at, i) => [
+      ...(expression.trim() === '' ? [required(`${at}.expression`)] : []),
+      ...validateRequiredFormat(name, qualifiedNameErrors, `${at}.name`),
+      ...(name !== '' && repeats.has(i) ? [duplicateValue(`${at}.name`, name)] : []),
+    ]),
   ];
 }

@@ -1,6 +1,7 @@
 import { type FieldError, notSupported, required } from '../../errors/field-error.ts';
 import type { MatchResources } from '../../generated/admissionregistration-v1.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { checkEach } from '../field-validation.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateNamedRule } from './rule-validation.ts';
@@ -10,17 +11,14 @@ const mutatingOperations = ['*', 'CONNECT', 'CREATE', 'UPDATE'];
 
 /** What a policy is about, or its binding narrows it to. */
 export function validateMatchResources(resources: MatchResources, path: string): FieldError[] {
-  const { namespaceSelector, objectSelector, resourceRules = [], excludeResourceRules = [] } = resources;
+  const { resourceRules, excludeResourceRules } = resources;
   return [
     ...validateGivenChoice(resources.matchPolicy, matchPolicies, `${path}.matchPolicy`),
-    ...(namespaceSelector
-      ? validateLabelSelector(namespaceSelector, `${path}.namespaceSelector`)
-      : [required(`${path}.namespaceSelector`)]),
-    ...(objectSelector
-      ? validateLabelSelector(objectSelector, `${path}.objectSelector`)
-      : [required(`${path}.objectSelector`)]),
-    ...resourceRules.flatMap((rule, i) => validateNamedRule(rule, `${path}.resourceRules[${i}]`)),
-    ...excludeResourceRules.flatMap((rule, i) => validateNamedRule(rule, `${path}.excludeResourceRules[${i}]`)),
+    ...(['namespaceSelector', 'objectSelector'] as const).flatMap((name) =>
+      resources[name] ? validateLabelSelector(resources[name], `${path}.${name}`) : [required(`${path}.${name}`)],
+    ),
+    ...checkEach(resourceRules, `${path}.resourceRules`, validateNamedRule),
+    ...checkEach(excludeResourceRules, `${path}.excludeResourceRules`, validateNamedRule),
   ];
 }
 

@@ -1,11 +1,4 @@
-import {
-  duplicateValue,
-  type FieldError,
-  invalidTexts,
-  invalidValue,
-  notSupported,
-  required,
-} from '../../errors/field-error.ts';
+import { duplicateValue, type FieldError, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
 import type { MutatingWebhook, ValidatingWebhook } from '../../generated/admissionregistration-v1.ts';
 import type { MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
@@ -13,6 +6,7 @@ import { hasSentEmpty } from '../../schema/sent-empty.ts';
 import { dns1035LabelErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { validateFullyQualifiedName } from '../domain-name/domain-name-validation.ts';
+import { checkEach } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { repeatsIn } from '../repeats.ts';
@@ -52,8 +46,7 @@ export const webhookConfigurationRules: KindRules<Configuration> = {
     const hooks = (webhooks ?? []) as Webhook[];
     const repeats = repeatsIn(hooks, ({ name }) => name);
     const tolerance = toleranceOf(hooks, old && ((old.webhooks ?? []) as Webhook[]));
-    return hooks.flatMap((hook, i) => {
-      const at = `webhooks[${i}]`;
+    return checkEach(hooks, 'webhooks', (hook, at, i) => {
       const repeated = repeats.has(i) && hook.name;
       return [
         ...validateWebhook(hook, tolerance, at),
@@ -85,7 +78,7 @@ function validateWebhook(hook: Webhook, tolerance: Tolerance, at: string): Field
   const { timeoutSeconds: timeout } = hook;
   return [
     ...validateFullyQualifiedName(hook.name, `${at}.name`),
-    ...(hook.rules ?? []).flatMap((rule, i) => validateRule(rule, `${at}.rules[${i}]`)),
+    ...checkEach(hook.rules, `${at}.rules`, validateRule),
     ...validateGivenChoice(hook.failurePolicy, failurePolicies, `${at}.failurePolicy`),
     ...validateGivenChoice(hook.matchPolicy, matchPolicies, `${at}.matchPolicy`),
     ...validateSideEffects(hook.sideEffects, tolerance.sideEffects, `${at}.sideEffects`),
@@ -109,16 +102,16 @@ function validateWebhook(hook: Webhook, tolerance: Tolerance, at: string): Field
 function validateSideEffects(sideEffects: string | undefined, tolerant: boolean, field: string): FieldError[] {
   const allowed = tolerant ? sideEffectClasses : harmlessClasses;
   if (sideEffects === undefined) return [required(field, `must specify one of ${allowed.join(', ')}`)];
-  return allowed.includes(sideEffects) ? [] : [notSupported(field, sideEffects, allowed)];
+  return validateGivenChoice(sideEffects, allowed, field);
 }
 
 function validateReviewVersions(versions: readonly string[], tolerance: Tolerance, path: string): FieldError[] {
   if (versions.length === 0) return [required(path, `must specify one of ${reviewVersions.join(', ')}`)];
   const repeated = repeatsIn(versions);
-  const findings = versions.flatMap((version, i) =>
+  const findings = checkEach(versions, path, (version, at, i) =>
     repeated.has(i)
-      ? [invalidValue(`${path}[${i}]`, version, 'duplicate version')]
-      : invalidTexts(`${path}[${i}]`, version, dns1035LabelErrors(version)),
+      ? [invalidValue(at, version, 'duplicate version')]
+      : invalidTexts(at, version, dns1035LabelErrors(version)),
   );
   if (tolerance.reviewVersions || isKnown(versions)) return findings;
   return [...findings, invalidValue(path, versions, `must include at least one of ${reviewVersions.join(', ')}`)];

@@ -26,16 +26,8 @@ export function validateAccessReview({ kind, metadata, spec = {} }: AccessReview
 }
 
 function validateAttributes({ resourceAttributes, nonResourceAttributes }: SelfSubjectAccessReviewSpec): FieldError[] {
-  if (resourceAttributes && nonResourceAttributes) {
-    const detail = 'cannot be specified in combination with resourceAttributes';
-    return [
-      invalidValue(
-        'spec.nonResourceAttributes',
-        internalValue('authorization.v1.NonResourceAttributes', nonResourceAttributes),
-        detail,
-      ),
-    ];
-  }
+  if (resourceAttributes && nonResourceAttributes)
+    return [nonResourceError(nonResourceAttributes, 'cannot be specified in combination with resourceAttributes')];
   if (resourceAttributes || nonResourceAttributes) return [];
   const detail = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
   return [invalidValue('spec.resourceAttributes', null, detail)];
@@ -100,15 +92,12 @@ function validateLocal(spec: SubjectAccessReviewSpec, namespace: string): FieldE
   if (resourceAttributes && asked !== namespace) {
     findings.push(invalidValue('spec.resourceAttributes.namespace', asked, 'must match metadata.namespace'));
   }
-  if (nonResourceAttributes) {
-    const detail = 'disallowed on this kind of request';
-    findings.push(
-      invalidValue(
-        'spec.nonResourceAttributes',
-        internalValue('authorization.v1.NonResourceAttributes', nonResourceAttributes),
-        detail,
-      ),
-    );
-  }
+  if (nonResourceAttributes)
+    findings.push(nonResourceError(nonResourceAttributes, 'disallowed on this kind of request'));
   return findings;
+}
+
+function nonResourceError(attributes: object, detail: string): FieldError {
+  const shown = internalValue('authorization.v1.NonResourceAttributes', attributes);
+  return invalidValue('spec.nonResourceAttributes', shown, detail);
 }

@@ -9,6 +9,8 @@ import {
 } from '../../errors/field-error.ts';
 import type { Condition } from '../../generated/kinds.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { checkEach } from '../field-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 
 const statuses = ['False', 'True', 'Unknown'];
 const reasonLengthMax = 1024;
@@ -18,15 +20,11 @@ const reasonText = `a condition reason must start with alphabetic character, opt
 
 /** Conditions of the shape that all newer kinds share, each type once. */
 export function validateConditions(conditions: readonly Condition[], path: string): FieldError[] {
-  const seen = new Set<string>();
-  return conditions.flatMap((condition, i) => {
-    const repeated = seen.has(condition.type);
-    seen.add(condition.type);
-    return [
-      ...(repeated ? [duplicateValue(`${path}[${i}].type`, condition.type)] : []),
-      ...validateCondition(condition, `${path}[${i}]`),
-    ];
-  });
+  const repeats = repeatsIn(conditions, ({ type }) => type);
+  return checkEach(conditions, path, (condition, at, i) => [
+    ...(repeats.has(i) ? [duplicateValue(`${at}.type`, condition.type)] : []),
+    ...validateCondition(condition, at),
+  ]);
 }
 
 function validateCondition(condition: Condition, at: string): FieldError[] {

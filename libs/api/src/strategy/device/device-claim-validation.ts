@@ -21,7 +21,7 @@ import {
   labelValueErrors,
   qualifiedNameErrors,
 } from '../../selectors/label-format.ts';
-import { validateRequiredFormat } from '../field-validation.ts';
+import { checkEach, validateOptionalFormat, validateRequiredFormat } from '../field-validation.ts';
 import { itself, validateList, validateSet } from './bounded-list-validation.ts';
 import { deviceTaintEffects, validateDriverName, validateFullAttributeName } from './device-format.ts';
 
@@ -123,9 +123,7 @@ function validateWanted(wanted: WantedDevices, path: string): FieldError[] {
     ...validateRequiredFormat(wanted.deviceClassName, dnsSubdomainErrors, `${path}.deviceClassName`),
     ...validateSelectors(wanted.selectors ?? [], `${path}.selectors`),
     ...validateCount(wanted, path),
-    ...(wanted.tolerations ?? []).flatMap((toleration, i) =>
-      validateToleration(toleration, `${path}.tolerations[${i}]`),
-    ),
+    ...checkEach(wanted.tolerations, `${path}.tolerations`, validateToleration),
   ];
 }
 
@@ -139,7 +137,7 @@ function validateCount({ allocationMode: mode = '', count = 0 }: WantedDevices, 
 }
 
 function validateToleration({ key, operator = '', value = '', effect }: DeviceToleration, at: string): FieldError[] {
-  const findings = key ? invalidTexts(`${at}.key`, key, qualifiedNameErrors(key)) : [];
+  const findings = validateOptionalFormat(key, qualifiedNameErrors, `${at}.key`);
   switch (operator) {
     case 'Exists':
       if (value !== '') findings.push(invalidValue(`${at}.value`, value, 'must be empty for operator `Exists`'));

@@ -3,7 +3,6 @@ import {
   type FieldError,
   invalidTexts,
   invalidValue,
-  notSupported,
   required,
   tooMany,
 } from '../../errors/field-error.ts';
@@ -17,11 +16,13 @@ import {
   labelValueErrors,
   qualifiedNameErrors,
 } from '../../selectors/label-format.ts';
-import { validateGivenChoice } from '../choice-validation.ts';
+import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
 import { validateFullyQualifiedDomainName } from '../domain-name/domain-name-validation.ts';
+import { checkEach, validateGivenFormat, validateOptionalFormat } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { canonicalIpErrors } from '../networking/canonical-ip-validation.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { ipFamilyOf } from '../service/ip-validation.ts';
 import { ipWarnings, validateLegacyIp, validateNonSpecialIp } from '../service/legacy-ip-fields.ts';
 
@@ -49,7 +50,11 @@ export const endpointSliceRules: KindRules<EndpointSlice> = {
   validate: (slice, old) => {
     const errors = validateEndpoints(slice);
     const areTolerated = errors.length > 0 && deepEqual(slice.endpoints, old?.endpoints);
-    return [...validateAddressType(slice), ...validatePorts(slice), ...(areTolerated ? [] : errors)];
+    return [
+      ...validateChoice(slice.addressType, addressTypes, 'addressType'),
+      ...validatePorts(slice),
+      ...(areTolerated ? [] : errors),
+    ];
   },
   warnings: (slice, old) => [
     ...(!old && slice.addressType === 'FQDN' ? ['spec.addressType: FQDN endpoints are deprecated'] : []),
@@ -65,20 +70,13 @@ function dropTopology({ endpoints }: EndpointSlice): void {
 
 function addressWarnings({ metadata, endpoints }: EndpointSlice): string[] {
   if (builtInManagers.includes(metadata.labels?.['endpointslice.kubernetes.io/managed-by'] ?? '')) return [];
-  return (endpoints ?? []).flatMap(({ addresses }, i) =>
-    (addresses ?? []).flatMap((address, j) => ipWarnings(address, `endpoints[${i}].addresses[${j}]`)),
-  );
-}
-
-function validateAddressType({ addressType }: EndpointSlice): FieldError[] {
-  if (!addressType) return [required('addressType')];
-  return addressTypes.includes(addressType) ? [] : [notSupported('addressType', addressType, addressTypes)];
+  return checkEach(endpoints, 'endpoints', ({ addresses }, at) => checkEach(addresses, `${at}.addresses`, ipWarnings));
 }
 
 function validateEndpoints({ addressType, endpoints: given }: EndpointSlice): FieldError[] {
   const endpoints = given ?? [];
   if (endpoints.length > endpointCountMax) return [tooMany('endpoints', endpoints.length, endpointCountMax)];
-  return endpoints.flatMap((endpoint, i) => validateEndpoint(endpoint, addressType, `endpoints[${i}]`));
+  return checkEach(endpoints, 'endpoints', (endpoint, at) => validateEndpoint(endpoint, addressType, at));
 }
 
 function validateEndpoint(endpoint: Endpoint, addressType: string, at: string): FieldError[] {
@@ -88,20 +86,10 @@ function validateEndpoint(endpoint: Endpoint, addressType: string, at: string): 
     ...(addresses.length === 0 ? [required(`${at}.addresses`, 'must contain at least 1 address')] : []),
     ...(addresses.length > addressCountMax ? [tooMany(`${at}.addresses`, addresses.length, addressCountMax)] : []),
     ...addresses.flatMap((address, i) => validateAddress(addressType, address, `${at}.addresses`, i)),
-    ...(nodeName === undefined ? [] : invalidTexts(`${at}.nodeName`, nodeName, dnsSubdomainErrors(nodeName))),
-    ...(hostname === undefined ? [] : invalidTexts(`${at}.hostname`, hostname, dnsLabelErrors(hostname))),
-    ...validateHints(
-      (hints?.forZones ?? []).map(({ name }) => name),
-      zoneHintCountMax,
-      labelValueErrors,
-      `${at}.hints.forZones`,
-    ),
-    ...validateHints(
-      (hints?.forNodes ?? []).map(({ name }) => name),
-      nodeHintCountMax,
-      dnsSubdomainErrors,
-      `${at}.hints.forNodes`,
-    ),
+    ...validateGivenFormat(nodeName, dnsSubdomainErrors, `${at}.nodeName`),
+    ...validateGivenFormat(hostname, dnsLabelErrors, `${at}.hostname`),
+    ...validateHints(hints?.forZones ?? [], zoneHintCountMax, labelValueErrors, `${at}.hints.forZones`),
+    ...validateHints(hints?.forNodes ?? [], nodeHintCountMax, dnsSubdomainErrors, `${at}.hints.forNodes`),
   ];
 }
 
@@ -121,29 +109,27 @@ function validateAddress(addressType: string, address: string, path: string, ind
 }
 
 function validateHints(
-  names: readonly string[],
+  hints: readonly { readonly name: string }[],
   countMax: number,
   nameErrors: (name: string) => string[],
   path: string,
 ): FieldError[] {
-  if (names.length > countMax) return [tooMany(path, names.length, countMax)];
-  return names.flatMap((name, i) => [
-    ...(names.indexOf(name) < i ? [duplicateValue(`${path}[${i}].name`, name)] : []),
-    ...invalidTexts(`${path}[${i}].name`, name, nameErrors(name)),
+  if (hints.length > countMax) return [tooMany(path, hints.length, countMax)];
+  const repeats = repeatsIn(hints, ({ name }) => name);
+  return checkEach(hints, path, ({ name }, at, i) => [
+    ...(repeats.has(i) ? [duplicateValue(`${at}.name`, name)] : []),
+    ...invalidTexts(`${at}.name`, name, nameErrors(name)),
   ]);
 }
 
 function validatePorts({ ports }: EndpointSlice): FieldError[] {
   const list = ports ?? [];
   if (list.length > portCountMax) return [tooMany('ports', list.length, portCountMax)];
-  const names = new Set<string>();
-  return list.flatMap(({ name = '', protocol, appProtocol }, i) => {
-    const findings: FieldError[] = [];
-    if (name) findings.push(...invalidTexts(`ports[${i}].name`, name, dnsLabelErrors(name)));
-    if (names.has(name)) findings.push(duplicateValue(`ports[${i}].name`, name));
-    names.add(name);
-    findings.push(...validateGivenChoice(protocol, ['SCTP', 'TCP', 'UDP'], `ports[${i}].protocol`));
-    if (appProtocol === undefined) return findings;
-    return [...findings, ...invalidTexts(`ports[${i}].appProtocol`, appProtocol, qualifiedNameErrors(appProtocol))];
-  });
+  const repeats = repeatsIn(list, ({ name = '' }) => name);
+  return checkEach(list, 'ports', ({ name = '', protocol, appProtocol }, at, i) => [
+    ...validateOptionalFormat(name, dnsLabelErrors, `${at}.name`),
+    ...(repeats.has(i) ? [duplicateValue(`${at}.name`, name)] : []),
+    ...validateGivenChoice(protocol, ['SCTP', 'TCP', 'UDP'], `${at}.protocol`),
+    ...validateGivenFormat(appProtocol, qualifiedNameErrors, `${at}.appProtocol`),
+  ]);
 }

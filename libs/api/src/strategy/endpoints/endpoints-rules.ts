@@ -1,7 +1,8 @@
-import { type FieldError, invalidTexts, required } from '../../errors/field-error.ts';
+import { type FieldError, required } from '../../errors/field-error.ts';
 import type { EndpointAddress, EndpointSubset, Endpoints } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { checkEach, validateGivenFormat, validateOptionalFormat } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validatePortNumber, validateProtocol } from '../pod/port-validation.ts';
 import { ipWarnings, validateLegacyIp, validateNonSpecialIp } from '../service/legacy-ip-fields.ts';
@@ -14,7 +15,7 @@ export const endpointsRules: KindRules<Endpoints> = {
     // A cluster within one machine serves its API at the loopback address, and says so.
     const isApi = metadata.namespace === 'default' && metadata.name === 'kubernetes';
     const validateReach = isApi ? () => [] : validateNonSpecialIp;
-    const errors = subsets.flatMap((subset, i) => validateSubset(subset, validateReach, `subsets[${i}]`));
+    const errors = checkEach(subsets, 'subsets', (subset, at) => validateSubset(subset, validateReach, at));
     return errors.length > 0 && deepEqual(subsets, old?.subsets) ? [] : errors;
   },
   warnings: ({ metadata, subsets = [] }) =>
@@ -27,17 +28,14 @@ type ValidateReach = (ip: string, field: string) => FieldError[];
 
 function validateSubset(subset: EndpointSubset, validateReach: ValidateReach, path: string): FieldError[] {
   const { addresses = [], notReadyAddresses = [], ports = [] } = subset;
-  const findings: FieldError[] = [];
-  if (addresses.length === 0 && notReadyAddresses.length === 0) {
-    findings.push(required(path, 'must specify `addresses` or `notReadyAddresses`'));
-  }
+  const isEmpty = addresses.length === 0 && notReadyAddresses.length === 0;
   return [
-    ...findings,
-    ...addresses.flatMap((address, i) => validateAddress(address, validateReach, `${path}.addresses[${i}]`)),
-    ...notReadyAddresses.flatMap((address, i) =>
-      validateAddress(address, validateReach, `${path}.notReadyAddresses[${i}]`),
+    ...(isEmpty ? [required(path, 'must specify `addresses` or `notReadyAddresses`')] : []),
+    ...checkEach(addresses, `${path}.addresses`, (address, at) => validateAddress(address, validateReach, at)),
+    ...checkEach(notReadyAddresses, `${path}.notReadyAddresses`, (address, at) =>
+      validateAddress(address, validateReach, at),
     ),
-    ...ports.flatMap((port, i) => validatePort(port, ports.length > 1, `${path}.ports[${i}]`)),
+    ...checkEach(ports, `${path}.ports`, (port, at) => validatePort(port, ports.length > 1, at)),
   ];
 }
 
@@ -48,8 +46,8 @@ function validateAddress(
 ): FieldError[] {
   return [
     ...validateLegacyIp(ip, `${path}.ip`),
-    ...(hostname ? invalidTexts(`${path}.hostname`, hostname, dnsLabelErrors(hostname)) : []),
-    ...(nodeName === undefined ? [] : invalidTexts(`${path}.nodeName`, nodeName, dnsSubdomainErrors(nodeName))),
+    ...validateOptionalFormat(hostname, dnsLabelErrors, `${path}.hostname`),
+    ...validateGivenFormat(nodeName, dnsSubdomainErrors, `${path}.nodeName`),
     ...validateReach(ip, `${path}.ip`),
   ];
 }
@@ -57,17 +55,15 @@ function validateAddress(
 function validatePort({ name, port, protocol, appProtocol }: Port, needsName: boolean, path: string): FieldError[] {
   return [
     ...(needsName && !name ? [required(`${path}.name`)] : []),
-    ...(name ? invalidTexts(`${path}.name`, name, dnsLabelErrors(name)) : []),
+    ...validateOptionalFormat(name, dnsLabelErrors, `${path}.name`),
     ...validatePortNumber(port, `${path}.port`),
     ...validateProtocol(protocol, `${path}.protocol`),
-    ...(appProtocol === undefined
-      ? []
-      : invalidTexts(`${path}.appProtocol`, appProtocol, qualifiedNameErrors(appProtocol))),
+    ...validateGivenFormat(appProtocol, qualifiedNameErrors, `${path}.appProtocol`),
   ];
 }
 
 function subsetWarnings(subset: EndpointSubset, index: number): string[] {
   return (['addresses', 'notReadyAddresses'] as const).flatMap((list) =>
-    (subset[list] ?? []).flatMap(({ ip }, i) => ipWarnings(ip, `subsets[${index}].${list}[${i}].ip`)),
+    checkEach(subset[list], `subsets[${index}].${list}`, ({ ip }, at) => ipWarnings(ip, `${at}.ip`)),
   );
 }

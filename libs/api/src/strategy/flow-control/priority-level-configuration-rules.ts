@@ -7,6 +7,7 @@ import type {
   QueuingConfiguration,
 } from '../../generated/flowcontrol-v1.ts';
 import type { PriorityLevelConfiguration } from '../../generated/kinds.ts';
+import { validateBetween } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { keepAllMetadata } from '../object-meta/status-metadata.ts';
 import { mandatoryPriorityLevels, validateMandatory } from './mandatory-configuration.ts';
@@ -52,7 +53,7 @@ function validateExempt(exempt: ExemptPriorityLevelConfiguration, path: string):
   const { nominalConcurrencyShares: shares = 0, lendablePercent } = exempt;
   return [
     ...(shares < 0 ? [invalidValue(`${path}.nominalConcurrencyShares`, shares, 'must be a non-negative integer')] : []),
-    ...validateLendable(lendablePercent, `${path}.lendablePercent`),
+    ...validateBetween(lendablePercent, 0, 100, `${path}.lendablePercent`),
   ];
 }
 
@@ -61,16 +62,11 @@ function validateLimited(limited: LimitedPriorityLevelConfiguration, path: strin
   return [
     ...(shares < 0 ? [invalidValue(`${path}.nominalConcurrencyShares`, shares, 'must be a non-negative integer')] : []),
     ...validateLimitResponse(limited.limitResponse ?? ({} as LimitResponse), `${path}.limitResponse`),
-    ...validateLendable(lendablePercent, `${path}.lendablePercent`),
+    ...validateBetween(lendablePercent, 0, 100, `${path}.lendablePercent`),
     ...(borrowing !== undefined && borrowing < 0
       ? [invalidValue(`${path}.borrowingLimitPercent`, borrowing, 'if specified, must be a non-negative integer')]
       : []),
   ];
-}
-
-function validateLendable(percent: number | undefined, field: string): FieldError[] {
-  if (percent === undefined || (percent >= 0 && percent <= 100)) return [];
-  return [invalidValue(field, percent, 'must be between 0 and 100, inclusive')];
 }
 
 function validateLimitResponse({ type = '', queuing }: LimitResponse, path: string): FieldError[] {

@@ -11,6 +11,7 @@ import type {
 import { asSent } from '../../schema/sent-empty.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { wildcardSubdomainErrors } from '../domain-name/domain-name-validation.ts';
+import { checkEach, validateGivenFormat } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
@@ -37,9 +38,9 @@ export const ingressRules: KindRules<Ingress> = {
   ],
   validateStatusUpdate: ({ status }, old) => {
     const kept = loadBalancerIps(old);
-    return (status.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }, i) => [
-      ...(ip && !kept.has(ip) ? validateLegacyIp(ip, `status.loadBalancer.ingress[${i}].ip`) : []),
-      ...(hostname ? validateLoadBalancerHostname(hostname, `status.loadBalancer.ingress[${i}].hostname`) : []),
+    return checkEach(status.loadBalancer?.ingress, 'status.loadBalancer.ingress', ({ ip, hostname }, at) => [
+      ...(ip && !kept.has(ip) ? validateLegacyIp(ip, `${at}.ip`) : []),
+      ...(hostname ? validateLoadBalancerHostname(hostname, `${at}.hostname`) : []),
     ]);
   },
   statusWarnings: loadBalancerWarnings,
@@ -66,18 +67,15 @@ function validateSpec(spec: IngressSpec, old: IngressSpec | undefined, path: str
   if (defaultBackend) findings.push(...validateBackend(defaultBackend, `${path}.defaultBackend`));
   const oldWildcardRules = (old?.rules ?? []).filter(({ host }) => host?.includes('*'));
   const skipsWildcards = oldWildcardRules.some((rule) => validateHttp(rule, '').length > 0);
-  findings.push(...rules.flatMap((rule, i) => validateRule(rule, skipsWildcards, `${path}.rules[${i}]`)));
+  findings.push(...checkEach(rules, `${path}.rules`, (rule, at) => validateRule(rule, skipsWildcards, at)));
   const skipsSecrets = (old?.tls ?? []).some((one) => secretNameErrors(one).length > 0);
-  findings.push(...tls.flatMap((one, i) => validateTls(one, skipsSecrets, `${path}.tls[${i}]`)));
-  if (ingressClassName !== undefined) {
-    findings.push(...invalidTexts(`${path}.ingressClassName`, ingressClassName, dnsSubdomainErrors(ingressClassName)));
-  }
-  return findings;
+  findings.push(...checkEach(tls, `${path}.tls`, (one, at) => validateTls(one, skipsSecrets, at)));
+  return [...findings, ...validateGivenFormat(ingressClassName, dnsSubdomainErrors, `${path}.ingressClassName`)];
 }
 
 function validateTls(tls: IngressTLS, skipsSecret: boolean, at: string): FieldError[] {
   return [
-    ...(tls.hosts ?? []).flatMap((host, i) => invalidTexts(`${at}.hosts[${i}]`, host, hostErrors(host))),
+    ...checkEach(tls.hosts, `${at}.hosts`, (host, where) => invalidTexts(where, host, hostErrors(host))),
     ...(skipsSecret ? [] : invalidTexts(`${at}.secretName`, tls.secretName, secretNameErrors(tls))),
   ];
 }
@@ -105,7 +103,7 @@ function validateHttp({ http }: IngressRule, at: string): FieldError[] {
   const paths = http.paths ?? [];
   return [
     ...(paths.length === 0 ? [required(`${at}.http.paths`)] : []),
-    ...paths.flatMap((path, i) => validatePath(path, `${at}.http.paths[${i}]`)),
+    ...checkEach(paths, `${at}.http.paths`, validatePath),
   ];
 }
 

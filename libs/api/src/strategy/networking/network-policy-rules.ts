@@ -10,6 +10,7 @@ import {
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../generated/kinds.ts';
 import { hasSentEmpty } from '../../schema/sent-empty.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { checkEach } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
@@ -27,20 +28,20 @@ export const networkPolicyRules: KindRules<NetworkPolicy> = {
   },
   validate: ({ spec }) => [
     ...validateLabelSelector(spec.podSelector, 'spec.podSelector'),
-    ...(spec.ingress ?? []).flatMap(({ ports, from }, i) => validateRule(ports, from, `spec.ingress[${i}]`, 'from')),
-    ...(spec.egress ?? []).flatMap(({ ports, to }, i) => validateRule(ports, to, `spec.egress[${i}]`, 'to')),
+    ...checkEach(spec.ingress, 'spec.ingress', ({ ports, from }, at) => validateRule(ports, from, at, 'from')),
+    ...checkEach(spec.egress, 'spec.egress', ({ ports, to }, at) => validateRule(ports, to, at, 'to')),
     ...validatePolicyTypes(spec.policyTypes ?? [], 'spec.policyTypes'),
   ],
   warnings: ({ spec }) => [
-    ...(spec.ingress ?? []).flatMap(({ from = [] }, i) => peerWarnings(from, `spec.ingress[${i}].from`)),
-    ...(spec.egress ?? []).flatMap(({ to = [] }, i) => peerWarnings(to, `spec.egress[${i}].to`)),
+    ...checkEach(spec.ingress, 'spec.ingress', ({ from = [] }, at) => peerWarnings(from, `${at}.from`)),
+    ...checkEach(spec.egress, 'spec.egress', ({ to = [] }, at) => peerWarnings(to, `${at}.to`)),
   ],
 };
 
 function peerWarnings(peers: readonly NetworkPolicyPeer[], path: string): string[] {
-  return peers.flatMap(({ ipBlock }, i) => [
-    ...cidrWarnings(ipBlock?.cidr ?? '', `${path}[${i}].ipBlock.cidr`),
-    ...(ipBlock?.except ?? []).flatMap((cidr, j) => cidrWarnings(cidr, `${path}[${i}].ipBlock.except[${j}]`)),
+  return checkEach(peers, path, ({ ipBlock }, at) => [
+    ...cidrWarnings(ipBlock?.cidr ?? '', `${at}.ipBlock.cidr`),
+    ...checkEach(ipBlock?.except, `${at}.ipBlock.except`, cidrWarnings),
   ]);
 }
 
@@ -50,10 +51,7 @@ function validateRule(
   at: string,
   direction: 'from' | 'to',
 ): FieldError[] {
-  return [
-    ...ports.flatMap((port, i) => validatePort(port, `${at}.ports[${i}]`)),
-    ...peers.flatMap((peer, i) => validatePeer(peer, `${at}.${direction}[${i}]`)),
-  ];
+  return [...checkEach(ports, `${at}.ports`, validatePort), ...checkEach(peers, `${at}.${direction}`, validatePeer)];
 }
 
 function validatePort({ protocol, port, endPort }: NetworkPolicyPort, at: string): FieldError[] {
@@ -93,8 +91,7 @@ function validateIpBlock({ cidr, except = [] }: IPBlock, at: string): FieldError
   const findings = validateLegacyCidr(cidr, `${at}.cidr`, validateNetwork);
   if (findings.some(({ ratchets }) => !ratchets)) return findings;
   const outer = parseCidr(standardCidr(cidr));
-  const exceptions = except.flatMap((one, i) => {
-    const field = `${at}.except[${i}]`;
+  const exceptions = checkEach(except, `${at}.except`, (one, field) => {
     const malformed = validateLegacyCidr(one, field, validateNetwork);
     if (malformed.length > 0 || isStrictSubnet(outer, parseCidr(standardCidr(one)))) return malformed;
     return [invalidValue(field, one, 'must be a strict subset of `cidr`')];
@@ -106,7 +103,7 @@ function validatePolicyTypes(types: readonly string[], path: string): FieldError
   if (types.length > policyTypes.length) {
     return [invalidValue(path, types, 'may not specify more than two policyTypes')];
   }
-  return types.flatMap((type, i) =>
-    policyTypes.includes(type) ? [] : [notSupported(`${path}[${i}]`, type, policyTypes)],
+  return checkEach(types, path, (type, at) =>
+    policyTypes.includes(type) ? [] : [notSupported(at, type, policyTypes)],
   );
 }

@@ -1,7 +1,8 @@
-import { type FieldError, forbiddenField, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
+import { type FieldError, forbiddenField, invalidValue, required } from '../../errors/field-error.ts';
 import type { ConfigMapNodeConfigSource, Node, NodeConfigSource } from '../../generated/kinds.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { configKeyErrors } from '../config/config-key.ts';
+import { validateRequiredFormat } from '../field-validation.ts';
 
 type Place = 'spec' | 'status';
 
@@ -11,9 +12,9 @@ export function validateConfigSource(source: NodeConfigSource, place: Place, pat
   if (!configMap) return [invalidValue(path, source, 'exactly one reference subfield must be non-nil')];
   return [
     ...validateIdentity(configMap, place, `${path}.configMap`),
-    ...validateField(configMap, 'namespace', dnsLabelErrors, `${path}.configMap`),
-    ...validateField(configMap, 'name', dnsSubdomainErrors, `${path}.configMap`),
-    ...validateField(configMap, 'kubeletConfigKey', configKeyErrors, `${path}.configMap`),
+    ...validateRequiredFormat(configMap.namespace, dnsLabelErrors, `${path}.configMap.namespace`),
+    ...validateRequiredFormat(configMap.name, dnsSubdomainErrors, `${path}.configMap.name`),
+    ...validateRequiredFormat(configMap.kubeletConfigKey, configKeyErrors, `${path}.configMap.kubeletConfigKey`),
   ];
 }
 
@@ -31,15 +32,4 @@ function validateIdentity(configMap: ConfigMapNodeConfigSource, place: Place, pa
     if (place === 'spec') return isSet ? [forbiddenField(`${path}.${field}`, `${field} must not be set in spec`)] : [];
     return isSet ? [] : [required(`${path}.${field}`)];
   });
-}
-
-function validateField(
-  configMap: ConfigMapNodeConfigSource,
-  field: 'namespace' | 'name' | 'kubeletConfigKey',
-  errors: (value: string) => string[],
-  path: string,
-): FieldError[] {
-  const value = configMap[field];
-  if (!value) return [required(`${path}.${field}`)];
-  return invalidTexts(`${path}.${field}`, value, errors(value));
 }

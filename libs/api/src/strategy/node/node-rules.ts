@@ -2,17 +2,19 @@ import {
   duplicateValue,
   type FieldError,
   forbiddenField,
+  internalField,
   invalidTexts,
   invalidValue,
-  notSupported,
-  required,
 } from '../../errors/field-error.ts';
 import type { Node, Taint } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { validateChoice } from '../choice-validation.ts';
+import { checkEach } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { taintEffects } from '../pod/toleration-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateAmount } from '../resource-amounts/resource-amounts-validation.ts';
 import { isDualStack, validateCidr, validateNetwork } from '../service/ip-validation.ts';
 import { cidrWarnings, standardCidr, validateLegacyCidr } from '../service/legacy-ip-fields.ts';
@@ -42,19 +44,14 @@ export const nodeRules: KindRules<Node> = {
   warnings: ({ spec }) => [
     ...(spec.configSource ? ['spec.configSource: the feature is removed'] : []),
     ...(spec.externalID ? ['spec.externalID: this field is deprecated, and is unused by Kubernetes'] : []),
-    ...(spec.podCIDRs ?? []).flatMap((cidr, i) => cidrWarnings(cidr, `spec.podCIDRs[${i}]`)),
+    ...checkEach(spec.podCIDRs, 'spec.podCIDRs', cidrWarnings),
   ],
 };
 
 function validateNodeUpdate({ spec, status }: Node, { spec: old }: Node): FieldError[] {
-  const findings: FieldError[] = [];
   const addresses = (status?.addresses ?? []).map(({ type = '', address = '' }) => ({ Type: type, Address: address }));
-  const seen = new Set<string>();
-  for (const [i, address] of addresses.entries()) {
-    const key = JSON.stringify(address);
-    if (seen.has(key)) findings.push(duplicateValue(`status.addresses[${i}]`, address));
-    seen.add(key);
-  }
+  const repeats = repeatsIn(addresses, (address) => JSON.stringify(address));
+  const findings = [...repeats].map((i) => duplicateValue(`status.addresses[${i}]`, addresses[i]));
   const isDeclarative = isEnabled('nodeSetOnceErrorsAreDeclarative');
   const before = old.podCIDRs ?? (old.podCIDR ? [old.podCIDR] : []);
   const now = spec.podCIDRs ?? (spec.podCIDR ? [spec.podCIDR] : []);
@@ -99,16 +96,12 @@ function validateAmounts({ status }: Node): FieldError[] {
 /** At most one range of each family. */
 function validatePodCidrs(cidrs: readonly string[]): FieldError[] {
   const field = 'spec.podCIDRs';
-  const findings = cidrs.flatMap((cidr, i) => validateLegacyCidr(cidr, `${field}[${i}]`, validateNetwork));
+  const findings = checkEach(cidrs, field, (cidr, at) => validateLegacyCidr(cidr, at, validateNetwork));
   if (cidrs.length < 2) return findings;
   const unreadable = cidrs.findIndex((cidr) => validateCidr(standardCidr(cidr), field).length > 0);
   if (unreadable >= 0) {
     const cause = `invalid CIDR[${unreadable}]: <nil> (invalid CIDR address: ${cidrs[unreadable]})`;
-    findings.push({
-      type: 'internal',
-      field,
-      detail: `invalid PodCIDRs. failed to check with dual stack with error:${cause}`,
-    });
+    findings.push(internalField(field, `invalid PodCIDRs. failed to check with dual stack with error:${cause}`));
   }
   if (unreadable < 0 && cidrs.length === 2 && isDualStack(cidrs)) return findings;
   return [...findings, invalidValue(field, cidrs, 'may specify no more than one CIDR for each IP family')];
@@ -122,13 +115,11 @@ function validateSwap({ status }: Node): FieldError[] {
 
 function validateTaints(taints: readonly Taint[], path: string): FieldError[] {
   const seen = new Set<string>();
-  return taints.flatMap(({ key = '', value = '', effect = '', timeAdded = null }, i) => {
-    const at = `${path}[${i}]`;
+  return checkEach(taints, path, ({ key = '', value = '', effect = '', timeAdded = null }, at) => {
     const findings = invalidTexts(`${at}.key`, key, qualifiedNameErrors(key));
     const texts = labelValueErrors(value);
     if (texts.length > 0) findings.push(invalidValue(`${at}.value`, value, texts.join(';')));
-    if (!effect) findings.push(required(`${at}.effect`));
-    else if (!taintEffects.includes(effect)) findings.push(notSupported(`${at}.effect`, effect, taintEffects));
+    findings.push(...validateChoice(effect, taintEffects, `${at}.effect`));
     if (seen.has(`${effect}/${key}`)) {
       findings.push(
         duplicateValue(

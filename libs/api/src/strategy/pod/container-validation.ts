@@ -1,9 +1,10 @@
-import { duplicateValue, type FieldError, forbiddenField, invalidTexts, required } from '../../errors/field-error.ts';
+import { duplicateValue, type FieldError, forbiddenField, required } from '../../errors/field-error.ts';
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, EphemeralContainer } from '../../generated/kinds.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import { isSidecar } from '../../status/pod-predicates.ts';
 import { validateChoice } from '../choice-validation.ts';
+import { validateRequiredFormat } from '../field-validation.ts';
 import { repeatsIn } from '../repeats.ts';
 import { validateContainerRestartPolicy, validateInitContainerRestartPolicy } from './container-restart-validation.ts';
 import { validateEnv, validateEnvFrom } from './env-validation.ts';
@@ -58,9 +59,7 @@ export function validateInitContainers(
 /** What containers of every sort must hold. */
 export function validateCommon(container: Container | EphemeralContainer, pod: PodContext, path: string): FieldError[] {
   return [
-    ...(container.name
-      ? invalidTexts(`${path}.name`, container.name, dnsLabelErrors(container.name))
-      : [required(`${path}.name`)]),
+    ...validateRequiredFormat(container.name, dnsLabelErrors, `${path}.name`),
     ...(container.image ? [] : [required(`${path}.image`)]),
     ...validateChoice(container.terminationMessagePolicy, messagePolicies, `${path}.terminationMessagePolicy`),
     ...validateContainerPorts(container.ports ?? [], `${path}.ports`),

@@ -1,4 +1,5 @@
 import type { Container, ContainerPort, EnvVar, EphemeralContainer, PodSpec } from '../../generated/kinds.ts';
+import { checkEach } from '../field-validation.ts';
 import { fractionWarnings } from '../storage/claim-warnings.ts';
 import { containersOf } from './containers-of.ts';
 
@@ -24,12 +25,12 @@ function warningsOfAmounts({ resources }: Container | EphemeralContainer, path: 
 /** A second value may extend the first one, as in `X=$(X):more`; anything else hides it. */
 function warningsOfEnv(vars: readonly EnvVar[], path: string): string[] {
   const seen = new Set<string>();
-  return vars.flatMap(({ name, value = '', valueFrom }, i) => {
+  return checkEach(vars, path, ({ name, value = '', valueFrom }, at) => {
     const reference = `$(${name})`;
     const hides = seen.has(name) && (valueFrom !== undefined || value === reference || !value.includes(reference));
     seen.add(name);
     const text = `hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`;
-    return hides ? [`${path}[${i}]: ${text}`] : [];
+    return hides ? [`${at}: ${text}`] : [];
   });
 }
 
@@ -37,8 +38,7 @@ function warningsOfEnv(vars: readonly EnvVar[], path: string): string[] {
 export function warningsOfPorts(spec: PodSpec, path: string): string[] {
   const known = new Map<string, { readonly field: string; readonly port: ContainerPort }[]>();
   return containersOf(spec, path).flatMap(({ container, path: at }) =>
-    (container.ports ?? []).flatMap((port, i) => {
-      const field = `${at}.ports[${i}]`;
+    checkEach(container.ports, `${at}.ports`, (port, field) => {
       const key = `${port.containerPort}/${port.protocol}`;
       const others = known.get(key) ?? [];
       if (others.length < comparedPortsMax) known.set(key, [...others, { field, port }]);
@@ -55,9 +55,8 @@ export function warningsOfPorts(spec: PodSpec, path: string): string[] {
 export function warningsOfPortNames(spec: PodSpec, path: string): string[] {
   const firstFields = new Map<string, string>();
   return containersOf(spec, path).flatMap(({ container: { ports = [] }, path: at }) =>
-    ports.flatMap(({ name }, i) => {
+    checkEach(ports, `${at}.ports`, ({ name }, field) => {
       if (!name) return [];
-      const field = `${at}.ports[${i}]`;
       const first = firstFields.getOrInsert(name, field);
       const effect = `services and probes that select ports by name will use ${first}`;
       return first === field ? [] : [`${field}: duplicate port name ${JSON.stringify(name)} with ${first}, ${effect}`];

@@ -68,8 +68,7 @@ function validateSource(variable: EnvVar, source: EnvVarSource, path: string): F
     const ref = source[kind];
     if (!ref) continue;
     findings.push(...invalidTexts(`${path}.${kind}.name`, ref.name ?? '', dnsSubdomainErrors(ref.name ?? '')));
-    if (!ref.key) findings.push(required(`${path}.${kind}.key`));
-    else findings.push(...invalidTexts(`${path}.${kind}.key`, ref.key, configKeyErrors(ref.key)));
+    findings.push(...validateRequiredFormat(ref.key, configKeyErrors, `${path}.${kind}.key`));
   }
   if (fileKeyRef) findings.push(...validateFileKeyRef(fileKeyRef, `${path}.fileKeyRef`));
   if (chosen === 0)

@@ -4,6 +4,7 @@ import { semanticEqual } from '../../object/semantic-equal.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { isSidecar } from '../../status/pod-predicates.ts';
+import { checkEach } from '../field-validation.ts';
 import type { SubresourceRules } from '../kind-rules.ts';
 import { keepMetadata } from '../object-meta/status-metadata.ts';
 import { mirrorAnnotation } from './pod-annotations-validation.ts';
@@ -85,10 +86,8 @@ function validateContainerNames(spec: PodSpec, old: PodSpec): FieldError[] {
     if (now.length !== before.length) {
       return [forbiddenField(`spec.${list}`, `${list} may not be added or removed on resize`)];
     }
-    return now.flatMap((name, i) =>
-      name === before[i]
-        ? []
-        : [forbiddenField(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`)],
+    return checkEach(now, `spec.${list}`, (name, at, i) =>
+      name === before[i] ? [] : [forbiddenField(`${at}.name`, `${list} may not be renamed or reordered on resize`)],
     );
   });
 }

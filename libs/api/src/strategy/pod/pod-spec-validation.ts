@@ -3,7 +3,6 @@ import {
   type FieldError,
   forbiddenField,
   invalidTexts,
-  invalidValue,
   required,
   tooLong,
 } from '../../errors/field-error.ts';
@@ -11,8 +10,10 @@ import type { ObjectMeta, PodSpec } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
+import { checkEach, validateBetween, validateGivenFormat, validateOptionalFormat } from '../field-validation.ts';
 import { validateLabels } from '../object-meta/object-meta-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateContainers, validateInitContainers } from './container-validation.ts';
 import { containersOf } from './containers-of.ts';
 import { validateDnsConfig, validateHostAliases } from './dns-validation.ts';
@@ -65,13 +66,16 @@ export function validatePodSpec(spec: PodSpec, path: string, metadata?: ObjectMe
     ...validateHostUsers(spec, path),
     ...validateUserNamespaceDevices(spec, path),
     ...validateHostnameOverride(spec, `${path}.hostnameOverride`),
-    ...validateNames(spec, ['serviceAccountName', 'nodeName'], dnsSubdomainErrors, path),
-    ...validateDeadline(spec.activeDeadlineSeconds, `${path}.activeDeadlineSeconds`),
-    ...validateNames(spec, ['hostname', 'subdomain'], dnsLabelErrors, path),
+    ...validateOptionalFormat(spec.serviceAccountName, dnsSubdomainErrors, `${path}.serviceAccountName`),
+    ...validateOptionalFormat(spec.nodeName, dnsSubdomainErrors, `${path}.nodeName`),
+    ...validateBetween(spec.activeDeadlineSeconds, 1, deadlineSecondsMax, `${path}.activeDeadlineSeconds`),
+    ...validateOptionalFormat(spec.hostname, dnsLabelErrors, `${path}.hostname`),
+    ...validateOptionalFormat(spec.subdomain, dnsLabelErrors, `${path}.subdomain`),
     ...validateTolerations(spec.tolerations ?? [], `${path}.tolerations`),
     ...validateHostAliases(spec.hostAliases ?? [], `${path}.hostAliases`),
-    ...validateNames(spec, ['priorityClassName'], dnsSubdomainErrors, path),
-    ...validateRuntimeClassName(spec.runtimeClassName, `${path}.runtimeClassName`),
+    ...validateOptionalFormat(spec.priorityClassName, dnsSubdomainErrors, `${path}.priorityClassName`),
+    // Earlier releases stored an empty one.
+    ...ratcheting(validateGivenFormat(spec.runtimeClassName, dnsSubdomainErrors, `${path}.runtimeClassName`)),
     ...(spec.preemptionPolicy === undefined
       ? []
       : validateChoice(spec.preemptionPolicy, preemptionPolicies, `${path}.preemptionPolicy`)),
@@ -83,18 +87,15 @@ export function validatePodSpec(spec: PodSpec, path: string, metadata?: ObjectMe
 
 /** Conditions that a pod waits for: to be scheduled, and to be ready. */
 function validateGates({ readinessGates = [], schedulingGates = [] }: PodSpec, path: string): FieldError[] {
-  const seen = new Set<string>();
+  const repeats = repeatsIn(schedulingGates, ({ name = '' }) => name);
   return [
-    ...readinessGates.flatMap(({ conditionType = '' }, i) =>
-      invalidTexts(`${path}.readinessGates[${i}].conditionType`, conditionType, qualifiedNameErrors(conditionType)),
+    ...checkEach(readinessGates, `${path}.readinessGates`, ({ conditionType = '' }, at) =>
+      invalidTexts(`${at}.conditionType`, conditionType, qualifiedNameErrors(conditionType)),
     ),
-    ...schedulingGates.flatMap(({ name = '' }, i) => {
-      const field = `${path}.schedulingGates[${i}]`;
-      const findings = invalidTexts(field, name, qualifiedNameErrors(name));
-      if (seen.has(name)) findings.push(duplicateValue(field, name));
-      seen.add(name);
-      return findings;
-    }),
+    ...checkEach(schedulingGates, `${path}.schedulingGates`, ({ name = '' }, at, i) => [
+      ...invalidTexts(at, name, qualifiedNameErrors(name)),
+      ...(repeats.has(i) ? [duplicateValue(at, name)] : []),
+    ]),
   ];
 }
 
@@ -118,24 +119,6 @@ function validateUserNamespaceDevices(spec: PodSpec, path: string): FieldError[]
   );
 }
 
-/** Names that may be left out. */
-function validateNames<F extends string>(
-  spec: Partial<Record<NoInfer<F>, string>>,
-  fields: readonly F[],
-  errors: (name: string) => string[],
-  path: string,
-): FieldError[] {
-  return fields.flatMap((field) => {
-    const name = spec[field];
-    return name ? invalidTexts(`${path}.${field}`, name, errors(name)) : [];
-  });
-}
-
-/** Earlier releases stored an empty one. */
-function validateRuntimeClassName(name: string | undefined, field: string): FieldError[] {
-  return name === undefined ? [] : ratcheting(invalidTexts(field, name, dnsSubdomainErrors(name)));
-}
-
 function validateHostnameOverride(spec: PodSpec, field: string): FieldError[] {
   const { hostnameOverride: override } = spec;
   if (override === undefined) return [];
@@ -145,9 +128,4 @@ function validateHostnameOverride(spec: PodSpec, field: string): FieldError[] {
     ...(override.length > hostnameOverrideLengthMax ? [tooLong(field, hostnameOverrideLengthMax)] : []),
     ...invalidTexts(field, override, dnsSubdomainErrors(override)),
   ];
-}
-
-function validateDeadline(seconds: number | undefined, field: string): FieldError[] {
-  if (seconds === undefined || (seconds >= 1 && seconds <= deadlineSecondsMax)) return [];
-  return [invalidValue(field, seconds, `must be between 1 and ${deadlineSecondsMax}, inclusive`)];
 }

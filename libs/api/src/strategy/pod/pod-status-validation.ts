@@ -2,6 +2,7 @@ import {
   duplicateValue,
   type FieldError,
   forbiddenField,
+  internalField,
   invalidTexts,
   invalidValue,
   notSupported,
@@ -12,6 +13,7 @@ import type { Container, ContainerStatus, Pod, PodSpec } from '../../generated/k
 import { isEnabled } from '../../release/current-release.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { isSidecar } from '../../status/pod-predicates.ts';
+import { checkEach, validateGivenFormat } from '../field-validation.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { withoutRatcheted } from '../ratcheting.ts';
 import { repeatsIn } from '../repeats.ts';
@@ -33,15 +35,9 @@ export function validatePodStatus(pod: Pod, old: Pod): FieldError[] {
   return [
     ...validatePodAnnotationsUpdate(annotations, old.metadata.annotations),
     ...validatePodAnnotations(annotations, spec, 'metadata.annotations'),
-    ...(status.conditions ?? []).flatMap(({ type, observedGeneration }, i) => [
-      ...validateObservedGeneration(
-        observedGeneration,
-        old.status.conditions?.[i]?.observedGeneration,
-        `status.conditions[${i}]`,
-      ),
-      ...(systemConditions.has(type)
-        ? []
-        : invalidTexts(`status.conditions[${i}].Type`, type, qualifiedNameErrors(type))),
+    ...checkEach(status.conditions, 'status.conditions', ({ type, observedGeneration }, at, i) => [
+      ...validateObservedGeneration(observedGeneration, old.status.conditions?.[i]?.observedGeneration, at),
+      ...(systemConditions.has(type) ? [] : invalidTexts(`${at}.Type`, type, qualifiedNameErrors(type))),
     ]),
     ...validateNomination(status.nominatedNodeName, old),
     ...validateObservedGeneration(status.observedGeneration, old.status.observedGeneration, 'status'),
@@ -84,12 +80,12 @@ function validateTransitions({ status }: Pod, { status: old, spec }: Pod): Field
     const containers = list === 'initContainerStatuses' ? spec.initContainers : spec.containers;
     const named = Map.groupBy(containers ?? [], ({ name }) => name);
     const running = new Set(status[list]?.filter(({ state }) => !state?.terminated).map(({ name }) => name));
-    return (old[list] ?? []).flatMap((before, i) => {
+    return checkEach(old[list], `status.${list}`, (before, at) => {
       const container = named.get(before.name)?.[0];
       const ended = before.state?.terminated;
       if (!ended || mayRestart(container, podPolicy, ended.exitCode)) return [];
       const revived = running.has(before.name);
-      const field = `status.${list}[${i}].state`;
+      const field = `${at}.state`;
       return revived ? [forbiddenField(field, 'may not be transitioned to non-terminated state')] : [];
     });
   });
@@ -105,19 +101,17 @@ function validateClaimStatuses(
   statuses: NonNullable<Pod['status']['resourceClaimStatuses']>,
   { resourceClaims = [] }: PodSpec,
 ): FieldError[] {
-  const seen = new Set<string>();
+  const repeats = repeatsIn(statuses, ({ name }) => name);
   const claimNames = new Set(resourceClaims.map(({ name }) => name));
-  return statuses.flatMap(({ name, resourceClaimName }, i) => {
-    const field = `status.resourceClaimStatuses[${i}].name`;
+  return checkEach(statuses, 'status.resourceClaimStatuses', ({ name, resourceClaimName }, where, i) => {
+    const field = `${where}.name`;
     const findings: FieldError[] = [];
     if (!claimNames.has(name)) {
       findings.push(invalidValue(field, name, 'must match the name of an entry in `spec.resourceClaims`'));
     }
-    if (seen.has(name)) findings.push(duplicateValue(field, name));
-    seen.add(name);
-    if (resourceClaimName === undefined) return findings;
+    if (repeats.has(i)) findings.push(duplicateValue(field, name));
     const at = isEnabled('claimStatusErrorsNameTheirField') ? field.replace(/name$/, 'resourceClaimName') : field;
-    return [...findings, ...invalidTexts(at, resourceClaimName, dnsSubdomainErrors(resourceClaimName))];
+    return [...findings, ...validateGivenFormat(resourceClaimName, dnsSubdomainErrors, at)];
   });
 }
 
@@ -134,15 +128,12 @@ function validateAddresses({ status }: Pod): FieldError[] {
 /** At most one address of each family. */
 function validateIps(addresses: readonly { ip: string }[], field: string): FieldError[] {
   const ips = addresses.map(({ ip }) => ip);
-  const findings = ips.flatMap((ip, i) => validateLegacyIp(ip, `${field}[${i}]`));
+  const findings = checkEach(ips, field, (ip, at) => validateLegacyIp(ip, at));
   if (ips.length < 2) return findings;
   const malformed = ips.find((ip) => validateIp(standardIp(ip), field).length > 0);
   if (malformed !== undefined) {
-    findings.push({
-      type: 'internal',
-      field,
-      detail: `failed to check for dual stack with error:invalid IP[${ips.indexOf(malformed)}]: ${malformed}`,
-    });
+    const cause = `invalid IP[${ips.indexOf(malformed)}]: ${malformed}`;
+    findings.push(internalField(field, `failed to check for dual stack with error:${cause}`));
   } else if (ips.length === 2 && isDualStack(ips.map(standardIp))) return findings;
   return [
     ...findings,
@@ -163,8 +154,8 @@ function validateContainerStatuses({ status, spec }: Pod): FieldError[] {
     ...validateUsers(ephemeralContainerStatuses, spec, ephemeral),
     ...validateDevices(containerStatuses, spec.containers, 'status.containerStatuses'),
     ...validateDevices(initContainerStatuses, spec.initContainers, 'status.initContainerStatuses'),
-    ...ephemeralContainerStatuses.flatMap(({ allocatedResourcesStatus = [] }, i) => {
-      const field = `${ephemeral}[${i}].allocatedResourcesStatus`;
+    ...checkEach(ephemeralContainerStatuses, ephemeral, ({ allocatedResourcesStatus = [] }, at) => {
+      const field = `${at}.allocatedResourcesStatus`;
       return allocatedResourcesStatus.length === 0
         ? []
         : [forbiddenField(field, 'must not be specified in container status')];
@@ -173,15 +164,15 @@ function validateContainerStatuses({ status, spec }: Pod): FieldError[] {
 }
 
 function validateUsers(statuses: readonly ContainerStatus[], spec: PodSpec, path: string): FieldError[] {
-  return statuses.flatMap(({ user }, i) => {
-    const field = `${path}[${i}].user.linux`;
+  return checkEach(statuses, path, ({ user }, at) => {
+    const field = `${at}.user.linux`;
     if (!user?.linux) return [];
     if (spec.os?.name === 'windows') return [forbiddenField(field, 'cannot be set for a windows pod')];
     const { uid, gid, supplementalGroups = [] } = user.linux;
     return [
       ...validateId(uid, `${field}.uid`),
       ...validateId(gid, `${field}.gid`),
-      ...supplementalGroups.flatMap((group, j) => validateId(group, `${field}.supplementalGroups[${j}]`)),
+      ...checkEach(supplementalGroups, `${field}.supplementalGroups`, validateId),
     ];
   });
 }
@@ -193,22 +184,25 @@ function validateDevices(
   path: string,
 ): FieldError[] {
   const named = new Map(containers?.toReversed().map((container) => [container.name, devicesOf(container)]));
-  return statuses.flatMap(({ name, allocatedResourcesStatus = [] }, i) => {
+  return checkEach(statuses, path, ({ name, allocatedResourcesStatus = [] }, place) => {
     const devices = named.get(name);
-    return allocatedResourcesStatus.flatMap(({ name: resource, resources = [] }, j) => {
-      const at = `${path}[${i}].allocatedResourcesStatus[${j}]`;
-      const problem = devices && deviceProblem(devices, resource);
-      const ids = resources.map(({ resourceID }) => resourceID);
-      const repeatedIds = repeatsIn(ids);
-      return [
-        ...(problem ? [invalidValue(`${at}.name`, resource, problem)] : []),
-        ...resources.flatMap(({ health = '', resourceID, message }, k) => [
-          ...(healths.includes(health) ? [] : [notSupported(`${at}.resources[${k}].health`, health, healths)]),
-          ...validateHealthMessage(message, `${at}.resources[${k}].message`),
-          ...(repeatedIds.has(k) ? [duplicateValue(`${at}.resources[${k}].resourceID`, resourceID)] : []),
-        ]),
-      ];
-    });
+    return checkEach(
+      allocatedResourcesStatus,
+      `${place}.allocatedResourcesStatus`,
+      ({ name: resource, resources = [] }, at) => {
+        const problem = devices && deviceProblem(devices, resource);
+        const ids = resources.map(({ resourceID }) => resourceID);
+        const repeatedIds = repeatsIn(ids);
+        return [
+          ...(problem ? [invalidValue(`${at}.name`, resource, problem)] : []),
+          ...checkEach(resources, `${at}.resources`, ({ health = '', resourceID, message }, where, k) => [
+            ...(healths.includes(health) ? [] : [notSupported(`${where}.health`, health, healths)]),
+            ...validateHealthMessage(message, `${where}.message`),
+            ...(repeatedIds.has(k) ? [duplicateValue(`${where}.resourceID`, resourceID)] : []),
+          ]),
+        ];
+      },
+    );
   });
 }
 

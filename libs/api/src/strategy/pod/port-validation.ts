@@ -3,15 +3,14 @@ import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, ContainerPort, PodSpec } from '../../generated/kinds.ts';
 import { lengthText } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
+import { checkEach, validateBetween } from '../field-validation.ts';
 
-const portRangeText = 'must be between 1 and 65535, inclusive';
 const nameLengthMax = 15;
 const protocols = ['SCTP', 'TCP', 'UDP'];
 
 /** A port number of a connection; 0 is none. */
 export function validatePortNumber(port: number | undefined, field: string): FieldError[] {
-  const value = port ?? 0;
-  return value >= 1 && value <= 65_535 ? [] : [invalidValue(field, value, portRangeText)];
+  return validateBetween(port ?? 0, 1, 65_535, field);
 }
 
 /** A port by number or by name. */
@@ -46,10 +45,10 @@ export function validateContainerPorts(ports: readonly ContainerPort[], path: st
 export function validateHostPortConflicts(containers: readonly Container[], path: string): FieldError[] {
   const taken = new Set<string>();
   return findingsOfEach(containers, ({ ports = [] }, i) =>
-    ports.flatMap(({ hostPort, hostIP = '', protocol }, j) => {
+    checkEach(ports, `${path}[${i}].ports`, ({ hostPort, hostIP = '', protocol }, at) => {
       if (!hostPort) return [];
       const key = `${protocol}/${hostIP}/${hostPort}`;
-      const findings = taken.has(key) ? [duplicateValue(`${path}[${i}].ports[${j}].hostPort`, key)] : [];
+      const findings = taken.has(key) ? [duplicateValue(`${at}.hostPort`, key)] : [];
       taken.add(key);
       return findings;
     }),
@@ -59,11 +58,11 @@ export function validateHostPortConflicts(containers: readonly Container[], path
 /** On the host's network a container's port is the host's. A template may leave that to its pods. */
 export function validateHostNetworkPorts(spec: PodSpec, isPod: boolean, path: string): FieldError[] {
   if (!spec.hostNetwork) return [];
-  return (spec.containers ?? []).flatMap(({ ports = [] }, i) =>
-    ports.flatMap(({ hostPort = 0, containerPort }, j) => {
+  return checkEach(spec.containers, `${path}.containers`, ({ ports = [] }, where) =>
+    checkEach(ports, `${where}.ports`, ({ hostPort = 0, containerPort }, at) => {
       if (hostPort === containerPort || (hostPort === 0 && !isPod)) return [];
       const text = 'must match `containerPort` when `hostNetwork` is true';
-      return [invalidValue(`${path}.containers[${i}].ports[${j}].hostPort`, hostPort, text)];
+      return [invalidValue(`${at}.hostPort`, hostPort, text)];
     }),
   );
 }

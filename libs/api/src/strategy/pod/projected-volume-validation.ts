@@ -8,6 +8,7 @@ import {
 } from '../../errors/field-error.ts';
 import type { KeyToPath, Volume } from '../../generated/kinds.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { checkEach } from '../field-validation.ts';
 import { internalValue } from '../internal-value/internal-value.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { validateFieldRef, validateResourceFieldRef } from './downward-api-validation.ts';
@@ -41,7 +42,7 @@ export function validateSecretOrConfigMap(
   return [
     ...(name ? [] : [required(`${path}.${nameField}`)]),
     ...validateMode(defaultMode, `${path}.defaultMode`),
-    ...items.flatMap((item, i) => validateKeyToPath(item, `${path}.items[${i}]`)),
+    ...checkEach(items, `${path}.items`, validateKeyToPath),
   ];
 }
 
@@ -60,7 +61,7 @@ export function validateProjectedVolume({ defaultMode, sources }: Projected, pat
   const taken = new Set<string>();
   return [
     ...validateMode(defaultMode, `${path}.defaultMode`),
-    ...(sources ?? []).flatMap((source, i) => validateProjection(source, taken, `${path}.sources[${i}]`, path)),
+    ...checkEach(sources, `${path}.sources`, (source, at) => validateProjection(source, taken, at, path)),
   ];
 }
 
@@ -96,16 +97,16 @@ function validateProjection(source: Projection, taken: Set<string>, at: string, 
 
 function validateToken(token: Projection['serviceAccountToken'], at: string, path: string): FieldError[] {
   if (!token) return [];
-  const { expirationSeconds: seconds = tokenSecondsMin, path: file } = token;
-  const field = `${at}.serviceAccountToken.expirationSeconds`;
-  const findings: FieldError[] = [];
-  if (seconds < tokenSecondsMin) {
-    findings.push(invalidValue(field, seconds, 'may not specify a duration less than 10 minutes'));
-  }
-  if (seconds > tokenSecondsMax) {
-    findings.push(invalidValue(field, seconds, 'may not specify a duration larger than 2^32 seconds'));
-  }
+  const { expirationSeconds: seconds, path: file } = token;
+  const findings = validateTokenLifetime(seconds, `${at}.serviceAccountToken.expirationSeconds`);
   return [...findings, ...(file ? validateProjectedPath(file, `${path}.path`) : [required(`${path}.path`)])];
+}
+
+/** How long a service account token is asked to be valid. */
+export function validateTokenLifetime(seconds: number | undefined, field: string): FieldError[] {
+  if (seconds === undefined || (seconds >= tokenSecondsMin && seconds <= tokenSecondsMax)) return [];
+  const bound = seconds < tokenSecondsMin ? 'less than 10 minutes' : 'larger than 2^32 seconds';
+  return [invalidValue(field, seconds, `may not specify a duration ${bound}`)];
 }
 
 function validateTrustBundle(bundle: Projection['clusterTrustBundle'], path: string): FieldError[] {

@@ -2,7 +2,9 @@ import { duplicateValue, type FieldError, invalidValue } from '../../errors/fiel
 import type { Container } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { validateChoice } from '../choice-validation.ts';
+import { checkEach } from '../field-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
+import { repeatsIn } from '../repeats.ts';
 
 const resizableResources = ['cpu', 'memory'];
 const resizePolicies = ['NotRequired', 'RestartContainer'];
@@ -14,10 +16,9 @@ export function validateResizePolicy(
   path: string,
 ): FieldError[] {
   const subject = isEnabled('resizePolicyErrorsNameThePod') ? 'pod `restartPolicy`' : '`restartPolicy`';
-  const seen = new Set<string>();
-  return policies.flatMap(({ resourceName, restartPolicy }, i) => {
-    const findings = seen.has(resourceName) ? [duplicateValue(`${path}[${i}]`, resourceName)] : [];
-    seen.add(resourceName);
+  const repeats = repeatsIn(policies, ({ resourceName }) => resourceName);
+  return checkEach(policies, path, ({ resourceName, restartPolicy }, at, i) => {
+    const findings = repeats.has(i) ? [duplicateValue(at, resourceName)] : [];
     findings.push(...validateChoice(resourceName, resizableResources, path));
     findings.push(...validateChoice(restartPolicy, resizePolicies, path));
     if (podRestartPolicy === 'Never' && restartPolicy !== 'NotRequired') {
@@ -32,9 +33,7 @@ export function validateResizePolicy(
 export function validateInitResizePolicy({ resizePolicy = [] }: Container, path: string): FieldError[] {
   if (!isEnabled('initContainersCannotRestartOnResize')) return [];
   const text = "must not be set to 'RestartContainer' for non-sidecar initContainers";
-  return resizePolicy.flatMap(({ restartPolicy }, i) =>
-    restartPolicy === 'RestartContainer'
-      ? ratcheting([invalidValue(`${path}[${i}].restartPolicy`, restartPolicy, text)])
-      : [],
+  return checkEach(resizePolicy, path, ({ restartPolicy }, at) =>
+    restartPolicy === 'RestartContainer' ? ratcheting([invalidValue(`${at}.restartPolicy`, restartPolicy, text)]) : [],
   );
 }

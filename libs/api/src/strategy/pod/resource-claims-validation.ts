@@ -8,8 +8,10 @@ import {
 } from '../../errors/field-error.ts';
 import type { ObjectMeta, PodSpec } from '../../generated/kinds.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { checkEach, validateGivenFormat } from '../field-validation.ts';
 import { internalValue } from '../internal-value/internal-value.ts';
 import { ratcheting } from '../ratcheting.ts';
+import { repeatsIn } from '../repeats.ts';
 import { mirrorAnnotation } from './pod-annotations-validation.ts';
 
 /** The resource claims of a pod: each an object that exists, or one that is made from a template. */
@@ -20,15 +22,13 @@ export function validateResourceClaims(
 ): FieldError[] {
   if (metadata?.annotations?.[mirrorAnnotation] !== undefined)
     return ratcheting(claims.map(() => forbiddenField('[]', 'static pods do not support resource claims')));
-  const names = new Set<string>();
-  return claims.flatMap((claim, i) => {
-    const at = `${path}[${i}]`;
+  const repeats = repeatsIn(claims, ({ name }) => name);
+  return checkEach(claims, path, (claim, at, i) => {
     const { name, resourceClaimName: object, resourceClaimTemplateName: template } = claim;
     const findings: FieldError[] = [];
     if (!name) findings.push(required(`${at}.name`));
-    else if (names.has(name)) findings.push(duplicateValue(`${at}.name`, name));
+    else if (repeats.has(i)) findings.push(duplicateValue(`${at}.name`, name));
     else findings.push(...invalidTexts(`${at}.name`, name, dnsLabelErrors(name)));
-    names.add(name);
     if (object !== undefined && template !== undefined) {
       const text = 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified';
       findings.push(invalidValue(at, internalValue('core.v1.PodResourceClaim', claim), text));
@@ -38,8 +38,7 @@ export function validateResourceClaims(
       findings.push(invalidValue(at, internalValue('core.v1.PodResourceClaim', claim), text));
     }
     for (const field of ['resourceClaimName', 'resourceClaimTemplateName'] as const) {
-      const value = claim[field];
-      if (value !== undefined) findings.push(...invalidTexts(`${at}.${field}`, value, dnsSubdomainErrors(value)));
+      findings.push(...validateGivenFormat(claim[field], dnsSubdomainErrors, `${at}.${field}`));
     }
     return findings;
   });

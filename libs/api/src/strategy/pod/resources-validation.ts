@@ -2,7 +2,6 @@ import {
   duplicateValue,
   type FieldError,
   forbiddenField,
-  invalidTexts,
   invalidValue,
   required,
   valueNotFound,
@@ -10,6 +9,7 @@ import {
 import type { ResourceRequirements } from '../../generated/kinds.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
+import { checkEach, validateOptionalFormat } from '../field-validation.ts';
 import {
   type Amounts,
   validateAmount,
@@ -72,10 +72,9 @@ function validateAgainstLimit(name: string, text: string, limits: Amounts, path:
 function validateClaims(claims: readonly ResourceClaim[], claimNames: ReadonlySet<string>, path: string): FieldError[] {
   const seen = new Set<string>();
   const withRequest = new Set<string>();
-  return claims.flatMap(({ name, request }, i) => {
-    const at = `${path}[${i}]`;
+  return checkEach(claims, path, ({ name, request }, at) => {
     if (!name) return [required(at)];
-    const findings = request ? invalidTexts(`${at}.request`, request, dnsLabelErrors(request)) : [];
+    const findings = validateOptionalFormat(request, dnsLabelErrors, `${at}.request`);
     const key = request ? `${name}/${request}` : name;
     const overlaps = !request && withRequest.has(name);
     if (request && !seen.has(name)) withRequest.add(name);

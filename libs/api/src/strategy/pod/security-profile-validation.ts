@@ -1,12 +1,6 @@
-import {
-  type FieldError,
-  forbiddenField,
-  invalidValue,
-  notSupported,
-  required,
-  tooLong,
-} from '../../errors/field-error.ts';
+import { type FieldError, forbiddenField, invalidValue, required, tooLong } from '../../errors/field-error.ts';
 import type { AppArmorProfile, ObjectMeta, PodSpec, SeccompProfile } from '../../generated/kinds.ts';
+import { validateGivenChoice } from '../choice-validation.ts';
 import { internalValue } from '../internal-value/internal-value.ts';
 import { containersOf } from './containers-of.ts';
 import { validateDescendingPath } from './path-validation.ts';
@@ -58,7 +52,7 @@ export function validateAppArmorProfile(profile: AppArmorProfile | undefined, pa
 
 function validateType(type: string | undefined, noun: string, field: string): FieldError[] {
   if (!type) return [required(field, `type is required when ${noun} is set`)];
-  return profileTypes.includes(type) ? [] : [notSupported(field, type, profileTypes)];
+  return validateGivenChoice(type, profileTypes, field);
 }
 
 /** Profiles as annotations, the way before there were fields. */

@@ -11,6 +11,7 @@ import type { TopologySpreadConstraint } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { checkEach } from '../field-validation.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateLabelKeys } from './pod-affinity-validation.ts';
@@ -22,8 +23,7 @@ const positiveText = 'must be greater than zero';
 export function validateTopologySpread(constraints: readonly TopologySpreadConstraint[], path: string): FieldError[] {
   const pairOf = ({ topologyKey = '', whenUnsatisfiable = '' }) => JSON.stringify([topologyKey, whenUnsatisfiable]);
   const lastIndexes = new Map(constraints.map((constraint, i) => [pairOf(constraint), i]));
-  return constraints.flatMap((constraint, i) => {
-    const at = `${path}[${i}]`;
+  return checkEach(constraints, path, (constraint, at, i) => {
     const { maxSkew = 0, topologyKey = '', whenUnsatisfiable = '' } = constraint;
     const findings = maxSkew > 0 ? [] : [invalidValue(`${at}.maxSkew`, maxSkew, positiveText)];
     if (topologyKey === '') findings.push(required(`${at}.topologyKey`, 'can not be empty'));
@@ -67,8 +67,7 @@ function validateMatchLabelKeys(
   const path = `${constraintPath}.matchLabelKeys`;
   if (!labelSelector) return [forbiddenField(path, 'must not be specified when labelSelector is not set')];
   const expressions = Map.groupBy(labelSelector.matchExpressions ?? [], ({ key }) => key);
-  return matchLabelKeys.flatMap((key, i) => {
-    const at = `${path}[${i}]`;
+  return checkEach(matchLabelKeys, path, (key, at) => {
     const times = expressions.get(key)?.length ?? 0;
     const isSelected = key in (labelSelector.matchLabels ?? {}) || times > (isMerged ? 1 : 0);
     const findings = invalidTexts(at, key, qualifiedNameErrors(key));

@@ -1,5 +1,6 @@
 import { type FieldError, invalidValue } from '../../errors/field-error.ts';
 import type { KeyToPath, Volume, VolumeProjection } from '../../generated/kinds.ts';
+import { checkEach } from '../field-validation.ts';
 import { validateId } from './id-validation.ts';
 
 const modeText = 'must be a number between 0 and 01777 (octal), both inclusive';
@@ -15,9 +16,7 @@ export function validateVolumePermissions(volume: Volume, path: string): FieldEr
       validateId(volume[kind]?.defaultUser, `${path}.${kind}.defaultUser`),
     ),
     ...validateItems(volume, path),
-    ...(volume.projected?.sources ?? []).flatMap((source, i) =>
-      validateProjection(source, `${path}.projected.sources[${i}]`),
-    ),
+    ...checkEach(volume.projected?.sources, `${path}.projected.sources`, validateProjection),
   ];
 }
 

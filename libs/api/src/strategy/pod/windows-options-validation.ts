@@ -1,6 +1,7 @@
-import { type FieldError, invalidTexts, invalidValue } from '../../errors/field-error.ts';
+import { type FieldError, invalidValue } from '../../errors/field-error.ts';
 import type { PodSpec, WindowsSecurityContextOptions } from '../../generated/kinds.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { validateGivenFormat } from '../field-validation.ts';
 import { containersOf } from './containers-of.ts';
 
 const credentialSpecMaxKib = 64;
@@ -13,16 +14,14 @@ const dnsDomain = /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9
 export function validateWindowsOptions(options: WindowsSecurityContextOptions | undefined, path: string): FieldError[] {
   if (!options) return [];
   const { gmsaCredentialSpecName: name, gmsaCredentialSpec: spec, runAsUserName } = options;
-  const findings =
-    name === undefined ? [] : invalidTexts(`${path}.gmsaCredentialSpecName`, name, dnsSubdomainErrors(name));
+  const findings = validateGivenFormat(name, dnsSubdomainErrors, `${path}.gmsaCredentialSpecName`);
   if (spec === '') {
     findings.push(invalidValue(`${path}.gmsaCredentialSpec`, spec, 'gmsaCredentialSpec cannot be an empty string'));
   } else if (spec !== undefined && Buffer.byteLength(spec) > credentialSpecMaxKib * 1024) {
     const text = `gmsaCredentialSpec size must be under ${credentialSpecMaxKib} KiB`;
     findings.push(invalidValue(`${path}.gmsaCredentialSpec`, spec, text));
   }
-  if (runAsUserName === undefined) return findings;
-  return [...findings, ...invalidTexts(`${path}.runAsUserName`, runAsUserName, userNameErrors(runAsUserName))];
+  return [...findings, ...validateGivenFormat(runAsUserName, userNameErrors, `${path}.runAsUserName`)];
 }
 
 /** `DOMAIN\user` or `user`. */

@@ -14,7 +14,7 @@ import type {
 } from '../../generated/scheduling-v1alpha2.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import { validateConditions } from '../condition/condition-validation.ts';
-import { validateRequiredFormat } from '../field-validation.ts';
+import { checkEach, validateRequiredFormat } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 
@@ -46,10 +46,10 @@ export const workloadRules: KindRules<Workload> = {
 function validateTemplates(templates: readonly PodGroupTemplate[], path: string): FieldError[] {
   if (templates.length === 0) return [required(path, 'must have at least one item')];
   if (templates.length > templateCountMax) return [tooMany(path, templates.length, templateCountMax)];
-  return templates.flatMap(({ name, schedulingPolicy }, i) => [
-    ...(templates.findIndex((other) => other.name === name) < i ? [duplicateValue(`${path}[${i}]`, { name })] : []),
-    ...validateRequiredFormat(name, dnsLabelErrors, `${path}[${i}].name`),
-    ...validatePolicy(schedulingPolicy, `${path}[${i}].schedulingPolicy`),
+  return checkEach(templates, path, ({ name, schedulingPolicy }, at, i) => [
+    ...(templates.findIndex((other) => other.name === name) < i ? [duplicateValue(at, { name })] : []),
+    ...validateRequiredFormat(name, dnsLabelErrors, `${at}.name`),
+    ...validatePolicy(schedulingPolicy, `${at}.schedulingPolicy`),
   ]);
 }
 
@@ -68,15 +68,9 @@ function validateClaimStatuses(
   { resourceClaimStatuses = [] }: PodGroupStatus,
   claims: ReadonlySet<string>,
 ): FieldError[] {
-  return resourceClaimStatuses.flatMap(({ name }, i) =>
+  return checkEach(resourceClaimStatuses, 'status.resourceClaimStatuses', ({ name }, at) =>
     claims.has(name)
       ? []
-      : [
-          invalidValue(
-            `status.resourceClaimStatuses[${i}].name`,
-            name,
-            'must match the name of an entry in `spec.resourceClaims`',
-          ),
-        ],
+      : [invalidValue(`${at}.name`, name, 'must match the name of an entry in `spec.resourceClaims`')],
   );
 }

@@ -1,15 +1,9 @@
-import {
-  duplicateValue,
-  type FieldError,
-  forbiddenField,
-  invalidTexts,
-  invalidValue,
-  required,
-} from '../../errors/field-error.ts';
+import { duplicateValue, type FieldError, forbiddenField, invalidValue, required } from '../../errors/field-error.ts';
 import type { Service, ServicePort, ServiceSpec } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
+import { checkEach, validateGivenFormat, validateOptionalFormat, validateRequiredFormat } from '../field-validation.ts';
 import { validateLabels } from '../object-meta/object-meta-validation.ts';
 import { validatePortNumber, validatePortReference, validateProtocol } from '../pod/port-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
@@ -66,27 +60,24 @@ function validateType(spec: ServiceSpec): FieldError[] {
   if (spec.ipFamilies?.length) findings.push(forbiddenField('spec.ipFamilies', text));
   if (spec.ipFamilyPolicy !== undefined) findings.push(forbiddenField('spec.ipFamilyPolicy', text));
   const name = spec.externalName?.replace(/\.$/, '') ?? '';
-  if (name === '') return [...findings, required('spec.externalName')];
-  return [...findings, ...invalidTexts('spec.externalName', name, dnsSubdomainErrors(name))];
+  return [...findings, ...validateRequiredFormat(name, dnsSubdomainErrors, 'spec.externalName')];
 }
 
 function validatePortList({ ports = [] }: ServiceSpec): FieldError[] {
   const repeats = repeatsIn(ports, ({ name }) => name);
-  return ports.flatMap((port, i) => validatePort(port, ports.length > 1, repeats.has(i), `spec.ports[${i}]`));
+  return checkEach(ports, 'spec.ports', (port, at, i) => validatePort(port, ports.length > 1, repeats.has(i), at));
 }
 
 function validatePort(port: ServicePort, needsName: boolean, repeatsName: boolean, path: string): FieldError[] {
   const { name, appProtocol } = port;
   return [
     ...(needsName && !name ? [required(`${path}.name`)] : []),
-    ...(name ? invalidTexts(`${path}.name`, name, dnsLabelErrors(name)) : []),
+    ...validateOptionalFormat(name, dnsLabelErrors, `${path}.name`),
     ...(name && repeatsName ? [duplicateValue(`${path}.name`, name)] : []),
     ...validatePortNumber(port.port, `${path}.port`),
     ...validateProtocol(port.protocol, `${path}.protocol`),
     ...validatePortReference(port.targetPort, `${path}.targetPort`),
-    ...(appProtocol === undefined
-      ? []
-      : invalidTexts(`${path}.appProtocol`, appProtocol, qualifiedNameErrors(appProtocol))),
+    ...validateGivenFormat(appProtocol, qualifiedNameErrors, `${path}.appProtocol`),
   ];
 }
 
@@ -104,11 +95,8 @@ function validatePortConflicts({ type, ports = [] }: ServiceSpec): FieldError[] 
     if (nodePorts.has(key)) findings.push(duplicateValue(`spec.ports[${i}].nodePort`, nodePort));
     nodePorts.add(key);
   }
-  const taken = new Set<string>();
-  for (const [i, { protocol, port }] of ports.entries()) {
-    const key = `${protocol}/${port}`;
-    if (taken.has(key)) findings.push(duplicateValue(`spec.ports[${i}]`, shownPort(protocol, port)));
-    taken.add(key);
+  for (const i of repeatsIn(ports, ({ protocol, port }) => `${protocol}/${port}`)) {
+    findings.push(duplicateValue(`spec.ports[${i}]`, shownPort(ports[i]?.protocol, ports[i]?.port)));
   }
   return findings;
 }
@@ -135,9 +123,9 @@ function validateAffinity({ sessionAffinity, sessionAffinityConfig: config }: Se
 }
 
 function validateExternalIps(ips: readonly string[]): FieldError[] {
-  return ips.flatMap((ip, i) => {
-    const findings = validateLegacyIp(ip, `spec.externalIPs[${i}]`);
-    return findings.length > 0 ? findings : validateNonSpecialIp(ip, `spec.externalIPs[${i}]`);
+  return checkEach(ips, 'spec.externalIPs', (ip, at) => {
+    const findings = validateLegacyIp(ip, at);
+    return findings.length > 0 ? findings : validateNonSpecialIp(ip, at);
   });
 }
 

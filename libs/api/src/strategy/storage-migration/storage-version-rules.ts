@@ -6,6 +6,7 @@ import type {
 } from '../../generated/apiserverinternal-v1alpha1.ts';
 import type { StorageVersion } from '../../generated/kinds.ts';
 import { dns1035LabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { checkEach } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { repeatsIn } from '../repeats.ts';
 
@@ -30,8 +31,7 @@ function validateStatus(status: StorageVersionStatus): FieldError[] {
   const servers = status.storageVersions ?? [];
   const repeats = repeatsIn(servers, ({ apiServerID }) => apiServerID);
   return [
-    ...servers.flatMap((server, i) => {
-      const at = `status.storageVersions[${i}]`;
+    ...checkEach(servers, 'status.storageVersions', (server, at, i) => {
       const repeated = repeats.has(i);
       return [
         ...(repeated ? [duplicateValue(`${at}.apiServerID`, server.apiServerID ?? '')] : []),
@@ -84,8 +84,7 @@ function validateCommonVersion({
 
 function validateConditions(conditions: readonly StorageVersionCondition[], path: string): FieldError[] {
   const firsts = new Map(conditions.map(({ type = '' }, i) => [type, i] as const).reverse());
-  return conditions.flatMap(({ type = '', status = '', reason, message }, i) => {
-    const at = `${path}[${i}]`;
+  return checkEach(conditions, path, ({ type = '', status = '', reason, message }, at, i) => {
     const first = firsts.get(type) ?? i;
     const text = `the type of the condition is not unique, it also appears in conditions[${first}]`;
     return [

@@ -1,14 +1,8 @@
-import {
-  type FieldError,
-  forbiddenField,
-  invalidTexts,
-  invalidValue,
-  notSupported,
-  required,
-} from '../../errors/field-error.ts';
+import { type FieldError, forbiddenField, invalidValue, notSupported, required } from '../../errors/field-error.ts';
 import type { PersistentVolumeClaimSpec } from '../../generated/kinds.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { validateOptionalFormat } from '../field-validation.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { validatePositiveAmount } from '../resource-amounts/resource-amounts-validation.ts';
 
@@ -51,7 +45,7 @@ export function validateAccessModes(modes: readonly string[], field: string): Fi
 
 /** Empty and absent names mean something of their own. */
 export function validateClassName(name: string | undefined, field: string): FieldError[] {
-  return name ? invalidTexts(field, name, dnsSubdomainErrors(name)) : [];
+  return validateOptionalFormat(name, dnsSubdomainErrors, field);
 }
 
 function validateDataSource({ name, kind, ...source }: DataSource | DataSourceRef, path: string): FieldError[] {
@@ -66,11 +60,10 @@ function validateDataSource({ name, kind, ...source }: DataSource | DataSourceRe
 }
 
 function validateDataSourceRef(source: DataSourceRef, path: string): FieldError[] {
-  const { namespace } = source;
-  const findings = validateDataSource(source, path);
-  return namespace
-    ? [...findings, ...invalidTexts(`${path}.namespace`, namespace, dnsLabelErrors(namespace))]
-    : findings;
+  return [
+    ...validateDataSource(source, path),
+    ...validateOptionalFormat(source.namespace, dnsLabelErrors, `${path}.namespace`),
+  ];
 }
 
 /** The old field and the new one say the same, where both can say it. */

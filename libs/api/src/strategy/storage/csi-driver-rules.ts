@@ -4,14 +4,15 @@ import type { TokenRequest } from '../../generated/storage-v1.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { checkEach } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { validateTokenLifetime } from '../pod/projected-volume-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
+import { repeatsIn } from '../repeats.ts';
 
 const groupPolicies = ['File', 'None', 'ReadWriteOnceWithFSType'];
 const lifecycleModes = ['Persistent', 'Ephemeral'];
-const tokenSecondsMin = 600;
-const tokenSecondsMax = 2 ** 32;
 const updatePeriodSecondsMin = 10;
 
 export const csiDriverRules: KindRules<CSIDriver> = {
@@ -73,17 +74,10 @@ function tokenWarnings({ spec }: CSIDriver, old: CSIDriver | undefined): string[
 }
 
 function validateTokenRequests(requests: readonly TokenRequest[], path: string): FieldError[] {
-  const audiences = new Set<string>();
-  return requests.flatMap(({ audience = '', expirationSeconds: seconds }, i) => {
-    if (audiences.has(audience)) return [duplicateValue(`${path}[${i}].audience`, audience)];
-    audiences.add(audience);
-    const field = `${path}[${i}].expirationSeconds`;
-    if (seconds !== undefined && seconds < tokenSecondsMin) {
-      return [invalidValue(field, seconds, 'may not specify a duration less than 10 minutes')];
-    }
-    if (seconds !== undefined && seconds > tokenSecondsMax) {
-      return [invalidValue(field, seconds, 'may not specify a duration larger than 2^32 seconds')];
-    }
-    return [];
-  });
+  const repeats = repeatsIn(requests, ({ audience = '' }) => audience);
+  return checkEach(requests, path, ({ audience = '', expirationSeconds }, at, i) =>
+    repeats.has(i)
+      ? [duplicateValue(`${at}.audience`, audience)]
+      : validateTokenLifetime(expirationSeconds, `${at}.expirationSeconds`),
+  );
 }

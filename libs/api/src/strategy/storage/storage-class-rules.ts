@@ -13,6 +13,7 @@ import { deepEqual } from '../../object/deep-equal.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { checkEach } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { immutableText, validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { nodeLabelWarnings } from '../pod/node-label-warnings.ts';
@@ -26,9 +27,9 @@ const bindingModes = ['Immediate', 'WaitForFirstConsumer'];
 export const storageClassRules: KindRules<StorageClass> = {
   validate: (storageClass) => ratcheting(validateStorageClass(storageClass)),
   warnings: ({ allowedTopologies = [] }) =>
-    allowedTopologies.flatMap(({ matchLabelExpressions = [] }, i) =>
-      matchLabelExpressions.flatMap(({ key }, j) =>
-        nodeLabelWarnings(key, `allowedTopologies[${i}].matchLabelExpressions[${j}].key: `),
+    checkEach(allowedTopologies, 'allowedTopologies', ({ matchLabelExpressions = [] }, where) =>
+      checkEach(matchLabelExpressions, `${where}.matchLabelExpressions`, ({ key }, at) =>
+        nodeLabelWarnings(key, `${at}.key: `),
       ),
     ),
   validateUpdate: (storageClass, old) => [
@@ -65,20 +66,13 @@ function validateTopologies(terms: readonly TopologySelectorTerm[], path: string
 }
 
 function validateTopology({ matchLabelExpressions = [] }: TopologySelectorTerm, path: string): FieldError[] {
-  const keys = new Set<string>();
-  return matchLabelExpressions.flatMap(({ key = '', values = [] }, i) => {
-    const at = `${path}[${i}]`;
-    const findings: FieldError[] = [];
-    if (values.length === 0) findings.push(required(`${at}.values`));
-    const repeatedValues = repeatsIn(values);
-    for (const [j, value] of values.entries()) {
-      if (repeatedValues.has(j)) findings.push(duplicateValue(`${at}.values[${j}]`, value));
-    }
-    findings.push(...invalidTexts(`${at}.key`, key, qualifiedNameErrors(key)));
-    if (keys.has(key)) findings.push(duplicateValue(`${at}.key`, key));
-    keys.add(key);
-    return findings;
-  });
+  const repeats = repeatsIn(matchLabelExpressions, ({ key = '' }) => key);
+  return checkEach(matchLabelExpressions, path, ({ key = '', values = [] }, at, i) => [
+    ...(values.length === 0 ? [required(`${at}.values`)] : []),
+    ...[...repeatsIn(values)].map((j) => duplicateValue(`${at}.values[${j}]`, values[j])),
+    ...invalidTexts(`${at}.key`, key, qualifiedNameErrors(key)),
+    ...(repeats.has(i) ? [duplicateValue(`${at}.key`, key)] : []),
+  ]);
 }
 
 function valuesByKey({ matchLabelExpressions = [] }: TopologySelectorTerm): Record<string, string[]> {

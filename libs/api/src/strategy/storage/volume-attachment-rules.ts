@@ -9,6 +9,7 @@ import {
 import type { VolumeAttachment } from '../../generated/kinds.ts';
 import type { VolumeAttachmentSource, VolumeAttachmentStatus, VolumeError } from '../../generated/storage-v1.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { validateGivenFormat } from '../field-validation.ts';
 import { validateImmutableObject } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateGenerateName } from '../object-meta/object-meta-validation.ts';
@@ -53,12 +54,9 @@ function validateSource(
 }
 
 function validateNames({ attacher, source }: VolumeAttachment['spec']): FieldError[] {
-  const volume = source?.persistentVolumeName;
   return [
     ...validateCsiDriverName(attacher, 'spec.attacher').filter(({ type }) => type !== 'required'),
-    ...(volume === undefined
-      ? []
-      : invalidTexts('spec.source.persistentVolumeName', volume, dnsSubdomainErrors(volume))),
+    ...validateGivenFormat(source?.persistentVolumeName, dnsSubdomainErrors, 'spec.source.persistentVolumeName'),
   ];
 }
 

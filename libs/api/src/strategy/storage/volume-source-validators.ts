@@ -10,6 +10,7 @@ import {
 import type { PersistentVolumeSpec, Volume } from '../../generated/kinds.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { validateOptionalFormat, validateRequiredFormat } from '../field-validation.ts';
 import { validateDescendingPath, validateNoBacksteps } from '../pod/path-validation.ts';
 
 /** Validators of the sources that a volume may have, in the order in which upstream looks for them. */
@@ -235,10 +236,8 @@ export function validateStorageOs(
 ): FieldError[] {
   const field = `${path}.volumeName`;
   return [
-    ...(volumeName ? invalidTexts(field, volumeName, dnsLabelErrors(volumeName)) : [required(field)]),
-    ...(volumeNamespace
-      ? invalidTexts(`${path}.volumeNamespace`, volumeNamespace, dnsLabelErrors(volumeNamespace))
-      : []),
+    ...validateRequiredFormat(volumeName, dnsLabelErrors, field),
+    ...validateOptionalFormat(volumeNamespace, dnsLabelErrors, `${path}.volumeNamespace`),
   ];
 }
 

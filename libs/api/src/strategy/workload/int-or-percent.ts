@@ -1,14 +1,13 @@
 import { type FieldError, invalidValue } from '../../errors/field-error.ts';
 import type { DeploymentStrategy } from '../../generated/kinds.ts';
+import { validateNonNegative } from '../object-meta/object-meta-validation.ts';
 
 const percentText =
   "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')";
 
 /** A count, or a share like `25%`. */
 export function validateIntOrPercent(value: number | string, field: string): FieldError[] {
-  if (typeof value === 'number') {
-    return value < 0 ? [invalidValue(field, value, 'must be greater than or equal to 0')] : [];
-  }
+  if (typeof value === 'number') return validateNonNegative(value, field);
   return /^[0-9]+%$/.test(value) ? [] : [invalidValue(field, value, percentText)];
 }
 
