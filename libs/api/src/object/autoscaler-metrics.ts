@@ -7,6 +7,7 @@ import type * as v2 from '../generated/autoscaling-v2.ts';
 export type OldMetric = Readonly<Record<string, unknown>> & { readonly type?: string };
 
 type Source = Readonly<Record<string, unknown>>;
+type Sources = Record<string, Source> & { type?: string };
 
 const zero = '0';
 
@@ -50,16 +51,7 @@ export function toOldMetric(metric: v2.MetricSpec): OldMetric {
 }
 
 export function fromOldMetric(metric: OldMetric): v2.MetricSpec {
-  const {
-    type = '',
-    object,
-    pods,
-    resource,
-    containerResource,
-    external,
-  } = metric as Record<string, Source> & {
-    type?: string;
-  };
+  const { type = '', object, pods, resource, containerResource, external } = metric as Sources;
   return {
     type,
     ...(object && {
@@ -136,16 +128,7 @@ export function toOldStatus(status: v2.MetricStatus): OldMetric {
 }
 
 export function fromOldStatus(status: OldMetric): v2.MetricStatus {
-  const {
-    type = '',
-    object,
-    pods,
-    resource,
-    containerResource,
-    external,
-  } = status as Record<string, Source> & {
-    type?: string;
-  };
+  const { type = '', object, pods, resource, containerResource, external } = status as Sources;
   return {
     type,
     ...(object && {

@@ -54,10 +54,8 @@ export function encodeInOrder(value: unknown, orders?: KeyOrders, literals?: Rea
 const namesByType = new Map<string, readonly string[]>();
 
 function declaredNames(typeName: string): readonly string[] {
-  const known = namesByType.get(typeName);
-  if (known) return known;
-  const names = WireSchemas.builtIn().fieldNames(typeName);
-  if (names[0] === 'metadata') names.unshift('kind', 'apiVersion');
-  namesByType.set(typeName, names);
-  return names;
+  return namesByType.getOrInsertComputed(typeName, () => {
+    const names = WireSchemas.builtIn().fieldNames(typeName);
+    return names[0] === 'metadata' ? ['kind', 'apiVersion', ...names] : names;
+  });
 }

@@ -8,7 +8,6 @@ import {
   onLinux,
   privilegedContainers,
   procMount,
-  procMountOutsideUserNamespace,
   windowsHostProcess,
 } from './privilege-checks.ts';
 import {
@@ -64,7 +63,7 @@ export const standardChecks: readonly StandardCheck[] = [
     level: 'baseline',
     since: [
       [0, procMount],
-      [35, procMountOutsideUserNamespace],
+      [35, outsideUserNamespaces(procMount)],
     ],
   },
   {

@@ -4,7 +4,6 @@ import {
   containersOf,
   containersText,
   containersThat,
-  hasUserNamespace,
   isWindows,
   quoted,
   setters,
@@ -69,10 +68,6 @@ export function procMount(pod: CheckedPod): Violation | undefined {
   const mounts = sortedSet(bad.map(({ securityContext }) => securityContext?.procMount ?? ''));
   const names = containersText(bad.map(({ name }) => name));
   return { reason: 'procMount', detail: `${names} must not set securityContext.procMount to ${quoted(mounts)}` };
-}
-
-export function procMountOutsideUserNamespace(pod: CheckedPod): Violation | undefined {
-  return hasUserNamespace(pod) ? undefined : procMount(pod);
 }
 
 export function windowsHostProcess(pod: CheckedPod): Violation | undefined {

@@ -16,21 +16,14 @@ const seccompPodAnnotation = 'seccomp.security.alpha.kubernetes.io/pod';
 const seccompContainerPrefix = 'container.seccomp.security.alpha.kubernetes.io/';
 
 export function appArmorProfile(pod: CheckedPod): Violation | undefined {
-  const isBad = (type: string | undefined) => type !== undefined && !isConfined(type);
-  const podType = pod.spec.securityContext?.appArmorProfile?.type;
-  const bad = containersOf(pod).filter(({ securityContext }) => isBad(securityContext?.appArmorProfile?.type));
+  const { who, types } = unconfined(pod, 'appArmorProfile');
   const annotations = Object.entries(pod.metadata?.annotations ?? {})
     .filter(([key, value]) => key.startsWith(appArmorPrefix) && !isAllowedAppArmorAnnotation(value))
     .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
     .sort();
-  const who = setters(
-    isBad(podType),
-    bad.map(({ name }) => name),
-  );
   if (annotations.length > 0) who.push(plural('annotation', annotations.length));
   if (who.length === 0) return undefined;
-  const types = bad.map(({ securityContext }) => securityContext?.appArmorProfile?.type ?? '');
-  const values = [...sortedSet(isBad(podType) ? [podType ?? '', ...types] : types), ...annotations];
+  const values = [...types, ...annotations];
   return {
     reason: plural('forbidden AppArmor profile', values.length),
     detail: `${who.join(' and ')} must not set AppArmor profile type to ${quoted(values)}`,
@@ -50,22 +43,12 @@ export function seccompAnnotations(pod: CheckedPod): Violation | undefined {
   return { reason: 'seccompProfile', detail: `forbidden ${plural('annotation', bad.length)} ${bad.join(', ')}` };
 }
 
-export function seccompBaseline({ spec, ...pod }: CheckedPod): Violation | undefined {
-  const podType = spec.securityContext?.seccompProfile?.type;
-  const isBad = (type: string | undefined) => type !== undefined && !isConfined(type);
-  const bad = containersOf({ ...pod, spec }).filter(({ securityContext }) =>
-    isBad(securityContext?.seccompProfile?.type),
-  );
-  const who = setters(
-    isBad(podType),
-    bad.map(({ name }) => name),
-  );
+export function seccompBaseline(pod: CheckedPod): Violation | undefined {
+  const { who, types } = unconfined(pod, 'seccompProfile');
   if (who.length === 0) return undefined;
-  const types = bad.map(({ securityContext }) => securityContext?.seccompProfile?.type ?? '');
-  const values = sortedSet(isBad(podType) ? [podType ?? '', ...types] : types);
   return {
     reason: 'seccompProfile',
-    detail: `${who.join(' and ')} must not set securityContext.seccompProfile.type to ${quoted(values)}`,
+    detail: `${who.join(' and ')} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
   };
 }
 
@@ -104,8 +87,14 @@ export function seLinuxOptions(allowedTypes: readonly string[]): (pod: CheckedPo
   };
 }
 
-function isConfined(type: string): boolean {
-  return type === 'RuntimeDefault' || type === 'Localhost';
+/** Who sets a profile that confines nothing, and the types of those profiles. */
+function unconfined(pod: CheckedPod, profile: 'appArmorProfile' | 'seccompProfile') {
+  const isBad = (type: string | undefined): type is string =>
+    type !== undefined && type !== 'RuntimeDefault' && type !== 'Localhost';
+  const podType = pod.spec.securityContext?.[profile]?.type;
+  const names = containersThat(pod, ({ securityContext }) => isBad(securityContext?.[profile]?.type));
+  const types = [podType, ...containersOf(pod).map(({ securityContext }) => securityContext?.[profile]?.type)];
+  return { who: setters(isBad(podType), names), types: sortedSet(types.filter(isBad)) };
 }
 
 function isAllowedAppArmorAnnotation(value: string): boolean {

@@ -1,4 +1,4 @@
-import { ObjectCountEvaluator, objectCountName } from './object-count-evaluator.ts';
+import { objectCountEvaluator, objectCountName } from './object-count-evaluator.ts';
 import { persistentVolumeClaimEvaluator } from './persistent-volume-claim-evaluator.ts';
 import { podEvaluator } from './pod-evaluator.ts';
 import type { QuotaEvaluator } from './quota-evaluator.ts';
@@ -32,7 +32,7 @@ export function quotaEvaluatorOf(
   const evaluator = group === '' ? evaluators.get(resource) : undefined;
   if (evaluator !== undefined) return evaluator;
   const alias = group === '' && countedByName.has(resource) ? [resource] : [];
-  return new ObjectCountEvaluator([objectCountName(type), ...alias]);
+  return objectCountEvaluator([objectCountName(type), ...alias]);
 }
 
 /** The resource whose objects a quota counts under this name; `undefined` for amounts of anything else. */

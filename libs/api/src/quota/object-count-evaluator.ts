@@ -1,6 +1,6 @@
 import { Quantity } from '../quantity/quantity.ts';
 import type { Amounts } from './amounts.ts';
-import type { QuotaEvaluator, QuotaWrite } from './quota-evaluator.ts';
+import type { QuotaEvaluator } from './quota-evaluator.ts';
 
 export const one = Quantity.of(1);
 
@@ -10,30 +10,13 @@ export function objectCountName({ group, resource }: { readonly group: string; r
 }
 
 /** Kinds of which only the number counts. */
-export class ObjectCountEvaluator implements QuotaEvaluator {
-  private readonly counted: Amounts;
-
-  constructor(private readonly names: readonly string[]) {
-    this.counted = new Map(names.map((name) => [name, one]));
-  }
-
-  matchingResources(names: readonly string[]): string[] {
-    return names.filter((name) => this.names.includes(name));
-  }
-
-  handles({ operation, subresource }: QuotaWrite): boolean {
-    return operation === 'CREATE' && subresource === '';
-  }
-
-  usage(): Amounts {
-    return this.counted;
-  }
-
-  matchesScope(): boolean {
-    return false;
-  }
-
-  missing(): undefined {
-    return undefined;
-  }
+export function objectCountEvaluator(names: readonly string[]): QuotaEvaluator {
+  const counted: Amounts = new Map(names.map((name) => [name, one]));
+  return {
+    matchingResources: (wanted) => wanted.filter((name) => names.includes(name)),
+    handles: ({ operation, subresource }) => operation === 'CREATE' && subresource === '',
+    usage: () => counted,
+    matchesScope: () => false,
+    missing: () => undefined,
+  };
 }
