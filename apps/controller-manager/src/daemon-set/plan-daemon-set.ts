@@ -1,4 +1,5 @@
 import type { DaemonSet, Node, Pod } from '@orrery/api/objects';
+import { isTerminating } from '@orrery/client';
 import { isPodAvailable, isPodReady, isPodTerminal } from '@orrery/controller';
 import type { Milliseconds } from '@orrery/runtime';
 import { scaled } from '../pod-control/scaled-amount.ts';
@@ -26,7 +27,7 @@ interface View {
 }
 
 export function daemonNodes(daemonSet: DaemonSet, nodes: readonly Node[], pods: readonly Pod[]): DaemonNode[] {
-  const current = pods.filter((pod) => !(isPodTerminal(pod) && isLeaving(pod))).sort(compareAge);
+  const current = pods.filter((pod) => !(isPodTerminal(pod) && isTerminating(pod))).sort(compareAge);
   const byNode = Map.groupBy(current, nodeOf);
   const known = nodes.map((node) => {
     const { name } = node.metadata;
@@ -52,18 +53,20 @@ export function planDaemonSet(nodes: readonly DaemonNode[], view: View): DaemonS
 
 /** Pods that have ended on a node that shall have one that runs. */
 export function endedOn({ placement, pods }: DaemonNode): Pod[] {
-  return placement === 'run' || placement === 'keep' ? pods.filter((pod) => isPodTerminal(pod) && !isLeaving(pod)) : [];
+  return placement === 'run' || placement === 'keep'
+    ? pods.filter((pod) => isPodTerminal(pod) && !isTerminating(pod))
+    : [];
 }
 
 function needsPod({ placement, pods }: DaemonNode, { daemonSet }: View): boolean {
   if (placement !== 'run') return false;
   // With surge the next pod does not wait until the last one is gone.
-  return pods.length === 0 || (allowsSurge(daemonSet) && pods.every(isLeaving));
+  return pods.length === 0 || (allowsSurge(daemonSet) && pods.every(isTerminating));
 }
 
 function surplusOn(node: DaemonNode, view: View): readonly Pod[] {
   const { placement, pods } = node;
-  const staying = pods.filter((pod) => !isLeaving(pod));
+  const staying = pods.filter((pod) => !isTerminating(pod));
   // On a node that is gone only those are left to us that never got there.
   if (placement === undefined) return staying.filter(({ spec }) => !spec.nodeName);
   if (placement === 'leave') return staying;
@@ -83,7 +86,7 @@ function planReplacement(nodes: readonly DaemonNode[], maxUnavailable: number, v
   for (const { placement, pods } of nodes) {
     if (placement !== 'run' && pods.length === 0) continue;
     const { updated, old } = split(
-      pods.filter((pod) => !isLeaving(pod)),
+      pods.filter((pod) => !isTerminating(pod)),
       view,
     );
     const [pod] = [...updated, ...old];
@@ -105,7 +108,7 @@ function planSurge(nodes: readonly DaemonNode[], maxSurge: number, view: View): 
   let [surging, available] = [0, 0];
   for (const { name, placement, pods } of nodes) {
     const { updated, old } = split(
-      pods.filter((pod) => !isLeaving(pod)),
+      pods.filter((pod) => !isTerminating(pod)),
       view,
     );
     const [[next], [last]] = [updated, old];
@@ -148,10 +151,6 @@ function split(pods: readonly Pod[], { daemonSet, hash }: View): { updated: Pod[
 
 function isAvailable(pod: Pod, { daemonSet, now }: View): boolean {
   return isPodAvailable(pod, daemonSet.spec.minReadySeconds ?? 0, now);
-}
-
-function isLeaving({ metadata }: Pod): boolean {
-  return metadata.deletionTimestamp !== undefined;
 }
 
 /** Pods on a node before those that wait for it, then the older first. */

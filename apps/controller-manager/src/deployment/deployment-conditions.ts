@@ -29,9 +29,7 @@ export function withCondition(
 ): DeploymentCondition[] {
   const current = conditionOf(conditions, condition.type);
   if (current?.status === condition.status && current.reason === condition.reason) return [...conditions];
-  const at = formatTime(now);
-  const lastTransitionTime = current?.status === condition.status ? current.lastTransitionTime : at;
-  return [...withoutCondition(conditions, condition.type), { ...condition, lastUpdateTime: at, lastTransitionTime }];
+  return withRefreshed(conditions, condition, now);
 }
 
 export function withoutCondition(conditions: readonly DeploymentCondition[], type: string): DeploymentCondition[] {
@@ -120,7 +118,7 @@ function withRefreshed(
 ): DeploymentCondition[] {
   const current = conditionOf(conditions, condition.type);
   const at = formatTime(now);
-  const lastTransitionTime = current?.status === 'True' ? current.lastTransitionTime : at;
+  const lastTransitionTime = current?.status === condition.status ? current.lastTransitionTime : at;
   return [...withoutCondition(conditions, condition.type), { ...condition, lastUpdateTime: at, lastTransitionTime }];
 }
 

@@ -7,7 +7,7 @@ import {
   resourceClaimsOfPod,
 } from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
-import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, watch } from '@orrery/controller';
+import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfterShortest, watch } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import { evictPod } from '../taint-eviction/evict-pod.ts';
 import {
@@ -74,8 +74,7 @@ export class DeviceTaintEvictionReconciler {
       await evictPod(pod, disruption, now, context);
       return done();
     }
-    const delays = plans.flatMap((plan) => (plan.kind === 'evict-in' ? [plan.delay] : []));
-    return delays.length === 0 ? done() : requeueAfter(Math.min(...delays));
+    return requeueAfterShortest(plans.map((plan) => (plan.kind === 'evict-in' ? plan.delay : undefined)));
   }
 
   private planFor(given: GivenDevice, now: Milliseconds): EvictionPlan {

@@ -110,12 +110,11 @@ function groupByAddresses(subsets: readonly coreV1.EndpointSubset[]): PortGroup[
     ];
     for (const port of ports.length === 0 ? [undefined] : ports) {
       const id = port === undefined ? '' : JSON.stringify(port);
-      const known = byPort.get(id) ?? new Map<string, Member>();
+      const known = byPort.getOrInsertComputed(id, () => new Map());
       for (const member of members) {
         const { ip, targetRef } = member.address;
         known.set(`${ip} ${targetRef?.uid ?? ''}`, member);
       }
-      byPort.set(id, known);
     }
   }
   const groups = new Map<string, PortGroup>();

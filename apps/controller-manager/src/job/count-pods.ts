@@ -26,15 +26,11 @@ export function countPods(job: Job, status: JobStatus, tally: PodTally, end: Job
   const uncounted = { succeeded: [...succeeded], failed: [...failed] };
   const release: Pod[] = [];
   const waiting = () => newIndexes.length + uncounted.succeeded.length + uncounted.failed.length;
+  let isPartial = false;
   for (const pod of isIndexed(job) ? inOrderOfIndex(job, tally.pods) : tally.pods) {
     if (!isTracked(pod) || !mayGo(job, pod, tally, end)) continue;
-    if (waiting() >= uncountedMax) {
-      return {
-        status: withCounts(job, status, tally, completedBefore, newIndexes, uncounted),
-        release,
-        isPartial: true,
-      };
-    }
+    isPartial = waiting() >= uncountedMax;
+    if (isPartial) break;
     release.push(pod);
     const { uid } = pod.metadata;
     const index = isIndexed(job) ? indexOf(pod, job) : undefined;
@@ -47,7 +43,7 @@ export function countPods(job: Job, status: JobStatus, tally: PodTally, end: Job
       if (isOurs && counts && !failed.includes(uid)) uncounted.failed.push(uid);
     }
   }
-  return { status: withCounts(job, status, tally, completedBefore, newIndexes, uncounted), release, isPartial: false };
+  return { status: withCounts(job, status, tally, completedBefore, newIndexes, uncounted), release, isPartial };
 }
 
 /** Moves the uids of pods that are gone or let go from the waiting list into the numbers. */

@@ -61,12 +61,7 @@ function resourceOf({ type }: GraphNode): string {
 }
 
 function member(groups: Groups, id: string): Map<string, GraphNode> {
-  let group = groups.get(id);
-  if (group === undefined) {
-    group = new Map();
-    groups.set(id, group);
-  }
-  return group;
+  return groups.getOrInsertComputed(id, () => new Map());
 }
 
 function drop(groups: Groups, id: string, uid: string): void {

@@ -52,7 +52,7 @@ export class ReplicaManager<Owner extends ApiObject> {
   }
 
   /** Counts pods until `signal` aborts. */
-  start(signal: AbortSignal): void {
+  start(_enqueue: unknown, signal: AbortSignal): void {
     const tally = new ReplicaTally();
     const counting = this.pods.onChange(({ previous, current }) => tally.change(previous, current));
     signal.addEventListener('abort', () => void counting.stop());

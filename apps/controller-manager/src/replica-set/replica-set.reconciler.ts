@@ -1,6 +1,6 @@
-import { type KubernetesRelease, keptFields, type ObjectKey, Pod, ReplicaSet } from '@orrery/api/objects';
+import { type KubernetesRelease, keptFields, Pod, ReplicaSet } from '@orrery/api/objects';
 import type { EventRecorder, Informers } from '@orrery/client';
-import { type Outcome, type ReconcileContext, Reconciler, watchAdoptable } from '@orrery/controller';
+import { Reconciler, watchAdoptable } from '@orrery/controller';
 import type { Clock } from '@orrery/runtime';
 import { ReplicaManager, type ReplicatedKind } from './replica-manager.ts';
 
@@ -23,18 +23,8 @@ function replicaSets(release: KubernetesRelease): ReplicatedKind<ReplicaSet> {
   name: 'replicaset-controller',
   concurrency: 32,
 })
-export class ReplicaSetReconciler {
-  private readonly manager: ReplicaManager<ReplicaSet>;
-
+export class ReplicaSetReconciler extends ReplicaManager<ReplicaSet> {
   constructor(informers: Informers, events: EventRecorder, clock: Clock, release: KubernetesRelease) {
-    this.manager = new ReplicaManager(replicaSets(release), informers, events, clock);
-  }
-
-  start(_enqueue: unknown, signal: AbortSignal): void {
-    this.manager.start(signal);
-  }
-
-  reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
-    return this.manager.reconcile(key, context);
+    super(replicaSets(release), informers, events, clock);
   }
 }

@@ -1,6 +1,6 @@
-import { type LabelSelector, type ObjectKey, Pod, ReplicationController } from '@orrery/api/objects';
+import { type LabelSelector, Pod, ReplicationController } from '@orrery/api/objects';
 import type { EventRecorder, Informers } from '@orrery/client';
-import { type Outcome, type ReconcileContext, Reconciler, watchAdoptable } from '@orrery/controller';
+import { Reconciler, watchAdoptable } from '@orrery/controller';
 import type { Clock } from '@orrery/runtime';
 import { ReplicaManager, type ReplicatedKind } from '../replica-set/replica-manager.ts';
 
@@ -21,19 +21,9 @@ const replicationControllers: ReplicatedKind<ReplicationController> = {
   watches: [watchAdoptable(Pod, ReplicationController, selectorOf)],
   name: 'replicationcontroller-controller',
 })
-export class ReplicationControllerReconciler {
-  private readonly manager: ReplicaManager<ReplicationController>;
-
+export class ReplicationControllerReconciler extends ReplicaManager<ReplicationController> {
   constructor(informers: Informers, events: EventRecorder, clock: Clock) {
-    this.manager = new ReplicaManager(replicationControllers, informers, events, clock);
-  }
-
-  start(_enqueue: unknown, signal: AbortSignal): void {
-    this.manager.start(signal);
-  }
-
-  reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
-    return this.manager.reconcile(key, context);
+    super(replicationControllers, informers, events, clock);
   }
 }
 

@@ -1,4 +1,4 @@
-import { keyOf, type ObjectKey, Secret, ServiceAccount, semanticEqual } from '@orrery/api/objects';
+import { keyOf, keyText, type ObjectKey, Secret, ServiceAccount, semanticEqual } from '@orrery/api/objects';
 import { TokenSigner } from '@orrery/certificates';
 import type { ApiClient, Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, watch } from '@orrery/controller';
@@ -16,7 +16,7 @@ const mentionIndex = 'secrets of account';
     watch(Secret, (secret) => (tokenOwner(secret) === undefined ? [] : [keyOf(secret)])),
     watch(ServiceAccount, (account, informers) =>
       tokensOf(informers)
-        .byIndex(ownerIndex, idOf(keyOf(account)))
+        .byIndex(ownerIndex, keyText(keyOf(account)))
         .map(keyOf),
     ),
   ],
@@ -43,7 +43,7 @@ export class ServiceAccountTokenReconciler {
     if (signer === undefined) return done();
     const secret = this.secrets.get(key);
     if (secret === undefined) {
-      for (const account of this.accounts.byIndex(mentionIndex, idOf(key))) {
+      for (const account of this.accounts.byIndex(mentionIndex, keyText(key))) {
         const secrets = account.secrets?.filter(({ name }) => name !== key.name);
         if (!signal.aborted) await api.update(ServiceAccount, { ...account, secrets });
       }
@@ -78,13 +78,9 @@ function tokensOf(informers: Informers): Lister<Secret> {
 
 function accountOfSecret(secret: Secret): string[] {
   const owner = tokenOwner(secret);
-  return owner === undefined ? [] : [idOf({ namespace: secret.metadata.namespace ?? '', name: owner.name })];
+  return owner === undefined ? [] : [keyText({ namespace: secret.metadata.namespace ?? '', name: owner.name })];
 }
 
 function secretsOfAccount({ metadata: { namespace = '' }, secrets = [] }: ServiceAccount): string[] {
-  return secrets.flatMap(({ name }) => (name ? [idOf({ namespace, name })] : []));
-}
-
-function idOf({ namespace, name }: ObjectKey): string {
-  return `${namespace}/${name}`;
+  return secrets.flatMap(({ name }) => (name ? [keyText({ namespace, name })] : []));
 }
