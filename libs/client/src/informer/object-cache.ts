@@ -66,13 +66,7 @@ export class ObjectCache<T extends ApiObject> implements Lister<T> {
   }
 
   private namespaceOf(object: T): Map<string, T> {
-    const name = object.metadata.namespace ?? '';
-    let objects = this.byNamespace.get(name);
-    if (objects === undefined) {
-      objects = new Map();
-      this.byNamespace.set(name, objects);
-    }
-    return objects;
+    return this.byNamespace.getOrInsertComputed(object.metadata.namespace ?? '', () => new Map());
   }
 }
 
@@ -108,14 +102,7 @@ class Index<T extends ApiObject> {
   }
 
   private addTo(values: readonly string[], id: string, object: T): void {
-    for (const value of values) {
-      let entry = this.entries.get(value);
-      if (entry === undefined) {
-        entry = new Map();
-        this.entries.set(value, entry);
-      }
-      entry.set(id, object);
-    }
+    for (const value of values) this.entries.getOrInsertComputed(value, () => new Map()).set(id, object);
   }
 
   private removeFrom(value: string, id: string): void {
