@@ -73,51 +73,37 @@ function attributeValue({ string, int, bool, version, strings, ints, bools, vers
   return version === undefined ? BigInt(int ?? 0) : semverValue(version);
 }
 
-/** Values by the domain of their name, then by the rest of it. Names without a domain are the driver's. Every domain is there, if only empty. */
-class ByDomain<T> extends MapValue {
-  private readonly domains = new Map<string, NamedValues>();
+class NamedValues<T extends CelValue = CelValue> extends MapValue {
+  readonly byName = new Map<string, T>();
 
+  override get size(): number {
+    return this.byName.size;
+  }
+
+  override get(key: CelValue): CelValue | undefined {
+    return typeof key === 'string' ? this.byName.get(key) : undefined;
+  }
+
+  override keys(): Iterable<CelValue> {
+    return this.byName.keys();
+  }
+}
+
+const noValues = new NamedValues();
+
+/** Values by the domain of their name, then by the rest of it. Names without a domain are the driver's. Every domain is there, if only empty. */
+class ByDomain<T> extends NamedValues<NamedValues> {
   constructor(driver: string, values: Readonly<Record<string, T>>, convert: (value: T) => CelValue) {
     super();
     for (const [name, value] of Object.entries(values)) {
       const slash = name.indexOf('/');
       const domain = slash < 0 ? driver : name.slice(0, slash);
-      const values = this.domains.getOrInsertComputed(domain, () => new NamedValues());
-      values.set(name.slice(slash + 1), convert(value));
+      const values = this.byName.getOrInsertComputed(domain, () => new NamedValues());
+      values.byName.set(name.slice(slash + 1), convert(value));
     }
   }
 
-  override get size(): number {
-    return this.domains.size;
-  }
-
   override get(key: CelValue): CelValue | undefined {
-    return typeof key === 'string' ? (this.domains.get(key) ?? noValues) : undefined;
-  }
-
-  override keys(): Iterable<CelValue> {
-    return this.domains.keys();
+    return typeof key === 'string' ? (this.byName.get(key) ?? noValues) : undefined;
   }
 }
-
-class NamedValues extends MapValue {
-  private readonly values = new Map<string, CelValue>();
-
-  set(name: string, value: CelValue): void {
-    this.values.set(name, value);
-  }
-
-  override get size(): number {
-    return this.values.size;
-  }
-
-  override get(key: CelValue): CelValue | undefined {
-    return typeof key === 'string' ? this.values.get(key) : undefined;
-  }
-
-  override keys(): Iterable<CelValue> {
-    return this.values.keys();
-  }
-}
-
-const noValues = new NamedValues();
