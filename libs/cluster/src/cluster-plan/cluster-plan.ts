@@ -7,7 +7,6 @@ import type {
   ClusterCertificates,
   ClusterLayout,
   ClusterNetwork,
-  MonitoringPorts,
   PlannedCluster,
   PlannedInstance,
 } from '@orrery/service';
@@ -23,44 +22,11 @@ import { UsageError } from './usage-error.ts';
 export type { ServicePlan } from './service-plan.ts';
 
 /** What shapes a cluster: a `ClusterSpec` with its files read, and what the way to start it decides. */
-export interface ClusterShape
-  extends Pick<
-    PlannedCluster,
-    | 'serverNumber'
-    | 'proxyMode'
-    | 'kubeletConfiguration'
-    | 'runtimeSocket'
-    | 'nodeMounts'
-    | 'hostPaths'
-    | 'likeKind'
-    | 'hasKindNetwork'
-    | 'cloudProvider'
-    | 'addOns'
-    | 'runsLocalBinaries'
-    | 'runStrict'
-    | 'controlApi'
-    | 'simulatedBackends'
-    | 'recorder'
-    | 'logCollector'
-    | 'tracing'
-    | 'dashboardPort'
-    | 'kubernetesVersion'
-    | 'featureGates'
-  > {
-  readonly containers: 'runc' | 'simulated';
-  readonly nodes: readonly string[];
-  readonly storageReplicas: number;
+export interface ClusterShape extends Omit<PlannedCluster, 'network' | 'layout' | 'certificates' | 'apiRights'> {
   /** Several API servers, controller managers and schedulers. Left out: one of each. */
   readonly topology?: 'ha';
-  /** See `PlannedCluster`. */
-  readonly volumeProvisioner?: boolean;
   /** An etcd cluster that keeps the objects: no storage service is planned. */
   readonly etcd?: EtcdConfig;
-  /** Storage serves etcd's clients on loopback: the first member on this port, the next ones on the next. */
-  readonly etcdPort?: number;
-  readonly apiPort: number;
-  /** Where scheduler and controller manager serve their metrics. Left out: nowhere. */
-  readonly monitoringPorts?: MonitoringPorts;
   /** See `ClusterNetwork`. */
   readonly clusterDns?: readonly string[];
   /** Nodes, pods and services have IPv6 addresses too. */

@@ -26,6 +26,8 @@ interface Life {
 
 /** A service inside the launcher's process. After an uncaught error it is stopped and started again, as its own process would be. */
 export class InProcessUnit implements Unit {
+  readonly service: string;
+  readonly instance: string;
   private readonly restarts: RestartSchedule;
   private life: Life | undefined;
   /** From an uncaught error until the next life begins. Two lives never overlap: they would share ports and files. */
@@ -35,15 +37,9 @@ export class InProcessUnit implements Unit {
   private lastExitCode = 0;
 
   constructor(private readonly parts: InProcessParts) {
+    this.service = parts.service;
+    this.instance = parts.instance;
     this.restarts = new RestartSchedule(parts.host);
-  }
-
-  get service(): string {
-    return this.parts.service;
-  }
-
-  get instance(): string {
-    return this.parts.instance;
   }
 
   get crashAges(): readonly number[] {

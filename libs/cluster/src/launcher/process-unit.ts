@@ -65,6 +65,8 @@ const stopTimeout: Milliseconds = 10_000;
 
 /** A part of the cluster as a process of its own, started again whenever it ends unasked. */
 export class ProcessUnit implements Unit {
+  readonly service: string;
+  readonly instance: string;
   private child: ChildProcess | undefined;
   private wanted = false;
   private readonly restarts: RestartSchedule;
@@ -72,15 +74,9 @@ export class ProcessUnit implements Unit {
   private lastExitCode = 0;
 
   constructor(private readonly parts: ProcessParts) {
+    this.service = parts.service;
+    this.instance = parts.instance;
     this.restarts = new RestartSchedule(parts);
-  }
-
-  get service(): string {
-    return this.parts.service;
-  }
-
-  get instance(): string {
-    return this.parts.instance;
   }
 
   get crashAges(): readonly number[] {

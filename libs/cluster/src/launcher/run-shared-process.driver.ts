@@ -99,15 +99,13 @@ class HostedInstances {
 
   private hostOf(unit: string): Host {
     const { layout, own, hosts } = this;
-    const host =
-      hosts.get(unit) ??
+    return hosts.getOrInsertComputed(unit, () =>
       systemHost({
         ...own,
         dataFolder: layout.service(unit),
         logger: createLogger({ level: 'info', file: layout.logFile(unit) }),
-      });
-    hosts.set(unit, host);
-    return host;
+      }),
+    );
   }
 }
 

@@ -100,24 +100,18 @@ export class InProcessLinks {
 
   /** Where kubelet and runtime of a node meet. */
   endpoint(node: string): InProcessCriEndpoint {
-    const endpoint = this.endpoints.get(node) ?? new InProcessCriEndpoint();
-    this.endpoints.set(node, endpoint);
-    return endpoint;
+    return this.endpoints.getOrInsertComputed(node, () => new InProcessCriEndpoint());
   }
 
   /** Where the kubelet of a simulated node and its plugins meet. */
   pluginSockets(node: string): PluginSockets {
-    const sockets = this.sockets.get(node) ?? new MemoryPluginSockets();
-    this.sockets.set(node, sockets);
-    return sockets;
+    return this.sockets.getOrInsertComputed(node, () => new MemoryPluginSockets());
   }
 
   /** Logs and volumes of a simulated node: gone with its pods, hence with the process. */
   nodeDisk(node: string, folder: 'logs' | 'volumes'): Disk {
     if (folder === 'volumes') return this.nodeVolumes(node).memory;
-    const disk = this.logDisks.get(node) ?? new MemoryDisk();
-    this.logDisks.set(node, disk);
-    return disk;
+    return this.logDisks.getOrInsertComputed(node, () => new MemoryDisk());
   }
 
   /** Undefined while the cluster cannot have local pods. */
@@ -128,9 +122,7 @@ export class InProcessLinks {
 
   /** The volumes of a simulated node, including those of its local pods, which are on disk. */
   nodeVolumes(node: string): SimulatedNodeVolumes {
-    const volumes = this.volumes.get(node) ?? new SimulatedNodeVolumes(node, this.localPods);
-    this.volumes.set(node, volumes);
-    return volumes;
+    return this.volumes.getOrInsertComputed(node, () => new SimulatedNodeVolumes(node, this.localPods));
   }
 }
 

@@ -8,7 +8,6 @@ export function startStage(service: string): 0 | 1 | 2 {
 
 /** Storage, then the API server, then all others at once. */
 export function startGroups(services: readonly Unit[]): Unit[][] {
-  const named = (name: string): Unit[] => services.filter((unit) => unit.service === name);
-  const others = services.filter((unit) => unit.service !== 'storage' && unit.service !== 'apiserver');
-  return [named('storage'), named('apiserver'), others].filter((group) => group.length > 0);
+  const inStage = (stage: number) => services.filter(({ service }) => startStage(service) === stage);
+  return [0, 1, 2].map(inStage).filter((group) => group.length > 0);
 }

@@ -5,7 +5,7 @@ import type { ClusterSpec, ConfigFile, SpecField } from '../spec/cluster-spec.ts
 import { type FieldEntry, mapFields, specFields } from '../spec/spec-fields.ts';
 import { withAbsolutePaths } from '../spec/spec-flags.ts';
 import { isMap } from '../spec/value-kinds.ts';
-import { asJson, bytesOf, textOf } from './user-files.driver.ts';
+import { asJson, bytesOf, readingFrom, textOf } from './user-files.driver.ts';
 
 type Document = Readonly<Record<string, unknown>>;
 
@@ -84,12 +84,7 @@ function withConfiguration(plugin: unknown, directory: string): unknown {
 /** As leniently as the components read it. */
 function documentAt(path: string): Document {
   const bytes = bytesOf(path);
-  let value: unknown;
-  try {
-    value = asJson(readYaml(bytes).value) ?? {};
-  } catch (cause) {
-    throw new UsageError(`${path}: ${(cause as Error).message}`, { cause });
-  }
+  const value = readingFrom(path, () => asJson(readYaml(bytes).value) ?? {});
   if (isMap(value)) return value;
   throw new UsageError(`${path} must contain an object`);
 }

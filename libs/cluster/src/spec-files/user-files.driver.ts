@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { checkSpaces, readYaml, readYamlDocuments, type YamlDocument } from '@orrery/api/yaml';
-import { decodeText } from '@orrery/runtime';
+import { decodeText, errorMessage } from '@orrery/runtime';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 
 /** Reads a file that the command line names. Throws `UsageError`, as all functions here do. */
@@ -42,13 +42,20 @@ export function asJson(value: unknown): unknown {
 
 function parsed(file: string, read: (bytes: Uint8Array) => YamlDocument[]): unknown[] {
   const bytes = bytesOf(file);
-  try {
+  return readingFrom(file, () => {
     checkSpaces(bytes);
     return read(bytes).map(({ value, repeatedKeys: [repeated] }) => {
       if (repeated) throw new SyntaxError(`line ${repeated.line}: ${repeated.key} is given twice`);
       return asJson(value);
     });
+  });
+}
+
+/** What `work` throws becomes a usage error that names `source`, a file or a flag. */
+export function readingFrom<T>(source: string, work: () => T): T {
+  try {
+    return work();
   } catch (cause) {
-    throw new UsageError(`${file}: ${(cause as Error).message}`, { cause });
+    throw new UsageError(`${source}: ${errorMessage(cause)}`, { cause });
   }
 }

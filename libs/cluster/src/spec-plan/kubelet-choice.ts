@@ -5,7 +5,7 @@ import type { PlannedCluster } from '@orrery/service';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
 import { anchored, nameOf } from '../spec-files/file-contents.driver.ts';
-import { firstDocumentOf } from '../spec-files/user-files.driver.ts';
+import { firstDocumentOf, readingFrom } from '../spec-files/user-files.driver.ts';
 
 /** The contents of `--kubelet-config`. Throws `UsageError`. */
 export function kubeletChoice({ kubeletConfig: source }: ClusterSpec): Pick<PlannedCluster, 'kubeletConfiguration'> {
@@ -17,12 +17,10 @@ export function kubeletChoice({ kubeletConfig: source }: ClusterSpec): Pick<Plan
   if (kind !== 'KubeletConfiguration')
     throw new UsageError(`${file}: the first document must be a KubeletConfiguration, not ${JSON.stringify(kind)}`);
   const kubeletConfiguration = anchored('kubeletConfig', content, dirname(file));
-  try {
+  readingFrom(file, () => {
     readNodePolicy(kubeletConfiguration);
     readUpkeepPolicy(kubeletConfiguration);
     readTracing(kubeletConfiguration);
-  } catch (cause) {
-    throw new UsageError(`${file}: ${(cause as Error).message}`, { cause });
-  }
+  });
   return { kubeletConfiguration };
 }

@@ -1,11 +1,10 @@
 import { dirname } from 'node:path';
 import { isRecord } from '@orrery/api/objects';
 import { type LogShipping, readLogShipping } from '@orrery/log-collector';
-import { errorMessage } from '@orrery/runtime';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
 import { nameOf } from '../spec-files/file-contents.driver.ts';
-import { bytesOf, firstDocumentOf } from '../spec-files/user-files.driver.ts';
+import { bytesOf, firstDocumentOf, readingFrom } from '../spec-files/user-files.driver.ts';
 
 const destinations = ['elasticsearch', 'otlp', 'loki'] as const;
 const urlFields = { elasticsearch: 'logElasticsearch', otlp: 'logOtlp', loki: 'logLoki' } as const;
@@ -21,17 +20,9 @@ export function logChoice(spec: ClusterSpec): LogShipping {
     const target = content[name] ?? {};
     if (url !== undefined && isRecord(target)) content[name] = { ...target, url };
   }
-  const shipping = validated(content, file);
+  const shipping = readingFrom(file, () => readLogShipping(content, dirname(file)));
   // A missing file should fail `orrery up`, not each request.
   for (const [field, path] of destinations.flatMap((name) => Object.entries(shipping[name] ?? {})))
     if (field.endsWith('File')) bytesOf(path);
   return shipping;
-}
-
-function validated(content: object, file: string): LogShipping {
-  try {
-    return readLogShipping(content, dirname(file));
-  } catch (cause) {
-    throw new UsageError(`${file}: ${errorMessage(cause)}`, { cause });
-  }
 }

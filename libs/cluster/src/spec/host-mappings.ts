@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type { NodeMount } from '@orrery/service';
 import { UsageError } from '../cluster-plan/usage-error.ts';
 import { numberOf } from './option-values.ts';
 
@@ -27,15 +28,7 @@ export function publishedPort(text: string, label = '--publish'): PublishedPort 
 }
 
 /** Without a node it is for all. Throws `UsageError`. */
-export function nodeMount(
-  text: string,
-  label = '--node-mount',
-): {
-  node: string | undefined;
-  hostPath: string;
-  nodePath: string;
-  readOnly: boolean;
-} {
+export function nodeMount(text: string, label = '--node-mount'): NodeMount {
   const [, node, hostPath, nodePath = '', readOnly] = /^(?:([\w.-]+)=)?(\/.*):(\/[^:]*)(:ro)?$/s.exec(text) ?? [];
   if (hostPath === undefined) throw new UsageError(`${label} must be [NODE=]/HOST_PATH:/NODE_PATH[:ro], not "${text}"`);
   return { node, hostPath, nodePath: posix.resolve(nodePath), readOnly: readOnly !== undefined };
