@@ -38,9 +38,7 @@ const installations = new Map<string, Installation>();
 
 /** For each start of an instance's process. */
 export function installationFor(instance: string): Installation {
-  const installation = installations.get(instance) ?? ownInstallation;
-  installations.set(instance, installation);
-  return installation;
+  return installations.getOrInsert(instance, ownInstallation);
 }
 
 /** `undefined` for an instance without a process of its own. */

@@ -15,24 +15,20 @@ const connectionsMax = 4096;
 
 /** The entrypoint's end of the link to the host: takes its sessions, and hands the cluster's connections to its relay. */
 export class LinkServer {
+  private readonly starting = Promise.withResolvers<void>();
   /** Resolves when a command of the host has started the cluster. */
-  readonly started: Promise<void>;
-  private readonly onStart: () => void;
+  readonly started = this.starting.promise;
   /** At most one of these two has entries. */
   private readonly offers = new Set<ServerHttp2Stream>();
   private readonly waiting = new Set<Socket>();
   private absence: NodeJS.Timeout | undefined;
 
   /** `onAbandoned` is called when the host has had no relay for a while. */
-  constructor(private readonly onAbandoned: () => void) {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.started = promise;
-    this.onStart = resolve;
-  }
+  constructor(private readonly onAbandoned: () => void) {}
 
   /** Serves until the process exits. */
   async start(): Promise<void> {
-    const hooks = { accept: (stream: ServerHttp2Stream) => this.offer(stream), started: this.onStart };
+    const hooks = { accept: (stream: ServerHttp2Stream) => this.offer(stream), started: this.starting.resolve };
     const toHost = createServer({ allowHalfOpen: true }, (socket) => this.carry(socket));
     toHost.maxConnections = connectionsMax;
     await listen(toHost, relaySocket);

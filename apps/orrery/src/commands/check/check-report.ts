@@ -38,8 +38,7 @@ export function checkReport(results: ReadonlyMap<KubernetesVersion, readonly Che
       const name = metadata.name || (metadata.generateName ?? '');
       const identity = { origin, apiVersion, kind, namespace: metadata.namespace, name };
       const key = JSON.stringify(identity);
-      const checked: CheckedObject = objects.get(key) ?? { ...identity, versions: [], findings: [] };
-      objects.set(key, checked);
+      const checked = objects.getOrInsert(key, { ...identity, versions: [], findings: [] });
       addFindings(checked, version, findings);
     }
   }

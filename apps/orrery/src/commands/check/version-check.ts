@@ -52,7 +52,7 @@ class VersionCheck {
   private readonly namespaces = new Set<string>();
   private readonly crds: readonly Partial<CustomResourceDefinition>[];
   /** Whether each CRD that was needed is established. */
-  private readonly installed = new Map<object, boolean>();
+  private readonly installed = new Map<object, Promise<boolean>>();
 
   constructor(
     private readonly cluster: TestCluster,
@@ -167,10 +167,8 @@ class VersionCheck {
     return [];
   }
 
-  private async install(crd: Partial<CustomResourceDefinition>): Promise<boolean> {
-    const isInstalled = this.installed.get(crd) ?? (await this.establish(crd));
-    this.installed.set(crd, isInstalled);
-    return isInstalled;
+  private install(crd: Partial<CustomResourceDefinition>): Promise<boolean> {
+    return this.installed.getOrInsertComputed(crd, () => this.establish(crd));
   }
 
   private async establish({ apiVersion, metadata, spec }: Partial<CustomResourceDefinition>): Promise<boolean> {

@@ -1,6 +1,7 @@
 import { type ApiObject, decodeObject, type PersistentVolume, type Pod, type Secret } from '@orrery/api/objects';
 import { podsOf, type Snapshot, someOf } from '@orrery/control';
 import { statev1 } from '@orrery/proto';
+import { orElse } from '../../host/or-else.ts';
 
 /** In volume sources. The last three are those of a projected pod certificate. */
 const pathFields: ReadonlySet<string> = new Set(['path', 'keyPath', 'certificateChainPath', 'credentialBundlePath']);
@@ -10,14 +11,8 @@ const pathFields: ReadonlySet<string> = new Set(['path', 'keyPath', 'certificate
  * could lead such a path elsewhere, or that cannot be read.
  */
 export function unsafeObject({ objects }: Snapshot): string | undefined {
-  return objects.find(({ key, value }) => {
-    try {
-      return !isSafe(key, decodeObject(value));
-    } catch {
-      // It has another shape than its kind.
-      return true;
-    }
-  })?.key;
+  // The check throws for an object that has another shape than its kind.
+  return objects.find(({ key, value }) => !orElse(() => isSafe(key, decodeObject(value)), false))?.key;
 }
 
 /** Whether a file that an exec wrote in a simulated pod has a path that no shell would have recorded, or cannot be read. */

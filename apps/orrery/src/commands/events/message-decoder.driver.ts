@@ -26,11 +26,8 @@ export function messageDecoder(): (event: RawEvent) => DecodedEvent {
 }
 
 function decode(type: protobuf.Type, bytes: Buffer): DecodedEvent['message'] | undefined {
-  try {
-    return readable(type.toObject(type.decode(bytes), { enums: String, longs: String })) as DecodedEvent['message'];
-  } catch {
-    return undefined;
-  }
+  const fields = () => readable(type.toObject(type.decode(bytes), { enums: String, longs: String }));
+  return orElse(fields, undefined) as DecodedEvent['message'] | undefined;
 }
 
 function readable(value: unknown): unknown {

@@ -1,6 +1,6 @@
 import { exec, execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -17,16 +17,12 @@ export async function packOwnPackage(folder: string): Promise<void> {
     await run(process.execPath, [packer, folder]);
     return;
   }
-  const copy = await mkdtemp(join(tmpdir(), 'orrery-package-'));
-  try {
-    // The compile cache is this machine's.
-    await cp(root, copy, { recursive: true, filter: (path) => basename(path) !== 'compiled' });
-    // On Windows npm is a script that only a shell starts. The folder stays off its command line.
-    const env = { ...process.env, npm_config_pack_destination: folder };
-    await promisify(exec)('npm pack --ignore-scripts --loglevel=error', { cwd: copy, env });
-  } finally {
-    await rm(copy, { recursive: true, force: true });
-  }
+  await using copy = await mkdtempDisposable(join(tmpdir(), 'orrery-package-'));
+  // The compile cache is this machine's.
+  await cp(root, copy.path, { recursive: true, filter: (path) => basename(path) !== 'compiled' });
+  // On Windows npm is a script that only a shell starts. The folder stays off its command line.
+  const env = { ...process.env, npm_config_pack_destination: folder };
+  await promisify(exec)('npm pack --ignore-scripts --loglevel=error', { cwd: copy.path, env });
 }
 
 function packageRoot(folder: string): string {

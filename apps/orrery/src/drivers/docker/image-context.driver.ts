@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -35,13 +35,9 @@ export function contextDigest(root = ownRoot): string {
 /** The build context as a tar archive: the part of the package's directory that the image needs, and the CAs that its build trusts. */
 export async function imageContext(root = ownRoot, cas = ''): Promise<Uint8Array> {
   if (!isCheckout(root)) return archiveOf(root, join(root, '..'), cas);
-  const dist = mkdtempSync(join(tmpdir(), 'orrery-image-'));
-  try {
-    await promisify(execFile)(process.execPath, [join(root, releaseBundler), dist]);
-    return archiveOf(dist, root, cas);
-  } finally {
-    rmSync(dist, { recursive: true, force: true });
-  }
+  using dist = mkdtempDisposableSync(join(tmpdir(), 'orrery-image-'));
+  await promisify(execFile)(process.execPath, [join(root, releaseBundler), dist.path]);
+  return archiveOf(dist.path, root, cas);
 }
 
 function isCheckout(root: string): boolean {

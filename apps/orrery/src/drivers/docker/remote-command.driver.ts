@@ -1,5 +1,6 @@
 import { StringDecoder } from 'node:string_decoder';
 import { UsageError } from '@orrery/cluster/basics';
+import { tryParseJson } from '@orrery/runtime';
 import { decodeFrames } from '../../channels/container-link/frames.driver.ts';
 import { CaughtSignals, type Exit } from '../../terminal/foreground.driver.ts';
 import { jsonMessagesVariable, type MessageKind } from '../../terminal/message-line.driver.ts';
@@ -97,11 +98,7 @@ class RemoteReport {
 
 /** Node's own output, such as a crash, is a warning. */
 function messageOf(line: string): { kind: MessageKind; message: string } {
-  try {
-    const { kind, message } = JSON.parse(line);
-    if (/^(error|warn|note|progress)$/.test(kind) && typeof message === 'string') return { kind, message };
-  } catch {
-    // It is not JSON.
-  }
+  const { kind, message } = Object(tryParseJson(line));
+  if (/^(error|warn|note|progress)$/.test(kind) && typeof message === 'string') return { kind, message };
   return { kind: 'warn', message: line };
 }

@@ -1,4 +1,4 @@
-import { plain, plainFields, withoutColors } from '@orrery/runtime';
+import { plain, plainFields, tryParseJson, withoutColors } from '@orrery/runtime';
 import type { Paint, Style } from '../../terminal/terminal.ts';
 
 export interface LogLine {
@@ -14,12 +14,8 @@ const styles: Readonly<Record<string, Style>> = { debug: 'dim', info: 'cyan', wa
 
 /** Reads a line from the file of `unit`. Text that no logger wrote, such as a crash report, becomes the message. */
 export function readLogLine(text: string, unit: string): LogLine {
-  try {
-    const fields = JSON.parse(text);
-    return typeof fields.message === 'string' ? { unit, ...fields } : { unit, message: text };
-  } catch {
-    return { unit, message: text };
-  }
+  const fields = Object(tryParseJson(text));
+  return typeof fields.message === 'string' ? { unit, ...fields } : { unit, message: text };
 }
 
 /** Whether `name` is the instance (`kubelet-node-1`) or its service (`kubelet`). `node` is that of its host. */

@@ -92,9 +92,7 @@ export class ServicePods implements Part {
     const nodes = new Map<string, Promise<Node | undefined>>();
     const nodeNamed = (name: string): Promise<Node | undefined> => {
       const isControlPlane = shown.some(({ node, tier }) => node === name && tier === 'control-plane');
-      const node = nodes.get(name) ?? ownerNode(api, name, isControlPlane);
-      nodes.set(name, node);
-      return node;
+      return nodes.getOrInsertComputed(name, () => ownerNode(api, name, isControlPlane));
     };
     const results = await Promise.allSettled([
       ...stale.map((pod) => remove(api, pod)),

@@ -1,5 +1,5 @@
-import { type Bus, type Log, type LogEntry, openRegistryLog, type Subjects } from '@orrery/bus';
-import type { BusTap, TappedMessage } from '@orrery/cluster';
+import { type Log, type LogEntry, openRegistryLog } from '@orrery/bus';
+import type { ClusterLauncher, TappedMessage } from '@orrery/cluster';
 import { beginsWith, topicOf } from '@orrery/cluster/basics';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import { AdminStream, type LineSink } from '../../channels/admin/admin-stream.driver.ts';
@@ -20,11 +20,7 @@ export interface RawEvent extends Omit<TappedMessage, 'data'> {
 /** `following`: the past has been sent, and nothing new is missed from here on. */
 export type FeedLine = RawEvent | 'following';
 
-interface Sources {
-  readonly bus: Bus;
-  readonly subjects: Subjects;
-  readonly tap: BusTap;
-}
+type Sources = Pick<ClusterLauncher, 'bus' | 'subjects' | 'tap'>;
 
 /** The launcher's answer to `orrery events`. */
 export function eventFeed(sources: Sources, clock: Clock, query: EventQuery): AdminStream<FeedLine> {

@@ -1,5 +1,6 @@
-import { type Bus, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
-import { type OperationJournal, respondToReport, respondWithoutRecorder } from '@orrery/history';
+import { isUnanswered, NoResponderError } from '@orrery/bus';
+import type { ClusterLauncher } from '@orrery/cluster';
+import { respondToReport, respondWithoutRecorder } from '@orrery/history';
 import { errorMessage, type Milliseconds } from '@orrery/runtime';
 
 /** The recorder's response, or why there is none. */
@@ -10,11 +11,7 @@ export const queryTimeoutMs: Milliseconds = 15_000;
 
 /** The launcher's response to `/history/BASE64`: it sends the query on its bus, which may be inside its process. */
 export async function relayQuery(
-  {
-    bus,
-    subjects,
-    operations,
-  }: { readonly bus: Bus; readonly subjects: Subjects; readonly operations: OperationJournal },
+  { bus, subjects, operations }: Pick<ClusterLauncher, 'bus' | 'subjects' | 'operations'>,
   base64: string,
 ): Promise<RelayedResponse> {
   try {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
@@ -26,19 +26,15 @@ export async function withSavedImage<T>(
   work: (archive: string) => Promise<T>,
 ): Promise<T> {
   const tagged = withTag(image);
-  const folder = await mkdtemp(join(tmpdir(), 'orrery-image-'));
-  try {
-    const reasons: string[] = [];
-    for (const engine of candidates) {
-      const archive = join(folder, `${engine}.tar`);
-      const reason = await save(engine, tagged, archive);
-      if (reason === undefined) return await work(archive);
-      reasons.push(`${engine}: ${reason}`);
-    }
-    throw new CommandError([`cannot load the image ${tagged}`, ...reasons].join('\n  '));
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'orrery-image-'));
+  const reasons: string[] = [];
+  for (const engine of candidates) {
+    const archive = join(folder.path, `${engine}.tar`);
+    const reason = await save(engine, tagged, archive);
+    if (reason === undefined) return await work(archive);
+    reasons.push(`${engine}: ${reason}`);
   }
+  throw new CommandError([`cannot load the image ${tagged}`, ...reasons].join('\n  '));
 }
 
 /** Without a tag, `docker save` takes all tags. A valid name also cannot be mistaken for a flag. */
