@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buildImages, type ImageRecipe } from '@orrery/container-runtime';
@@ -32,11 +32,7 @@ export function writeImages(
 }
 
 function unpacked(archive: string, use: (layout: string) => void): void {
-  const layout = mkdtempSync(join(tmpdir(), 'orrery-images-'));
-  try {
-    execFileSync('tar', ['--extract', '--force-local', `--file=${archive}`, `--directory=${layout}`]);
-    use(layout);
-  } finally {
-    rmSync(layout, { recursive: true, force: true });
-  }
+  using layout = mkdtempDisposableSync(join(tmpdir(), 'orrery-images-'));
+  execFileSync('tar', ['--extract', '--force-local', `--file=${archive}`, `--directory=${layout.path}`]);
+  use(layout.path);
 }
