@@ -1,11 +1,6 @@
 import type { NatsTls } from '@orrery/bus';
 import type { Disk } from '@orrery/runtime';
-
-/** A certificate and its private key, both PEM. */
-interface KeyPair {
-  readonly certificate: string;
-  readonly key: string;
-}
+import type { KeyPair } from '@orrery/service';
 
 /** What a broker and its clients prove themselves with, each to the other. */
 export interface BrokerCertificates {

@@ -47,7 +47,6 @@ export interface NatsServerOptions {
   readonly users: readonly BusUser[];
   /** It speaks TLS only, and lets nobody in who has no certificate of the same authority. Left out: it speaks without TLS. */
   readonly certificates?: BrokerCertificates | undefined;
-  readonly maxPayloadBytes?: number;
   /** Left out: the server is the whole broker. */
   readonly member?: BrokerMember | undefined;
   readonly processes: Processes;
@@ -274,7 +273,7 @@ export class NatsServer {
   }
 
   private async writeConfiguration(port: number): Promise<void> {
-    const { disk, folder, host, maxPayloadBytes, monitoringSecret } = this.options;
+    const { disk, folder, host, monitoringSecret } = this.options;
     const storeFolder = `${folder}/jetstream`;
     if (this.certificates) await writeCertificates(disk, this.certificates);
     const tls = this.certificates && serverTls(folder);
@@ -286,7 +285,6 @@ export class NatsServer {
       storeBytesMax,
       users,
       tls,
-      maxPayloadBytes,
       member: member && this.isIsolated ? { ...member, password: `${member.password}-${member.name}` } : member,
       monitoringSecret,
     });

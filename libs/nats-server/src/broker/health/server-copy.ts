@@ -233,9 +233,7 @@ export class ServerCopy implements PeerCopy {
   }
 
   private filesOf(stream: string): StreamFiles {
-    const files = this.files.get(stream) ?? new StreamFiles(this.disk, stream);
-    this.files.set(stream, files);
-    return files;
+    return this.files.getOrInsertComputed(stream, () => new StreamFiles(this.disk, stream));
   }
 
   private inTurn(step: () => Promise<void>): Promise<void> {
