@@ -5,7 +5,7 @@ import type { RestoreFollower } from '../restore-mark.ts';
 import type { SaveFollower } from '../save-pause.ts';
 import type { CertificateHolder } from '../service.ts';
 import type { TrafficCarrier } from '../traffic-carrier.ts';
-import { isLeader } from './providers-of.ts';
+import { hasMember, isLeader } from './providers-of.ts';
 
 /** Carries out what an operator tells an instance to do. */
 export class InstanceOrders {
@@ -36,7 +36,8 @@ export class InstanceOrders {
         await this.saveFollower().pauseForSave(order.value);
         return;
       case 'catchUp':
-        for (const carrier of this.providers().filter(isTrafficCarrier)) await carrier.catchUpWith(order.value);
+        for (const carrier of this.providers().filter(hasMember<TrafficCarrier>('catchUpWith')))
+          await carrier.catchUpWith(order.value);
         return;
       default:
         throw new OrderRefusedError('this release does not know the order');
@@ -55,13 +56,13 @@ export class InstanceOrders {
   }
 
   private restoreFollower(): RestoreFollower {
-    const follower = this.providers().find((provider): provider is RestoreFollower => 'beginRestore' in provider);
+    const follower = this.providers().find(hasMember<RestoreFollower>('beginRestore'));
     if (follower === undefined) throw new OrderRefusedError('the service has to restart for a restore');
     return follower;
   }
 
   private saveFollower(): SaveFollower {
-    const follower = this.providers().find((provider): provider is SaveFollower => 'pauseForSave' in provider);
+    const follower = this.providers().find(hasMember<SaveFollower>('pauseForSave'));
     if (follower === undefined) throw new OrderRefusedError('the service has to restart for a save');
     return follower;
   }
@@ -71,10 +72,6 @@ export class InstanceOrders {
     if (leaders.length === 0) throw new OrderRefusedError('the service has no leader');
     for (const leader of leaders) await leader.leaveLeadership();
   }
-}
-
-function isTrafficCarrier(candidate: object): candidate is TrafficCarrier {
-  return 'catchUpWith' in candidate;
 }
 
 function isCertificateHolder(candidate: object): candidate is CertificateHolder<unknown> {

@@ -4,13 +4,17 @@ import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { registerProcessMetrics } from '../metrics/process-metrics.driver.ts';
 import { registerStatusMetrics } from '../metrics/status-metrics.ts';
 import type { HealthCheck, MetricsPages, Replica } from '../service.ts';
-import { isLeader } from './providers-of.ts';
+import { hasMember, isLeader } from './providers-of.ts';
 
 /** What an instance is, beside how it is doing. */
 export type InstanceFacts = Pick<
   statusv1.StatusResponse,
   'service' | 'instance' | 'version' | 'processId' | 'startedAtMs' | 'ownProcess'
 >;
+
+const hasMetricsPages = hasMember<MetricsPages>('readMetricsPage');
+const hasSymptoms = hasMember<{ readSymptoms(): statusv1.Symptom[] }>('readSymptoms');
+const isReplica = hasMember<Replica>('appliedRevision');
 
 /** How an instance is doing, by its health checks: any provider with `checkName` and `health()`. */
 export class InstanceStatus {
@@ -65,18 +69,6 @@ export class InstanceStatus {
     const own = await this.providers().find(hasMetricsPages)?.readMetricsPage(path);
     return own ?? (path === '/metrics' ? this.metrics() : undefined);
   }
-}
-
-function hasMetricsPages(candidate: object): candidate is MetricsPages {
-  return 'readMetricsPage' in candidate;
-}
-
-function hasSymptoms(candidate: object): candidate is { readSymptoms(): statusv1.Symptom[] } {
-  return 'readSymptoms' in candidate;
-}
-
-function isReplica(candidate: object): candidate is Replica {
-  return 'appliedRevision' in candidate;
 }
 
 function isHealthCheck(candidate: object): candidate is HealthCheck {

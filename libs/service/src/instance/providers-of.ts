@@ -12,6 +12,11 @@ export function providersOf(modules: ModulesContainer): object[] {
   return [...found];
 }
 
+/** Recognizes the providers that implement `Role` by one of its members. */
+export function hasMember<Role extends object>(member: keyof Role) {
+  return (candidate: object): candidate is Role => member in candidate;
+}
+
 export function isLeader(candidate: object): candidate is Leader {
   return 'leaveLeadership' in candidate && typeof candidate.leaveLeadership === 'function';
 }
