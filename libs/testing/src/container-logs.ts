@@ -48,9 +48,7 @@ export async function podLogs(pod: Pod, logsOf: (node: string) => Disk, options:
   if (run < 0) throw badRequest(`previous terminated container "${container}" in pod "${key.name}" not found`);
   const path = `${folder}/${containerLogPath(container, run)}`;
   const reading = { tailLines, timestamps, follow: false, stream: 'all' } as const;
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of readLog(disk, path, reading, notFollowing, new AbortController().signal))
-    chunks.push(chunk);
+  const chunks = await Array.fromAsync(readLog(disk, path, reading, notFollowing, new AbortController().signal));
   return Buffer.concat(chunks).toString('utf8');
 }
 

@@ -82,10 +82,7 @@ export class EtcdCluster {
     const member = this.member(name);
     if (member.process !== undefined) return;
     const log: string[] = [];
-    let ready: () => void = () => {};
-    const answers = new Promise<void>((resolve) => {
-      ready = resolve;
-    });
+    const { promise: answers, resolve: ready } = Promise.withResolvers<void>();
     const stderr = (line: string): void => {
       log.push(line);
       if (log.length > logLinesMax) log.shift();

@@ -6,12 +6,7 @@ export class ObjectCopies {
   private readonly copies = new WeakMap<ApiObject, ApiObject>();
 
   of<T extends ApiObject>(shared: T): T {
-    let copy = this.copies.get(shared);
-    if (copy === undefined) {
-      copy = copyJson(shared);
-      this.copies.set(shared, copy);
-    }
-    return copy as T;
+    return this.copies.getOrInsertComputed(shared, () => copyJson(shared)) as T;
   }
 
   ofAll<T extends ApiObject>(shared: readonly T[]): T[] {
