@@ -5,7 +5,6 @@ import {
   type ResourceInfo,
   type ResourceTable,
   type ResourceType,
-  storagePrefix,
 } from '@orrery/api';
 import { andThen, awaited, type Eventually, runTask, type Task } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
@@ -42,10 +41,7 @@ export class AdmissionReader {
 
   /** All objects of a kind that the cache has now, of one namespace where one is given. */
   list<T extends ApiObject>(type: ResourceType<T>, namespace?: string): T[] {
-    const row = this.rowOf(type);
-    const { group, resource } = row.storage;
-    const range = this.cache.resource(group, resource).range(storagePrefix(row, namespace));
-    return range.map(({ object }) => object as T);
+    return this.cache.list(this.rowOf(type), namespace);
   }
 
   rowOf(type: ResourceType<ApiObject>): ResourceInfo {

@@ -27,7 +27,6 @@ export class Reinvocation {
 
   /** What `plugin` remembers; `fresh` makes it in the first round. */
   memoryOf<T>(plugin: object, fresh: () => T): T {
-    if (!this.memories.has(plugin)) this.memories.set(plugin, fresh());
-    return this.memories.get(plugin) as T;
+    return this.memories.getOrInsertComputed(plugin, fresh) as T;
   }
 }

@@ -59,13 +59,13 @@ export class ApiAggregation {
 
   /** Everything goes on behind it: the server answers without waiting for any of it. */
   start(): void {
-    this.registration.start();
-    this.availability.start();
-    this.documents.start();
+    this.registration.loop.start();
+    this.availability.loop.start();
+    this.documents.loop.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.registration.stop(), this.availability.stop(), this.documents.stop()]);
+    await Promise.all([this.registration.loop.stop(), this.availability.loop.stop(), this.documents.loop.stop()]);
     this.servers.stop();
   }
 

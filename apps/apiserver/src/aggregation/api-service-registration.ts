@@ -1,17 +1,11 @@
-import {
-  type APIService,
-  type CustomResourceDefinition,
-  type GroupVersion,
-  isNotFound,
-  type ResourceInfo,
-  type ResourceTable,
-} from '@orrery/api';
-import { type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
+import type { APIService, CustomResourceDefinition, GroupVersion, ResourceInfo, ResourceTable } from '@orrery/api';
+import { conditionIsTrue } from '@orrery/custom-resource';
+import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemObject, SystemWriter } from '../registry/system-writer.ts';
 import { type ApiServicePriority, builtInPriority, customPriority } from './api-service-priorities.ts';
 import type { ApiServices } from './api-services.ts';
-import { CacheFollower } from './cache-follower.ts';
+import { FollowingLoop } from './cache-follower.ts';
 
 const managedLabel = 'kube-aggregator.kubernetes.io/automanaged';
 const checkInterval: Milliseconds = 5 * 60_000;
@@ -31,30 +25,18 @@ export interface RegistrationDependencies {
  * CustomResourceDefinitions for as long as they exist.
  */
 export class ApiServiceRegistration {
-  private readonly loop: WorkLoop;
-  private readonly follower: CacheFollower;
+  readonly loop: FollowingLoop;
   private builtInDone = false;
 
   constructor(private readonly parts: RegistrationDependencies) {
     const { cache, host } = parts;
     const options = { name: 'registration of API services', interval: checkInterval, retryDelay };
-    this.loop = new WorkLoop(() => this.run(), options, host.timers, host.logger);
     const definitions = { group: 'apiextensions.k8s.io', resource: 'customresourcedefinitions' };
-    this.follower = new CacheFollower(cache, [definitions], () => this.loop.wake());
+    this.loop = new FollowingLoop(() => this.run(), options, [definitions], cache, host);
   }
 
   get hasRegisteredBuiltIns(): boolean {
     return this.builtInDone;
-  }
-
-  start(): void {
-    this.follower.start();
-    this.loop.start();
-  }
-
-  async stop(): Promise<void> {
-    this.follower.stop();
-    await this.loop.stop();
   }
 
   private async run(): Promise<boolean> {
@@ -73,11 +55,7 @@ export class ApiServiceRegistration {
     );
     const wanted = new Set(custom.map(nameOf));
     const gone = services.list().filter((service) => isManaged(service) && !wanted.has(service.metadata.name));
-    for (const { metadata } of gone) {
-      await writer.delete(info, '', metadata.name).catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
-      });
-    }
+    for (const { metadata } of gone) await writer.delete(info, '', metadata.name);
     return true;
   }
 
@@ -86,7 +64,7 @@ export class ApiServiceRegistration {
     const definitions = this.parts.cache.resource('apiextensions.k8s.io', 'customresourcedefinitions').range('');
     const all = definitions
       .map(({ object }) => object as CustomResourceDefinition)
-      .filter(({ status }) => (status?.conditions ?? []).some(isEstablished))
+      .filter((definition) => conditionIsTrue(definition, 'Established'))
       .flatMap(({ spec }) =>
         spec.versions.filter(({ served }) => served).map(({ name }) => ({ group: spec.group, version: name })),
       );
@@ -111,8 +89,4 @@ function nameOf({ group, version }: GroupVersion): string {
 
 function isManaged({ metadata }: APIService): boolean {
   return metadata.labels?.[managedLabel] === 'true';
-}
-
-function isEstablished({ type, status }: { readonly type: string; readonly status: string }): boolean {
-  return type === 'Established' && status === 'True';
 }

@@ -57,11 +57,7 @@ export function isAvailable({ status }: APIService): boolean {
 
 /** Groups by the highest priority that one of their versions claims, then by name; the versions of a group by theirs. */
 function inDiscovery(services: readonly APIService[]): APIService[] {
-  const priorities = new Map<string, number>();
-  for (const { spec } of services) {
-    const { group = '', groupPriorityMinimum } = spec;
-    priorities.set(group, Math.max(priorities.get(group) ?? 0, groupPriorityMinimum));
-  }
+  const priorities = prioritiesOf(services);
   const byVersion = (a: APIService, b: APIService): number =>
     b.spec.versionPriority - a.spec.versionPriority || byVersionPriority(a.spec.version ?? '', b.spec.version ?? '');
   return [...services].sort((a, b) => {
@@ -69,4 +65,14 @@ function inDiscovery(services: readonly APIService[]): APIService[] {
     if (first === second) return byVersion(a, b);
     return (priorities.get(second) ?? 0) - (priorities.get(first) ?? 0) || (first < second ? -1 : 1);
   });
+}
+
+/** The priority of each group: the highest that any of its versions claims. */
+export function prioritiesOf(services: readonly APIService[]): ReadonlyMap<string, number> {
+  const priorities = new Map<string, number>();
+  for (const { spec } of services) {
+    const { group = '', groupPriorityMinimum } = spec;
+    priorities.set(group, Math.max(priorities.get(group) ?? 0, groupPriorityMinimum));
+  }
+  return priorities;
 }

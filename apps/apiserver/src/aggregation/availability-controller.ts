@@ -1,6 +1,6 @@
 import type { APIService, ResourceInfo } from '@orrery/api';
 import { hostAndPort } from '@orrery/api';
-import { formatTime, type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
+import { formatTime, type Host, type Milliseconds } from '@orrery/runtime';
 import { isServerSlice, type MetricsRegistry } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { CacheEvent } from '../cache/resource-cache.ts';
@@ -20,7 +20,7 @@ import {
   simulated,
   withAvailability,
 } from './availability.ts';
-import { CacheFollower } from './cache-follower.ts';
+import { type FollowedResource, FollowingLoop } from './cache-follower.ts';
 import type { RemoteApiServers } from './remote-api-server.driver.ts';
 
 const checkTimeout: Milliseconds = 5_000;
@@ -43,8 +43,7 @@ export interface AvailabilityDependencies {
 
 /** Keeps the `Available` condition of every APIService: what is served here is available, others are asked. */
 export class AvailabilityController {
-  private readonly loop: WorkLoop;
-  private readonly follower: CacheFollower;
+  readonly loop: FollowingLoop;
   private readonly unavailable;
   /** By name: as many as there are APIServices. */
   private found = new Map<string, Availability>();
@@ -61,33 +60,19 @@ export class AvailabilityController {
       [...this.found].map(([name, { status }]) => [[name], status === 'True' ? 0 : 1] as const),
     );
     const options = { name: 'availability of API services', interval: checkInterval, retryDelay };
-    this.loop = new WorkLoop(() => this.check(), options, host.timers, host.logger);
     const mayTurnLocal = () => parts.resolver.hasMappedImages && [...this.found.values()].includes(simulated);
-    this.follower = new CacheFollower(
-      cache,
-      [
-        { group: apiRegistrationGroup, resource: 'apiservices' },
-        { group: '', resource: 'services', concerns: (event) => this.isBehind(event, nameOf(event)) },
-        {
-          group: 'discovery.k8s.io',
-          resource: 'endpointslices',
-          concerns: (event) => this.isBehind(event, event.current.object.metadata.labels?.[serviceNameLabel] ?? ''),
-        },
-        { group: '', resource: 'pods', concerns: mayTurnLocal },
-        ...workloadResources.map((resource) => ({ group: 'apps', resource, concerns: mayTurnLocal })),
-      ],
-      () => this.loop.wake(),
-    );
-  }
-
-  start(): void {
-    this.follower.start();
-    this.loop.start();
-  }
-
-  async stop(): Promise<void> {
-    this.follower.stop();
-    await this.loop.stop();
+    const followed: FollowedResource[] = [
+      { group: apiRegistrationGroup, resource: 'apiservices' },
+      { group: '', resource: 'services', concerns: (event) => this.isBehind(event, nameOf(event)) },
+      {
+        group: 'discovery.k8s.io',
+        resource: 'endpointslices',
+        concerns: (event) => this.isBehind(event, event.current.object.metadata.labels?.[serviceNameLabel] ?? ''),
+      },
+      { group: '', resource: 'pods', concerns: mayTurnLocal },
+      ...workloadResources.map((resource) => ({ group: 'apps', resource, concerns: mayTurnLocal })),
+    ];
+    this.loop = new FollowingLoop(() => this.check(), options, followed, cache, host);
   }
 
   /** False where a remote server has not answered: it may come up any moment. */

@@ -1,3 +1,4 @@
+import { type Host, WorkLoop, type WorkLoopOptions } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { CacheEvent, CacheListener, ResourceCache } from '../cache/resource-cache.ts';
 
@@ -26,11 +27,7 @@ export class CacheFollower {
         onEvent: (event) => {
           if (concerns?.(event) ?? true) this.wake();
         },
-        onReset: () => {
-          // The cache forgets its listeners when it starts over.
-          if (this.listeners.some((known) => known.listener === listener)) followed.listen(listener);
-          this.wake();
-        },
+        onReset: () => this.wake(),
       };
       this.listeners.push({ resource: followed, listener });
       followed.listen(listener);
@@ -39,5 +36,31 @@ export class CacheFollower {
 
   stop(): void {
     for (const { resource, listener } of this.listeners.splice(0)) resource.unlisten(listener);
+  }
+}
+
+/** A loop that also runs after each change that matters. */
+export class FollowingLoop extends WorkLoop {
+  private readonly follower: CacheFollower;
+
+  constructor(
+    work: () => Promise<boolean>,
+    options: WorkLoopOptions,
+    resources: readonly FollowedResource[],
+    cache: ObjectCache,
+    { timers, logger }: Pick<Host, 'timers' | 'logger'>,
+  ) {
+    super(work, options, timers, logger);
+    this.follower = new CacheFollower(cache, resources, () => this.wake());
+  }
+
+  override start(): void {
+    this.follower.start();
+    super.start();
+  }
+
+  override stop(): Promise<void> {
+    this.follower.stop();
+    return super.stop();
   }
 }

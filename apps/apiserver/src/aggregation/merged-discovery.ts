@@ -1,5 +1,5 @@
 import type { APIGroup, APIGroupList, APIService, ApiGroupDiscovery, ApiGroupDiscoveryList } from '@orrery/api';
-import { isRemote, type RemoteApiService } from './api-services.ts';
+import { isRemote, prioritiesOf, type RemoteApiService } from './api-services.ts';
 import type { RemoteDocument } from './remote-documents.ts';
 
 type DocumentOf = (service: RemoteApiService) => RemoteDocument;
@@ -101,13 +101,4 @@ function mergedVersions<Version>(
     return local.filter((version) => nameOf(version) === service.spec.version);
   });
   return [...merged, ...local.filter((version) => !names.includes(nameOf(version)))];
-}
-
-function prioritiesOf(services: readonly APIService[]): ReadonlyMap<string, number> {
-  const priorities = new Map<string, number>();
-  for (const { spec } of services) {
-    const { group = '', groupPriorityMinimum } = spec;
-    priorities.set(group, Math.max(priorities.get(group) ?? 0, groupPriorityMinimum));
-  }
-  return priorities;
 }

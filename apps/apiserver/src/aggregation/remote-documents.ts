@@ -1,11 +1,11 @@
 import type { ApiGroupDiscovery, ApiResourceDiscovery } from '@orrery/api';
 import { isRecord } from '@orrery/api';
 import { metricsResources } from '@orrery/api/metrics';
-import { type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
+import { type Host, type Milliseconds, tryParseJson } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { type ApiServices, apiRegistrationGroup, isAvailable, type RemoteApiService } from './api-services.ts';
-import { CacheFollower } from './cache-follower.ts';
+import { FollowingLoop } from './cache-follower.ts';
 import { discoveredResources } from './legacy-discovery.ts';
 import type { OpenApiV2Document } from './merged-open-api.ts';
 import type { RemoteApiServers } from './remote-api-server.driver.ts';
@@ -32,8 +32,7 @@ const nothing: RemoteDocument = { resources: [], openApiV3: undefined, openApiV2
 /** Keeps the discovery and OpenAPI documents of all extension API servers, one each APIService. */
 export class RemoteDocuments {
   private documents: ReadonlyMap<string, RemoteDocument> = new Map();
-  private readonly loop: WorkLoop;
-  private readonly follower: CacheFollower;
+  readonly loop: FollowingLoop;
 
   constructor(
     private readonly services: ApiServices,
@@ -43,19 +42,8 @@ export class RemoteDocuments {
     host: Host,
   ) {
     const options = { name: 'documents of API services', interval: refreshInterval, retryDelay };
-    this.loop = new WorkLoop(() => this.refresh(), options, host.timers, host.logger);
     const registrations = { group: apiRegistrationGroup, resource: 'apiservices' };
-    this.follower = new CacheFollower(cache, [registrations], () => this.loop.wake());
-  }
-
-  start(): void {
-    this.follower.start();
-    this.loop.start();
-  }
-
-  async stop(): Promise<void> {
-    this.follower.stop();
-    await this.loop.stop();
+    this.loop = new FollowingLoop(() => this.refresh(), options, [registrations], cache, host);
   }
 
   of({ metadata }: RemoteApiService): RemoteDocument {
@@ -129,11 +117,7 @@ export class RemoteDocuments {
       this.servers.get(service, authority, path, { accept }, fetchTimeout, { verified: true }),
     );
     if (answer.status !== 200) return undefined;
-    try {
-      const value: unknown = JSON.parse(answer.text);
-      return isRecord(value) ? value : undefined;
-    } catch {
-      return undefined;
-    }
+    const value = tryParseJson(answer.text);
+    return isRecord(value) ? value : undefined;
   }
 }

@@ -1,5 +1,5 @@
 import { copyJson, isRecord } from '@orrery/api';
-import { formatMicroTime, type Host } from '@orrery/runtime';
+import { formatMicroTime, type Host, tryParseJson } from '@orrery/runtime';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import { type ApiResponse, bodyChunks, type ResponseBody } from '../http/api-response.ts';
@@ -163,11 +163,7 @@ function outcomeIn(body: ResponseBody): Record<string, unknown> {
 function objectIn(body: Uint8Array | Iterable<Uint8Array>): unknown {
   const bytes = body instanceof Uint8Array ? body : Buffer.concat([...body]);
   if (bytes.length === 0 || bytes.length > bodyBytesMax) return undefined;
-  try {
-    return JSON.parse(Buffer.from(bytes).toString('utf8'));
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(Buffer.from(bytes).toString('utf8'));
 }
 
 function userFields({ name, uid, groups, extra }: UserInfo): Record<string, unknown> {

@@ -2,8 +2,8 @@ import { badRequest } from '@orrery/api';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ResourceRequest } from '../request-info/request-info.ts';
 import { resourceAttributes } from '../request-info/resource-attributes.ts';
+import { extraOf } from './request/authenticating-proxy.ts';
 import { headerPairs } from './request/header-pairs.ts';
-import { decodedKey } from './request/header-text.ts';
 import { anonymous, type UserInfo } from './user-info.ts';
 
 const prefix = 'impersonate-';
@@ -27,12 +27,7 @@ export function wantedOf({ rawHeaders = [] }: ApiRequest): Wanted | undefined {
   const headers = headerPairs(rawHeaders).filter(([name]) => name.startsWith(prefix));
   if (headers.length === 0) return undefined;
   const valuesOf = (name: string): string[] => headers.filter(([header]) => header === name).map(([, value]) => value);
-  const extra = new Map<string, string[]>();
-  for (const [name, value] of headers) {
-    if (!name.startsWith(extraPrefix)) continue;
-    const key = decodedKey(name.slice(extraPrefix.length));
-    extra.set(key, [...(extra.get(key) ?? []), value]);
-  }
+  const extra = extraOf([extraPrefix], headers);
   const user = valuesOf('impersonate-user')[0] ?? '';
   if (user === '') throw badRequest('requested impersonation without impersonating a user');
   return { user, groups: valuesOf('impersonate-group'), uid: valuesOf('impersonate-uid')[0] ?? '', extra };

@@ -44,7 +44,7 @@ export class EndpointLeases {
 
   /** Returns the addresses of those that stay. */
   async release(): Promise<string[]> {
-    await this.delete(prefix + this.address);
+    await this.writer.delete(this.leases, namespace, prefix + this.address);
     return this.others();
   }
 
@@ -59,7 +59,8 @@ export class EndpointLeases {
       const [last, renewTime] = [before.get(metadata.name), spec?.renewTime ?? ''];
       const isListed = last !== undefined || this.seemsLive(renewTime);
       const sighting = last?.renewTime === renewTime ? last : { renewTime, at: now, isListed };
-      if (now - sighting.at > leaseDurationSeconds * 1_000) await this.delete(metadata.name);
+      if (now - sighting.at > leaseDurationSeconds * 1_000)
+        await this.writer.delete(this.leases, namespace, metadata.name);
       else sightings.set(metadata.name, sighting);
     }
     this.sightings = sightings;
@@ -71,11 +72,5 @@ export class EndpointLeases {
   private seemsLive(renewTime: string): boolean {
     const age = this.clock.now() - (parseTime(renewTime) ?? 0);
     return this.hasPeerServers || Math.abs(age) <= leaseDurationSeconds * 1_000;
-  }
-
-  private async delete(name: string): Promise<void> {
-    await this.writer.delete(this.leases, namespace, name).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-    });
   }
 }

@@ -1,4 +1,4 @@
-import { type EndpointSlice, isNotFound, type ResourceInfo } from '@orrery/api';
+import type { EndpointSlice, ResourceInfo } from '@orrery/api';
 import { isServerSlice } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
@@ -10,11 +10,8 @@ export async function pruneServerSlices(
   cache: ObjectCache,
   live: readonly string[],
 ): Promise<void> {
-  const all = cache.resource('discovery.k8s.io', 'endpointslices').range('/registry/discovery.k8s.io/endpointslices/');
-  for (const { metadata, endpoints } of all.map(({ object }) => object as EndpointSlice).filter(isServerSlice)) {
+  for (const { metadata, endpoints } of cache.list<EndpointSlice>(info).filter(isServerSlice)) {
     if (metadata.name === 'kubernetes' || live.includes(endpoints?.[0]?.addresses[0] ?? '')) continue;
-    await writer.delete(info, metadata.namespace ?? '', metadata.name).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await writer.delete(info, metadata.namespace ?? '', metadata.name);
   }
 }

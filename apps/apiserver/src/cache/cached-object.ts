@@ -1,4 +1,5 @@
-import { type ApiObject, decodeObject, freezeJson, writtenObject } from '@orrery/api';
+import { type ApiObject, decodeObject, freezeJson, spliceResourceVersion, writtenObject } from '@orrery/api';
+import type { StoredValue } from '../storage/key-value-store.ts';
 
 /**
  * One version of an object. Usually that is its bytes as served, and the parsed form once somebody needs it, for as long as there is room: it is twice as
@@ -26,6 +27,11 @@ export class CachedObject {
   /** For a version that this process may just have written: it then needs no parsing. */
   static written(key: string, revision: number, bytes: Uint8Array): CachedObject {
     return new CachedObject(key, revision, bytes, false, writtenObject(key, bytes, revision));
+  }
+
+  /** The object as it was read from storage. */
+  static stored({ key, value, modRevision, stale }: StoredValue): CachedObject {
+    return new CachedObject(key, modRevision, spliceResourceVersion(value, modRevision), stale);
   }
 
   /** The JSON with `metadata.resourceVersion`, in the stored version of the resource. */

@@ -1,10 +1,13 @@
 import {
+  type ApiObject,
   areWritesShared,
   CustomResourceDefinition,
   deepEqual,
   forgetWrites,
+  type ResourceInfo,
   spliceResourceVersion,
   storageKeyOf,
+  storagePrefix,
 } from '@orrery/api';
 import { type Bus, type Log, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import { type RegistryEvent, readRegistryEvent } from '@orrery/client';
@@ -99,6 +102,17 @@ export class ObjectCache {
     const part = new ResourceCache(this.startRevision);
     this.resources.set(group, ofGroup.set(resource, part));
     return part;
+  }
+
+  /** The part that holds the objects of a row, whichever group serves them. */
+  of({ storage }: ResourceInfo): ResourceCache {
+    return this.resource(storage.group, storage.resource);
+  }
+
+  /** The stored objects of a row, in all namespaces unless one is given. */
+  list<T extends ApiObject = ApiObject>(info: ResourceInfo, namespace?: string): T[] {
+    const range = this.of(info).range(storagePrefix(info, namespace));
+    return range.map(({ object }) => object as T);
   }
 
   /** All parts that there are; `group` is `''` for core. */

@@ -13,7 +13,7 @@ export interface CacheEvent {
 /** Hears of every change of a resource and of the progress in between. Must not throw. */
 export interface CacheListener {
   onEvent(event: CacheEvent): void;
-  /** The cache had to start over: events may be missing. */
+  /** The cache had to start over: events may be missing. The listener stays registered. */
   onReset(): void;
 }
 
@@ -137,9 +137,7 @@ export class ResourceCache {
     this.history = [];
     this.historyBytes = 0;
     this.historyStart = revision;
-    const cutOff = [...this.listeners];
-    this.listeners.clear();
-    for (const listener of cutOff) listener.onReset();
+    for (const listener of [...this.listeners]) listener.onReset();
   }
 
   private remember(event: CacheEvent): void {

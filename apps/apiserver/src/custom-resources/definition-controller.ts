@@ -16,10 +16,10 @@ import {
   storedResource,
   withCondition,
 } from '@orrery/custom-resource';
-import { formatTime, type Host, WorkLoop } from '@orrery/runtime';
+import { formatTime, type Host } from '@orrery/runtime';
+import { FollowingLoop } from '../aggregation/cache-follower.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
-import type { CacheListener, ResourceCache } from '../cache/resource-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
 
 /** How long after a failure, or while instances are still there, a definition is looked at again. */
@@ -29,9 +29,9 @@ const retryMs = 1_000;
  * Keeps the status of definitions: accepts their names, establishes them, and empties those that are being deleted. Every API server runs one; each step
  * follows from the state of the cache, so that it does not matter which of them takes it, or how often.
  */
-export class DefinitionController implements CacheListener {
+export class DefinitionController {
   private readonly stopping = new AbortController();
-  private readonly loop: WorkLoop;
+  private readonly loop: FollowingLoop;
   /** Versions of CRDs that have all their names and the right status, whatever becomes of other CRDs. */
   private readonly settled = new WeakSet<CachedObject>();
   private started = false;
@@ -43,44 +43,25 @@ export class DefinitionController implements CacheListener {
     private readonly host: Pick<Host, 'clock' | 'timers' | 'logger'>,
   ) {
     const pace = { name: 'CRD status', retryDelay: retryMs };
-    this.loop = new WorkLoop(() => this.reconcileAll(this.stopping.signal), pace, host.timers, host.logger);
+    this.loop = new FollowingLoop(() => this.reconcileAll(this.stopping.signal), pace, [info], cache, host);
   }
 
   start(): void {
     if (this.started) return;
     this.started = true;
-    this.definitions.listen(this);
     this.loop.start();
   }
 
   async stop(): Promise<void> {
     this.stopping.abort();
-    this.definitions.unlisten(this);
     await this.loop.stop();
-  }
-
-  onEvent(): void {
-    this.loop.wake();
-  }
-
-  /** A cache that starts over forgets its listeners. */
-  onReset(): void {
-    if (!this.stopping.signal.aborted) this.definitions.listen(this);
-    this.loop.wake();
-  }
-
-  private get definitions(): ResourceCache {
-    return this.cache.resource(this.info.group, this.info.resource);
-  }
-
-  private cached(): CustomResourceDefinition[] {
-    return this.definitions.range(storagePrefix(this.info)).map(({ object }) => object as CustomResourceDefinition);
   }
 
   /** True where nothing is left to be done. The older of two that want the same name comes first. */
   private async reconcileAll(signal: AbortSignal): Promise<boolean> {
     let settled = true;
-    const open = this.definitions
+    const open = this.cache
+      .of(this.info)
       .range(storagePrefix(this.info))
       .filter((cached) => !this.settled.has(cached))
       .map((cached) => ({ cached, definition: cached.object as CustomResourceDefinition }));
@@ -110,10 +91,10 @@ export class DefinitionController implements CacheListener {
   /** True if there was nothing to write. */
   private async keepStatus(definition: CustomResourceDefinition): Promise<boolean> {
     const now = formatTime(this.host.clock.now());
-    if (deepEqual(definitionStatus(definition, this.cached(), now), definition.status)) return true;
+    if (deepEqual(definitionStatus(definition, this.cache.list(this.info), now), definition.status)) return true;
     await this.modify(definition, 'status', (current) => ({
       ...current,
-      status: definitionStatus(current, this.cached(), now),
+      status: definitionStatus(current, this.cache.list(this.info), now),
     }));
     return false;
   }
@@ -139,7 +120,7 @@ export class DefinitionController implements CacheListener {
   }
 
   private instances(info: ResourceInfo) {
-    return this.cache.resource(info.storage.group, info.storage.resource).range(storagePrefix(info));
+    return this.cache.of(info).range(storagePrefix(info));
   }
 
   /** Why some could not be deleted. */
@@ -151,7 +132,7 @@ export class DefinitionController implements CacheListener {
         await this.writer.delete(info, namespace, name);
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
-        if (!isNotFound(error)) return `${keyText({ namespace, name })}: ${error.message}`;
+        return `${keyText({ namespace, name })}: ${error.message}`;
       }
     }
     return undefined;
@@ -166,13 +147,11 @@ export class DefinitionController implements CacheListener {
   }
 
   private async setCondition(definition: CustomResourceDefinition, condition: ConditionState): Promise<void> {
-    await this.modify(definition, 'status', (current) => this.conditioned(current, condition));
-  }
-
-  private conditioned(definition: CustomResourceDefinition, condition: ConditionState): CustomResourceDefinition {
-    const { status } = definition;
-    const conditions = withCondition(status.conditions ?? [], condition, formatTime(this.host.clock.now()));
-    return { ...definition, status: { ...status, conditions: [...conditions] } };
+    await this.modify(definition, 'status', (current) => {
+      const { status } = current;
+      const conditions = withCondition(status.conditions ?? [], condition, formatTime(this.host.clock.now()));
+      return { ...current, status: { ...status, conditions: [...conditions] } };
+    });
   }
 
   /** Leaves alone a definition that is gone meanwhile, or that has given its name to another. */

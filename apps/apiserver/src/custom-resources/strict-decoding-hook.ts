@@ -9,21 +9,9 @@ import { definitionGroup } from './definition-catalog.ts';
 export class StrictDecodingHook implements WriteHook {
   constructor(private readonly cache: ObjectCache) {}
 
-  beforeCreate(): Undo[] {
-    return [];
-  }
-
   beforeUpdate(info: ResourceInfo, object: ApiObject, old: ApiObject): Work<Undo[]> {
     if (info.group !== definitionGroup) return [];
     return this.annotate(info, object as CustomResourceDefinition, old as CustomResourceDefinition).then(() => []);
-  }
-
-  afterUpdate(): void {
-    // The annotation is written with the CRD.
-  }
-
-  afterDelete(): void {
-    // It goes with the CRD.
   }
 
   private async annotate(

@@ -16,12 +16,6 @@ import { type ObjectVault, UntransformableObjectError } from './object-vault.ts'
 /** Who reads pages asks again at once when one fails. */
 const pauseMs: Milliseconds = 1_000;
 
-/** A value in plain text, as `KeyValueStore` gives it. */
-export interface RevealedStoredValue extends StoredValue {
-  /** The next write has to happen, also where it changes nothing. */
-  readonly stale: boolean;
-}
-
 /**
  * A `KeyValueStore` whose values are encrypted in the store behind it: what that store, its log, its snapshots and its followers see is ciphertext. Only the
  * route of an object stands beside it in plain text, so that the registry log brings its changes to those who follow that route.
@@ -41,7 +35,7 @@ export class EncryptedStore implements KeyValueStore {
     return this.store.currentRevision();
   }
 
-  async get(key: string): Promise<{ revision: number; stored: RevealedStoredValue | undefined }> {
+  async get(key: string): Promise<{ revision: number; stored: StoredValue | undefined }> {
     const { revision, stored } = await this.store.get(key);
     return { revision, stored: stored && (await this.revealed(stored)) };
   }
@@ -49,7 +43,7 @@ export class EncryptedStore implements KeyValueStore {
   /**
    * An object that cannot be decrypted makes the store unavailable for now: a plugin may come back, and a missing key be added to the configuration.
    */
-  async page(request: PageRequest): Promise<Page & { readonly items: readonly RevealedStoredValue[] }> {
+  async page(request: PageRequest): Promise<Page> {
     const page = await this.store.page(request);
     try {
       return { ...page, items: await Promise.all(page.items.map((item) => this.revealed(item))) };
@@ -97,7 +91,7 @@ export class EncryptedStore implements KeyValueStore {
     return { ...outcome, current: await this.revealed(outcome.current) };
   }
 
-  private async revealed(stored: StoredValue): Promise<RevealedStoredValue> {
+  private async revealed(stored: StoredValue): Promise<StoredValue> {
     const { data, stale } = await this.vault.reveal(stored.key, stored.value);
     return { ...stored, value: data, stale };
   }

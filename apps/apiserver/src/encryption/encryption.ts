@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import type { Bus } from '@orrery/bus';
 import {
   AbortedError,
@@ -11,7 +10,7 @@ import {
 } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import { type ReadFile, readMachineFile } from '../config/read-file.driver.ts';
-import { ReloadMetrics } from '../metrics/reload-metrics.ts';
+import { hashOf, ReloadMetrics } from '../metrics/reload-metrics.ts';
 import type { KeyValueStore } from '../storage/key-value-store.ts';
 import { EncryptionConfigurationError } from './configuration/encryption-configuration.ts';
 import { readEncryptionConfiguration } from './configuration/read-encryption-configuration.ts';
@@ -206,8 +205,4 @@ async function problemsOf(plugins: readonly KmsPlugin[]): Promise<string[]> {
     ),
   );
   return problems.filter((problem) => problem !== undefined);
-}
-
-function hashOf(source: Uint8Array): string {
-  return `sha256:${createHash('sha256').update(source).digest('hex')}`;
 }

@@ -1,7 +1,6 @@
-import { isEncrypted, spliceResourceVersion } from '@orrery/api';
+import { isEncrypted, spliceResourceVersion, storageKeyOf } from '@orrery/api';
 import { type Bus, type FollowOptions, type Log, type LogEntry, LogExpiredError, type LogOptions } from '@orrery/bus';
 import { encodeMessage, registryv1 } from '@orrery/proto';
-import { REGISTRY_PREFIX } from '@orrery/registry-log';
 import { type ObjectVault, UntransformableObjectError } from './object-vault.ts';
 
 /** The same bus, but the objects in its registry log are in plain text for whoever follows the log through it. Nothing else of it changes. */
@@ -64,10 +63,9 @@ class RevealedRegistryLog implements Log {
 
   /** `previous` is left out: nobody who reads the log this way looks at it. */
   private async revealed(event: registryv1.Event): Promise<Uint8Array> {
-    const { group, resource, namespace, name, revision } = event;
-    const key = `${REGISTRY_PREFIX}${group === '' ? 'core' : group}/${resource}/${namespace === '' ? '_' : namespace}/${name}`;
+    const { revision } = event;
     try {
-      const { data } = await this.vault.reveal(key, event.object);
+      const { data } = await this.vault.reveal(storageKeyOf(event), event.object);
       const object = spliceResourceVersion(data, revision);
       return encodeMessage(registryv1.Event, { ...event, object, previous: new Uint8Array(0) });
     } catch (cause) {

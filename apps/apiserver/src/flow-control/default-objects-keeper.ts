@@ -9,10 +9,9 @@ import {
   type PriorityLevelConfiguration,
   type ResourceInfo,
   type ResourceTable,
-  storagePrefix,
 } from '@orrery/api';
-import { formatTime, type Host, WorkLoop } from '@orrery/runtime';
-import { CacheFollower } from '../aggregation/cache-follower.ts';
+import { formatTime, type Host } from '@orrery/runtime';
+import { FollowingLoop } from '../aggregation/cache-follower.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
 import { type DefaultObject, defaultFlowSchemas, defaultPriorityLevels } from './default-objects.ts';
@@ -34,8 +33,7 @@ type FlowObject = FlowSchema | PriorityLevelConfiguration;
 export class DefaultObjectsKeeper {
   private stopping = new AbortController();
   private running: Promise<void> | undefined;
-  private readonly conditions: WorkLoop;
-  private readonly follower: CacheFollower;
+  private readonly conditions: FollowingLoop;
 
   constructor(
     private readonly table: ResourceTable,
@@ -44,9 +42,8 @@ export class DefaultObjectsKeeper {
     private readonly host: Pick<Host, 'clock' | 'timers' | 'logger'>,
   ) {
     const pace = { name: 'flow schema conditions', retryDelay: periodMs };
-    this.conditions = new WorkLoop(() => this.keepConditions(this.stopping.signal), pace, host.timers, host.logger);
     const followed = ['flowschemas', 'prioritylevelconfigurations'].map((resource) => ({ group, resource }));
-    this.follower = new CacheFollower(cache, followed, () => this.conditions.wake());
+    this.conditions = new FollowingLoop(() => this.keepConditions(this.stopping.signal), pace, followed, cache, host);
   }
 
   /** True when all objects have been there once. */
@@ -58,16 +55,12 @@ export class DefaultObjectsKeeper {
 
   async stop(): Promise<void> {
     this.stopping.abort();
-    this.follower.stop();
     await Promise.all([this.running, this.conditions.stop()]);
   }
 
   private async run(signal: AbortSignal): Promise<void> {
     for (let round = 0; !signal.aborted; round += 1) {
-      if (round === 1) {
-        this.follower.start();
-        this.conditions.start();
-      }
+      if (round === 1) this.conditions.start();
       try {
         await this.keepDefaults(signal);
         this.ready = true;
@@ -89,7 +82,7 @@ export class DefaultObjectsKeeper {
     defaults: readonly DefaultObject<Spec>[],
     signal: AbortSignal,
   ): Promise<void> {
-    const stored = new Map(this.objects(info).map((object) => [object.metadata.name, object]));
+    const stored = new Map(this.cache.list(info).map((object) => [object.metadata.name, object]));
     const missing = defaults.filter(({ name }) => !stored.has(name));
     await Promise.all(missing.map((wanted) => this.writer.ensureBuiltIn(info, newObject(wanted))));
     for (const wanted of defaults) {
@@ -113,9 +106,11 @@ export class DefaultObjectsKeeper {
   }
 
   private async keepConditions(signal: AbortSignal): Promise<boolean> {
-    const levels = new Set(this.objects(this.row('prioritylevelconfigurations')).map(({ metadata }) => metadata.name));
+    const levels = new Set(
+      this.cache.list(this.row('prioritylevelconfigurations')).map(({ metadata }) => metadata.name),
+    );
     const info = this.row('flowschemas');
-    for (const object of this.objects(info)) {
+    for (const object of this.cache.list(info)) {
       if (signal.aborted) break;
       const schema = object as unknown as FlowSchema;
       const wanted = danglingCondition(schema, levels);
@@ -127,11 +122,6 @@ export class DefaultObjectsKeeper {
       });
     }
     return true;
-  }
-
-  private objects(info: ResourceInfo): ApiObject[] {
-    const part = this.cache.resource(info.storage.group, info.storage.resource);
-    return part.range(storagePrefix(info, '')).map(({ object }) => object);
   }
 
   private row(resource: string): ResourceInfo {

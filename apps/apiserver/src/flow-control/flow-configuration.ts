@@ -19,12 +19,10 @@ export interface FlowConfigurationState {
 }
 
 const group = 'flowcontrol.apiserver.k8s.io';
-const kinds = { flowschemas: 'FlowSchema', prioritylevelconfigurations: 'PriorityLevelConfiguration' } as const;
 
 /** Follows the objects of flow control in the cache. What is mandatory is in effect even where its object is missing or was changed. */
 export class FlowConfiguration implements CacheListener {
   private known: FlowConfigurationState | undefined;
-  private listening = false;
   /** Kinds whose defaults have all been stored at some time: one that is missing since was deleted. */
   private readonly completeKinds = new Set<string>();
 
@@ -34,13 +32,11 @@ export class FlowConfiguration implements CacheListener {
   ) {}
 
   start(): void {
-    this.listening = true;
     this.known = undefined;
     for (const info of this.resources()) this.part(info).listen(this);
   }
 
   stop(): void {
-    this.listening = false;
     for (const info of this.resources()) this.part(info).unlisten(this);
   }
 
@@ -54,10 +50,8 @@ export class FlowConfiguration implements CacheListener {
     this.known = undefined;
   }
 
-  /** The cache forgets its listeners when it starts over. */
   onReset(): void {
     this.known = undefined;
-    if (this.listening) for (const info of this.resources()) this.part(info).listen(this);
   }
 
   private read(): FlowConfigurationState {
@@ -100,7 +94,7 @@ export class FlowConfiguration implements CacheListener {
     return [this.row('flowschemas'), this.row('prioritylevelconfigurations')];
   }
 
-  private row(resource: keyof typeof kinds): ResourceInfo {
+  private row(resource: string): ResourceInfo {
     return this.table.mustFind({ group, version: 'v1', resource });
   }
 }

@@ -80,7 +80,7 @@ export class FlowControlDumps {
       ...(details ? detailsOf(request) : []),
     ];
     const waiting = queues.states.flatMap((queue) =>
-      queue.waiting.map((request, position) => row(request as PendingRequest, queue.index, position)),
+      queue.waiting.map((request, position) => row(request, queue.index, position)),
     );
     return [...[...queues.executingRequests].map((request) => row(request, -1, -1)), ...waiting];
   }

@@ -147,7 +147,7 @@ export class FlowController {
 
   private lend(): void {
     const levels = this.levels.filter(({ isExempt }) => !isExempt);
-    const claims = levels.map((level) => ({ ...level.concurrency, demand: level.takeDemand() }));
+    const claims = levels.map((level) => ({ ...level.limits, demand: level.takeDemand() }));
     const now = this.nowSeconds();
     for (const [index, seats] of allocateSeats(claims, serverSeats).entries()) levels[index]?.resize(seats, now);
   }

@@ -19,13 +19,11 @@ export class PriorityLevel implements LevelReading {
   cancelled = 0;
   private demandHighest = 0;
   private demandRemembered = 0;
-  private limits: ConcurrencyLimits;
 
   constructor(
     private configuration: PriorityLevelConfiguration,
-    limits: ConcurrencyLimits,
+    public limits: ConcurrencyLimits,
   ) {
-    this.limits = limits;
     this.queues = new QueueSet(this.isExempt ? Number.POSITIVE_INFINITY : limits.nominal, queuingOf(configuration));
   }
 
@@ -55,10 +53,6 @@ export class PriorityLevel implements LevelReading {
 
   get seatDemand(): number {
     return this.queues.seatDemand;
-  }
-
-  get concurrency(): ConcurrencyLimits {
-    return this.limits;
   }
 
   /** Takes over what its object or the division of the seats now says. */

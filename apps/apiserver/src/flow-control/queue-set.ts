@@ -26,14 +26,6 @@ interface Queue<R extends QueuedRequest> {
   requestsExecuting: number;
 }
 
-export interface QueueState {
-  readonly index: number;
-  readonly waiting: readonly QueuedRequest[];
-  readonly requestsExecuting: number;
-  readonly seatsInUse: number;
-  readonly nextDispatchAt: number;
-}
-
 /** What a request is taken to need, in seconds, until it is done: upstream's guess. */
 const serviceGuessSeconds = 0.003;
 
@@ -84,7 +76,7 @@ export class QueueSet<R extends QueuedRequest> {
     return this.executing.keys();
   }
 
-  get states(): readonly QueueState[] {
+  get states(): readonly Readonly<Queue<R>>[] {
     return this.queues;
   }
 

@@ -23,7 +23,7 @@ export class RequestWidth {
 
   /** With a selector a page may need any number of objects to fill it: upstream takes it for twice the page. */
   private objectsToLookAt(info: ResourceInfo, namespace: string, query: URLSearchParams): number {
-    const part = this.cache.resource(info.storage.group, info.storage.resource);
+    const part = this.cache.of(info);
     const stored = namespace === '' ? part.size : part.range(storagePrefix(info, namespace)).length;
     const limit = Number(query.get('limit') ?? '0');
     if (!(limit > 0)) return stored;

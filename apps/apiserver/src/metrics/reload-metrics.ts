@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { Clock } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 
@@ -52,4 +53,9 @@ export class ReloadMetrics {
     this.totals.of(status).add();
     this.times.of(status).set(this.clock.now() / 1_000);
   }
+}
+
+/** Identifies the content of a configuration file. */
+export function hashOf(source: Uint8Array): string {
+  return `sha256:${createHash('sha256').update(source).digest('hex')}`;
 }

@@ -78,42 +78,19 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
         registry: MetricsRegistry,
         host: HOST,
       },
-      ({
-        config,
-        catalog,
-        cache,
-        objects,
-        lookup,
-        versions,
-        authorizer,
-        rbac,
-        client,
-        requestLog: { webhookCalls: calls },
-        podRules,
-        manifests,
-        registry,
-        host,
-      }) => {
+      ({ config, catalog, rbac, requestLog, podRules, manifests, registry, ...parts }) => {
+        const { cache, objects, lookup, authorizer, host } = parts;
         const matcher = new RequestMatcher(catalog, lookup);
         const metrics = new AdmissionMetrics(registry);
         const { release } = catalog.table;
         const reader = new AdmissionReader(ResourceTable.ofAnyVersion(release), lookup, cache);
+        const shared = { ...parts, table: catalog, matcher, metrics, calls: requestLog.webhookCalls };
         const plugins = [
           ...builtInPlugins({ reader, objects, authorizer, host }),
           // Each of these plugins runs once for each source, static manifests first.
           ...[...(manifests ? [manifests] : []), storedConfigurations(cache)].flatMap((source) => [
-            ...webhookPlugins({ matcher, authorizer, versions, client, source, metrics, calls, host }),
-            ...policyPlugins({
-              table: catalog,
-              matcher,
-              lookup,
-              source,
-              cache,
-              authorizer,
-              versions,
-              metrics,
-              clock: host.clock,
-            }),
+            ...webhookPlugins({ ...shared, source }),
+            ...policyPlugins({ ...shared, source }),
           ]),
         ];
         return new AdmissionChain([

@@ -92,7 +92,8 @@ export class ObjectCreator {
     Object.assign(object.metadata, kept);
     const undo: Undo[] = [];
     try {
-      for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeCreate(stored, object, options.dryRun))));
+      for (const hook of this.hooks)
+        undo.push(...(yield* awaited(hook.beforeCreate?.(stored, object, options.dryRun) ?? [])));
       yield* awaited(context.notes.yieldIfBusy());
       const found = strategy.sliced
         ? yield* runInSlices(strategy.sliced.validate(object), context.notes.yieldIfBusy)

@@ -119,8 +119,9 @@ export class ObjectDecoder {
     { value, duplicateFields, floatLiterals }: DecodedBody,
     expected: ExpectedKind,
     typeName: string,
-    validation: FieldValidation,
-  ): { value: Record<string, unknown>; warnings: string[] } {
+    { request, notes }: ResourceContext,
+  ): Record<string, unknown> {
+    const validation = fieldValidationOf(request.query);
     const fields = this.fieldsOf(value, expected);
     const { fields: judged, warnings } = this.judged(
       expected,
@@ -128,7 +129,8 @@ export class ObjectDecoder {
       duplicateFields,
       validation,
     );
-    return { value: judged, warnings };
+    for (const warning of warnings) notes.warn(warning);
+    return judged;
   }
 
   /** A client may send back what an older release stored, although it no longer decodes. */

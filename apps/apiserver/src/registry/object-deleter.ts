@@ -59,7 +59,7 @@ export class ObjectDeleter {
       if (deletionRevision === undefined) return result;
     }
     if (result.outcome === 'deleted' && deleted !== undefined && !write.dryRun) {
-      for (const hook of this.hooks) await runTask(hook.afterDelete(stored, deleted));
+      for (const hook of this.hooks) await runTask(hook.afterDelete?.(stored, deleted));
     }
     return result;
   }

@@ -17,7 +17,6 @@ export class ObjectLookup {
 
   /** What the cache has now, which may be a moment old. */
   cached(stored: ResourceInfo, namespace: string, name: string): CachedObject | undefined {
-    const { group, resource } = stored.storage;
-    return this.cache.resource(group, resource).get(storageKey(stored, namespace, name));
+    return this.cache.of(stored).get(storageKey(stored, namespace, name));
   }
 }

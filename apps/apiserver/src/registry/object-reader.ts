@@ -15,7 +15,6 @@ import {
 } from '@orrery/api';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
-import type { ResourceCache } from '../cache/resource-cache.ts';
 import type { ObjectVersions } from '../custom-resources/object-versions.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { ListMetadata, Representation } from '../negotiation/representation.ts';
@@ -51,7 +50,7 @@ export class ObjectReader {
     const { stored, target } = context;
     const state = getStateOf(context.request.query.get('resourceVersion') ?? '');
     await this.reach(state);
-    const found = this.resource(context).get(storageKey(stored, target.namespace, target.name));
+    const found = this.cache.of(stored).get(storageKey(stored, target.namespace, target.name));
     if (found === undefined) throw notFound(context.info, target.name);
     if (!stored.custom) return found;
     const row = this.currentRow(stored) ?? stored;
@@ -83,7 +82,7 @@ export class ObjectReader {
     const limit = token === undefined && state.kind === 'any' ? 0 : options.limit;
     const from = token?.from ?? filter.prefix;
     const revision = state.kind === 'exactly' ? state.revision : this.cache.revision;
-    const resource = this.resource(context);
+    const resource = this.cache.of(context.stored);
     // A state expires with upstream even where nothing has changed since, so that the cache could still show it.
     if (state.kind === 'exactly' && resource.lastChange <= revision) {
       await unexpired(this.past.requireReadable(filter.prefix, revision), filter, token);
@@ -107,10 +106,6 @@ export class ObjectReader {
     }
     if (await this.cache.waitFor(state.revision)) return;
     throw tooLargeResourceVersion(state.revision, this.cache.revision);
-  }
-
-  private resource({ stored }: ResourceContext): ResourceCache {
-    return this.cache.resource(stored.storage.group, stored.storage.resource);
   }
 }
 

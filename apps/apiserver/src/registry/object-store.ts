@@ -70,7 +70,7 @@ export class ObjectStore {
   async read(address: ObjectAddress): Promise<CachedObject | undefined> {
     const key = storageKey(address.stored, address.namespace, address.name);
     const { stored } = await this.store.get(key);
-    return stored === undefined ? undefined : cachedOf(stored);
+    return stored === undefined ? undefined : CachedObject.stored(stored);
   }
 
   *create(address: ObjectAddress, object: ApiObject, options: WriteOptions): Task<CachedObject> {
@@ -111,7 +111,7 @@ export class ObjectStore {
   ): Task<ChangeResult> {
     const { stored, namespace, name } = address;
     const key = storageKey(stored, namespace, name);
-    let current = this.cache.resource(stored.storage.group, stored.storage.resource).get(key);
+    let current = this.cache.of(stored).get(key);
     let certain = false;
     if (current === undefined) {
       if (this.creating.has(key)) yield* awaited(Promise.allSettled([this.creating.get(key)]));
@@ -131,7 +131,7 @@ export class ObjectStore {
       const done = yield* this.write(key, current, decided, options, certain);
       if ('result' in done)
         return { ...done.result, object: yield* awaited(this.versions.serveOne(stored, done.result.object)) };
-      current = done.moved === undefined ? undefined : cachedOf(done.moved);
+      current = done.moved === undefined ? undefined : CachedObject.stored(done.moved);
       certain = true;
     }
     throw conflict(stored, name);
@@ -277,11 +277,7 @@ function currentOf(stored: ResourceInfo, current: CachedObject, takesFrozen = fa
 }
 
 function isTerminating(stored: StoredValue | undefined): boolean {
-  return stored !== undefined && cachedOf(stored).object.metadata.deletionTimestamp !== undefined;
-}
-
-function cachedOf({ key, value, modRevision, stale }: StoredValue): CachedObject {
-  return new CachedObject(key, modRevision, spliceResourceVersion(value, modRevision), stale);
+  return stored !== undefined && CachedObject.stored(stored).object.metadata.deletionTimestamp !== undefined;
 }
 
 /** Most changes show in the length alone. */

@@ -226,8 +226,8 @@ export class ObjectUpdater {
     effect: { object: ApiObject; old: ApiObject },
   ): Task<void> {
     for (const hook of this.hooks) {
-      if (result.outcome === 'deleted') yield* awaited(hook.afterDelete(stored, effect.old));
-      else yield* awaited(hook.afterUpdate(stored, effect.object, effect.old));
+      if (result.outcome === 'deleted') yield* awaited(hook.afterDelete?.(stored, effect.old));
+      else yield* awaited(hook.afterUpdate?.(stored, effect.object, effect.old));
     }
   }
 

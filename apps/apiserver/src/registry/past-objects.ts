@@ -1,4 +1,3 @@
-import { spliceResourceVersion } from '@orrery/api';
 import type { Eventually } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { KeyValueStore, StoredValue } from '../storage/key-value-store.ts';
@@ -33,7 +32,7 @@ export class PastObjects {
   async page(filter: ObjectFilter, from: string, revision: number, limit: number, serve: Serve): Promise<ObjectPage> {
     const objects: CachedObject[] = [];
     for await (const { items, behind } of this.pages(filter.prefix, from, revision, limit)) {
-      for (const [index, object] of (await serve(items.map(cachedObjectOf))).entries()) {
+      for (const [index, object] of (await serve(items.map(CachedObject.stored))).entries()) {
         if (!filter.matches(object)) continue;
         objects.push(object);
         const remaining = items.length - index - 1 + behind;
@@ -70,8 +69,4 @@ export class PastObjects {
       }
     }
   }
-}
-
-function cachedObjectOf({ key, value, modRevision }: StoredValue): CachedObject {
-  return new CachedObject(key, modRevision, spliceResourceVersion(value, modRevision));
 }

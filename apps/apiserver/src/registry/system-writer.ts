@@ -1,4 +1,12 @@
-import { type ApiObject, apiVersionOf, applyDefaults, copyJson, isAlreadyExists, type ResourceInfo } from '@orrery/api';
+import {
+  type ApiObject,
+  apiVersionOf,
+  applyDefaults,
+  copyJson,
+  isAlreadyExists,
+  isNotFound,
+  type ResourceInfo,
+} from '@orrery/api';
 import { runTask } from '@orrery/runtime';
 import { apiServerUser } from '../authentication/user-info.ts';
 import { ownCause } from '../storage/stored-cause.ts';
@@ -103,9 +111,11 @@ export class SystemWriter {
     );
   }
 
-  /** Throws `NotFound` where there is no such object. */
+  /** Does nothing where there is no such object. */
   async delete(info: ResourceInfo, namespace: string, name: string): Promise<void> {
-    await this.deleter.delete(systemContext(info, namespace, name, 'delete'), {});
+    await this.deleter.delete(systemContext(info, namespace, name, 'delete'), {}).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
   }
 }
 

@@ -1,11 +1,6 @@
 import { Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { holdTime, type Milliseconds, type Timers } from '@orrery/runtime';
-
-interface UnaryMethod<Request, Answer> {
-  readonly path: string;
-  readonly requestSerialize: (request: Request) => Buffer;
-  readonly responseDeserialize: (bytes: Buffer) => Answer;
-}
+import type { UnaryMethod } from '../storage/etcd/etcd-client.driver.ts';
 
 const channelOptions = {
   'grpc.default_authority': 'localhost',

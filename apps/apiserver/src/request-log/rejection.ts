@@ -1,5 +1,6 @@
 import { ApiError, isRecord } from '@orrery/api/objects';
 import type { RejectedRequest } from '@orrery/history';
+import { tryParseJson } from '@orrery/runtime';
 import { anonymous, type UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ResourceRequest } from '../request-info/request-info.ts';
@@ -73,12 +74,7 @@ function createdName({ request, target, content }: FailedRequest): string {
 }
 
 function parsed(body: Uint8Array): unknown {
-  try {
-    return body.length > parsedBytesMax ? undefined : JSON.parse(Buffer.from(body).toString());
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  return body.length > parsedBytesMax ? undefined : tryParseJson(Buffer.from(body).toString());
 }
 
 /** A copy, since a slice would keep the whole text in memory. */

@@ -8,10 +8,11 @@ import {
   needsClusterIp,
   type ResourceInfo,
   releaseOf,
-  type Service,
+  Service,
   validateClusterIps,
 } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
+import { isOf } from '../admission/admission-subject.ts';
 import type { Undo, WriteHook } from '../registry/write-hook.ts';
 import { type AddressAllocator, AllocationError } from './address-allocator.ts';
 import type { AddressClaims } from './address-claims.ts';
@@ -28,15 +29,15 @@ export class ServiceAddressHook implements WriteHook {
   ) {}
 
   *beforeCreate(info: ResourceInfo, object: ApiObject, dryRun: boolean): Task<readonly Undo[]> {
-    return isService(info) ? yield* awaited(this.allocate(info, object as Service, undefined, dryRun)) : [];
+    return isOf(info, Service) ? yield* awaited(this.allocate(info, object as Service, undefined, dryRun)) : [];
   }
 
   *beforeUpdate(info: ResourceInfo, object: ApiObject, old: ApiObject, dryRun: boolean): Task<readonly Undo[]> {
-    return isService(info) ? yield* awaited(this.allocate(info, object as Service, old as Service, dryRun)) : [];
+    return isOf(info, Service) ? yield* awaited(this.allocate(info, object as Service, old as Service, dryRun)) : [];
   }
 
   *afterUpdate(info: ResourceInfo, object: ApiObject, old: ApiObject): Task<void> {
-    if (!isService(info)) return;
+    if (!isOf(info, Service)) return;
     const kept = heldBy(object as Service);
     const before = heldBy(old as Service);
     yield* awaited(
@@ -48,7 +49,7 @@ export class ServiceAddressHook implements WriteHook {
   }
 
   async afterDelete(info: ResourceInfo, object: ApiObject): Promise<void> {
-    if (isService(info)) await this.release(heldBy(object as Service));
+    if (isOf(info, Service)) await this.release(heldBy(object as Service));
   }
 
   private async release({ ips, ports }: HeldAddresses): Promise<void> {
@@ -84,8 +85,4 @@ export class ServiceAddressHook implements WriteHook {
       throw error instanceof AllocationError ? internal(error) : error;
     }
   }
-}
-
-function isService(info: ResourceInfo): boolean {
-  return info.group === '' && info.resource === 'services';
 }

@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api';
-import type { PolicyRule } from '../authorization/rbac/policy-rule.ts';
+import { has, type PolicyRule } from '../authorization/rbac/policy-rule.ts';
 
 const leaderElection = /(?:^|\s)(--?(?:enable-)?leader-elect(?:ion)?)(?:=true)?(?:\s|$)/;
 /** A pod for debugging may borrow an operator's ServiceAccount. */
@@ -40,10 +40,6 @@ function reconciledResource(rules: readonly PolicyRule[], isBuiltIn: (group: str
     }
   }
   return undefined;
-}
-
-function has(names: readonly string[] | undefined, name: string): boolean {
-  return names?.some((one) => one === name || one === '*') === true;
 }
 
 function commandLine({ command = [], args = [] }: Container): string {

@@ -69,9 +69,7 @@ export class PodRuleKeeper implements CacheListener {
     this.loop.start();
   }
 
-  /** A cache that starts over forgets its listeners. */
   onReset(): void {
-    this.parts.rules.stored.listen(this);
     this.loop.start();
   }
 

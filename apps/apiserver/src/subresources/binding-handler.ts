@@ -20,7 +20,7 @@ import type { ObjectDecoder } from '../registry/object-decoder.ts';
 import { dropSystemFields, failedPrecondition } from '../registry/object-metadata.ts';
 import type { CurrentObject, ObjectStore } from '../registry/object-store.ts';
 import { MissingObject } from '../registry/object-updater.ts';
-import { fieldValidationOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
+import { type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
 import { successStatus } from '../registry/success-status.ts';
 import { checkWriteOptions } from '../registry/write-options.ts';
 import { completePosted, creationAttributes } from './posted-object.ts';
@@ -42,10 +42,9 @@ export class BindingHandler {
     checkWriteOptions(context, 'CreateOptions');
     const { request, target } = context;
     const body = decodeBody(request.body, request.header('content-type'), bindingKind.kind);
-    const shaped = this.decoder.shape(body, bindingKind, 'api.core.v1.Binding', fieldValidationOf(request.query));
-    for (const warning of shaped.warnings) context.notes.warn(warning);
-    context.notes.sent(shaped.value);
-    const binding = shaped.value as unknown as Binding;
+    const shaped = this.decoder.shape(body, bindingKind, 'api.core.v1.Binding', context);
+    context.notes.sent(shaped);
+    const binding = shaped as unknown as Binding;
     const name = binding.metadata?.name ?? '';
     if (target.name !== '' && target.name !== name) {
       throw badRequest('name in URL does not match name in Binding object');

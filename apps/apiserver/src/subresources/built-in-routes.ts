@@ -58,7 +58,7 @@ export interface RouteInputs {
 /** Who answers which resource and subresource. */
 export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
   const { table, cache, authentication, authorizer, tokens, services, simulatedAddresses, kubelets, host } = inputs;
-  const { objects, lookup, admission, decoder, fields, reader, updater, deleter, writer, generic } = inputs;
+  const { objects, lookup, admission, decoder, fields, reader, updater, generic } = inputs;
   const pods = table.mustFind(Pod);
   const budgets = table.mustFind(PodDisruptionBudget);
   const binding = new BindingHandler(pods, objects, decoder, admission, host);
@@ -92,17 +92,7 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
       (lease) => renewals.ageOf(lease),
       (context) => generic.represent(context),
     ),
-    '/pods/eviction': new EvictionHandler({
-      objects,
-      reader,
-      deleter,
-      decoder,
-      cache,
-      writer,
-      admission,
-      host,
-      budgets,
-    }),
+    '/pods/eviction': new EvictionHandler({ ...inputs, budgets }),
     'authentication.k8s.io/selfsubjectreviews': review,
     'authentication.k8s.io/tokenreviews': review,
     'authorization.k8s.io/localsubjectaccessreviews': review,

@@ -10,7 +10,6 @@ import {
   type PodDisruptionBudget,
   type ResourceInfo,
   releaseOf,
-  storageKey,
   unknownFailure,
 } from '@orrery/api';
 import { formatTime, type Host, invariant, runTask } from '@orrery/runtime';
@@ -25,7 +24,7 @@ import type { ObjectDecoder } from '../registry/object-decoder.ts';
 import type { ObjectDeleter } from '../registry/object-deleter.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
 import type { ChangeResult, ObjectStore } from '../registry/object-store.ts';
-import { fieldValidationOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
+import { type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
 import { successStatus } from '../registry/success-status.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
 import { checkWriteOptions } from '../registry/write-options.ts';
@@ -84,13 +83,7 @@ export class EvictionHandler {
   private async accepted(context: ResourceContext): Promise<DeletionOptions> {
     const { request, target } = context;
     const body = inStableVersion(decodeBody(request.body, request.header('content-type'), evictionKind.kind));
-    const { value, warnings } = this.parts.decoder.shape(
-      body,
-      evictionKind,
-      'api.policy.v1.Eviction',
-      fieldValidationOf(request.query),
-    );
-    for (const warning of warnings) context.notes.warn(warning);
+    const value = this.parts.decoder.shape(body, evictionKind, 'api.policy.v1.Eviction', context);
     context.notes.sent(value);
     const eviction = value as unknown as ApiObject;
     const name = eviction.metadata?.name ?? '';
@@ -175,11 +168,8 @@ export class EvictionHandler {
 
   private budgetOf(pod: Pod): PodDisruptionBudget | undefined {
     const { budgets, cache } = this.parts;
-    const { group, resource } = budgets.storage;
-    const inNamespace = cache.resource(group, resource).range(storageKey(budgets, pod.metadata.namespace ?? '', ''));
-    const covering = inNamespace
-      .map(({ object }) => object as PodDisruptionBudget)
-      .filter((budget) => covers(budget, pod));
+    const inNamespace = cache.list<PodDisruptionBudget>(budgets, pod.metadata.namespace);
+    const covering = inNamespace.filter((budget) => covers(budget, pod));
     if (covering.length > 1) throw severalBudgets();
     return covering[0];
   }

@@ -32,7 +32,7 @@ import { decodeBody } from '../negotiation/request-body.ts';
 import { checkNameParameter } from '../registry/name-parameter.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
-import { fieldValidationOf, type ResourceContext } from '../registry/resource-context.ts';
+import type { ResourceContext } from '../registry/resource-context.ts';
 import { checkWriteOptions } from '../registry/write-options.ts';
 import { completePosted, creationAttributes } from './posted-object.ts';
 
@@ -123,15 +123,9 @@ export class TokenRequestHandler {
     negotiate(request.header('accept'), 'plain');
     checkWriteOptions(context, 'CreateOptions');
     const body = decodeBody(request.body, request.header('content-type'), kind.kind);
-    const { value, warnings } = this.decoder.shape(
-      body,
-      kind,
-      'api.authentication.v1.TokenRequest',
-      fieldValidationOf(request.query),
-    );
+    const value = this.decoder.shape(body, kind, 'api.authentication.v1.TokenRequest', context);
     const asked = { ...value, kind: kind.kind, apiVersion: `${kind.group}/${kind.version}` } as Asked;
     asked.spec.expirationSeconds ??= lifeSecondsDefault;
-    for (const warning of warnings) notes.warn(warning);
     notes.sent(asked);
     completePosted(context, asked, this.host.clock);
     return asked;

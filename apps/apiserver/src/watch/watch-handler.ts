@@ -57,7 +57,7 @@ export class WatchHandler {
     const stored = this.reader.currentRow(context.stored);
     if (stored === undefined) throw notFound(info, context.target.name);
     const fromNow = revision === undefined || revision === 0 || sendInitial;
-    const resource = this.cache.resource(stored.storage.group, stored.storage.resource);
+    const resource = this.cache.of(stored);
     const withInitial = fromNow && options.sendInitialEvents !== false;
     const isWatchList = sendInitial && options.allowWatchBookmarks;
     const stream = new WatchStream(
@@ -95,7 +95,7 @@ export class WatchHandler {
   private async requireConvertible(row: ResourceInfo | undefined): Promise<void> {
     if (!row?.custom?.decodesStrictly && row?.custom?.conversion.strategy !== 'Webhook') return;
     try {
-      await this.versions.serve(row, this.cache.resource(row.storage.group, row.storage.resource).range(''));
+      await this.versions.serve(row, this.cache.of(row).range(''));
     } catch (error) {
       throw error instanceof ApiError ? tooManyRequests(`storage is (re)initializing: ${error.message}`, 1) : error;
     }

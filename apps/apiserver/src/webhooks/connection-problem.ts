@@ -32,9 +32,9 @@ export function connectionProblem(cause: unknown): string {
   if (typeof cause !== 'object' || cause === null) return String(cause);
   // Both families of an address were tried.
   if ('errors' in cause && Array.isArray(cause.errors)) return connectionProblem(cause.errors[0]);
-  const { code = '', address, port, hostname, reason, message } = cause as SystemError;
+  const { code = '', address = '', port = 0, hostname, reason, message } = cause as SystemError;
   const dial = dialProblems[code];
-  if (dial !== undefined) return `dial tcp ${authorityText(address, port)}: ${dial}`;
+  if (dial !== undefined) return `dial tcp ${hostAndPort(address, port)}: ${dial}`;
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return `dial tcp: lookup ${hostname}: no such host`;
   if (code === 'ECONNRESET') return message === 'socket hang up' ? 'EOF' : 'read: connection reset by peer';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
@@ -43,8 +43,4 @@ export function connectionProblem(cause: unknown): string {
   const certificate = certificateProblems[code];
   if (certificate !== undefined) return `tls: failed to verify certificate: ${certificate}`;
   return message;
-}
-
-function authorityText(address = '', port = 0): string {
-  return hostAndPort(address, port);
 }

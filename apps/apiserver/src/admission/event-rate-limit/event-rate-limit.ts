@@ -56,18 +56,11 @@ class LimitEnforcer {
   }
 
   refusal(attributes: AdmissionAttributes): string | undefined {
-    const { type } = this.limit;
+    const { type, qps, burst } = this.limit;
     const key = keyOf[type](attributes);
-    const isAccepted = this.bucketOf(key).tryTake(this.clock.monotonic());
+    const bucket = this.buckets.useOrCreate(key, () => new TokenBucket(qps, burst, this.clock.monotonic()));
+    const isAccepted = bucket.tryTake(this.clock.monotonic());
     return isAccepted ? undefined : `limit reached on type ${type} for key ${key}`;
-  }
-
-  private bucketOf(key: string): TokenBucket {
-    const known = this.buckets.use(key);
-    if (known !== undefined) return known;
-    const bucket = new TokenBucket(this.limit.qps, this.limit.burst, this.clock.monotonic());
-    this.buckets.set(key, bucket);
-    return bucket;
   }
 }
 

@@ -4,7 +4,7 @@ import type { ResourceInfo, ResourceTable } from '@orrery/api';
 export class EquivalentResources {
   private rows: readonly ResourceInfo[] | undefined;
   /** By `<group>/<resource>` of the storage; bounded by the table. */
-  private readonly byStorage = new Map<string, ResourceInfo[]>();
+  private byStorage = new Map<string, ResourceInfo[]>();
 
   constructor(private readonly table: Pick<ResourceTable, 'all'>) {}
 
@@ -23,11 +23,7 @@ export class EquivalentResources {
     const rows = this.table.all();
     if (rows === this.rows) return;
     this.rows = rows;
-    this.byStorage.clear();
-    for (const row of rows) {
-      const id = storageId(row);
-      this.byStorage.set(id, [...(this.byStorage.get(id) ?? []), row]);
-    }
+    this.byStorage = Map.groupBy(rows, storageId);
   }
 }
 

@@ -2,7 +2,7 @@ import {
   type ApiObject,
   type LabelSelector,
   labelSelectorMatcher,
-  type Namespace,
+  Namespace,
   notFound,
   type ResourceInfo,
   type ResourceLookup,
@@ -10,6 +10,7 @@ import {
 import { invariant, runTask } from '@orrery/runtime';
 import type { ObjectLookup } from '../../registry/object-lookup.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
+import { isOf } from '../admission-subject.ts';
 import { EquivalentResources } from './equivalent-resources.ts';
 import { type Rule, ruleMatches } from './rule-match.ts';
 
@@ -43,7 +44,7 @@ export function isAdmissionConfiguration({ group, resource }: ResourceInfo): boo
 
 /** The namespace that a request is about; of a Namespace that is its own name. `''` for all other cluster-scoped objects. */
 export function namespaceOf({ info, namespace, name }: AdmissionAttributes): string {
-  return isNamespaces(info) ? name : namespace;
+  return isOf(info, Namespace) ? name : namespace;
 }
 
 /** Matches requests against criteria, as upstream does. */
@@ -78,7 +79,7 @@ export class RequestMatcher {
   async namespace(attributes: AdmissionAttributes): Promise<Namespace | undefined> {
     const { info, operation, subresource, object } = attributes;
     const isWrite = operation === 'CREATE' || operation === 'UPDATE';
-    if (isNamespaces(info) && subresource === '' && isWrite) return object as Namespace | undefined;
+    if (isOf(info, Namespace) && subresource === '' && isWrite) return object as Namespace | undefined;
     const name = namespaceOf(attributes);
     if (name === '') return undefined;
     const found = await runTask(this.lookup.find(this.namespaces, '', name));
@@ -106,7 +107,7 @@ export class RequestMatcher {
     attributes: AdmissionAttributes,
     selector: LabelSelector | undefined,
   ): Promise<boolean> {
-    if ((attributes.namespace === '' && !isNamespaces(attributes.info)) || selector === undefined) return true;
+    if ((attributes.namespace === '' && !isOf(attributes.info, Namespace)) || selector === undefined) return true;
     const matcher = labelSelectorMatcher(selector);
     if (matcher.empty) return true;
     return matcher.matches((await this.namespace(attributes))?.metadata.labels);
@@ -121,8 +122,4 @@ function objectMatches({ object, old }: AdmissionAttributes, selector: LabelSele
   const chosen = (candidate: ApiObject | undefined): boolean =>
     candidate?.metadata !== undefined && matcher.matches(candidate.metadata.labels);
   return chosen(object) || chosen(old);
-}
-
-function isNamespaces({ group, resource }: ResourceInfo): boolean {
-  return group === '' && resource === 'namespaces';
 }

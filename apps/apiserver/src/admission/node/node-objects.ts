@@ -93,6 +93,6 @@ function nameOf({ object, name }: AdmissionAttributes): string {
   return object?.metadata.name || name;
 }
 
-function quoted(text: string): string {
+export function quoted(text = ''): string {
   return JSON.stringify(text);
 }

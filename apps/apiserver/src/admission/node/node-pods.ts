@@ -2,6 +2,7 @@ import { Node, notFound, Pod, referencedResource, semanticEqual } from '@orrery/
 import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { AdmissionReader } from '../admission-reader.ts';
+import { quoted } from './node-objects.ts';
 
 const mirrorAnnotation = 'kubernetes.io/config.mirror';
 
@@ -96,8 +97,4 @@ function statusProblem({ operation, object, old }: AdmissionAttributes, node: st
     return `${subject} cannot update extended resource claim status`;
   }
   return undefined;
-}
-
-function quoted(text: string): string {
-  return JSON.stringify(text);
 }

@@ -13,6 +13,7 @@ import { readSigningRequest } from '@orrery/certificates';
 import { awaited, errorMessage, type Task, type Work } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import { nodesProvisionVolumes } from '../../authorization/node/joined-hosts.ts';
+import { nodeOf } from '../../authorization/node/node-authorization.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -24,7 +25,6 @@ import { NodeTokens } from './node-tokens.ts';
 import { PodCertificates } from './pod-certificates.ts';
 
 const userPrefix = 'system:node:';
-const nodeGroup = 'system:nodes';
 const kubeletSigners: ReadonlySet<string> = new Set([
   'kubernetes.io/kubelet-serving',
   'kubernetes.io/kube-apiserver-client-kubelet',
@@ -47,14 +47,12 @@ export class NodeRestriction implements AdmissionPlugin {
   }
 
   admit(attributes: AdmissionAttributes): Work<void> {
-    const { user, operation } = attributes;
-    const isNode = user.name.startsWith(userPrefix) && user.groups.includes(nodeGroup);
-    if (isNode && operation !== 'CONNECT') return this.restrict(attributes);
+    const node = nodeOf(attributes.user);
+    if (node !== undefined && attributes.operation !== 'CONNECT') return this.restrict(attributes, node);
   }
 
-  private *restrict(attributes: AdmissionAttributes): Task<void> {
+  private *restrict(attributes: AdmissionAttributes, node: string): Task<void> {
     const { user } = attributes;
-    const node = user.name.slice(userPrefix.length);
     const problem =
       node === ''
         ? `could not determine node from user ${JSON.stringify(user.name)}`

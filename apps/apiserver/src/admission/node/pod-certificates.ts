@@ -1,6 +1,7 @@
 import { Node, Pod, type PodCertificateRequest, ServiceAccount, unknownFailure } from '@orrery/api';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { AdmissionReader } from '../admission-reader.ts';
+import { quoted } from './node-objects.ts';
 
 type Spec = PodCertificateRequest['spec'];
 
@@ -72,8 +73,4 @@ function missing(what: string, shown: string, name: string, resource = what) {
   return unknownFailure(
     `while retrieving ${what} ${quoted(shown)} named in the PodCertificateRequest: ${resource} ${quoted(name)} not found`,
   );
-}
-
-function quoted(text = ''): string {
-  return JSON.stringify(text);
 }

@@ -70,15 +70,11 @@ const checks = new Map<string, Checks>([
 
 function validatingPolicyFindings({ spec }: ValidatingAdmissionPolicy, stored: ReadonlySet<string>): FieldError[] {
   const { variables = [], matchConditions = [], validations = [], auditAnnotations = [], paramKind } = spec;
-  const base = admissionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true }).forNewExpressions(
-    stored,
-  );
+  const base = environmentFor(stored, paramKind);
   const composed = new PolicyVariables(variables, base);
   const extended = (one: CelEnvironment) => (variables.length === 0 ? one : composed.extended(one));
   const environment = extended(base);
-  const forMessages = extended(
-    admissionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: false }).forNewExpressions(stored),
-  );
+  const forMessages = extended(environmentFor(stored, paramKind, { hasAuthorizer: false }));
   return [
     ...conditionFindings(matchConditions, 'spec.matchConditions', base),
     ...variableFindings(composed),
@@ -105,9 +101,7 @@ function validatingPolicyFindings({ spec }: ValidatingAdmissionPolicy, stored: R
 
 function mutatingPolicyFindings({ spec }: MutatingAdmissionPolicy, stored: ReadonlySet<string>): FieldError[] {
   const { variables = [], matchConditions = [], mutations = [], paramKind } = spec;
-  const base = admissionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true }).forNewExpressions(
-    stored,
-  );
+  const base = environmentFor(stored, paramKind);
   const composed = new PolicyVariables(variables, base);
   const environment = mutationEnvironment(composed.environment);
   return [
@@ -116,15 +110,12 @@ function mutatingPolicyFindings({ spec }: MutatingAdmissionPolicy, stored: Reado
     ...mutations.flatMap(({ patchType, applyConfiguration, jsonPatch }, index) => {
       const at = `spec.mutations[${index}]`;
       if (patchType !== 'JSONPatch' && patchType !== 'ApplyConfiguration') return [];
-      return patchType === 'JSONPatch'
-        ? findings(
-            compileExpression(environment, jsonPatch?.expression?.trim() ?? '', [jsonPatchesType]),
-            `${at}.jsonPatch.expression`,
-          )
-        : findings(
-            compileExpression(environment, applyConfiguration?.expression?.trim() ?? '', [appliedObjectType]),
-            `${at}.applyConfiguration.expression`,
-          );
+      const [field, mutation, result] =
+        patchType === 'JSONPatch'
+          ? ['jsonPatch', jsonPatch, jsonPatchesType]
+          : ['applyConfiguration', applyConfiguration, appliedObjectType];
+      const source = mutation?.expression?.trim() ?? '';
+      return findings(compileExpression(environment, source, [result]), `${at}.${field}.expression`);
     }),
   ];
 }
@@ -133,10 +124,14 @@ function webhookFindings(
   { webhooks = [] }: ValidatingWebhookConfiguration | MutatingWebhookConfiguration,
   stored: ReadonlySet<string>,
 ): FieldError[] {
-  const environment = admissionEnvironment({ hasParams: false, hasAuthorizer: true }).forNewExpressions(stored);
+  const environment = environmentFor(stored);
   return webhooks.flatMap(({ matchConditions = [] }, index) =>
     conditionFindings(matchConditions, `webhooks[${index}].matchConditions`, environment),
   );
+}
+
+function environmentFor(stored: ReadonlySet<string>, paramKind?: object, { hasAuthorizer = true } = {}) {
+  return admissionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer }).forNewExpressions(stored);
 }
 
 function variableFindings({ inOrder }: PolicyVariables): FieldError[] {

@@ -5,7 +5,6 @@ import {
   type ResourceInfo,
   type ResourceTable,
   SelectorError,
-  storagePrefix,
   storedRowOf,
 } from '@orrery/api';
 import { runTask } from '@orrery/runtime';
@@ -63,7 +62,6 @@ export class PolicyParams {
   }
 
   private async find(row: ResourceInfo, { name = '', selector }: ParamRef, namespace: string): Promise<ApiObject[]> {
-    const { group, resource } = row.storage;
     const stored = storedRowOf(this.table, row);
     const served = (object: ApiObject) => this.versions.convert(object, stored, row);
     if (name !== '') {
@@ -75,8 +73,7 @@ export class PolicyParams {
     }
     if (selector === undefined) throw new PolicyConfigurationError('one of name or selector must be provided');
     const matcher = matcherOf(selector);
-    const all = this.cache.resource(group, resource).range(storagePrefix(stored, namespace));
-    const chosen = all.map(({ object }) => object).filter(({ metadata }) => matcher.matches(metadata.labels));
+    const chosen = this.cache.list(stored, namespace).filter(({ metadata }) => matcher.matches(metadata.labels));
     return Promise.all(chosen.map(served));
   }
 }

@@ -5,7 +5,7 @@ import type {
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding,
 } from '@orrery/api';
-import type { Clock } from '@orrery/runtime';
+import type { Host } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import type { ObjectCache } from '../../cache/object-cache.ts';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
@@ -32,21 +32,12 @@ export interface PolicyDependencies {
   readonly authorizer: Authorizer;
   readonly versions: ObjectVersions;
   readonly metrics: AdmissionMetrics;
-  readonly clock: Clock;
+  readonly host: Pick<Host, 'clock'>;
 }
 
 /** `MutatingAdmissionPolicy` and `ValidatingAdmissionPolicy`. */
-export function policyPlugins({
-  table,
-  matcher,
-  lookup,
-  source,
-  cache,
-  authorizer,
-  versions,
-  metrics,
-  clock,
-}: PolicyDependencies): AdmissionPlugin[] {
+export function policyPlugins(parts: PolicyDependencies): AdmissionPlugin[] {
+  const { table, matcher, lookup, source, cache, versions, metrics, host } = parts;
   const params = new PolicyParams(table, lookup, cache, versions);
   const mutating = new PolicySource<MutatingPolicy, MutatingAdmissionPolicyBinding>(
     source,
@@ -61,7 +52,7 @@ export function policyPlugins({
     (object) => new ValidatingPolicy(object as ValidatingAdmissionPolicy),
   );
   return [
-    new MutatingPolicyAdmission(mutating, matcher, params, { authorizer, versions }),
-    new ValidatingPolicyAdmission(validating, matcher, params, { authorizer, versions }, metrics, clock),
+    new MutatingPolicyAdmission(mutating, matcher, params, parts),
+    new ValidatingPolicyAdmission(validating, matcher, params, parts, metrics, host.clock),
   ];
 }

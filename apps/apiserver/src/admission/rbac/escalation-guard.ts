@@ -8,6 +8,7 @@ import {
   RoleBinding,
   semanticEqual,
 } from '@orrery/api';
+import { quotedList } from '../../authentication/jwt/token-claims.ts';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import { everything, type PolicyRule } from '../../authorization/rbac/policy-rule.ts';
 import { type RbacPolicy, rbacGroup } from '../../authorization/rbac/rbac-policy.ts';
@@ -85,7 +86,7 @@ export class EscalationGuard implements AdmissionPlugin {
     }
     if (missing.items.length === 0) return;
     const { name, groups } = attributes.user;
-    const subject = `user ${JSON.stringify(name)} (groups=${quoted(groups)})`;
+    const subject = `user ${JSON.stringify(name)} (groups=${quotedList(groups)})`;
     const lines = [...new Set(joinedByResource(missing.items).map(ruleText))].sort();
     const head = `${subject} is attempting to grant RBAC permissions not currently held:`;
     throw admissionForbidden(attributes, [head, ...lines].join('\n'));
@@ -115,9 +116,5 @@ function ruleText({ apiGroups, resources, nonResourceURLs, resourceNames, verbs 
     Verbs: verbs,
   });
   const written = parts.filter(([, values]) => values !== undefined && values.length > 0);
-  return `{${written.map(([name, values]) => `${name}:${quoted(values ?? [])}`).join(', ')}}`;
-}
-
-function quoted(texts: readonly string[]): string {
-  return `[${texts.map((text) => JSON.stringify(text)).join(' ')}]`;
+  return `{${written.map(([name, values]) => `${name}:${quotedList(values ?? [])}`).join(', ')}}`;
 }

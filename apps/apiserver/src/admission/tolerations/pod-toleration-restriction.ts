@@ -1,5 +1,5 @@
 import { Pod, quotaEvaluatorOf, type Toleration } from '@orrery/api';
-import { runTask } from '@orrery/runtime';
+import { runTask, tryParseJson } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -63,12 +63,8 @@ export class PodTolerationRestriction implements ConfigurablePlugin {
     const text = metadata.annotations?.[annotation];
     if (text === undefined) return undefined;
     if (text === '') return [];
-    try {
-      const value: unknown = JSON.parse(text);
-      if (Array.isArray(value)) return value as Toleration[];
-    } catch {
-      // Not JSON: refused below, like JSON that is no list.
-    }
+    const value = tryParseJson(text);
+    if (Array.isArray(value)) return value as Toleration[];
     throw admissionForbidden(attributes, `annotation ${annotation} of its namespace is not a list of tolerations`);
   }
 }

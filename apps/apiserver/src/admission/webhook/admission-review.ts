@@ -2,7 +2,6 @@ import type { ApiObject, Status } from '@orrery/api';
 import type { UserInfo } from '../../authentication/user-info.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { namespaceOf } from '../matching/request-matcher.ts';
-import type { GroupVersionKind } from './admission-kind.ts';
 import type { DecodedReview } from './review-decoding.ts';
 import type { Invocation } from './webhook.ts';
 
@@ -35,10 +34,10 @@ export function admissionReview(
     apiVersion: `${reviewGroup}/${version}`,
     request: {
       uid,
-      kind: kindFields(kind),
+      kind,
       resource: { group: row.group, version: row.version, resource: row.resource },
       ...(subresource !== '' && { subResource: subresource }),
-      requestKind: kindFields(requestKind),
+      requestKind,
       requestResource: { group: requested.group, version: requested.version, resource: requested.resource },
       ...(subresource !== '' && { requestSubResource: subresource }),
       ...nameFields(attributes),
@@ -57,10 +56,6 @@ export function admissionReview(
 function nameFields({ name, object, operation }: AdmissionAttributes): { name?: string } {
   const known = name !== '' || operation === 'CONNECT' ? name : (object?.metadata?.name ?? '');
   return known === '' ? {} : { name: known };
-}
-
-function kindFields({ group, version, kind }: GroupVersionKind): GroupVersionKind {
-  return { group, version, kind };
 }
 
 function userFields({ name, uid, groups, extra }: UserInfo): object {

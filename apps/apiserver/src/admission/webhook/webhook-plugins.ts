@@ -27,17 +27,9 @@ export interface WebhookDependencies {
 }
 
 /** `MutatingAdmissionWebhook` and `ValidatingAdmissionWebhook`. */
-export function webhookPlugins({
-  matcher,
-  authorizer,
-  versions,
-  client,
-  source,
-  metrics,
-  calls,
-  host,
-}: WebhookDependencies): AdmissionPlugin[] {
-  const conditions = new WebhookConditions({ authorizer, versions });
+export function webhookPlugins(parts: WebhookDependencies): AdmissionPlugin[] {
+  const { matcher, versions, client, source, metrics, calls, host } = parts;
+  const conditions = new WebhookConditions(parts);
   const caller = new WebhookCaller(matcher, conditions, versions, client, metrics, calls, host);
   const mutating = new WebhookSource<MutatingWebhookConfiguration>(source, 'mutatingwebhookconfigurations');
   const validating = new WebhookSource<ValidatingWebhookConfiguration>(source, 'validatingwebhookconfigurations');

@@ -9,8 +9,7 @@ const users = new WeakMap<X509Certificate, UserInfo | string | undefined>();
 
 /** The user that a certificate names, `undefined` where it names none; a text tells what is wrong with it. */
 export function certificateUser(certificate: X509Certificate): UserInfo | string | undefined {
-  if (!users.has(certificate)) users.set(certificate, userOf(certificate));
-  return users.get(certificate);
+  return users.getOrInsertComputed(certificate, userOf);
 }
 
 function userOf(certificate: X509Certificate): UserInfo | string | undefined {

@@ -12,8 +12,7 @@ const sentAlong = new BoundedMap<string, readonly Uint8Array[]>(sentAlongMax);
  * and knows the authorities of clients and of proxies together.
  */
 export function presentedCertificate(socket: TLSSocket): PresentedCertificate | undefined {
-  if (!presented.has(socket)) presented.set(socket, read(socket));
-  return presented.get(socket);
+  return presented.getOrInsertComputed(socket, read);
 }
 
 function read(socket: TLSSocket): PresentedCertificate | undefined {

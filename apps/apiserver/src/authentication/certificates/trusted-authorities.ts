@@ -45,7 +45,7 @@ export class TrustedAuthorities {
 
   verify(presented: PresentedCertificate): CertificateVerdict {
     if (presented.problem !== undefined && !timeProblems.has(presented.problem)) return { problem: unknownAuthority };
-    const path = this.pathOf(presented);
+    const path = this.paths.getOrInsertComputed(presented, () => this.pathOf(presented));
     const [certificate] = path?.certificates ?? [];
     if (path === undefined || certificate === undefined) return { problem: unknownAuthority };
     const now = this.clock.now();
@@ -57,15 +57,13 @@ export class TrustedAuthorities {
   }
 
   private pathOf(presented: PresentedCertificate): TrustedPath | undefined {
-    if (this.paths.has(presented)) return this.paths.get(presented);
     const certificates = this.find(presented.chain.slice(0, pathLengthMax).map((der) => new X509Certificate(der)));
-    const path = certificates && {
+    if (certificates === undefined) return undefined;
+    return {
       certificates,
       notBefore: Math.max(...certificates.map(({ validFromDate }) => validFromDate.getTime())),
       notAfter: Math.min(...certificates.map(({ validToDate }) => validToDate.getTime())),
     };
-    this.paths.set(presented, path);
-    return path;
   }
 
   /** Any certificate of the bundle is trusted, be it a root or not, as upstream has it. */

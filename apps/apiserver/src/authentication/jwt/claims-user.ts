@@ -1,4 +1,4 @@
-import { isRecord } from '@orrery/api';
+import { jsonKind } from '@orrery/api';
 import { type CelValue, ListValue } from '@orrery/cel';
 import type { UserInfo } from '../user-info.ts';
 import { type environments, evaluate } from './claim-expressions.ts';
@@ -124,12 +124,5 @@ function stringClaim(claims: Claims, claim: string, doing: string): string {
 
 /** What Go's decoder says. */
 function unmarshalText(value: unknown, wanted: 'string' | 'bool'): string {
-  const found = Array.isArray(value)
-    ? 'array'
-    : isRecord(value)
-      ? 'object'
-      : typeof value === 'boolean'
-        ? 'bool'
-        : typeof value;
-  return `json: cannot unmarshal ${found} into Go value of type ${wanted}`;
+  return `json: cannot unmarshal ${jsonKind(value)} into Go value of type ${wanted}`;
 }

@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api';
-import { errorMessage, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
+import { errorMessage, type Host, type Milliseconds, type Timer, tryParseJson } from '@orrery/runtime';
 import type { HttpExchange } from '../../remote-servers/http-exchange.ts';
 import type { IssuerConfig } from './authentication-configuration.ts';
 import { KeySet } from './key-set.ts';
@@ -110,12 +110,8 @@ export class IdentityProvider {
     const access = { certificateAuthority: this.issuer.certificateAuthority };
     const answer = await this.exchange({ url, access, timeout: timeoutMs, bytesMax: documentBytesMax });
     if (answer.status !== 200) throw new ProviderError(`${url}: ${answer.status}: ${answer.body.slice(0, 256)}`);
-    try {
-      const document: unknown = JSON.parse(answer.body);
-      if (isRecord(document)) return document;
-    } catch {
-      // Told below, with what came instead.
-    }
+    const document = tryParseJson(answer.body);
+    if (isRecord(document)) return document;
     const found = JSON.stringify(answer.contentType);
     throw new ProviderError(`${url}: expected Content-Type = application/json, got ${found}, which is no JSON object`);
   }

@@ -1,4 +1,4 @@
-import { dnsSubdomainErrors, duplicateValue, type FieldError, invalidTexts, invalidValue, required } from '@orrery/api';
+import { duplicateValue, type FieldError, invalidValue, required, validateDomainPrefixedPath } from '@orrery/api';
 import { type CelType, type CompiledExpression, types } from '@orrery/cel';
 import type {
   ClaimMappings,
@@ -39,7 +39,6 @@ const neitherText = 'claim or expression is required';
 const withExpressionText = 'may not be specified when expression is set';
 const unverifiedEmailText =
   'claims.email_verified must be used in claimMappings.username.expression or claimMappings.extra[*].valueExpression or claimValidationRules[*].expression when claims.email is used in claimMappings.username.expression';
-const pathPattern = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 
 /** `rules` only where there are no findings. `disallowed` as for `validateIssuer`; `at`: the path of `config`. */
 export function compileRules(
@@ -201,15 +200,4 @@ function validateExtraKey(key: string, at: string): FieldError[] {
     findings.push(invalidValue(at, key, detail));
   }
   return findings;
-}
-
-function validateDomainPrefixedPath(key: string, at: string): FieldError[] {
-  if (key === '') return [required(at)];
-  const [, domain = '', path = ''] = /^([^/]*)\/(.*)$/s.exec(key) ?? [];
-  if (domain === '' || path === '') {
-    return [invalidValue(at, key, 'must be a domain-prefixed path (such as "acme.io/foo")')];
-  }
-  const findings = invalidTexts(at, domain, dnsSubdomainErrors(domain));
-  if (new RegExp(`^${pathPattern}$`).test(path)) return findings;
-  return [...findings, invalidValue(at, path, `Invalid path (regex used for validation is '${pathPattern}')`)];
 }

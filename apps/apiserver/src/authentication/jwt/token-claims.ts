@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api';
-import { formatTime, type Milliseconds } from '@orrery/runtime';
+import { formatTime, type Milliseconds, tryParseJson } from '@orrery/runtime';
 import type { Claims } from './claims-value.ts';
 
 /** How far the clock of an issuer may be ahead. */
@@ -20,12 +20,8 @@ export function issuerOf(claims: Claims | undefined): string {
 }
 
 export function claimsOf(payload: Uint8Array): Claims | undefined {
-  try {
-    const claims: unknown = JSON.parse(Buffer.from(payload).toString('utf8'));
-    return isRecord(claims) ? claims : undefined;
-  } catch {
-    return undefined;
-  }
+  const claims = tryParseJson(Buffer.from(payload).toString('utf8'));
+  return isRecord(claims) ? claims : undefined;
 }
 
 /** Why a token whose signature holds is not for the API, or not now, in upstream's words. */
@@ -47,6 +43,6 @@ function timeText(seconds: unknown): string {
   return isTime ? formatTime(seconds * 1000) : String(seconds);
 }
 
-function quotedList(values: readonly unknown[]): string {
+export function quotedList(values: readonly unknown[]): string {
   return `[${values.map((value) => JSON.stringify(value)).join(' ')}]`;
 }

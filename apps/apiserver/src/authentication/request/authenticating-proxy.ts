@@ -63,7 +63,7 @@ function userOfHeaders(
   };
 }
 
-function extraOf(
+export function extraOf(
   prefixes: readonly string[],
   headers: readonly (readonly [name: string, value: string])[],
 ): Map<string, string[]> {

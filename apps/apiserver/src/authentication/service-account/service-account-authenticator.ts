@@ -2,7 +2,7 @@ import type { Secret } from '@orrery/api';
 import type { Clock } from '@orrery/runtime';
 import { commonAudiences } from '../api-audiences.ts';
 import type { Claims } from '../jwt/claims-value.ts';
-import { issuerOf, unverifiedClaims } from '../jwt/token-claims.ts';
+import { issuerOf, quotedList, unverifiedClaims } from '../jwt/token-claims.ts';
 import { refused, type TokenAuthenticator, type TokenVerdict } from '../token-authenticator.ts';
 import type { BoundObjects } from './bound-objects.ts';
 import { boundTokenVerdict } from './bound-token.ts';
@@ -37,9 +37,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
     const { apiAudiences } = this.settings;
     const common = commonAudiences(offered.length > 0 ? offered : apiAudiences, audiences);
     if (common === undefined) {
-      const [found, wanted] = [offered, audiences].map(
-        (list) => `[${list.map((name) => JSON.stringify(name)).join(' ')}]`,
-      );
+      const [found, wanted] = [offered, audiences].map(quotedList);
       return refused(`token audiences ${found} is invalid for the target audiences ${wanted}`);
     }
     const verdict =

@@ -14,7 +14,7 @@ describe('the life of a service account token', () => {
     });
   });
 
-  it.each([{ expirationSeconds: 3600 }, { isPodBound: false }, { audiences: ['vault'] }, { extend: false }])(
+  it.each([{ expirationSeconds: 3600 }, { isPodBound: false }, { audiences: ['vault'] }])(
     'is what was asked for with %j',
     (part) => {
       const { expirationSeconds } = { ...injected, ...part };

@@ -6,8 +6,6 @@ export interface WantedToken {
   readonly apiAudiences: readonly string[];
   /** `--service-account-max-token-expiration`; 0: any. */
   readonly secondsMax?: number;
-  /** `--service-account-extend-token-expiration`; default true. */
-  readonly extend?: boolean;
 }
 
 export interface TokenLife {
@@ -25,12 +23,12 @@ const injectedSeconds = 3_607;
 const extendedSeconds = 365 * 24 * 60 * 60;
 
 export function tokenLife(wanted: WantedToken): TokenLife {
-  const { expirationSeconds: asked, isPodBound, audiences, apiAudiences, secondsMax = 0, extend = true } = wanted;
+  const { expirationSeconds: asked, isPodBound, audiences, apiAudiences, secondsMax = 0 } = wanted;
   const isCut = secondsMax > 0 && asked > secondsMax;
   const toldSeconds = isCut ? secondsMax : asked;
   const warnings = isCut ? [`requested expiration of ${asked} seconds shortened to ${secondsMax} seconds`] : [];
   const isForApi = audiences.every((audience) => apiAudiences.includes(audience));
-  if (!extend || !isPodBound || toldSeconds !== injectedSeconds || !isForApi) {
+  if (!isPodBound || toldSeconds !== injectedSeconds || !isForApi) {
     return { toldSeconds, lifeSeconds: toldSeconds, warnings };
   }
   return {

@@ -1,8 +1,7 @@
-import { createHash } from 'node:crypto';
 import { type Host, invariant, type Milliseconds, sleepOrStop } from '@orrery/runtime';
 import type { UserInfo } from '../../authentication/user-info.ts';
 import type { NamedFiles } from '../../config/read-file.driver.ts';
-import type { ReloadMetrics } from '../../metrics/reload-metrics.ts';
+import { hashOf, type ReloadMetrics } from '../../metrics/reload-metrics.ts';
 import type { RequestInfo } from '../../request-info/request-info.ts';
 import type { AuthorizationMode, Decision, UserRules } from '../authorization-mode.ts';
 import type { AuthorizationConfiguration, AuthorizerType } from './authorization-configuration.ts';
@@ -97,8 +96,4 @@ export class ConfiguredAuthorization implements AuthorizationMode {
     this.reloads.succeeded(hash);
     this.host.logger.info('authorization configuration reloaded', { path: this.path, hash });
   }
-}
-
-function hashOf(source: Uint8Array): string {
-  return `sha256:${createHash('sha256').update(source).digest('hex')}`;
 }

@@ -33,12 +33,12 @@ export class NodeReferences implements CacheListener {
   start(): void {
     this.isFollowing = true;
     this.isComplete = false;
-    this.part(this.pods).listen(this);
+    this.cache.of(this.pods).listen(this);
   }
 
   stop(): void {
     this.isFollowing = false;
-    this.part(this.pods).unlisten(this);
+    this.cache.of(this.pods).unlisten(this);
   }
 
   onEvent({ type, current }: CacheEvent): void {
@@ -47,10 +47,8 @@ export class NodeReferences implements CacheListener {
     else this.put(current.key, current.object as Pod);
   }
 
-  /** The cache forgets its listeners when it starts over. */
   onReset(): void {
     this.isComplete = false;
-    if (this.isFollowing) this.part(this.pods).listen(this);
   }
 
   /** Does a pod of the node refer to the object, or a volume of one of its claims? */
@@ -92,7 +90,8 @@ export class NodeReferences implements CacheListener {
   private readPods(): void {
     this.counts.clear();
     this.counted.clear();
-    for (const { key, object } of this.part(this.pods).range(storagePrefix(this.pods))) this.put(key, object as Pod);
+    for (const { key, object } of this.cache.of(this.pods).range(storagePrefix(this.pods)))
+      this.put(key, object as Pod);
     this.isComplete = this.isFollowing;
   }
 
@@ -135,11 +134,7 @@ export class NodeReferences implements CacheListener {
   }
 
   private get<T extends ApiObject>(info: ResourceInfo, namespace: string, name: string): T | undefined {
-    return this.part(info).get(storageKey(info, namespace, name))?.object as T | undefined;
-  }
-
-  private part({ storage }: ResourceInfo) {
-    return this.cache.resource(storage.group, storage.resource);
+    return this.cache.of(info).get(storageKey(info, namespace, name))?.object as T | undefined;
   }
 
   private row(resource: string): ResourceInfo {

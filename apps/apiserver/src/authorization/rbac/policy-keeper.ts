@@ -1,4 +1,4 @@
-import { isNotFound, type ResourceInfo, ResourceTable, storageKey } from '@orrery/api';
+import { type ResourceInfo, ResourceTable, storageKey } from '@orrery/api';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import type { ObjectCache } from '../../cache/object-cache.ts';
 import type { SystemObject, SystemWriter } from '../../registry/system-writer.ts';
@@ -70,17 +70,14 @@ export class PolicyKeeper {
       await this.writer.modify(info, namespace, name, '', ({ object }) => restoredBinding(object, wanted) ?? object);
       return;
     }
-    await this.writer.delete(info, namespace, name).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await this.writer.delete(info, namespace, name);
     await this.writer.ensureBuiltIn(info, wanted);
   }
 
   /** The object as it stood when the server started; `undefined` where it was made just now. */
   private async existing(info: ResourceInfo, wanted: SystemObject) {
     const { name, namespace = '' } = wanted.metadata;
-    const part = this.cache.resource(info.storage.group, info.storage.resource);
-    const existing = part.get(storageKey(info, namespace, name))?.object;
+    const existing = this.cache.of(info).get(storageKey(info, namespace, name))?.object;
     if (existing === undefined) await this.writer.ensureBuiltIn(info, wanted);
     return existing;
   }

@@ -20,7 +20,7 @@ export function coversPath(pattern: string, path: string): boolean {
   return pattern.endsWith(everything) && path.startsWith(pattern.replace(/\*+$/, ''));
 }
 
-function has(allowed: readonly string[] | undefined, asked: string): boolean {
+export function has(allowed: readonly string[] | undefined, asked: string): boolean {
   return allowed?.some((one) => one === everything || one === asked) ?? false;
 }
 

@@ -7,11 +7,10 @@ import {
   type ResourceTable,
   type RoleBinding,
   storageKey,
-  storagePrefix,
 } from '@orrery/api';
 import type { UserInfo } from '../../authentication/user-info.ts';
 import type { ObjectCache } from '../../cache/object-cache.ts';
-import type { CacheEvent, CacheListener, ResourceCache } from '../../cache/resource-cache.ts';
+import type { CacheEvent, CacheListener } from '../../cache/resource-cache.ts';
 import type { PolicyRule } from './policy-rule.ts';
 import { RoleGrants } from './role-grants.ts';
 
@@ -40,12 +39,12 @@ export class RbacPolicy implements CacheListener {
   start(): void {
     this.isFollowing = true;
     this.isComplete = false;
-    this.listen();
+    for (const info of this.bindingRows()) this.cache.of(info).listen(this);
   }
 
   stop(): void {
     this.isFollowing = false;
-    for (const info of this.bindingRows()) this.part(info).unlisten(this);
+    for (const info of this.bindingRows()) this.cache.of(info).unlisten(this);
   }
 
   onEvent({ type, current, previous }: CacheEvent): void {
@@ -54,10 +53,8 @@ export class RbacPolicy implements CacheListener {
     if (type !== 'DELETED') this.grants.add(bindingOf(current.object));
   }
 
-  /** The cache forgets its listeners when it starts over. */
   onReset(): void {
     this.isComplete = false;
-    if (this.isFollowing) this.listen();
   }
 
   /** The rules that hold for the user in the namespace; `''` asks for those that hold everywhere. */
@@ -74,7 +71,7 @@ export class RbacPolicy implements CacheListener {
   rulesOfRole({ kind, name }: RoleRef, namespace: string): readonly PolicyRule[] | string {
     if (kind !== 'Role' && kind !== 'ClusterRole') return `unsupported role reference kind: ${JSON.stringify(kind)}`;
     const info = this.row(kind === 'Role' ? 'roles' : 'clusterroles');
-    const role = this.part(info).get(storageKey(info, kind === 'Role' ? namespace : '', name));
+    const role = this.cache.of(info).get(storageKey(info, kind === 'Role' ? namespace : '', name));
     if (role === undefined) return notFound({ group: rbacGroup, resource: kind.toLowerCase() }, name).message;
     return (role.object as unknown as ClusterRole).rules ?? [];
   }
@@ -82,24 +79,13 @@ export class RbacPolicy implements CacheListener {
   private readBindings(): void {
     this.grants.clear();
     for (const info of this.bindingRows()) {
-      for (const { object } of this.part(info).range(storagePrefix(info))) this.grants.add(bindingOf(object));
+      for (const binding of this.cache.list<Binding>(info)) this.grants.add(binding);
     }
     this.isComplete = this.isFollowing;
   }
 
-  private listen(): void {
-    for (const info of this.bindingRows()) {
-      this.part(info).unlisten(this);
-      this.part(info).listen(this);
-    }
-  }
-
   private bindingRows(): ResourceInfo[] {
     return [this.row('clusterrolebindings'), this.row('rolebindings')];
-  }
-
-  private part({ storage }: ResourceInfo): ResourceCache {
-    return this.cache.resource(storage.group, storage.resource);
   }
 
   private row(resource: string): ResourceInfo {

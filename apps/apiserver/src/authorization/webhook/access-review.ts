@@ -76,7 +76,7 @@ function fieldRequirements(selector: string): Requirement[] {
 
 function labelRequirements(selector: string): Requirement[] {
   return parseLabelSelector(selector).requirements.flatMap(({ key, operator, values }) => {
-    const name = labelOperator(operator);
+    const name = labelOperators[operator];
     return name === undefined
       ? []
       : [{ key, operator: name, ...(values.length > 0 && { values: [...values].sort() }) }];
@@ -84,26 +84,17 @@ function labelRequirements(selector: string): Requirement[] {
 }
 
 /** Undefined for comparisons of numbers, which reviews do not know. */
-function labelOperator(operator: LabelMatcher['requirements'][number]['operator']): string | undefined {
-  switch (operator) {
-    case 'in':
-    case '=':
-    case '==':
-      return 'In';
-    case 'notin':
-    case '!=':
-      return 'NotIn';
-    case 'exists':
-      return 'Exists';
-    case '!':
-      return 'DoesNotExist';
-    case 'gt':
-    case 'lt':
-      return undefined;
-    default:
-      return operator satisfies never;
-  }
-}
+const labelOperators: Readonly<Record<LabelMatcher['requirements'][number]['operator'], string | undefined>> = {
+  in: 'In',
+  '=': 'In',
+  '==': 'In',
+  notin: 'NotIn',
+  '!=': 'NotIn',
+  exists: 'Exists',
+  '!': 'DoesNotExist',
+  gt: undefined,
+  lt: undefined,
+};
 
 function withoutEmpty<T extends Readonly<Record<string, string>>>(fields: T): Partial<T> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== '')) as Partial<T>;

@@ -1,4 +1,4 @@
-import type { SubjectAccessReviewSpec, SubjectAccessReviewStatus } from '@orrery/api';
+import { jsonKind, type SubjectAccessReviewSpec, type SubjectAccessReviewStatus } from '@orrery/api';
 import { BoundedMap, type Host, type Milliseconds } from '@orrery/runtime';
 import type { UserInfo } from '../../authentication/user-info.ts';
 import { MatchConditionsError } from '../../expressions/match-conditions.ts';
@@ -120,7 +120,7 @@ function statusOf(answer: Readonly<Record<string, unknown>>): SubjectAccessRevie
   for (const [name, type] of Object.entries(statusTypes)) {
     const value = answer[name] ?? undefined;
     if (value === undefined || typeof value === type) continue;
-    const found = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
+    const found = jsonKind(value);
     const field = `SubjectAccessReviewStatus.status.${name} of type ${goTypes[type]}`;
     throw new ReviewPostError(`json: cannot unmarshal ${found} into Go struct field ${field}`, 'error', false);
   }

@@ -45,7 +45,7 @@ function problemOf(object: kmsv2.EncryptedObject): string | undefined {
   const { encryptedDekSourceType: type, encryptedData, encryptedDekSource, keyId, annotations } = object;
   if (kmsv2.EncryptedDekSourceType[type] === undefined) return `unknown encryptedDEKSourceType: ${type}`;
   if (encryptedData.length === 0) return 'encrypted data is empty';
-  const dekProblem = dekSourceProblem(encryptedDekSource);
+  const dekProblem = sizeProblem('encrypted DEK source', encryptedDekSource.length, dekSourceBytesMax);
   if (dekProblem !== undefined) return `failed to validate encrypted DEK source: ${dekProblem}`;
   const keyProblem = keyIdProblem(keyId);
   if (keyProblem !== undefined) return `failed to validate key id: ${keyProblem}`;
@@ -53,18 +53,13 @@ function problemOf(object: kmsv2.EncryptedObject): string | undefined {
   return annotationProblem && `failed to validate annotations: ${annotationProblem}`;
 }
 
-function dekSourceProblem({ length }: Uint8Array): string | undefined {
-  if (length === 0) return 'encrypted DEK source is empty';
-  if (length <= dekSourceBytesMax) return undefined;
-  return `encrypted DEK source is ${length} bytes, which exceeds the max size of ${dekSourceBytesMax}`;
+export function keyIdProblem(keyId: string): string | undefined {
+  return sizeProblem('keyID', Buffer.byteLength(keyId), keyIdBytesMax);
 }
 
-export function keyIdProblem(keyId: string): string | undefined {
-  const length = Buffer.byteLength(keyId);
-  if (length === 0) return 'keyID is empty';
-  return length <= keyIdBytesMax
-    ? undefined
-    : `keyID is ${length} bytes, which exceeds the max size of ${keyIdBytesMax}`;
+function sizeProblem(subject: string, bytes: number, bytesMax: number): string | undefined {
+  if (bytes === 0) return `${subject} is empty`;
+  return bytes <= bytesMax ? undefined : `${subject} is ${bytes} bytes, which exceeds the max size of ${bytesMax}`;
 }
 
 function annotationsProblem(annotations: Readonly<Record<string, Uint8Array>>): string | undefined {

@@ -37,11 +37,8 @@ export class KmsTransformer implements ValueTransformer {
   /** Values with the same key that are read at once ask the plugin once. */
   private cipherOf(envelope: KeyEnvelope): Promise<ValueCipher> {
     const id = envelopeId(envelope);
-    const known = this.ciphers.get(id);
-    if (known !== undefined) {
-      this.ciphers.set(id, known);
-      return known;
-    }
+    const known = this.ciphers.use(id);
+    if (known !== undefined) return known;
     const asked = this.ask(envelope);
     this.ciphers.set(id, asked);
     asked.catch(() => {

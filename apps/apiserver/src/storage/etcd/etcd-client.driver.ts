@@ -8,7 +8,7 @@ import type { EtcdConfig } from './etcd-config.ts';
 import { type FailedCall, GrpcCode } from './etcd-failure.ts';
 import type { LocalEtcd } from './local-etcd.ts';
 
-/** A method of one of etcd's services, as the generated code describes it. */
+/** A method of a gRPC service, as the generated code describes it. */
 export interface UnaryMethod<Request, Answer> {
   readonly path: string;
   readonly requestSerialize: (request: Request) => Buffer;

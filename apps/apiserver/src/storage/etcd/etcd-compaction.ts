@@ -2,6 +2,7 @@ import { etcdserverpb } from '@orrery/proto/etcd';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { RevisionCompactedError } from '../storage-errors.ts';
 import { type EtcdConnection, revisionOf } from './etcd-connection.ts';
+import { compare, rangeAt, readKey } from './etcd-write.ts';
 
 /** States stay readable at least this long: the interval in which upstream's API server compacts. */
 const compactionIntervalMs: Milliseconds = 5 * 60 * 1000;
@@ -54,7 +55,7 @@ export class EtcdCompaction {
     const answer = await connection.call(etcdserverpb.KVService.txn, roundBegin(this.round, revision));
     this.due = revisionOf(answer);
     if (!answer.succeeded) {
-      this.round = roundIn(answer);
+      this.round = rangeAt(answer, 0)?.version ?? 0;
       return;
     }
     this.round += 1;
@@ -65,25 +66,10 @@ export class EtcdCompaction {
 }
 
 function roundBegin(round: number, revision: number): etcdserverpb.TxnRequest {
-  const { Compare_CompareResult: Result, Compare_CompareTarget: Target } = etcdserverpb;
   const value = etcdserverpb.PutRequest.fromPartial({ key: roundKey, value: Buffer.from(String(revision)) });
-  const read = etcdserverpb.RangeRequest.fromPartial({ key: roundKey });
   return {
-    compare: [
-      {
-        key: roundKey,
-        target: Target.VERSION,
-        result: Result.EQUAL,
-        targetUnion: { $case: 'version', value: round },
-        rangeEnd: new Uint8Array(0),
-      },
-    ],
+    compare: [compare(roundKey, etcdserverpb.Compare_CompareTarget.VERSION, { $case: 'version', value: round })],
     success: [{ request: { $case: 'requestPut', value } }],
-    failure: [{ request: { $case: 'requestRange', value: read } }],
+    failure: [readKey(roundKey)],
   };
-}
-
-function roundIn({ responses }: etcdserverpb.TxnResponse): number {
-  const found = responses[0]?.response;
-  return (found?.$case === 'responseRange' && found.value.kvs[0]?.version) || 0;
 }

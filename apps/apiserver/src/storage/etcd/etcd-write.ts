@@ -1,4 +1,4 @@
-import { etcdserverpb } from '@orrery/proto/etcd';
+import { etcdserverpb, type mvccpb } from '@orrery/proto/etcd';
 
 /** What is to be done to a key. `lease`: decimal; `'0'`: none. */
 export type KeyChange =
@@ -58,7 +58,7 @@ function operation(key: Uint8Array, change: KeyChange): NonNullable<etcdserverpb
   }
 }
 
-function compare(
+export function compare(
   key: Uint8Array,
   target: etcdserverpb.Compare_CompareTarget,
   targetUnion: etcdserverpb.Compare['targetUnion'],
@@ -66,6 +66,12 @@ function compare(
   return { key, target, result: Result.EQUAL, targetUnion, rangeEnd: new Uint8Array(0) };
 }
 
-function readKey(key: Uint8Array): etcdserverpb.RequestOp {
+export function readKey(key: Uint8Array): etcdserverpb.RequestOp {
   return { request: { $case: 'requestRange', value: etcdserverpb.RangeRequest.fromPartial({ key }) } };
+}
+
+/** The key that the read at `index` of a transaction has found. */
+export function rangeAt({ responses }: etcdserverpb.TxnResponse, index: number): mvccpb.KeyValue | undefined {
+  const response = responses[index]?.response;
+  return response?.$case === 'responseRange' ? response.value.kvs[0] : undefined;
 }

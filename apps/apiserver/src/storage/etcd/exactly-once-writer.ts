@@ -5,7 +5,7 @@ import { StorageUnavailableError } from '../storage-errors.ts';
 import { EtcdCallError } from './etcd-client.driver.ts';
 import { attemptTimeoutMs, type EtcdConnection, type Patience, revisionOf } from './etcd-connection.ts';
 import { GrpcCode } from './etcd-failure.ts';
-import { type ConditionalWrite, fencedTransaction, fenceMove } from './etcd-write.ts';
+import { type ConditionalWrite, fencedTransaction, fenceMove, rangeAt } from './etcd-write.ts';
 
 /** `current`: what stands at the key instead. */
 export type EtcdWriteOutcome =
@@ -131,11 +131,6 @@ function writtenIn({ change }: ConditionalWrite, history: readonly mvccpb.Event[
     throw new StorageUnavailableError('the key was deleted while the answer was lost: by us or by somebody else');
   }
   return undefined;
-}
-
-function rangeAt({ responses }: etcdserverpb.TxnResponse, index: number): mvccpb.KeyValue | undefined {
-  const response = responses[index]?.response;
-  return response?.$case === 'responseRange' ? response.value.kvs[0] : undefined;
 }
 
 function sameBytes(one: Uint8Array, other: Uint8Array): boolean {
