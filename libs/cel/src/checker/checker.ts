@@ -6,7 +6,6 @@ import type {
   Expression,
   IdentExpression,
   ListExpression,
-  Literal,
   MapExpression,
   SelectExpression,
   StructExpression,
@@ -60,7 +59,7 @@ class Checker {
   private infer(node: Expression): CelType {
     switch (node.kind) {
       case 'literal':
-        return literalType(node.literal);
+        return types[node.literal.type];
       case 'ident':
         return this.ident(node);
       case 'select':
@@ -311,11 +310,7 @@ class Checker {
   }
 
   private local(name: string): CelType | undefined {
-    for (let index = this.locals.length - 1; index >= 0; index -= 1) {
-      const type = this.locals[index]?.get(name);
-      if (type !== undefined) return type;
-    }
-    return undefined;
+    return this.locals.findLast((scope) => scope.has(name))?.get(name);
   }
 
   private undeclared(offset: number, name: string): CelType {
@@ -327,10 +322,6 @@ class Checker {
       this.issues.push({ offset, message });
     return types.error;
   }
-}
-
-function literalType({ type }: Literal): CelType {
-  return types[type];
 }
 
 /** `a.b.c` of a chain of plain selections. */

@@ -18,25 +18,12 @@ export function checkLiterals({ root, types: found }: CheckedExpression, isStric
   const issues = [...allNodes(root)].flatMap((node) => (node.kind === 'call' ? callIssues(node, isStrict) : []));
   for (const node of allNodes(root, (one) => one.kind === 'call' && one.name === 'format')) {
     if (node.kind === 'list') {
-      issues.push(
-        ...mixedTypes(
-          node.elements.map((item, i) => typeOf(item, node.optional.has(i))),
-          isStrict,
-        ).slice(0, 1),
-      );
+      const elements = node.elements.map((item, i) => typeOf(item, node.optional.has(i)));
+      issues.push(...mixedTypes(elements, isStrict).slice(0, 1));
     } else if (node.kind === 'map') {
-      issues.push(
-        ...mixedTypes(
-          node.entries.map(({ key }) => typeOf(key)),
-          isStrict,
-        ),
-      );
-      issues.push(
-        ...mixedTypes(
-          node.entries.map(({ value, optional }) => typeOf(value, optional)),
-          isStrict,
-        ),
-      );
+      const keys = node.entries.map(({ key }) => typeOf(key));
+      const values = node.entries.map(({ value, optional }) => typeOf(value, optional));
+      issues.push(...mixedTypes(keys, isStrict), ...mixedTypes(values, isStrict));
     }
   }
   return issues;

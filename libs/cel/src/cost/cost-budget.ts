@@ -10,10 +10,6 @@ export class CostBudget {
     return Math.floor(this.used);
   }
 
-  get remaining(): number {
-    return Math.max(0, this.limit - this.spent);
-  }
-
   /** Throws `CostExceededError` once more is spent than allowed. */
   spend(cost: number): void {
     this.used += cost;

@@ -91,10 +91,6 @@ class ResourceCheckValue extends OpaqueValue {
   ) {
     super();
   }
-
-  with(change: Partial<ResourceQuestion>): ResourceCheckValue {
-    return new ResourceCheckValue(this.authorizer, { ...this.question, ...change });
-  }
 }
 
 class DecisionValue extends OpaqueValue {
@@ -132,24 +128,11 @@ export const authorizerFunctions: CelLibrary = [
     serviceAccount,
   ),
   method('resource', 'groupcheck_resource', [groupCheckType, string], resourceCheckType, resource),
-  ...(['subresource', 'namespace', 'name'] as const).map((field) =>
-    method(
-      field,
-      `resourcecheck_${field}`,
-      [resourceCheckType, string],
-      resourceCheckType,
-      (check: ResourceCheckValue, value: string) => check.with({ [field]: value }),
-    ),
-  ),
-  ...(['fieldSelector', 'labelSelector'] as const).map((field) =>
-    method(
-      field,
-      `authorizer_${field.toLowerCase()}`,
-      [resourceCheckType, string],
-      resourceCheckType,
-      (check: ResourceCheckValue, value: string) => check.with({ [field]: value }),
-    ),
-  ),
+  narrowing('subresource', 'resourcecheck_subresource'),
+  narrowing('namespace', 'resourcecheck_namespace'),
+  narrowing('name', 'resourcecheck_name'),
+  narrowing('fieldSelector', 'authorizer_fieldselector'),
+  narrowing('labelSelector', 'authorizer_labelselector'),
   method(
     'check',
     'pathcheck_check',
@@ -171,6 +154,13 @@ export const authorizerFunctions: CelLibrary = [
   method('allowed', 'decision_allowed', [decisionType], bool, ({ answer }: DecisionValue) => answer.allowed),
   method('reason', 'decision_reason', [decisionType], string, ({ answer }: DecisionValue) => answer.reason),
 ];
+
+/** The method that sets one field of a resource check. */
+function narrowing(field: keyof ResourceQuestion, id: string): CelLibrary[number] {
+  const narrowed = ({ authorizer, question }: ResourceCheckValue, value: string) =>
+    authorizer.resource({ ...question, [field]: value });
+  return method(field, id, [resourceCheckType, string], resourceCheckType, narrowed);
+}
 
 function serviceAccount(authorizer: AuthorizerValue, namespace: string, name: string): AuthorizerValue {
   if (dnsSubdomainErrors(name).length > 0) throw new CelRuntimeError('Invalid service account name');

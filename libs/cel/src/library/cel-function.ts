@@ -1,4 +1,4 @@
-import type { CelType } from '../types/cel-type.ts';
+import { type CelType, types } from '../types/cel-type.ts';
 import type { CelValue } from '../values/cel-value.ts';
 import type { Meter } from '../values/meter.ts';
 
@@ -45,6 +45,16 @@ export function method(
   call: Implementation,
 ): CelOverload {
   return { name, id, member: true, args, result, call: metered(call) };
+}
+
+/** `isGreaterThan`, `isLessThan` and `compareTo` for a type whose `compare` returns -1, 0 or 1. */
+export function orderingMethods<T>(prefix: string, type: CelType, compare: (x: T, y: T) => number): CelLibrary {
+  const pair = [type, type];
+  return [
+    method('isGreaterThan', `${prefix}_is_greater_than`, pair, types.bool, (x: T, y: T) => compare(x, y) > 0),
+    method('isLessThan', `${prefix}_is_less_than`, pair, types.bool, (x: T, y: T) => compare(x, y) < 0),
+    method('compareTo', `${prefix}_compare_to`, pair, types.int, (x: T, y: T) => BigInt(compare(x, y))),
+  ];
 }
 
 function metered(implementation: Implementation): CelOverload['call'] {

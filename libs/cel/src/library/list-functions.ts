@@ -139,7 +139,7 @@ function containsAll(list: ListValue, wanted: ListValue, meter: Meter): boolean 
   return [...wanted].every((item) => contains(list, item, meter));
 }
 
-function contains(list: ListValue, wanted: CelValue, meter: Meter): boolean {
+export function contains(list: ListValue, wanted: CelValue, meter: Meter): boolean {
   for (const item of list) if (celEquals(item, wanted, meter)) return true;
   return false;
 }

@@ -11,6 +11,7 @@ import { type CelLibrary, type CelOverload, fn } from './cel-function.ts';
 import { keyText, requiredEntry } from './entries.ts';
 import { int, uint } from './int-range.ts';
 import { joinLists } from './join-lists.ts';
+import { contains } from './list-functions.ts';
 
 const { bool, bytes, double, duration, int: intType, string, timestamp, uint: uintType } = types;
 const a = types.parameter('A');
@@ -44,10 +45,9 @@ export const operators: CelLibrary = [
   ...arithmetic('_%_', 'modulo', modulo).filter(({ id }) => id !== 'modulo_double'),
   fn('-_', 'negate_int64', [intType], intType, (value: bigint) => int(-value)),
   fn('-_', 'negate_double', [double], double, (value: number) => -value),
-  fn('@in', 'in_list', [a, listOfA], bool, (value: CelValue, list: ListValue, meter: Meter) => {
-    for (const item of list) if (celEquals(item, value, meter)) return true;
-    return false;
-  }),
+  fn('@in', 'in_list', [a, listOfA], bool, (value: CelValue, list: ListValue, meter: Meter) =>
+    contains(list, value, meter),
+  ),
   fn('@in', 'in_map', [a, mapOfAB], bool, (key: CelValue, map: MapValue) => map.has(key)),
   fn('_[_]', 'index_list', [listOfA, intType], a, requiredEntry),
   fn('_[_]', 'index_map', [mapOfAB, a], b, requiredEntry),

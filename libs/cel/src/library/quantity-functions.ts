@@ -2,7 +2,7 @@ import { Quantity, QuantityError } from '@orrery/api/objects';
 import { types } from '../types/cel-type.ts';
 import { type CelValue, OpaqueValue } from '../values/cel-value.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
-import { type CelLibrary, fn, method } from './cel-function.ts';
+import { type CelLibrary, fn, method, orderingMethods } from './cel-function.ts';
 import { int as checkedInt } from './int-range.ts';
 
 const { bool, double, int, string } = types;
@@ -44,61 +44,27 @@ export const quantityFunctions: CelLibrary = [
   ),
   fn('isQuantity', 'is_quantity_string', [string], bool, (text: string) => Quantity.tryParse(text) !== undefined),
   fn('sign', 'quantity_sign', [quantity], int, sign),
-  method(
-    'isGreaterThan',
-    'quantity_is_greater_than',
-    [quantity, quantity],
-    bool,
-    (x: QuantityValue, y: QuantityValue) => x.amount.compare(y.amount) > 0,
-  ),
-  method(
-    'isLessThan',
-    'quantity_is_less_than',
-    [quantity, quantity],
-    bool,
-    (x: QuantityValue, y: QuantityValue) => x.amount.compare(y.amount) < 0,
-  ),
-  method('compareTo', 'quantity_compare_to', [quantity, quantity], int, (x: QuantityValue, y: QuantityValue) =>
-    BigInt(x.amount.compare(y.amount)),
-  ),
+  ...orderingMethods('quantity', quantity, (x: QuantityValue, y) => x.amount.compare(y.amount)),
   method('asApproximateFloat', 'quantity_get_float', [quantity], double, ({ amount }: QuantityValue) =>
     amount.toFloat(),
   ),
   method('asInteger', 'quantity_get_int', [quantity], int, asInteger),
   method('isInteger', 'quantity_is_integer', [quantity], bool, isInteger),
-  method(
-    'add',
-    'quantity_add',
-    [quantity, quantity],
-    quantity,
-    (x: QuantityValue, y: QuantityValue) =>
-      new QuantityValue(x.amount.add(y.amount), x.isScaledInteger && y.isScaledInteger),
-  ),
-  method(
-    'add',
-    'quantity_add_int',
-    [quantity, int],
-    quantity,
-    (x: QuantityValue, y: bigint) => new QuantityValue(x.amount.add(Quantity.of(y)), x.isScaledInteger),
-  ),
-  method(
-    'sub',
-    'quantity_sub',
-    [quantity, quantity],
-    quantity,
-    (x: QuantityValue, y: QuantityValue) =>
-      new QuantityValue(x.amount.sub(y.amount), x.isScaledInteger && y.isScaledInteger),
-  ),
-  method(
-    'sub',
-    'quantity_sub_int',
-    [quantity, int],
-    quantity,
-    (x: QuantityValue, y: bigint) => new QuantityValue(x.amount.sub(Quantity.of(y)), x.isScaledInteger),
-  ),
+  ...arithmetic('add'),
+  ...arithmetic('sub'),
 ];
 
 export const quantitySignMethod: CelLibrary = [method('sign', 'quantity_sign', [quantity], int, sign)];
+
+function arithmetic(name: 'add' | 'sub'): CelLibrary {
+  const withQuantity = (x: QuantityValue, y: QuantityValue) =>
+    new QuantityValue(x.amount[name](y.amount), x.isScaledInteger && y.isScaledInteger);
+  const withInt = (x: QuantityValue, y: bigint) => new QuantityValue(x.amount[name](Quantity.of(y)), x.isScaledInteger);
+  return [
+    method(name, `quantity_${name}`, [quantity, quantity], quantity, withQuantity),
+    method(name, `quantity_${name}_int`, [quantity, int], quantity, withInt),
+  ];
+}
 
 function sign({ amount }: QuantityValue): bigint {
   return BigInt(amount.sign());

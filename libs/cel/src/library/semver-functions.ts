@@ -1,7 +1,7 @@
 import { types } from '../types/cel-type.ts';
 import { type CelValue, OpaqueValue } from '../values/cel-value.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
-import { type CelLibrary, fn, method } from './cel-function.ts';
+import { type CelLibrary, fn, method, orderingMethods } from './cel-function.ts';
 import { int as checkedInt } from './int-range.ts';
 
 const { bool, int, string } = types;
@@ -50,23 +50,7 @@ export const semverFunctions: CelLibrary = [
   method('major', 'semver_major', [semverType], int, ({ numbers }: SemverValue) => checkedInt(numbers[0])),
   method('minor', 'semver_minor', [semverType], int, ({ numbers }: SemverValue) => checkedInt(numbers[1])),
   method('patch', 'semver_patch', [semverType], int, ({ numbers }: SemverValue) => checkedInt(numbers[2])),
-  method(
-    'isGreaterThan',
-    'semver_is_greater_than',
-    [semverType, semverType],
-    bool,
-    (x: SemverValue, y: SemverValue) => compare(x, y) > 0,
-  ),
-  method(
-    'isLessThan',
-    'semver_is_less_than',
-    [semverType, semverType],
-    bool,
-    (x: SemverValue, y: SemverValue) => compare(x, y) < 0,
-  ),
-  method('compareTo', 'semver_compare_to', [semverType, semverType], int, (x: SemverValue, y: SemverValue) =>
-    BigInt(compare(x, y)),
-  ),
+  ...orderingMethods('semver', semverType, compare),
 ];
 
 function parse(text: string, normalizes = false): SemverValue {

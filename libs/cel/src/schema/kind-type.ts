@@ -7,12 +7,7 @@ const knownByVersion = new WeakMap<TypeSchemas, Map<string, ObjectType>>();
 /** The type of a built-in type with fields, by its name in the type facts (`api.core.v1.Pod`). */
 export function typeOfKind(typeName: string, schemas = TypeSchemas.builtIn()): ObjectType {
   const known = knownByVersion.getOrInsertComputed(schemas, () => new Map());
-  let type = known.get(typeName);
-  if (type === undefined) {
-    type = objectType(typeName, () => fieldsOf(typeName, schemas));
-    known.set(typeName, type);
-  }
-  return type;
+  return known.getOrInsertComputed(typeName, () => objectType(typeName, () => fieldsOf(typeName, schemas)));
 }
 
 /** Under their escaped names and under their own: objects that are not wrapped by a schema have their own. */

@@ -80,12 +80,7 @@ function has({ offset, args }: MacroCall, build: NodeBuilder): Expression {
   return build.node<SelectExpression>({ kind: 'select', offset, operand, field, testOnly: true }, [operand]);
 }
 
-interface Loop {
-  readonly init: Expression;
-  readonly condition: Expression;
-  readonly step: Expression;
-  readonly result: Expression;
-}
+type Loop = Pick<ComprehensionExpression, 'init' | 'condition' | 'step' | 'result'>;
 
 function quantifier(call: MacroCall, target: Expression, build: NodeBuilder): Expression {
   const predicate = call.args[call.args.length - 1] as Expression;
