@@ -3,10 +3,15 @@ import type { ConditionState } from './definition-condition.ts';
 
 export const approvalAnnotation = 'api-approved.kubernetes.io';
 
-type ApprovalState = 'invalid' | 'approved' | 'bypassed' | 'missing';
+const conditionReasons = {
+  approved: 'ApprovedAnnotation',
+  bypassed: 'UnapprovedAnnotation',
+  missing: 'MissingAnnotation',
+  invalid: 'InvalidAnnotation',
+};
 
 interface Approval {
-  readonly state: ApprovalState;
+  readonly state: keyof typeof conditionReasons;
   readonly reason: string;
 }
 
@@ -46,17 +51,6 @@ export function validateApproval(definition: CustomResourceDefinition, old?: Cus
 export function approvalCondition(definition: CustomResourceDefinition): ConditionState | undefined {
   if (!isProtectedGroup(definition.spec.group)) return undefined;
   const { state, reason: message } = approvalOf(definition);
-  const type = 'KubernetesAPIApprovalPolicyConformant';
-  switch (state) {
-    case 'approved':
-      return { type, status: 'True', reason: 'ApprovedAnnotation', message };
-    case 'bypassed':
-      return { type, status: 'False', reason: 'UnapprovedAnnotation', message };
-    case 'missing':
-      return { type, status: 'False', reason: 'MissingAnnotation', message };
-    case 'invalid':
-      return { type, status: 'False', reason: 'InvalidAnnotation', message };
-    default:
-      return state satisfies never;
-  }
+  const status = state === 'approved' ? 'True' : 'False';
+  return { type: 'KubernetesAPIApprovalPolicyConformant', status, reason: conditionReasons[state], message };
 }

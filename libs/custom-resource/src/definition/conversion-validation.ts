@@ -19,13 +19,7 @@ const reviewVersions = ['v1', 'v1beta1'];
 export function validateConversion(conversion: CustomResourceConversion | undefined, path: string): FieldError[] {
   if (!conversion) return [];
   const { strategy, webhook } = conversion;
-  const at = `${path}.strategy`;
-  const strategies = ['None', 'Webhook'];
-  const findings = !strategy
-    ? [required(at)]
-    : strategies.includes(strategy)
-      ? []
-      : [notSupported(at, strategy, strategies)];
+  const findings = validateChoice(strategy, ['None', 'Webhook'], `${path}.strategy`);
   if (strategy === 'Webhook') return [...findings, ...validateWebhook(webhook, path)];
   const detail = 'should not be set when strategy is not set to Webhook';
   if (webhook?.clientConfig) findings.push(forbiddenField(`${path}.webhookClientConfig`, detail));
@@ -73,4 +67,10 @@ export function validateCaBundleUpdate(crd: CustomResourceDefinition, old: Custo
 function unusableCaBundle({ spec: { conversion } }: CustomResourceDefinition): string | undefined {
   const bundle = conversion?.strategy === 'Webhook' ? conversion.webhook?.clientConfig?.caBundle : undefined;
   return bundle && !Buffer.from(bundle, 'base64').includes('-----BEGIN CERTIFICATE-----') ? bundle : undefined;
+}
+
+/** A field that must hold one of the supported values. */
+export function validateChoice(value: string | undefined, supported: readonly string[], path: string): FieldError[] {
+  if (!value) return [required(path)];
+  return supported.includes(value) ? [] : [notSupported(path, value, supported)];
 }

@@ -24,7 +24,7 @@ export function definitionStatus(
   conditions = withCondition(conditions, establishedCondition(definition, condition), now);
   const approval = approvalCondition(definition);
   if (approval) conditions = withCondition(conditions, approval, now);
-  const structural = nonStructuralCondition(definition);
+  const structural = structuralProblems.getOrInsertComputed(definition.spec, findNonStructural);
   conditions = structural
     ? withCondition(conditions, structural, now)
     : withoutCondition(conditions, 'NonStructuralSchema');
@@ -44,32 +44,21 @@ function acceptNames(
   const accepted = status.acceptedNames ?? { kind: '', plural: '' };
   const names: CustomResourceDefinitionNames = { ...accepted };
   let conflict: { reason: string; message: string } | undefined;
-  const settle = (reason: string, used: readonly string[], take: () => void) => {
-    if (used.length === 0) return take();
+  for (const [field, reason, inUse] of [
+    ['plural', 'PluralConflict', taken.resources],
+    ['singular', 'SingularConflict', taken.resources],
+    ['shortNames', 'ShortNamesConflict', taken.resources],
+    ['kind', 'KindConflict', taken.kinds],
+    ['listKind', 'ListKindConflict', taken.kinds],
+  ] as const) {
+    const own = [accepted[field] ?? []].flat();
+    const used = [wanted[field] ?? []].flat().filter((name) => !own.includes(name) && inUse.has(name));
     const texts = [...new Set(used)].map((name) => `${JSON.stringify(name)} is already in use`);
-    conflict = { reason, message: texts.length === 1 ? (texts[0] ?? '') : `[${texts.join(', ')}]` };
-  };
-  const used = (name: string | undefined, own: string | undefined, set: ReadonlySet<string>) =>
-    name !== own && name !== undefined && set.has(name) ? [name] : [];
-  settle('PluralConflict', used(wanted.plural, accepted.plural, taken.resources), () => {
-    names.plural = wanted.plural;
-  });
-  settle('SingularConflict', used(wanted.singular, accepted.singular, taken.resources), () => {
-    setOrDelete(names, 'singular', wanted.singular);
-  });
-  const newShortNames = (wanted.shortNames ?? []).filter((name) => !accepted.shortNames?.includes(name));
-  settle(
-    'ShortNamesConflict',
-    newShortNames.filter((name) => taken.resources.has(name)),
-    () => setOrDelete(names, 'shortNames', wanted.shortNames),
-  );
-  settle('KindConflict', used(wanted.kind, accepted.kind, taken.kinds), () => {
-    names.kind = wanted.kind;
-  });
-  settle('ListKindConflict', used(wanted.listKind, accepted.listKind, taken.kinds), () => {
-    setOrDelete(names, 'listKind', wanted.listKind);
-  });
+    if (texts.length === 0) setOrDelete(names, field, wanted[field]);
+    else conflict = { reason, message: texts.length === 1 ? (texts[0] ?? '') : `[${texts.join(', ')}]` };
+  }
   setOrDelete(names, 'categories', wanted.categories);
+
   const type = 'NamesAccepted';
   return {
     names,
@@ -107,7 +96,7 @@ function takenNames(claims: readonly (CustomResourceDefinitionNames | undefined)
   return { resources, kinds };
 }
 
-function setOrDelete<K extends 'singular' | 'shortNames' | 'listKind' | 'categories'>(
+function setOrDelete<K extends keyof CustomResourceDefinitionNames>(
   names: CustomResourceDefinitionNames,
   field: K,
   value: CustomResourceDefinitionNames[K],
@@ -129,15 +118,7 @@ function establishedCondition(definition: CustomResourceDefinition, names: Condi
 }
 
 /** Definitions are looked at whenever any of them changes. */
-const structuralProblems = new WeakMap<
-  CustomResourceDefinition['spec'],
-  { readonly state: ConditionState | undefined }
->();
-
-function nonStructuralCondition({ spec }: CustomResourceDefinition): ConditionState | undefined {
-  const known = structuralProblems.getOrInsertComputed(spec, () => ({ state: findNonStructural(spec) }));
-  return known.state;
-}
+const structuralProblems = new WeakMap<CustomResourceDefinition['spec'], ConditionState | undefined>();
 
 function findNonStructural(spec: CustomResourceDefinition['spec']): ConditionState | undefined {
   for (const [i, { schema }] of spec.versions.entries()) {

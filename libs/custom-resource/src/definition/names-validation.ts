@@ -28,7 +28,7 @@ export function validateNames(names: Partial<CustomResourceDefinitionNames>, pat
   ];
 }
 
-function labelErrors(name: string | undefined, path: string, mayNotBeEmpty = false): FieldError[] {
+export function labelErrors(name: string | undefined, path: string, mayNotBeEmpty = false): FieldError[] {
   if (name === undefined || (name === '' && !mayNotBeEmpty)) return [];
   const texts = dns1035LabelErrors(name);
   return texts.length > 0 ? [invalidValue(path, name, texts.join(','))] : [];

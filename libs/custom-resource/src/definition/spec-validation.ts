@@ -2,11 +2,9 @@ import {
   type CustomResourceDefinitionSpec,
   type CustomResourceDefinitionVersion,
   deepEqual,
-  dns1035LabelErrors,
   dnsSubdomainErrors,
   type FieldError,
   invalidValue,
-  notSupported,
   ratcheting,
   required,
 } from '@orrery/api';
@@ -15,8 +13,8 @@ import { internalVersions } from '../schema/internal-form.ts';
 import { nodesOf } from '../schema/schema-node.ts';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateCompiledSize } from './compiled-size.ts';
-import { validateConversion } from './conversion-validation.ts';
-import { validateWantedNames } from './names-validation.ts';
+import { validateChoice, validateConversion } from './conversion-validation.ts';
+import { labelErrors, validateWantedNames } from './names-validation.ts';
 import {
   validateColumn,
   validateDeprecation,
@@ -39,7 +37,7 @@ export function validateSpec(
   const names = versions.map(({ name }) => name);
   return ratcheting([
     ...validateGroup(spec.group, `${path}.group`),
-    ...validateScope(spec.scope, `${path}.scope`),
+    ...validateChoice(spec.scope, ['Cluster', 'Namespaced'], `${path}.scope`),
     ...versions.flatMap(({ schema }, i) =>
       schema?.openAPIV3Schema ? [] : [required(`${versionsPath}[${i}].schema.openAPIV3Schema`)],
     ),
@@ -51,7 +49,7 @@ export function validateSpec(
     ...(versions.filter(({ storage }) => storage).length === 1
       ? []
       : [invalidValue(versionsPath, parts.shownVersions(), 'must have exactly one version marked as storage version')]),
-    ...(names[0] ? validateVersionName(names[0], `${path}.version`) : []),
+    ...labelErrors(names[0], `${path}.version`),
     ...validateWantedNames(spec.names ?? {}, `${path}.names`),
     ...parts.validateShared(path),
     ...validateConversion(spec.conversion, `${path}.conversion`),
@@ -65,19 +63,8 @@ function validateGroup(group: string | undefined, path: string): FieldError[] {
   return group.includes('.') ? [] : [invalidValue(path, group, 'should be a domain with at least one dot')];
 }
 
-function validateScope(scope: string | undefined, path: string): FieldError[] {
-  if (!scope) return [required(path)];
-  const scopes = ['Cluster', 'Namespaced'];
-  return scopes.includes(scope) ? [] : [notSupported(path, scope, scopes)];
-}
-
 function validateVersion(version: CustomResourceDefinitionVersion, path: string): FieldError[] {
-  return [...validateVersionName(version.name ?? '', `${path}.name`), ...validateDeprecation(version, path)];
-}
-
-function validateVersionName(name: string, path: string): FieldError[] {
-  const texts = dns1035LabelErrors(name);
-  return texts.length > 0 ? [invalidValue(path, name, texts.join(','))] : [];
+  return [...labelErrors(version.name ?? '', `${path}.name`, true), ...validateDeprecation(version, path)];
 }
 
 /** What needs pruning. */
@@ -120,35 +107,21 @@ class SharedParts {
   validatePerVersion(path: string): FieldError[] {
     return (this.spec.versions ?? []).flatMap((version, i) => [
       ...validateVersion(version, `${path}[${i}]`),
-      ...(this.isShared('schema')
-        ? []
-        : validateSchemaOf(version, `${path}[${i}].schema`, this.budget, this.environment)),
-      ...(this.isShared('subresources') ? [] : validateScaleOf(version, `${path}[${i}].subresources`)),
-      ...(this.isShared('additionalPrinterColumns')
-        ? []
-        : validateColumnsOf(version, `${path}[${i}].additionalPrinterColumns`)),
-      ...(this.isShared('selectableFields')
-        ? []
-        : validateFieldsOf(
-            this.isShared('schema') ? { ...version, schema: undefined } : version,
-            `${path}[${i}].selectableFields`,
-          )),
+      ...partNames.flatMap((part) =>
+        this.isShared(part) ? [] : this.validatePart(part, version, `${path}[${i}].${part}`),
+      ),
     ]);
   }
 
   validateShared(path: string): FieldError[] {
     const [first] = this.spec.versions ?? [];
     if (!first) return [];
-    return [
-      ...(this.isShared('schema')
-        ? validateSchemaOf(this.withAnyStatus(first), `${path}.validation`, this.budget, this.environment)
-        : []),
-      ...(this.isShared('subresources') ? validateScaleOf(first, `${path}.subresources`) : []),
-      ...(this.isShared('additionalPrinterColumns')
-        ? validateColumnsOf(first, `${path}.additionalPrinterColumns`)
-        : []),
-      ...(this.isShared('selectableFields') ? this.validateSharedFields(first, `${path}.selectableFields`) : []),
-    ];
+    return partNames.flatMap((part) => {
+      if (!this.isShared(part)) return [];
+      if (part === 'schema') return this.validatePart(part, this.withAnyStatus(first), `${path}.validation`);
+      if (part === 'selectableFields') return this.validateSharedFields(first, `${path}.${part}`);
+      return this.validatePart(part, first, `${path}.${part}`);
+    });
   }
 
   /** The versions as errors show them: without their shared parts. */
@@ -157,6 +130,22 @@ class SharedParts {
     return this.spec.versions
       ? internalVersions(this.spec.versions.map((version) => ({ ...version, ...shared })))
       : null;
+  }
+
+  private validatePart(part: PartName, version: CustomResourceDefinitionVersion, path: string): FieldError[] {
+    const schema = version.schema?.openAPIV3Schema;
+    switch (part) {
+      case 'schema':
+        return schema ? validateVersionSchema(schema, hasStatus(version), path, this.budget, this.environment) : [];
+      case 'subresources':
+        return validateScale(version.subresources?.scale, path);
+      case 'additionalPrinterColumns':
+        return (version[part] ?? []).flatMap((column, i) => validateColumn(column, `${path}[${i}]`));
+      case 'selectableFields':
+        return validateFieldsOf(this.isShared('schema') ? { ...version, schema: undefined } : version, path);
+      default:
+        return part satisfies never;
+    }
   }
 
   private validateSharedFields(first: CustomResourceDefinitionVersion, path: string): FieldError[] {
@@ -179,27 +168,6 @@ class SharedParts {
 
 function hasStatus({ subresources }: CustomResourceDefinitionVersion): boolean {
   return subresources?.status !== undefined;
-}
-
-function validateSchemaOf(
-  version: CustomResourceDefinitionVersion,
-  path: string,
-  budget: ValidationBudget,
-  environment: CelEnvironment,
-): FieldError[] {
-  const schema = version.schema?.openAPIV3Schema;
-  return schema ? validateVersionSchema(schema, hasStatus(version), path, budget, environment) : [];
-}
-
-function validateScaleOf({ subresources }: CustomResourceDefinitionVersion, path: string): FieldError[] {
-  return validateScale(subresources?.scale, path);
-}
-
-function validateColumnsOf(
-  { additionalPrinterColumns = [] }: CustomResourceDefinitionVersion,
-  path: string,
-): FieldError[] {
-  return additionalPrinterColumns.flatMap((column, i) => validateColumn(column, `${path}[${i}]`));
 }
 
 function validateFieldsOf(

@@ -47,22 +47,21 @@ function tryCompile(
   environment: CelEnvironment,
   expression: string,
   result: 'bool' | 'string',
-): { program: CompiledExpression | undefined; problem: string | undefined } {
+): { program?: CompiledExpression; problem?: string } {
   try {
-    return { program: environment.compile(expression, { results: [types[result]] }), problem: undefined };
+    return { program: environment.compile(expression, { results: [types[result]] }) };
   } catch (error) {
     if (error instanceof CelResultTypeError) {
       const problem =
         result === 'bool' ? 'cel expression must evaluate to a bool' : 'messageExpression must evaluate to a string';
-      return { program: undefined, problem };
+      return { problem };
     }
     if (error instanceof CelProgramError)
       return {
-        program: undefined,
         problem: `${result === 'bool' ? 'program' : 'messageExpression'} instantiation failed: ${error.message}`,
       };
     if (!(error instanceof CelCompileError)) throw error;
     const subject = result === 'bool' ? '' : 'messageExpression ';
-    return { program: undefined, problem: `${subject}compilation failed: ${error.message}` };
+    return { problem: `${subject}compilation failed: ${error.message}` };
   }
 }
