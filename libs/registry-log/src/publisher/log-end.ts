@@ -62,7 +62,7 @@ async function isKept(log: Log, position: LogPosition): Promise<boolean> {
 
 /** Not byte for byte: another release may write its entries differently. */
 function isSame(found: registryv1.Event | undefined, expected: registryv1.Event): boolean {
-  return found !== undefined && found.type === expected.type && isEqual(found.object, expected.object);
+  return found !== undefined && found.type === expected.type && Buffer.compare(found.object, expected.object) === 0;
 }
 
 /** `undefined` where it is no entry of ours. */
@@ -74,8 +74,4 @@ function decoded(data: Uint8Array): registryv1.Event | undefined {
     if (error instanceof Error) return undefined;
     throw error;
   }
-}
-
-function isEqual(left: Uint8Array, right: Uint8Array): boolean {
-  return Buffer.compare(left, right) === 0;
 }

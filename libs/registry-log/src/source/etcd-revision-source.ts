@@ -106,11 +106,6 @@ export class EtcdRevisionSource implements RevisionSource {
     await this.#until(() => watch !== this.#watch || this.#hasCaughtUp() || this.#isFull);
   }
 
-  /** Resolves when `revision` is here, or nothing is followed. */
-  async reached(revision: number): Promise<void> {
-    await this.#until(() => this.#watch === undefined || this.#revision >= revision);
-  }
-
   async skipRevisions(revision: number): Promise<void> {
     const { access } = this.parts;
     let newest = await access.newestRevision();
