@@ -1,42 +1,21 @@
-import { MessageWriter, writeExtensions } from './gnostic-writer.ts';
+import {
+  any,
+  type Codec,
+  each,
+  type Fields,
+  flag,
+  MessageWriter,
+  map,
+  methodFields,
+  record,
+  text,
+  within,
+  writeFields,
+} from './gnostic-writer.ts';
 import type { OpenApiV3 } from './open-api-v3.ts';
 
-/** Writes a JSON value as one field. */
-type Codec = (writer: MessageWriter, field: number, value: never) => void;
-type Fields = Readonly<Record<string, readonly [number, Codec]>>;
-
-const text: Codec = (writer, field, value) => writer.string(field, value);
-const flag: Codec = (writer, field, value) => writer.bool(field, value);
 const double: Codec = (writer, field, value) => writer.double(field, value);
 const count: Codec = (writer, field, value) => writer.int64(field, value);
-const any: Codec = (writer, field, value) => writer.any(field, value);
-const each =
-  (item: Codec): Codec =>
-  (writer, field, values: never[]) => {
-    for (const value of values) item(writer, field, value);
-  };
-const within =
-  (inner: number, codec: Codec): Codec =>
-  (writer, field, value) =>
-    writer.message(field, (message) => codec(message, inner, value));
-const named = (inner: number, codec: Codec): Codec => within(inner, each(record({ 0: [1, text], 1: [2, codec] })));
-const map =
-  (inner: number, codec: Codec): Codec =>
-  (writer, field, value) =>
-    named(inner, codec)(writer, field, Object.entries(value) as never);
-
-function record(fields: Fields, extensions?: number): Codec {
-  return (writer, field, value) =>
-    writer.message(field, (message) => {
-      writeFields(message, fields, value);
-      if (extensions) writeExtensions(message, extensions, value);
-    });
-}
-
-function writeFields(writer: MessageWriter, fields: Fields, value: Record<string, never>): void {
-  for (const [name, [field, codec]] of Object.entries(fields))
-    if (value[name] !== undefined) codec(writer, field, value[name]);
-}
 
 const plainSchema: Codec = (...args) => record(schemaFields, 36)(...args);
 const schema: Codec = (writer, field, value) =>
@@ -104,14 +83,10 @@ const operation = record(
   },
   13,
 );
-const methods = ['get', 'put', 'post', 'delete', 'options', 'head', 'patch'].map((name, at) => [
-  name,
-  [4 + at, operation],
-]);
 const documentFields: Fields = {
   openapi: [1, text],
   info: [2, record({ title: [1, text], version: [6, text] })],
-  paths: [4, map(1, record({ ...Object.fromEntries(methods), parameters: [13, parameters] }))],
+  paths: [4, map(1, record({ ...methodFields(4, operation), parameters: [13, parameters] }))],
   components: [5, record({ schemas: [1, map(1, schema)] })],
 };
 

@@ -2,8 +2,8 @@ import type { ResourceTable } from '../resource/resource-table.ts';
 import { customDefinitions } from './custom-definitions.ts';
 import type { TypeDescriptions } from './descriptions.ts';
 import { definitionName, dialectV2, type JsonSchema, refTo, SchemaWriter } from './json-schema.ts';
-import { jsonMediaTypes, openApiInfoOf, watchMediaTypes } from './media-types.ts';
-import { type Operation, type PathOperations, pathsOf } from './operations.ts';
+import { openApiInfoOf } from './media-types.ts';
+import { consumedBy, type Operation, type PathOperations, pathsOf, producedBy, responsesOf } from './operations.ts';
 import type { Parameter } from './parameters.ts';
 
 export interface ParameterV2 {
@@ -66,7 +66,7 @@ function pathItem({ parameters, operations }: PathOperations): PathItemV2 {
 }
 
 function operationV2(operation: Operation): OperationV2 {
-  const { action, body } = operation;
+  const { action, body, answer } = operation;
   const bodyParameter: ParameterV2[] =
     body === undefined
       ? []
@@ -75,26 +75,14 @@ function operationV2(operation: Operation): OperationV2 {
   return {
     description: operation.description,
     operationId: operation.id,
-    consumes: action === 'patch' ? operation.patchMediaTypes : ['*/*'],
-    produces: action === 'connect' ? ['*/*'] : action === 'list' ? watchMediaTypes : jsonMediaTypes,
+    consumes: consumedBy(operation),
+    produces: producedBy(operation),
     schemes: ['https'],
     tags: [operation.tag],
     ...(parameters.length > 0 && { parameters }),
-    responses: responsesV2(operation),
+    responses: responsesOf(operation, { schema: answer === undefined ? { type: 'string' } : refTo(answer, dialectV2) }),
     'x-kubernetes-action': action,
     'x-kubernetes-group-version-kind': operation.kind,
-  };
-}
-
-function responsesV2({ action, answer }: Operation): OperationV2['responses'] {
-  const schema: JsonSchema = answer === undefined ? { type: 'string' } : refTo(answer, dialectV2);
-  return {
-    '200': { description: 'OK', schema },
-    ...(action === 'post' || action === 'put' || action === 'patch'
-      ? { '201': { description: 'Created', schema } }
-      : {}),
-    ...(action === 'post' || action === 'delete' ? { '202': { description: 'Accepted', schema } } : {}),
-    '401': { description: 'Unauthorized' },
   };
 }
 

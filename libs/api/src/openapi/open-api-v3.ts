@@ -1,12 +1,20 @@
 import { createHash } from 'node:crypto';
 import type { GroupVersion } from '../resource/group-version.ts';
-import type { ResourceInfo, ResourceTable } from '../resource/resource-table.ts';
+import type { ResourceTable } from '../resource/resource-table.ts';
 import { TypeSchemas } from '../schema/type-schemas.ts';
 import { customDefinitions, typesOfCustomDefinitions } from './custom-definitions.ts';
 import type { TypeDescriptions } from './descriptions.ts';
 import { definitionName, dialectV3, type JsonSchema, refTo, SchemaWriter } from './json-schema.ts';
-import { jsonMediaTypes, openApiInfoOf, watchMediaTypes } from './media-types.ts';
-import { type Operation, type PathOperations, pathsOf } from './operations.ts';
+import { openApiInfoOf } from './media-types.ts';
+import {
+  consumedBy,
+  type Operation,
+  type PathOperations,
+  pathsOf,
+  producedBy,
+  responsesOf,
+  rowsOf,
+} from './operations.ts';
 import type { Parameter } from './parameters.ts';
 
 type Content = Readonly<Record<string, { readonly schema: JsonSchema }>>;
@@ -91,10 +99,6 @@ export function openApiV3Hash(table: ResourceTable, groupVersion: GroupVersion):
   return createHash('sha512').update(content).digest('hex').toUpperCase();
 }
 
-function rowsOf(table: ResourceTable, { group, version }: GroupVersion): ResourceInfo[] {
-  return table.all().filter((info) => info.group === group && info.version === version);
-}
-
 /** All types of Kubernetes that the paths need, directly or through fields, by name. */
 function reachable(writer: SchemaWriter, paths: readonly PathOperations[]): string[] {
   const used = paths.flatMap(({ operations }) => operations.flatMap(({ body, answer }) => [body, answer]));
@@ -120,8 +124,8 @@ function pathItem({ parameters, operations }: PathOperations): OpenApiV3['paths'
 }
 
 function operationV3(operation: Operation): OperationV3 {
-  const { action, body } = operation;
-  const consumes = action === 'patch' ? operation.patchMediaTypes : ['*/*'];
+  const { action, body, answer } = operation;
+  const answered: JsonSchema = answer === undefined ? { type: 'string' } : refTo(answer, dialectV3);
   return {
     description: operation.description,
     operationId: operation.id,
@@ -131,27 +135,13 @@ function operationV3(operation: Operation): OperationV3 {
       ? {}
       : {
           requestBody: {
-            content: content(consumes, refTo(body, dialectV3)),
+            content: content(consumedBy(operation), refTo(body, dialectV3)),
             ...(action === 'delete' ? {} : { required: true }),
           },
         }),
-    responses: responsesV3(operation),
+    responses: responsesOf(operation, { content: content(producedBy(operation), answered) }),
     'x-kubernetes-action': action,
     'x-kubernetes-group-version-kind': operation.kind,
-  };
-}
-
-function responsesV3({ action, answer }: Operation): OperationV3['responses'] {
-  const schema: JsonSchema = answer === undefined ? { type: 'string' } : refTo(answer, dialectV3);
-  const produces = action === 'connect' ? ['*/*'] : action === 'list' ? watchMediaTypes : jsonMediaTypes;
-  const body = content(produces, schema);
-  return {
-    '200': { description: 'OK', content: body },
-    ...(action === 'post' || action === 'put' || action === 'patch'
-      ? { '201': { description: 'Created', content: body } }
-      : {}),
-    ...(action === 'post' || action === 'delete' ? { '202': { description: 'Accepted', content: body } } : {}),
-    '401': { description: 'Unauthorized' },
   };
 }
 

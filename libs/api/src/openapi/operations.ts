@@ -1,7 +1,8 @@
+import type { GroupVersion } from '../resource/group-version.ts';
 import type { ResourceInfo, ResourceTable, SubresourceInfo } from '../resource/resource-table.ts';
 import { TypeSchemas } from '../schema/type-schemas.ts';
 import { customDefinitionName } from './custom-definitions.ts';
-import { customPatchMediaTypes, patchMediaTypes } from './media-types.ts';
+import { customPatchMediaTypes, jsonMediaTypes, patchMediaTypes, watchMediaTypes } from './media-types.ts';
 import {
   connectParameters,
   deleteParameters,
@@ -54,8 +55,29 @@ const methodOfVerb: Readonly<Record<string, Method>> = {
 
 /** All paths of one group version. */
 export function pathsOf(table: ResourceTable, group: string, version: string): PathOperations[] {
-  const rows = table.all().filter((info) => info.group === group && info.version === version);
-  return rows.flatMap((info) => new ResourcePaths(info).all());
+  return rowsOf(table, { group, version }).flatMap((info) => new ResourcePaths(info).all());
+}
+
+export function rowsOf(table: ResourceTable, { group, version }: GroupVersion): ResourceInfo[] {
+  return table.all().filter((info) => info.group === group && info.version === version);
+}
+
+export function consumedBy({ action, patchMediaTypes }: Operation): readonly string[] {
+  return action === 'patch' ? patchMediaTypes : ['*/*'];
+}
+
+export function producedBy({ action }: Operation): readonly string[] {
+  return action === 'connect' ? ['*/*'] : action === 'list' ? watchMediaTypes : jsonMediaTypes;
+}
+
+/** The responses by status code. `body`: how the document's version describes the answer. */
+export function responsesOf<Body>({ action }: Operation, body: Body) {
+  return {
+    '200': { description: 'OK', ...body },
+    ...(['post', 'put', 'patch'].includes(action) && { '201': { description: 'Created', ...body } }),
+    ...(['post', 'delete'].includes(action) && { '202': { description: 'Accepted', ...body } }),
+    '401': { description: 'Unauthorized' },
+  };
 }
 
 /** Type of a kind; `undefined` for kinds without one, such as the options of connections. */
@@ -97,19 +119,8 @@ class ResourcePaths {
     const operations: Operation[] = [];
     if (info.verbs.includes('list')) operations.push(this.list(this.scopeName()));
     if (info.verbs.includes('create')) {
-      operations.push(
-        this.operation(
-          'post',
-          'post',
-          `create${this.idMiddle}${this.scopeName()}${info.kind}`,
-          `create a ${info.kind}`,
-          {
-            parameters: writeParameters,
-            body: this.type,
-            answer: this.type,
-          },
-        ),
-      );
+      const id = `create${this.idMiddle}${this.scopeName()}${info.kind}`;
+      operations.push(this.operation('post', 'post', id, `create a ${info.kind}`, writeOf(this.type)));
     }
     if (info.verbs.includes('deletecollection')) {
       const id = `delete${this.idMiddle}Collection${this.scopeName()}${info.kind}`;
@@ -162,8 +173,7 @@ class ResourcePaths {
   private writes(verbs: readonly string[], id: string, subject: string, type: string | undefined): Operation[] {
     const operations: Operation[] = [];
     if (verbs.includes('update')) {
-      const parts = { parameters: writeParameters, body: type, answer: type };
-      operations.push(this.operation('put', 'put', `replace${id}`, `replace ${subject}`, parts));
+      operations.push(this.operation('put', 'put', `replace${id}`, `replace ${subject}`, writeOf(type)));
     }
     if (verbs.includes('patch')) {
       const parts = { parameters: [...writeParameters, force], body: patchType, answer: type };
@@ -187,8 +197,7 @@ class ResourcePaths {
       operations.push(this.operation('get', 'get', `read${id}`, `read ${sub.name} of the specified ${kind}`, parts));
     }
     if (sub.verbs.includes('create')) {
-      const parts = { parameters: writeParameters, body: type, answer: type };
-      operations.push(this.operation('post', 'post', `create${id}`, `create ${sub.name} of a ${kind}`, parts));
+      operations.push(this.operation('post', 'post', `create${id}`, `create ${sub.name} of a ${kind}`, writeOf(type)));
     }
     operations.push(...this.writes(sub.verbs, id, `${sub.name} of the specified ${kind}`, type));
     return [
@@ -248,6 +257,10 @@ class ResourcePaths {
   private scopeName(): string {
     return this.info.namespaced ? 'Namespaced' : '';
   }
+}
+
+function writeOf(type: string | undefined) {
+  return { parameters: writeParameters, body: type, answer: type };
 }
 
 function kindOf({ group, version, kind }: ResourceInfo | SubresourceInfo): Operation['kind'] {
