@@ -1,5 +1,6 @@
 import { described } from '../generated/column-descriptions.ts';
 import type { ComponentStatus, CSINode, Lease, LeaseCandidate, Node, RuntimeClass } from '../generated/kinds.ts';
+import type { Column } from './printer.ts';
 import { ageColumn, columnPrinter, nameColumn, numberColumn, textColumn, wide } from './printer.ts';
 
 const roleLabelPrefix = 'node-role.kubernetes.io/';
@@ -14,45 +15,14 @@ export const nodePrinter = columnPrinter<Node>(
     described['api.core.v1.NodeSystemInfo.kubeletVersion'],
     ({ status }) => status.nodeInfo?.kubeletVersion,
   ),
-  wide(
-    textColumn(
-      'Internal-IP',
-      described['api.core.v1.NodeStatus.addresses'],
-      (node) => addressOf(node, 'InternalIP'),
-      '<none>',
-    ),
-  ),
-  wide(
-    textColumn(
-      'External-IP',
-      described['api.core.v1.NodeStatus.addresses'],
-      (node) => addressOf(node, 'ExternalIP'),
-      '<none>',
-    ),
-  ),
-  wide(
-    textColumn(
-      'OS-Image',
-      described['api.core.v1.NodeSystemInfo.osImage'],
-      ({ status }) => status.nodeInfo?.osImage,
-      '<unknown>',
-    ),
-  ),
-  wide(
-    textColumn(
-      'Kernel-Version',
-      described['api.core.v1.NodeSystemInfo.kernelVersion'],
-      ({ status }) => status.nodeInfo?.kernelVersion,
-      '<unknown>',
-    ),
-  ),
-  wide(
-    textColumn(
-      'Container-Runtime',
-      described['api.core.v1.NodeSystemInfo.containerRuntimeVersion'],
-      ({ status }) => status.nodeInfo?.containerRuntimeVersion,
-      '<unknown>',
-    ),
+  addressColumn('Internal-IP', 'InternalIP'),
+  addressColumn('External-IP', 'ExternalIP'),
+  systemColumn('OS-Image', described['api.core.v1.NodeSystemInfo.osImage'], 'osImage'),
+  systemColumn('Kernel-Version', described['api.core.v1.NodeSystemInfo.kernelVersion'], 'kernelVersion'),
+  systemColumn(
+    'Container-Runtime',
+    described['api.core.v1.NodeSystemInfo.containerRuntimeVersion'],
+    'containerRuntimeVersion',
   ),
 );
 
@@ -114,8 +84,17 @@ function nodeRoles({ metadata }: Node): string {
   return [...new Set(roles.filter((role) => role !== ''))].sort().join(',');
 }
 
-function addressOf({ status }: Node, addressType: string): string | undefined {
-  return status.addresses?.find(({ type }) => type === addressType)?.address;
+function systemColumn(
+  name: string,
+  description: string,
+  field: 'osImage' | 'kernelVersion' | 'containerRuntimeVersion',
+): Column<Node> {
+  return wide(textColumn(name, description, ({ status }: Node) => status.nodeInfo?.[field], '<unknown>'));
+}
+
+function addressColumn(name: string, addressType: string): Column<Node> {
+  const address = ({ status }: Node) => status.addresses?.find(({ type }) => type === addressType)?.address;
+  return wide(textColumn(name, described['api.core.v1.NodeStatus.addresses'], address, '<none>'));
 }
 
 function healthOf({ conditions }: ComponentStatus) {

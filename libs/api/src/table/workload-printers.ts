@@ -21,25 +21,23 @@ import { ageOf, humanDuration } from './human-duration.ts';
 import { ageColumn, type Column, columnPrinter, nameColumn, numberColumn, textColumn, wide } from './printer.ts';
 import { labelsText, requirementsText, selectorText } from './selector-text.ts';
 
+const readyColumn = textColumn<Deployment | StatefulSet>(
+  'Ready',
+  'Number of the pod with ready state',
+  ({ spec, status }) => `${status.readyReplicas ?? 0}/${spec.replicas ?? 0}`,
+);
+
+const templateColumns = containerColumns<{ readonly spec: Pick<ReplicaSet['spec'], 'template'> }>(
+  ({ spec }) => spec.template?.spec?.containers,
+);
+
 export const deploymentPrinter = columnPrinter<Deployment>(
   nameColumn,
-  textColumn('Ready', 'Number of the pod with ready state', ({ spec, status }) =>
-    ratio(status.readyReplicas, spec.replicas ?? 0),
-  ),
-  numberColumn(
-    'Up-to-date',
-    described['api.apps.v1.DeploymentStatus.updatedReplicas'],
-    ({ status }) => status.updatedReplicas,
-    'string',
-  ),
-  numberColumn(
-    'Available',
-    described['api.apps.v1.DeploymentStatus.availableReplicas'],
-    ({ status }) => status.availableReplicas,
-    'string',
-  ),
+  readyColumn,
+  statusColumn('Up-to-date', described['api.apps.v1.DeploymentStatus.updatedReplicas'], 'updatedReplicas', 'string'),
+  statusColumn('Available', described['api.apps.v1.DeploymentStatus.availableReplicas'], 'availableReplicas', 'string'),
   ageColumn,
-  ...containerColumns<Deployment>(({ spec }) => spec.template?.spec?.containers),
+  ...templateColumns,
   wide(
     textColumn(
       'Selector',
@@ -52,28 +50,20 @@ export const deploymentPrinter = columnPrinter<Deployment>(
 export const replicaSetPrinter = columnPrinter<ReplicaSet>(
   nameColumn,
   numberColumn('Desired', described['api.apps.v1.ReplicaSetSpec.replicas'], ({ spec }) => spec.replicas),
-  numberColumn('Current', described['api.apps.v1.ReplicaSetStatus.replicas'], ({ status }) => status.replicas),
-  numberColumn('Ready', described['api.apps.v1.ReplicaSetStatus.readyReplicas'], ({ status }) => status.readyReplicas),
+  statusColumn('Current', described['api.apps.v1.ReplicaSetStatus.replicas'], 'replicas'),
+  statusColumn('Ready', described['api.apps.v1.ReplicaSetStatus.readyReplicas'], 'readyReplicas'),
   ageColumn,
-  ...containerColumns<ReplicaSet>(({ spec }) => spec.template?.spec?.containers),
+  ...templateColumns,
   selectorColumn<ReplicaSet>(described['api.apps.v1.ReplicaSetSpec.selector'], ({ spec }) => spec.selector),
 );
 
 export const replicationControllerPrinter = columnPrinter<ReplicationController>(
   nameColumn,
   numberColumn('Desired', described['api.core.v1.ReplicationControllerSpec.replicas'], ({ spec }) => spec.replicas),
-  numberColumn(
-    'Current',
-    described['api.core.v1.ReplicationControllerStatus.replicas'],
-    ({ status }) => status.replicas,
-  ),
-  numberColumn(
-    'Ready',
-    described['api.core.v1.ReplicationControllerStatus.readyReplicas'],
-    ({ status }) => status.readyReplicas,
-  ),
+  statusColumn('Current', described['api.core.v1.ReplicationControllerStatus.replicas'], 'replicas'),
+  statusColumn('Ready', described['api.core.v1.ReplicationControllerStatus.readyReplicas'], 'readyReplicas'),
   ageColumn,
-  ...containerColumns<ReplicationController>(({ spec }) => spec.template?.spec?.containers),
+  ...templateColumns,
   wide(
     textColumn('Selector', described['api.core.v1.ReplicationControllerSpec.selector'], ({ spec }) =>
       labelsText(spec.selector),
@@ -81,43 +71,20 @@ export const replicationControllerPrinter = columnPrinter<ReplicationController>
   ),
 );
 
-export const statefulSetPrinter = columnPrinter<StatefulSet>(
-  nameColumn,
-  textColumn('Ready', 'Number of the pod with ready state', ({ spec, status }) =>
-    ratio(status.readyReplicas, spec.replicas ?? 0),
-  ),
-  ageColumn,
-  ...containerColumns<StatefulSet>(({ spec }) => spec.template?.spec?.containers),
-);
+export const statefulSetPrinter = columnPrinter<StatefulSet>(nameColumn, readyColumn, ageColumn, ...templateColumns);
 
 export const daemonSetPrinter = columnPrinter<DaemonSet>(
   nameColumn,
-  numberColumn(
-    'Desired',
-    described['api.apps.v1.DaemonSetStatus.desiredNumberScheduled'],
-    ({ status }) => status.desiredNumberScheduled,
-  ),
-  numberColumn(
-    'Current',
-    described['api.apps.v1.DaemonSetStatus.currentNumberScheduled'],
-    ({ status }) => status.currentNumberScheduled,
-  ),
-  numberColumn('Ready', described['api.apps.v1.DaemonSetStatus.numberReady'], ({ status }) => status.numberReady),
-  numberColumn(
-    'Up-to-date',
-    described['api.apps.v1.DaemonSetStatus.updatedNumberScheduled'],
-    ({ status }) => status.updatedNumberScheduled,
-  ),
-  numberColumn(
-    'Available',
-    described['api.apps.v1.DaemonSetStatus.numberAvailable'],
-    ({ status }) => status.numberAvailable,
-  ),
+  statusColumn('Desired', described['api.apps.v1.DaemonSetStatus.desiredNumberScheduled'], 'desiredNumberScheduled'),
+  statusColumn('Current', described['api.apps.v1.DaemonSetStatus.currentNumberScheduled'], 'currentNumberScheduled'),
+  statusColumn('Ready', described['api.apps.v1.DaemonSetStatus.numberReady'], 'numberReady'),
+  statusColumn('Up-to-date', described['api.apps.v1.DaemonSetStatus.updatedNumberScheduled'], 'updatedNumberScheduled'),
+  statusColumn('Available', described['api.apps.v1.DaemonSetStatus.numberAvailable'], 'numberAvailable'),
   textColumn('Node Selector', described['api.core.v1.PodSpec.nodeSelector'], ({ spec }) =>
     labelsText(spec.template?.spec?.nodeSelector),
   ),
   ageColumn,
-  ...containerColumns<DaemonSet>(({ spec }) => spec.template?.spec?.containers),
+  ...templateColumns,
   selectorColumn<DaemonSet>(described['api.apps.v1.DaemonSetSpec.selector'], ({ spec }) => spec.selector),
 );
 
@@ -127,7 +94,7 @@ export const jobPrinter = columnPrinter<Job>(
   textColumn('Completions', described['api.batch.v1.JobStatus.succeeded'], jobCompletions),
   textColumn('Duration', 'Time required to complete the job.', jobDuration),
   ageColumn,
-  ...containerColumns<Job>(({ spec }) => spec.template?.spec?.containers),
+  ...templateColumns,
   selectorColumn<Job>(described['api.batch.v1.JobSpec.selector'], ({ spec }) => spec.selector),
 );
 
@@ -183,10 +150,10 @@ export const podDisruptionBudgetPrinter = columnPrinter<PodDisruptionBudget>(
     'The maximum number of pods that may be unavailable.',
     ({ spec }) => `${spec.maxUnavailable ?? 'N/A'}`,
   ),
-  numberColumn(
+  statusColumn(
     'Allowed Disruptions',
     'Calculated number of pods that may be disrupted at this time.',
-    ({ status }) => status.disruptionsAllowed,
+    'disruptionsAllowed',
   ),
   ageColumn,
 );
@@ -211,10 +178,10 @@ export const horizontalPodAutoscalerPrinter = columnPrinter<HorizontalPodAutosca
     ({ spec }) => spec.maxReplicas,
     'string',
   ),
-  numberColumn(
+  statusColumn(
     'Replicas',
     described['api.autoscaling.v2.HorizontalPodAutoscalerStatus.currentReplicas'],
-    ({ status }) => status.currentReplicas,
+    'currentReplicas',
     'string',
   ),
   ageColumn,
@@ -223,9 +190,18 @@ export const horizontalPodAutoscalerPrinter = columnPrinter<HorizontalPodAutosca
 export const scalePrinter = columnPrinter<Scale>(
   { ...nameColumn, format: undefined },
   numberColumn('Desired', described['api.autoscaling.v1.ScaleSpec.replicas'], ({ spec }) => spec.replicas),
-  numberColumn('Available', described['api.autoscaling.v1.ScaleStatus.replicas'], ({ status }) => status.replicas),
+  statusColumn('Available', described['api.autoscaling.v1.ScaleStatus.replicas'], 'replicas'),
   ageColumn,
 );
+
+function statusColumn<K extends string>(
+  name: string,
+  description: string,
+  field: K,
+  type?: 'string',
+): Column<{ readonly status: { readonly [key in K]?: number } }> {
+  return numberColumn(name, description, ({ status }) => status[field], type);
+}
 
 function containerColumns<T>(containers: (object: T) => readonly Container[] | undefined): Column<T>[] {
   return [
@@ -248,10 +224,6 @@ function selectorColumn<T>(description: string, selector: (object: T) => LabelSe
 
 function joined(containers: readonly Container[] | undefined, field: 'name' | 'image'): string {
   return (containers ?? []).map((container) => container[field] ?? '').join(',');
-}
-
-function ratio(some: number | undefined, all: number): string {
-  return `${some ?? 0}/${all}`;
 }
 
 /** Conditions win over the deletion, the deletion over what the job still does. */
