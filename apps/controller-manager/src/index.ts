@@ -10,8 +10,6 @@ export { type ControllerDependencies, controllers } from './leading/controllers.
 export { enabledControllers } from './leading/enabled-controllers.ts';
 export { firstPodCidrs } from './node-ipam/plan-pod-cidr.ts';
 export { ObjectGraph } from './object-graph/object-graph.ts';
-export { PersistentVolumeBinderReconciler } from './persistent-volume-binder/persistent-volume-binder.reconciler.ts';
-export type { ProvisionRequest, VolumePlugin } from './persistent-volume-binder/volume-plugin.ts';
 export { ttlAnnotations } from './ttl/plan-ttl.ts';
 export { certManagerAccount };
 

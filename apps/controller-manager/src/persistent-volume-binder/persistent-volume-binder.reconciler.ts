@@ -27,7 +27,7 @@ import {
   requeueAfter,
   watch,
 } from '@orrery/controller';
-import { errorMessage, type Milliseconds } from '@orrery/runtime';
+import type { Milliseconds } from '@orrery/runtime';
 import { boundStatus, claimWithVolume, unboundStatus, volumeWithoutClaim } from './binding.ts';
 import { GivenAway } from './given-away.ts';
 import {
@@ -42,7 +42,6 @@ import {
 import { planReclaim } from './plan-reclaim.ts';
 import { planVolume } from './plan-volume.ts';
 import { Provisioning } from './provisioning.ts';
-import type { VolumePlugin } from './volume-plugin.ts';
 
 /** Free volumes by class, the others by the claim that they are for. */
 const volumeIndex = 'class or claim';
@@ -75,13 +74,12 @@ export class PersistentVolumeBinderReconciler {
   constructor(
     informers: Informers,
     private readonly events: EventRecorder,
-    private readonly plugins: readonly VolumePlugin[] = [],
   ) {
     this.claims = informers.for(PersistentVolumeClaim, { indexes: { [pendingIndex]: valuesOfPendingClaim } }).lister;
     this.volumes = informers.for(PersistentVolume, { indexes: { [volumeIndex]: valuesOfVolume } }).lister;
     this.classes = informers.for(StorageClass).lister;
     this.pods = new PodsOfClaims(informers);
-    this.provisioning = new Provisioning(events, plugins);
+    this.provisioning = new Provisioning(events);
     this.givenVolumes = new GivenAway(informers, PersistentVolume);
     this.servedClaims = new GivenAway(informers, PersistentVolumeClaim);
   }
@@ -235,28 +233,11 @@ export class PersistentVolumeBinderReconciler {
   private async release(volume: PersistentVolume, context: ReconcileContext): Promise<void> {
     const isKnown = ['Released', 'Failed'].includes(volume.status.phase ?? '');
     const released = isKnown ? volume : await writePhase(volume, 'Released', context);
-    const plan = planReclaim(released, this.plugins);
-    switch (plan.step) {
-      case 'leave':
-        return;
-      case 'fail':
-        return this.fail(released, plan.reason, plan.message, context);
-      case 'delete':
-        try {
-          return await this.provisioning.remove(released, plan.plugin, context);
-        } catch (error) {
-          await this.fail(released, 'VolumeFailedDelete', errorMessage(error), context);
-          throw error;
-        }
-      default:
-        return plan satisfies never;
-    }
-  }
-
-  private async fail(volume: PersistentVolume, reason: string, message: string, context: ReconcileContext) {
-    if (volume.status.phase === 'Failed') return;
-    await writePhase(volume, 'Failed', context, message);
-    this.tell(volume, { type: 'Warning', reason, message });
+    const plan = planReclaim(released);
+    if (plan.step === 'leave' || released.status.phase === 'Failed') return;
+    const { reason, message } = plan;
+    await writePhase(released, 'Failed', context, message);
+    this.tell(released, { type: 'Warning', reason, message });
   }
 
   private tell(object: PersistentVolume | PersistentVolumeClaim, { type, reason, message }: Notice): void {

@@ -2,7 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 import { planReclaim } from './plan-reclaim.ts';
 import { planVolume } from './plan-volume.ts';
 import { claim, volume } from './volume-objects.fixture.ts';
-import type { VolumePlugin } from './volume-plugin.ts';
 
 const claimRef = { namespace: 'shop', name: 'data', uid: 'uid-data' };
 const made = { 'pv.kubernetes.io/provisioned-by': 'example.com/disks' };
@@ -52,8 +51,6 @@ describe('a volume', () => {
 });
 
 describe('a released volume', () => {
-  const plugin = { name: 'kubernetes.io/memory', supports: ({ spec }) => spec.hostPath !== undefined } as VolumePlugin;
-  const hostPath = { path: '/disk' };
   const csi = { driver: 'example.com', volumeHandle: '1' };
   it.each([
     { name: 'is retained', policy: 'Retain', expected: { step: 'leave' } },
@@ -64,7 +61,6 @@ describe('a released volume', () => {
     },
     { name: 'is left to its external provisioner', policy: 'Delete', annotations: made, expected: { step: 'leave' } },
     { name: 'is left to its driver', policy: 'Delete', spec: { csi }, expected: { step: 'leave' } },
-    { name: 'is deleted by a plugin', policy: 'Delete', spec: { hostPath }, expected: { step: 'delete', plugin } },
     {
       name: 'fails where nobody can delete it',
       policy: 'Delete',
@@ -77,6 +73,6 @@ describe('a released volume', () => {
     },
   ])('$name', ({ policy: persistentVolumeReclaimPolicy, spec, annotations, expected }) => {
     const released = volume('disk', { ...spec, persistentVolumeReclaimPolicy }, annotations);
-    expect(planReclaim(released, [plugin])).toEqual(expected);
+    expect(planReclaim(released)).toEqual(expected);
   });
 });
