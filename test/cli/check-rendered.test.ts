@@ -72,7 +72,7 @@ it('renders a chart for each version, with its values', async () => {
   expect(exitCode).toBe(1);
 });
 
-it('renders what helm install would, with -f, -n and each file of ci', async () => {
+it('renders what helm install would, with -f, -n and each file of ci [long]', async () => {
   const { stdout } = await check('farm -f large.yaml -n north --ci-values --kubernetes-version 1.35 --json');
   const ofKind = (wanted: string) => JSON.parse(stdout).objects.filter(({ kind }: { kind: string }) => kind === wanted);
   expect(ofKind('Barn')).toMatchObject([
@@ -88,7 +88,7 @@ it('renders what helm install would, with -f, -n and each file of ci', async () 
 it.each([
   ['warning', 0],
   ['suspect', 1],
-])('reports a port that is not there, and with --fail-on %s exits with %d', async (verdict, exitCode) => {
+])('reports a port that is not there, and with --fail-on %s exits with %d [long]', async (verdict, exitCode) => {
   expect(await check(`-f probed.yaml --kubernetes-version 1.35 --fail-on ${verdict}`)).toMatchObject({
     exitCode,
     stdout: expect.stringContaining('suspect on 1.35: the livenessProbe of container c uses port web'),
@@ -103,6 +103,6 @@ it('builds a kustomization, and names the file of each object', async () => {
 it.each([
   ['"my chart" --kubernetes-version 1.33', 'set memory'],
   ['config', 'is rendered only if you name it'],
-])('exits with 2 for %s', async (line, message) => {
+])('exits with 2 for %s [1 of mistakes]', async (line, message) => {
   expect(await check(line)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
 });

@@ -39,7 +39,7 @@ it.each([
     },
   ],
   ['the input has no CRD', { apiVersion: 'example.com/v1', kind: 'Note', metadata: { name: 'a' } }],
-])('fails where %s, also into a closed pipe', async (message, object) => {
+])('fails where %s, also into a closed pipe [1 of failures]', async (message, object) => {
   write('one.json', object);
   const line = 'one.json --kubernetes-version 1.35';
   expect(await check(line)).toMatchObject({ exitCode: 1, stdout: expect.stringContaining(message) });
@@ -47,7 +47,7 @@ it.each([
   expect(piped.stderr).toBe('1\n');
 });
 
-it('applies --runtime-config to the versions that have the API', async () => {
+it('applies --runtime-config to the versions that have the API [long]', async () => {
   const spec = { cidrs: ['10.200.0.0/24'] };
   write('beta.json', {
     apiVersion: 'networking.k8s.io/v1beta1',
@@ -61,13 +61,13 @@ it('applies --runtime-config to the versions that have the API', async () => {
   expect(stdout).toMatch(/deprecated +rejected\n.*is not served after 1.36; use networking.k8s.io\/v1 /s);
 });
 
-it('rejects a node port out of range, which a dry run accepts', async () => {
+it('rejects a node port out of range, which a dry run accepts [long]', async () => {
   const spec = { type: 'NodePort', ports: [{ port: 80, nodePort: 8080 }] };
   write('port.json', { apiVersion: 'v1', kind: 'Service', metadata: { name: 'shop' }, spec });
   expect((await check('port.json --kubernetes-version 1.35')).stdout).toContain('not in the valid range');
 });
 
-it("warns of an object that is defined twice, and names Helm's templates", async () => {
+it("warns of an object that is defined twice, and names Helm's templates [long]", async () => {
   const document = (file: string) =>
     `---\n# Source: shop/templates/${file}\napiVersion: v1\nkind: Secret\nmetadata: {name: a}\n`;
   writeFileSync(join(user.home, 'twice.yaml'), document('a.yaml') + document('b.yaml'));
@@ -79,7 +79,7 @@ it("warns of an object that is defined twice, and names Helm's templates", async
   });
 });
 
-it('rejects each object whose name or type is missing or no string, and checks the others', async () => {
+it('rejects each object whose name or type is missing or no string, and checks the others [long]', async () => {
   const secret = { apiVersion: 'v1', kind: 'Secret' };
   const items = [
     secret,
@@ -115,6 +115,6 @@ it.each([
   ['. --set a=b', 'need a Helm chart'],
   ['- < /dev/null', 'no objects to check'],
   ['. --fail-on everything', '--fail-on must be rejected or'],
-])('exits with 2 for %s', async (line, message) => {
+])('exits with 2 for %s [2 of mistakes]', async (line, message) => {
   expect(await check(line)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
 });

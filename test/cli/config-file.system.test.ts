@@ -81,7 +81,7 @@ it('flags override the file, and config view shows the result without the keys',
   expect(Object.keys(properties)).toEqual(expect.arrayContaining(Object.keys(shown)));
 });
 
-it('a fork keeps the configuration without being asked, also after its files are gone and it has restarted', async () => {
+it('a fork keeps the configuration without being asked, also after its files are gone and it has restarted [long]', async () => {
   rmSync(join(user.home, 'admission.json'));
   expect(await outcome('fork twin --name first')).toMatchObject({ exitCode: 0, stderr: '' });
   for (const line of ['down twin', 'up twin']) await orrery(line);
@@ -107,7 +107,7 @@ it('a deployment takes the same file, and keeps its contents for the next run', 
   expect((await outcome('deployment write inner --kubernetes-version 1.34')).stderr).toContain('cannot be downgraded');
 });
 
-it('the next start reads the file again', async () => {
+it('the next start reads the file again [long]', async () => {
   await orrery('down first');
   write('orrery.json', { ...config, kubeletConfig: undefined });
   await orrery('up first');
@@ -169,7 +169,7 @@ it('its snapshot file needs the keys, unless it is exported with --decrypt', asy
   rmSync(join(user.home, 'one.orrery'));
 });
 
-it('a fork with --same-config=false names what it drops, and encrypts its snapshots once it has keys', async () => {
+it('a fork with --same-config=false names what it drops, and encrypts its snapshots once it has keys [long]', async () => {
   const { stderr } = await outcome('fork plain --snapshot one --same-config=false --name flags');
   expect(stderr).toMatch(/dropped .*--without, --admission-control-config-file, --encryption-provider-config: /);
   expect(await admitsPrivilegedPods('plain')).toBe(true);

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { orreryScript, Running, User } from '../support/command-user.ts';
 import { repository, succeeded } from '../support/orrery-command.ts';
 
@@ -33,15 +33,27 @@ def test_fails(orrery):
     assert False
 `;
 
-it('a kopf operator under pytest is reset, advanced by a day, given faults, and told why a test fails', async () => {
+beforeAll(async () => {
   for (const path of ['examples/kopf', 'clients/python'])
     cpSync(join(repository, path), join(user.home, path), { recursive: true });
   writeFileSync(join(user.home, 'examples/kopf/test_zz_failing.py'), failingTest);
-  const output = await inShell(`
+  await inShell(`
     mkdir -p node_modules/.bin && ln -s "$ORRERY" node_modules/.bin/orrery && echo {} > package.json
     python3.15 -m venv venv && cd examples/kopf
-    ../../venv/bin/pip install --no-compile -r requirements.txt
-    ! ../../venv/bin/pytest`);
+    ../../venv/bin/pip install --no-compile -r requirements.txt`);
+}, 1_200_000);
+
+const failingPytest = (args = '') => inShell(`cd examples/kopf; ! ../../venv/bin/pytest ${args}`);
+const explanation = /- orrery why -[\s\S]*Pod archive .*tape/;
+
+it('a kopf operator under pytest is reset, given faults, and told why a test fails', async () => {
+  const output = await failingPytest('test_control.py test_zz_failing.py -k "not a_day and not stale"');
+  expect(output).toContain('1 failed, 3 passed');
+  expect(output).toMatch(explanation);
+});
+
+it('the whole example passes, which also advances the clock by a day [long]', async () => {
+  const output = await failingPytest();
   expect(output).toContain('1 failed, 6 passed');
-  expect(output).toMatch(/- orrery why -[\s\S]*Pod archive .*tape/);
+  expect(output).toMatch(explanation);
 });

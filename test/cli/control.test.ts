@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { share } from '../../tools/test/variations.ts';
 import { orreryScript, User } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
 import { asList, foreignWorkloads, nodeName } from '../support/foreign-dump.ts';
@@ -69,7 +70,7 @@ describe('the control commands [ordered]', () => {
     );
   });
 
-  it('are not served with --control-api off', async () => {
+  it('are not served with --control-api off [long]', async () => {
     await user.orrery('up', 'plain', '--bus=memory', '--control-api=off');
     expect(await failure('settle', '--name=plain')).toContain('start it with --control-api on');
     await user.orrery('down', 'plain', '--remove');
@@ -78,10 +79,11 @@ describe('the control commands [ordered]', () => {
   it('fork the present and the past into independent clusters', async () => {
     const revision = await kubectl('create', 'configmap', 'marker', '-ojsonpath={.metadata.resourceVersion}');
     await kubectl('delete', 'configmap', 'marker');
-    for (const [name, flags, configMaps] of [
-      ['now', [], ''],
+    const moments = [
       ['then', ['--at', revision], 'configmap/marker'],
-    ] as const) {
+      ['now', [], ''],
+    ] as const;
+    for (const [name, flags, configMaps] of share(moments, 1)) {
       const inFork = `--kubeconfig=${JSON.parse(await dev('fork', name, ...flags, '--json')).kubeconfig}`;
       await user.orrery('settle', `--name=${name}`);
       expect(await kubectl(inFork, ...pods)).toBe(savedPods);
@@ -162,7 +164,7 @@ describe('the control commands [ordered]', () => {
     expect(await kubectl(...pods)).toBe(savedPods);
   });
 
-  it('inject a fault for one user agent', async () => {
+  it('inject a fault for one user agent [long]', async () => {
     const fault = user.start(
       orreryScript,
       'chaos',

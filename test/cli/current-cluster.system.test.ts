@@ -31,11 +31,11 @@ it('commands use the cluster of KUBECONFIG, also through a merged context', asyn
 it.each([
   ['.kube/config', 'why node/node-1 --data .orrery'],
   ['.orrery/kubeconfig', 'why node/node-1'],
-])('with KUBECONFIG=%s, %s names the stopped cluster that it reads', async (file, line) => {
+])('with KUBECONFIG=%s, %s names the stopped cluster that it reads [long]', async (file, line) => {
   expect((await withKubeconfig(file, line)).stderr).toMatch(/^orrery: .* stopped cluster in .*\.orrery\n$/);
 });
 
-it('list, status and start say that the clock is paused', async () => {
+it('list, status and start say that the clock is paused [long]', async () => {
   expect(await orrery('list')).not.toContain('paused');
   await orrery('stop scheduler-1 --name dev');
   await orrery('time pause --name dev');

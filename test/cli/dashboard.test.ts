@@ -63,7 +63,7 @@ it("signs in as a kubeconfig's user, whose key orrery events does not print", as
   expect((await events.stop()).stdout).not.toMatch(/→ dashboard|BEGIN|#token/);
 });
 
-it('serves a recording until Ctrl-C, and rejects other files', async () => {
+it('serves a recording until Ctrl-C, and rejects other files [long]', async () => {
   await user.orrery('recording', 'save', 'run.orrery');
   const serving = user.start(orreryScript, 'dashboard', 'run.orrery', '--no-open');
   expect(await whyThrough(await serving.prints(address))).toMatchObject(explained);
@@ -72,7 +72,7 @@ it('serves a recording until Ctrl-C, and rejects other files', async () => {
   await expect(user.orrery('dashboard', '.orrery/kubeconfig')).rejects.toThrow('is not an Orrery recording');
 });
 
-it('says how to start a dashboard that is stopped', async () => {
+it('says how to start a dashboard that is stopped [long]', async () => {
   await user.orrery('stop', 'dashboard-1');
   await expect(user.orrery('dashboard')).rejects.toThrow('run orrery start dashboard-1');
 });

@@ -26,7 +26,7 @@ it("down on a copy leaves the original's containers running, and down on a moved
   expect(await machine.state()).toBe(untouched);
 });
 
-it('on a full disk, upgrade changes nothing, down works, and up names the cause', async () => {
+it('on a full disk, upgrade changes nothing, down works, and up names the cause [long]', async () => {
   const fill = () => machine.shell('! cat /dev/zero >> "$1/filler"', machine.data);
   const full = { exitCode: 1, stderr: expect.stringContaining(`the disk of ${machine.data} is full`) };
   await machine.shell('mkdir "$1"; mount -t tmpfs -o size=96m tmpfs "$1"', machine.data);

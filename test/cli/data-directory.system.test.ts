@@ -61,7 +61,7 @@ describe('one data directory [ordered]', () => {
     expect(readFileSync(inHome('.kube/config'), 'utf8')).toBe(context);
   });
 
-  it('a cluster whose directory is moved exits, writes nothing to the old path, and resumes at the new one', async () => {
+  it('a cluster whose directory is moved exits, writes nothing to the old path, and resumes at the new one [long]', async () => {
     renameSync(inHome('first'), inHome('moved'));
     expect(await attempt('snapshot save late --data moved')).toMatchObject({ exitCode: 1 });
     await exited(launcher);
@@ -71,7 +71,7 @@ describe('one data directory [ordered]', () => {
     expect(await orrery('snapshot list --data moved')).toContain('early');
   });
 
-  it('down kills a frozen launcher by the records of an earlier release', async () => {
+  it('down kills a frozen launcher by the records of an earlier release [long]', async () => {
     process.kill(launcher, 'SIGSTOP');
     asReleased('moved');
     for (const lock of globSync(inHome('moved/run/*.lock'))) rmSync(lock);
@@ -79,7 +79,7 @@ describe('one data directory [ordered]', () => {
     expect(processFacts(launcher)).toBeUndefined();
   });
 
-  it('a damaged record is named with its cure, which keeps the data', async () => {
+  it('a damaged record is named with its cure, which keeps the data [long]', async () => {
     writeFileSync(inHome('moved/cluster-record.json'), '');
     const stderr = expect.stringMatching(/moved.cluster-record\.json is damaged; delete it/);
     expect(await attempt('up --data moved')).toMatchObject({ exitCode: 2, stderr });
@@ -91,7 +91,7 @@ describe('one data directory [ordered]', () => {
 });
 
 it('a cluster whose directory is deleted exits, with its broker [needs nats-server]', async () => {
-  await up('--data moved --bus nats --containers simulated');
+  await up('--data moved --bus nats --containers simulated --port 0');
   const records = JSON.parse(readFileSync(inHome('moved/run/processes.json'), 'utf8'));
   // `rmSync` returns early, without an error, at a file that the cluster has just removed.
   await rm(inHome('moved'), { recursive: true, force: true, maxRetries: 5 });
@@ -99,7 +99,7 @@ it('a cluster whose directory is deleted exits, with its broker [needs nats-serv
   await exited(records.nats.processId);
 });
 
-it('orrery run with flags, as in the released overlay single, is the launcher of a new directory and of a used one', async () => {
+it('orrery run with flags, as in the released overlay single, is the launcher of a new directory and of a used one [long]', async () => {
   const line = `--data=pod run --bus=memory --containers=simulated --port=${await freeApiPort(undefined)} --without=dashboard`;
   for (const name of ['first', 'second']) {
     const { ended } = user.start(orreryScript, ...line.split(' '));

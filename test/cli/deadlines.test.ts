@@ -54,7 +54,7 @@ afterAll(async () => {
   await cluster.remove();
 });
 
-it('orrery upgrade says what it waited for, and the upgrade goes on', async () => {
+it('orrery upgrade says what it waited for, and the upgrade goes on [long]', async () => {
   writeFileSync(gate, '');
   const { exitCode, stderr } = await cluster.orrery('upgrade', '--timeout', '3s');
   expect(exitCode).toBe(1);
@@ -73,7 +73,7 @@ it('orrery upgrade gives up on a frozen launcher, and orrery down kills it', asy
   await expectDownToKill(awaited);
 });
 
-it('orrery up brings the killed cluster back, and orrery down kills services that do not stop', async () => {
+it('orrery up brings the killed cluster back, and orrery down kills services that do not stop [long]', async () => {
   await up();
   await eventually('all is healthy', isHealthy);
   freeze('nats');

@@ -46,7 +46,7 @@ it.each([
     ['instance=recorder-2', 'settings.byteMax=1'],
     /did you mean .*bytesMax.*\n.*recorder-2 stays idle/,
   ],
-])('a %s that was scaled too far says so, and waits', async (program, file, fields, expected) => {
+])('a %s that was scaled too far says so, and waits [long]', async (program, file, fields, expected) => {
   expect(readFileSync(join(user.home, 'inner/nats/config/nats.conf'), 'utf8')).toContain('kubelet-node-3');
   const flags = [...fields, 'probePort=0', 'metricsPort=null', `folder=${user.home}`].map((field) => `--set=${field}`);
   const child = spawn(process.execPath, [
@@ -71,12 +71,12 @@ it.each([
   ['images other', 'other holds no deployment'],
   ['images inner --push', '--push needs a registry'],
   ['images inner', 'in a checkout, use npm run images'],
-])('rejects orrery deployment %s', async (args, reason) => {
+])('rejects orrery deployment %s [2 of mistakes]', async (args, reason) => {
   const outcome = await user.start(orreryScript, 'deployment', ...args.split(' ')).ended;
   expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(reason) });
 });
 
-it("suggests the checkout's bundler for sources that Node cannot run, but not for a missing file", async () => {
+it("suggests the checkout's bundler for sources that Node cannot run, but not for a missing file [long]", async () => {
   const write = () => user.start(orreryScript, 'deployment', 'write', 'other', '--service', 'mine.ts').ended;
   const missing = await write();
   expect(missing).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('mine.ts: there is no such file') });

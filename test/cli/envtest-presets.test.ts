@@ -34,7 +34,7 @@ describe('orrery envtest --preset bare', () => {
   });
   afterEach(() => user.leave());
 
-  it('starts its clock at --orrery-start-time', async () => {
+  it('starts its clock at --orrery-start-time [long]', async () => {
     await plane.start('--orrery-start-time=2033-01-01T00:00:00Z');
     expect(await kubectl('create configmap a --output=jsonpath={.metadata.creationTimestamp}')).toMatch(/^2033-01-01/);
   });
@@ -55,7 +55,7 @@ describe('orrery envtest --preset bare', () => {
     await expect(kubectl(asNode)).rejects.toThrow('Forbidden');
   });
 
-  it('becomes cleanup by an environment variable: garbage is collected, namespaces with PVCs are deleted', async () => {
+  it('becomes cleanup by an environment variable: garbage is collected, namespaces with PVCs are deleted [long]', async () => {
     await plane.start('', 'ORRERY_ENVTEST_PRESET=cleanup');
     await kubectl('create namespace shop');
     await kubectl('create --namespace=shop --filename=database.yaml');
@@ -74,7 +74,7 @@ describe('orrery envtest --preset bare', () => {
     expect(await kubectl('get persistentvolumeclaims --all-namespaces --output=name')).toBe('');
   });
 
-  it('becomes full by a flag of the API server, which wins over the environment: a pod gets its volume', async () => {
+  it('becomes full by a flag of the API server, which wins over the environment: a pod gets its volume [long]', async () => {
     await plane.start('--orrery-preset=full', 'ORRERY_ENVTEST_PRESET=cleanup');
     await kubectl('create --filename=database.yaml');
     expect(await kubectl('rollout status deployment/database')).toContain('successfully rolled out');

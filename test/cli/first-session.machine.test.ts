@@ -91,7 +91,7 @@ describe('the first session, with real containers', () => {
       expect(failed.stderr).toContain('command terminated with exit code 3');
     });
 
-    it('scales, and replaces a deleted pod', async () => {
+    it('scales, and replaces a deleted pod [long]', async () => {
       await kubectl('scale', 'deploy/hello', '--replicas=5');
       await kubectl('rollout', 'status', 'deployment/hello', '--timeout=60s');
       const before = await podNames();
@@ -103,7 +103,7 @@ describe('the first session, with real containers', () => {
       expect(after).not.toContain(before[0]);
     });
 
-    it('rolls to another image and back, and nobody sees an error', async () => {
+    it('rolls to another image and back, and nobody sees an error [long]', async () => {
       let rolling = true;
       const errors: string[] = [];
       let requests = 0;
@@ -159,7 +159,7 @@ describe('the first session, with real containers', () => {
     });
   });
 
-  describe('the other workloads', () => {
+  describe('the other workloads [long]', () => {
     const kubectl = async (...args: string[]) => succeeded(await cluster.kubectl(versions.at(-1)?.path ?? '', ...args));
     const complete = (...job: string[]) => kubectl('wait', '--for=condition=Complete', '--timeout=60s', ...job);
     beforeAll(() => kubectl('apply', '-f', 'k8s-manifests/examples/workloads.yaml'));

@@ -46,7 +46,7 @@ describe('a running cluster', () => {
     expect(readdirSync(join(user.home, '.kube/cache/discovery'))).toHaveLength(1);
   });
 
-  it("passes on the client's exit code, and signals to it", async () => {
+  it("passes on the client's exit code, and signals to it [long]", async () => {
     const script = 'trap "exit 7" TERM; echo started; while :; do sleep 0.05; done';
     const running = user.start(orreryScript, 'at', 'now', named, '--', 'sh', '-c', script);
     await running.prints(/started/);
@@ -54,7 +54,7 @@ describe('a running cluster', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('is served until Ctrl-C without a command', async () => {
+  it('is served until Ctrl-C without a command [long]', async () => {
     const running = user.start(orreryScript, 'at', before, named, '--json');
     const { revision, kubeconfig } = JSON.parse(await running.prints(/\{.*\}\n/));
     expect(revision).toBe(Number(before));
@@ -107,7 +107,7 @@ describe('a running cluster', () => {
     await user.orrery('start', 'apiserver-1', named);
   });
 
-  it('says so when the recorder is down', async () => {
+  it('says so when the recorder is down [long]', async () => {
     await user.orrery('stop', 'recorder-1', named);
     const { exitCode, stderr } = await outcomeOf('diff', '1s', named);
     expect(exitCode).toBe(1);
@@ -134,7 +134,7 @@ describe('without a running cluster', () => {
     expect(await user.orrery('why', '--file=run.orrery')).toMatch(/Pod job .*code 3.*not checked: secrets/s);
   });
 
-  it('begins a diff at the start of a shorter recording, and says so', async () => {
+  it('begins a diff at the start of a shorter recording, and says so [long]', async () => {
     const { stdout, stderr } = await outcomeOf('diff', '1h', '--file=run.orrery');
     expect(stdout).toContain('+ deployments.apps default/web\n');
     expect(stderr).toContain('comparing from its start, revision 1 ');
@@ -152,7 +152,7 @@ describe('without a running cluster', () => {
     ['diff start --file=run.orrery --name=dev', 2, /choose either/],
     ['recording save typo/run --file=run.orrery', 2, /there is no directory typo/],
     ['at now --file=run.orrery -- no-such-client', 127, /cannot run no-such-client: command not found/],
-  ])('orrery %s fails with one line', async (args, code, message) => {
+  ])('orrery %s fails with one line [3 of mistakes]', async (args, code, message) => {
     writeFileSync(join(user.home, 'cut.orrery'), readFileSync(join(user.home, 'run.orrery')).subarray(0, -100));
     const { exitCode, stdout, stderr } = await outcomeOf(...args.split(' '));
     expect({ exitCode, stdout }).toEqual({ exitCode: code, stdout: '' });

@@ -47,7 +47,7 @@ afterAll(async () => {
   await machine.remove();
 });
 
-describe('kind load with real containers [ordered]', () => {
+describe('kind load with real containers [ordered] [long]', () => {
   const kind = (...args: string[]) => machine.run([join(home, 'bin/kind'), ...args, '--name=my-operator-test-e2e']);
   afterAll(async () => void succeeded(await kind('delete', 'cluster')));
 
@@ -92,7 +92,7 @@ describe('orrery image load IMAGE', () => {
     rmSync(machine.data, { recursive: true, force: true });
   });
 
-  it('takes images from Docker and Podman, and pods run them', async () => {
+  it('takes images from Docker and Podman, which pods run, and which are listed until they are removed', async () => {
     await machine.up();
     expect(succeeded(await load('in-docker', 'in-podman:1')).split('\n')).toEqual([
       'pods must name in-podman:1 as localhost/in-podman:1',
@@ -101,6 +101,12 @@ describe('orrery image load IMAGE', () => {
       '',
     ]);
     await expectPodsToRun();
+
+    const image = 'localhost/in-podman:1';
+    const list = async () => succeeded(await machine.orrery('image', 'list'));
+    expect(await list()).toContain(image);
+    expect(succeeded(await machine.orrery('image', 'remove', image))).toBe(`removed ${image}\n`);
+    expect(await list()).not.toContain(image);
   });
 
   it('says what each engine responded where none has the image', async () => {
@@ -113,12 +119,12 @@ describe('orrery image load IMAGE', () => {
     );
   });
 
-  it('says that an engine is not installed', async () => {
+  it('says that an engine is not installed [long]', async () => {
     const command = ['env', `PATH=${home}`, ...machine.orreryCommand, 'image', 'load', 'in-docker'];
     expect((await machine.run(command)).stderr).toContain('docker: not installed\n  podman: not installed');
   });
 
-  it("says what to do without access to Docker's socket", async () => {
+  it("says what to do without access to Docker's socket [long]", async () => {
     await machine.shell('chown nobody:nogroup /run/docker.sock');
     const restricted = ['setpriv', '--bounding-set=-dac_override', ...machine.orreryCommand];
     const { stderr } = await machine.run([...restricted, 'image', 'load', '--from', 'docker', 'in-docker']);

@@ -80,7 +80,7 @@ it('a new cluster takes the file, and an existing one keeps its options', async 
   expect(Object.keys(await view('bare'))).not.toContain('auditPolicy');
 });
 
-it('the cluster and its forks remember --run-strict=false', async () => {
+it('the cluster and its forks remember --run-strict=false [long]', async () => {
   await orrery('down bare');
   expect(await orrery('up bare')).toContain('--run-strict=false');
   await orrery('fork lenient --name bare');
@@ -90,7 +90,7 @@ it('the cluster and its forks remember --run-strict=false', async () => {
   }
 });
 
-it('a fork keeps the version and the configuration', async () => {
+it('a fork keeps the version and the configuration [long]', async () => {
   expect(await outcome('fork twin --name first')).toMatchObject({ exitCode: 0, stderr: '' });
   expect(parse(read('.local/state/orrery/twin/cluster.yaml'))).toMatchObject({
     ...header,
@@ -99,7 +99,7 @@ it('a fork keeps the version and the configuration', async () => {
   await orrery('down twin --remove');
 });
 
-it('a deployment and a test cluster get the version and the add-ons', async () => {
+it('a deployment and a test cluster get the version and the add-ons [long]', async () => {
   await orrery('deployment write inner --config orrery.yaml');
   expect(JSON.parse(read('inner/node/config/volume-provisioner-node-1.json'))).toHaveProperty('settings');
   expect(JSON.parse(read('inner/apiserver/config/apiserver.json')).settings.kubernetesVersion).toBe('1.36');
@@ -109,7 +109,7 @@ it('a deployment and a test cluster get the version and the add-ons', async () =
   expect(items.map(({ metadata }) => metadata.name)).toEqual(['orrery-local']);
 });
 
-it('a restart reads the file again, where a field or a flag switches a default off', async () => {
+it('a restart reads the file again, where a field or a flag switches a default off [long]', async () => {
   await orrery('down first');
   writeFileSync(file, read('orrery.yaml').replace('# runStrict', 'runStrict'));
   expect((await outcome('up first --classless-volumes preferred')).stderr).toContain('set storageClassName: ""');
@@ -118,7 +118,7 @@ it('a restart reads the file again, where a field or a flag switches a default o
   await orrery('down first --remove');
 });
 
-it('the version that a data directory stores comes before the default', async () => {
+it('the version that a data directory stores comes before the default [long]', async () => {
   for (const line of ['up later --kubernetes-version 1.37', 'down later', 'up later']) await orrery(line);
   expect(await view('later')).toMatchObject({ kubernetesVersion: '1.37' });
 });

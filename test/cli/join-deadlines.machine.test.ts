@@ -33,7 +33,7 @@ it('a first orrery join gives up on a silent API server at its deadline', async 
   });
 });
 
-it('after a later orrery join has timed out, the node keeps trying until orrery down', async () => {
+it('after a later orrery join has timed out, the node keeps trying until orrery down [long]', async () => {
   const authority = await CertificateAuthority.create('cluster');
   const client = await authority.issue({ commonName: 'system:node:far' });
   const credentials = { server, authority: authority.keyPair.certificate, node: 'far', client };

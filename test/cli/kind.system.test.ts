@@ -163,14 +163,14 @@ describe('the executable of orrery kind', () => {
     expect(read('logs/orrery/orrery.log')).toContain('apiserver');
   });
 
-  it('creates a second cluster from KIND_CLUSTER_NAME and KUBECONFIG', async () => {
+  it('creates a second cluster from KIND_CLUSTER_NAME and KUBECONFIG [long]', async () => {
     await write();
     writeFileSync(at('mine'), 'contexts: [{ name: work }]\ncurrent-context: work\n');
     succeeded(await inOther('create cluster'));
     expect(parse(read('mine'))['current-context']).toBe(`kind-${other}`);
   });
 
-  it('keeps the names of the nodes in a fork, which is no kind cluster', async () => {
+  it('keeps the names of the nodes in a fork, which is no kind cluster [long]', async () => {
     await user.orrery('fork', 'kind-copy', '--data', otherData());
     expect(await user.orrery('status', '--name=kind-copy')).toContain(`kubelet-${other}-control-plane`);
     expect(succeeded(await kind('get', 'clusters'))).toBe(`e2e\n${other}\n`);
@@ -178,7 +178,7 @@ describe('the executable of orrery kind', () => {
     await user.orrery('down', 'kind-copy', '--remove');
   });
 
-  it('says that a killed cluster is not running, and deletes it', async () => {
+  it('says that a killed cluster is not running, and deletes it [long]', async () => {
     const records = ProcessRecords.of(otherData());
     await records.earlierUnits();
     await records.end('launcher', 'SIGKILL');

@@ -54,7 +54,7 @@ describe('a data directory [ordered]', () => {
     expect(await kubectl('old', 'get nodes')).toContain('v1.38.0-orrery');
   });
 
-  it('passes its version on to forks and backups', async () => {
+  it('passes its version on to forks and backups [long]', async () => {
     await orrery('fork copy --name old');
     expect(await minorOf('copy')).toBe('38');
     await orrery('down copy --remove');
@@ -63,7 +63,7 @@ describe('a data directory [ordered]', () => {
     expect(await attempt('up restored --kubernetes-version 1.36')).toMatchObject(rejected('is Kubernetes 1.38'));
   });
 
-  it('is imported with the kinds of its version', async () => {
+  it('is imported with the kinds of its version [long]', async () => {
     writeFileSync(join(user.home, 'dump.json'), await kubectl('old', 'get nodes,clustertrustbundles -o json'));
     await orrery('import imported dump.json --kubernetes-version 1.38');
     expect(await minorOf('imported')).toBe('38');
@@ -78,7 +78,7 @@ describe('a data directory [ordered]', () => {
     await orrery('down old');
   });
 
-  it('that names no version is 1.36, also without its keys', async () => {
+  it('that names no version is 1.36, also without its keys [long]', async () => {
     const { data } = JSON.parse(await orrery('up plain --bus memory --json'));
     await orrery('down plain');
     rmSync(join(data, 'certificates.json'));
@@ -88,13 +88,16 @@ describe('a data directory [ordered]', () => {
   });
 });
 
-it.each(['up', 'envtest', 'upgrade', 'check .'])('orrery %s lists the known versions', async (command) => {
-  expect(await attempt(`${command} --kubernetes-version 1.31`)).toMatchObject(
-    rejected('the known ones are 1.33, 1.34'),
-  );
-});
+it.each(['up', 'envtest', 'upgrade', 'check .'])(
+  'orrery %s lists the known versions [1 of commands]',
+  async (command) => {
+    expect(await attempt(`${command} --kubernetes-version 1.31`)).toMatchObject(
+      rejected('the known ones are 1.33, 1.34'),
+    );
+  },
+);
 
-it("envtest serves the chosen version, with the suite's feature gates", async () => {
+it("envtest serves the chosen version, with the suite's feature gates [long]", async () => {
   await orrery('envtest bin --preset bare --kubernetes-version 1.34.x');
   const plane = new EnvtestControlPlane(user, 'bin');
   await plane.start('--feature-gates=HostnameOverride=true');

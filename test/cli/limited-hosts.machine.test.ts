@@ -51,7 +51,7 @@ describe('orrery up', () => {
     expect(existsSync(join(user.home, '.orrery'))).toBe(false);
   });
 
-  it('runs simulated pods with volumes as root without capabilities', async () => {
+  it('runs simulated pods with volumes as root without capabilities [long]', async () => {
     const stdout = succeeded(await after(dropCapabilities, 'up', '--port=0', '--processes'));
     expect(stdout).toMatch(/^pods will be simulated:\n {2}root lacks CAP_NET_ADMIN and CAP_SYS_ADMIN here/);
     await kubectl('create', 'deployment', 'web', '--image=web');
@@ -71,11 +71,11 @@ describe('orrery doctor', () => {
     ['data-folder', 'mkdir a b merged; mount -t overlay -o lowerdir=a:b overlay merged'],
     ['runc', hide('runc')],
     ['busybox', hide('busybox')],
-  ])('reports that pods would be simulated because of: %s', async (name, script) => {
+  ])('reports that pods would be simulated because of: %s [2 of obstacles]', async (name, script) => {
     expect(await checkAfter(script)).toEqual({ bus: 'nats', containers: 'simulated', failed: [name] });
   });
 
-  it('reports a dynamically linked busybox, with which containers still run', async () => {
+  it('reports a dynamically linked busybox, with which containers still run [long]', async () => {
     const script = 'mkdir bin; cp /bin/sh bin/busybox; PATH=$PWD/bin:$PATH';
     expect(await checkAfter(script)).toEqual({ bus: 'nats', containers: 'runc', failed: ['static-busybox'] });
   });

@@ -46,11 +46,11 @@ it.each([
   [['--since', 'yesterday'], /"yesterday" is not a point in time/],
   [['sheduler', '-s', 'x'], /no "sheduler"/],
   [['--pods', '-f', '--until', '1m'], /exclude each other/],
-])('rejects %j', async (args, message) => {
+])('rejects %j [1 of mistakes]', async (args, message) => {
   expect(await logs(...args).ended).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(message) });
 });
 
-it("counts --since from the cluster's time, for pods and services", async () => {
+it("counts --since from the cluster's time, for pods and services [long]", async () => {
   await user.orrery('time', 'advance', '11m', named);
   expect((await logs('--pods', '--since', '8m').ended).stdout).toBe('');
   expect((await logs('--pods', '--since', '1h').ended).stdout).toContain('till is empty');

@@ -17,7 +17,7 @@ const clock = async () => JSON.parse(await user.orrery('time', 'now', '--name=de
 beforeAll(() => user.orrery('up', 'dev', '--bus=memory', '--containers=simulated', '--kubeconfig-merge'));
 afterAll(() => user.leave());
 
-it('a long advance shows its progress with an estimate, and Ctrl-C ends it', async () => {
+it('a long advance shows its progress with an estimate, and Ctrl-C ends it [long]', async () => {
   const endWatch = await watchHeartbeats(join(clusters, 'dev/kubeconfig'));
   const advance = start('time', 'advance', '8784h', '--json');
   await advance.prints(/ of 8784h0m0s done, about \S+ of real time left/);
@@ -36,7 +36,7 @@ it('Ctrl-C during a fork leaves nothing of it', async () => {
   expect(readdirSync(join(clusters, 'dev/snapshots'))).toEqual([]);
 });
 
-it('an import from a silent server ends at its deadline', async () => {
+it('an import from a silent server ends at its deadline [long]', async () => {
   const server = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const cluster = { server: `https://127.0.0.1:${(server.address() as AddressInfo).port}` };
@@ -61,7 +61,7 @@ it('settle says that the clock is paused', async () => {
   });
 });
 
-it('kubectl is warned when it waits on a paused cluster [needs kubectl]', async () => {
+it('kubectl is warned when it waits on a paused cluster [needs kubectl] [long]', async () => {
   await user.orrery('time', 'pause', '--name=dev');
   await user.run('kubectl', 'create', 'namespace', 'leaving');
   const { stderr } = await user.start('kubectl', 'delete', 'namespace', 'leaving', '--timeout=1s').ended;

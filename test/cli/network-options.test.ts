@@ -24,7 +24,7 @@ it.each([
   ['join http://127.0.0.1', 'the server must be HOST:PORT'],
   ['join 127.0.0.1 --node-name ../up', '--node-name must have'],
   ['token create --ttl soon', '--ttl must be a time'],
-])('orrery %s is refused', async (line, message) => {
+])('orrery %s is refused [2 of mistakes]', async (line, message) => {
   await expect(orrery(line)).rejects.toThrow(message);
 });
 

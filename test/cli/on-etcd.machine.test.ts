@@ -55,7 +55,7 @@ describe('orrery up', () => {
     expect(stderr).toContain(reason);
   });
 
-  it('says that etcd does not answer, instead of waiting forever', async () => {
+  it('says that etcd does not answer, instead of waiting forever [long]', async () => {
     const url = `etcd://127.0.0.1:${await freePort()}`;
     const { exitCode, stderr } = await cluster.orrery('up', '--bus', 'memory', '--storage', url);
     expect(exitCode).not.toBe(0);

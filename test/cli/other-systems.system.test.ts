@@ -23,7 +23,7 @@ const orrery = (...args: string[]) =>
   user.run('env', `EMULATED_PLATFORM=${platform}`, `NODE_OPTIONS=--import=${emulation}`, orreryScript, ...args);
 const kubectl = (...args: string[]) => user.run('kubectl', '--kubeconfig', '.orrery/kubeconfig', ...args);
 
-describe('on emulated macOS, without /proc [needs ps, kubectl]', () => {
+describe('on emulated macOS, without /proc [needs ps, kubectl] [long]', () => {
   beforeEach(() => {
     platform = 'darwin';
   });
@@ -55,7 +55,7 @@ describe('on emulated Windows', () => {
     expect(processFacts(pid)).toBeUndefined();
   });
 
-  it('an ephemeral cluster needs --owner to detach, is listed, and is removed when the owner exits', async () => {
+  it('an ephemeral cluster needs --owner to detach, is listed, and is removed when the owner exits [long]', async () => {
     await expect(orrery('up', '--ephemeral', '--detach')).rejects.toThrow('on Windows, --detach needs --owner PID');
     const owner = user.start('cat');
     const { data } = JSON.parse(await orrery('up', '--ephemeral', '--detach', `--owner=${owner.child.pid}`, '--json'));

@@ -99,7 +99,7 @@ describe("a user's services on the in-memory bus", () => {
     expect(await log.text()).toContain('operator started');
   });
 
-  it('restart with a restore, also on a paused clock, and work after an advance', async () => {
+  it('restart with a restore, also on a paused clock, and work after an advance [long]', async () => {
     await orrery('snapshot', 'save', 'before');
     await orrery('time', 'pause');
     await orrery('snapshot', 'restore', 'before');
@@ -117,7 +117,7 @@ describe("a user's services on the in-memory bus", () => {
     await orrery('down', 'copy', '--remove');
   });
 
-  it('keep running when an upgrade does not find their file, and get new code when it does', async () => {
+  it('keep running when an upgrade does not find their file, and get new code when it does [long]', async () => {
     const file = join(folder, 'own-service/prices.cjs');
     renameSync(file, `${file}.away`);
     await expect(orrery('upgrade')).rejects.toThrow(/prices\.cjs: there is no such file.*--reset service/);

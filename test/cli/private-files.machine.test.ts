@@ -52,7 +52,7 @@ describe('the data folder of a cluster', () => {
     expect(readableByOthers(files)).toEqual([]);
   });
 
-  it('takes back what an earlier version has let others read', async () => {
+  it('takes back what an earlier version has let others read [long]', async () => {
     await cluster.down();
     const files = secretFiles();
     for (const file of files) chmodSync(join(cluster.data, file), 0o644);

@@ -40,7 +40,7 @@ it.each([
   expect(apps).toEqual(['apps/orrery', ...services]);
 });
 
-it("the launcher writes its code cache once, starts from it, and can import a user's module there", async () => {
+it("the launcher writes its code cache once, starts from it, and can import a user's module there [long]", async () => {
   // A V8 flag of its own gives this test a cache that no other writes.
   const env = { ...process.env, NODE_OPTIONS: '--stack-trace-limit=11' };
   const folder = join(repository, 'apps/orrery/dist/programs/compiled');

@@ -34,7 +34,7 @@ it('up resumes with the options that last worked, also from the resolved options
   expect(running).not.toContain('scheduler-1');
 });
 
-it('a fork resumes with its nodes', async () => {
+it('a fork resumes with its nodes [long]', async () => {
   await orrery('fork twin');
   await orrery('down twin');
   await orrery('up twin');
@@ -42,7 +42,7 @@ it('a fork resumes with its nodes', async () => {
   await orrery('down twin');
 });
 
-it('given and reset flags are remembered in turn, also a flag with its default value', async () => {
+it('given and reset flags are remembered in turn, also a flag with its default value [long]', async () => {
   for (const line of ['down', 'up --nodes 1 --reset without', 'down', 'up']) await orrery(line);
   const running = await instances();
   expect(running).toEqual(expect.arrayContaining(['storage-3', 'scheduler-1']));

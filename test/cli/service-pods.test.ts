@@ -83,7 +83,7 @@ describe('the services of orrery up as mirror pods [ordered]', () => {
     expect(await session.kubectl('logs', 'controller-manager-1', '--tail=1')).toBe(`${lines.at(-1)}\n`);
   });
 
-  it('follows orrery stop and start in the pod, its log and componentstatuses', async () => {
+  it('follows orrery stop and start in the pod, its log and componentstatuses [long]', async () => {
     expect(await session.kubectl('get', 'cs')).toMatch(
       /scheduler +Healthy.*\ncontroller-manager +Healthy.*\netcd-0 +Healthy/,
     );
@@ -113,7 +113,7 @@ describe('the services of orrery up as mirror pods [ordered]', () => {
     expect(await session.kubectl('logs', 'storage-1')).toContain('has no log file');
   });
 
-  it('takes no pod capacity, and lets a node be drained', async () => {
+  it('takes no pod capacity, and lets a node be drained [long]', async () => {
     await session.kubectl('cordon', 'node-2');
     await session.kubectl('create', 'deployment', 'web', '--image=web');
     await session.watch('{.spec.nodeName} {.status.phase}', /^web-\S+ node-1 Running$/m);
@@ -123,7 +123,7 @@ describe('the services of orrery up as mirror pods [ordered]', () => {
     await session.kubectl('delete', 'deployment', 'web', '--cascade=foreground');
   });
 
-  it('creates a deleted pod again, and leaves the others alone', async () => {
+  it('creates a deleted pod again, and leaves the others alone [long]', async () => {
     const versions = async () =>
       (await session.pods()).map(({ metadata }) => `${metadata.name} ${metadata.resourceVersion}`);
     const before = await versions();
@@ -133,7 +133,7 @@ describe('the services of orrery up as mirror pods [ordered]', () => {
     expect(changed).toEqual([expect.stringMatching(/^storage-1 /)]);
   });
 
-  it('removes the pods of services that a restarted cluster no longer has', async () => {
+  it('removes the pods of services that a restarted cluster no longer has [long]', async () => {
     await session.orrery('down');
     await session.up('--bus=memory', '--nodes=1', '--without=scheduler');
     await session.kubectl(
@@ -175,7 +175,7 @@ describe('mirror pods of services that are processes [needs nats-server] [long]'
   });
 });
 
-it('an ephemeral cluster has no pods and no node role', async () => {
+it('an ephemeral cluster has no pods and no node role [long]', async () => {
   const session = new Session();
   try {
     await session.orrery('up', '--ephemeral', '--detach', `--owner=${process.pid}`);

@@ -76,7 +76,7 @@ describe('orrery up --processes --node-processes shared [ordered]', () => {
     await runsPod('second');
   });
 
-  it('reports why an instance does not start, and starts it once it can [1 of rare steps]', async () => {
+  it('reports why an instance does not start, and starts it once it can [long]', async () => {
     const file = join(cluster.data, 'run/log-collector-node-2.json');
     const good = readFileSync(file);
     await orrery('stop', 'log-collector-node-2');
@@ -87,7 +87,7 @@ describe('orrery up --processes --node-processes shared [ordered]', () => {
     await healthyAfter((all) => all.every((unit) => unit.processId === processId));
   });
 
-  it('is replaced by an upgrade [1 of rare steps]', async () => {
+  it('is replaced by an upgrade [long]', async () => {
     await orrery('upgrade');
     const [first] = await healthyAfter((all) => all.every((unit) => unit.processId !== processId));
     processId = first?.processId ?? 0;

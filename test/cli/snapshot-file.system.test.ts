@@ -81,7 +81,7 @@ it('starts a simulated cluster with new keys, and runs no service that the file 
   ]);
 });
 
-it('gives a fork the snapshot that it came from, until a save takes its name', async () => {
+it('gives a fork the snapshot that it came from, until a save takes its name [long]', async () => {
   const owner = user.start('cat');
   const inFork = (...args: string[]) => user.orrery('snapshot', ...args, '--name=worker');
   await user.orrery('fork', 'worker', '--snapshot=base', `--remove-with=${owner.child.pid}`, '--name=copy');

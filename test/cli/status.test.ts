@@ -93,7 +93,7 @@ describe('orrery status', () => {
   });
 });
 
-it('orrery why lists a service that is not healthy, and its exit code stays', async () => {
+it('orrery why lists a service that is not healthy, and its exit code stays [long]', async () => {
   succeeded(await cluster.orrery('stop', 'scheduler-1'));
   const outcome = await cluster.orrery('why', '-n', 'default', '--fail-on=problems');
   succeeded(await cluster.orrery('start', 'scheduler-1'));
@@ -126,7 +126,7 @@ it('status and why name a dead webhook with a URL, which fails the check', async
   expect(await cluster.orrery('status', '--check')).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
-describe('a wait that reaches its deadline', () => {
+describe('a wait that reaches its deadline [long]', () => {
   it('orrery start says what the service waits for', async () => {
     for (const instance of ['apiserver-1', 'storage-1']) succeeded(await cluster.orrery('stop', instance));
     const { exitCode, stderr } = await cluster.orrery('start', 'apiserver-1', '--timeout', '1s');
@@ -152,7 +152,7 @@ describe('a wait that reaches its deadline', () => {
   });
 });
 
-it('a restored storage skips a billion revisions, or else those in the registry log, which down and up keep', async () => {
+it('a restored storage skips a billion revisions, or else those in the registry log, which down and up keep [long]', async () => {
   const revision = async () => (await rows()).find(({ instance }) => instance === 'storage-1')?.revision ?? 0;
   const backup = join(cluster.data, 'backup.db');
   succeeded(await cluster.orrery('storage', 'backup', backup));
@@ -168,7 +168,7 @@ it('a restored storage skips a billion revisions, or else those in the registry 
   await eventually('the revisions are skipped', async () => (await revision()) > 1_000_000_000);
 });
 
-it('down and up bring back a cluster whose broker cannot start on its data', async () => {
+it('down and up bring back a cluster whose broker cannot start on its data [long]', async () => {
   await cluster.down();
   const store = join(cluster.data, 'nats/jetstream');
   rmSync(store, { recursive: true });

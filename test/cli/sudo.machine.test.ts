@@ -46,7 +46,7 @@ describe('a cluster that was started with sudo', () => {
     await user.orrery('down', 'dev', '--remove');
   });
 
-  it("stays root's in a root shell, and the user's commands say so instead of reporting no cluster", async () => {
+  it("stays root's in a root shell, and the user's commands say so instead of reporting no cluster [long]", async () => {
     await sudo('/bin/bash', 'up', '--bus=memory', '--port=0');
     for (const command of ['status', 'down', 'up']) {
       const { exitCode, stderr } = await asCaller(orreryScript, command);

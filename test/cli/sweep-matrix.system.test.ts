@@ -36,7 +36,7 @@ it('measures the stop behind a frozen scheduler, which why names', async () => {
   expect(exitCode).toBe(0);
 });
 
-it('ends its fault on Ctrl-C, and reports the cells so far', async () => {
+it('ends its fault on Ctrl-C, and reports the cells so far [long]', async () => {
   const running = sweep('scheduler', '--faults=memory,partition,delay', '--duration=1s', `--report=${report}`);
   await running.prints(/1\/3 memory scheduler-1: 1 struck/);
   const { exitCode, stdout, stderr } = await running.stop('SIGINT');

@@ -10,7 +10,5 @@ await Promise.all([packedOnce(), hostLack('go') ?? buildGoPrograms()]);
 
 async function buildGoPrograms(): Promise<void> {
   await recentNatsServer();
-  const example = join(repository, 'examples/controller-runtime');
-  await goProgram(join(example, 'test/control'), 'test', '-vet=off', '-c');
-  await goProgram(example, 'build', join(repository, 'test/cli/testdata/go-helper.go'));
+  await goProgram(join(repository, 'examples/controller-runtime/test/control'), 'test', '-vet=off', '-c');
 }

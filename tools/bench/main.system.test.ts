@@ -13,7 +13,7 @@ it('says which benchmarks there are when there is none of that name', () => {
   expect(status).toBe(2);
 });
 
-it('prints the targets that no benchmark measures as not measured, and none of them as met', () => {
+it('prints the targets that no benchmark measures as not measured, and none of them as met [long]', () => {
   const { status, stdout } = spawnSync(process.execPath, [main, 'unmeasured'], { encoding: 'utf8' });
 
   const rows = stdout.split('\n').filter((line) => line.endsWith('| npm run bench unmeasured |'));
@@ -22,7 +22,7 @@ it('prints the targets that no benchmark measures as not measured, and none of t
   expect(status).toBe(0);
 });
 
-it('says that the seeded chart was not measured without the chart', () => {
+it('says that the seeded chart was not measured without the chart [long]', () => {
   const env = { ...process.env, ORRERY_BENCH_CHART: '' };
   const { status, stdout } = spawnSync(process.execPath, [main, 'seeded-chart-tuned'], { encoding: 'utf8', env });
 

@@ -41,7 +41,7 @@ describe('a program that imports the packages of a built checkout', () => {
     expect(await printed(program)).toBe(true);
   });
 
-  it("runs a cluster in a Jest of its own, with that one's errors", async () => {
+  it("runs a cluster in a Jest of its own, with that one's errors [long]", async () => {
     const test = `
       import { Namespace } from '@orrery/api';
       import { startCluster } from '@orrery/testing';

@@ -58,7 +58,7 @@ describe('npm run lint', () => {
     expect({ exitCode, problems: exitCode === 0 ? '' : stdout + stderr }).toEqual({ exitCode: 0, problems: '' });
   });
 
-  it('accepts `using` and Temporal, but not the system clock of Temporal', async () => {
+  it('accepts `using` and Temporal, but not the system clock of Temporal [long]', async () => {
     const year =
       'export function year(lock: Disposable): number {\n  using _ = lock;\n  return Temporal.SOURCE.year;\n}\n';
     publish('libs/kv', 'year.ts');

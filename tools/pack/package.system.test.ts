@@ -9,7 +9,7 @@ import { checkout, UserProject } from './user-project.ts';
 
 jest.setTimeout(400_000);
 
-/** Needs no registry: the package has no dependencies. Other test runners are in `installations.system.test.ts`. */
+/** Needs no registry: the package has no dependencies. Other test runners are in `installations.long.test.ts`. */
 describe('the installed package', () => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-test-package-'));
   const project = new UserProject(folder);

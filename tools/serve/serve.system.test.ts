@@ -66,7 +66,7 @@ describe('nx serve [ordered]', () => {
     expect(output).toContain(`orrery up --data ${cluster.data} --processes`);
   });
 
-  it("passes other flags to the service, and exits with the service's code", async () => {
+  it("passes other flags to the service, and exits with the service's code [long]", async () => {
     serve('--leader-elect=false');
     expect(await once(child, 'close')).toEqual([2, null]);
     expect(output).toContain('--kubeconfig is missing');
@@ -81,14 +81,14 @@ describe('nx serve [ordered]', () => {
     expect(await scheduler()).toMatchObject({ healthy: true, version: expect.stringContaining('nx serve') });
   });
 
-  it('keeps the process after a syntax error', async () => {
+  it('keeps the process after a syntax error [long]', async () => {
     const before = await scheduler();
     edit('const = 1;');
     await printed('src/main.ts:1:6', 'the build failed');
     expect(await scheduler()).toMatchObject({ healthy: true, processId: before?.processId });
   });
 
-  it('shows a crash at the start, and returns to the previous build', async () => {
+  it('shows a crash at the start, and returns to the previous build [long]', async () => {
     edit("throw new Error('planted');");
     await printed('Error: planted', 'src/main.ts:1:7', 'runs its previous build', 'first edition');
   });
@@ -103,7 +103,7 @@ describe('nx serve [ordered]', () => {
     await eventually("the cluster's own build", () => expectOwnBuild().then(() => true));
   });
 
-  it("restores the cluster's own build before it exits on SIGTERM", async () => {
+  it("restores the cluster's own build before it exits on SIGTERM [long]", async () => {
     serve('--data', cluster.data);
     await printed('runs from the sources');
     child.kill('SIGTERM');

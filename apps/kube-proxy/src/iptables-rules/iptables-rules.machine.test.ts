@@ -22,7 +22,7 @@ describe("kube-proxy's rules in a kernel", () => {
   beforeEach(() => ip('netns', 'add', namespace));
   afterEach(() => ip('netns', 'del', namespace));
 
-  it.each(golden)('are accepted: %s', async (name) => {
+  it.each(golden)('are accepted: %s [3 of rule sets]', async (name) => {
     await filter.restore(readFileSync(join(folder, name), 'utf8'));
     for (const jump of jumps) await filter.ensureJump(jump);
     expect(await filter.chains('nat')).toContain('KUBE-SERVICES');

@@ -30,7 +30,7 @@ function serve(plane: DataPlane, index: number, endpointNet: number, endpointCou
 }
 
 it.each(['iptables', 'nftables'] as const)(
-  'serves every Service throughout a restart in a user namespace, where the mode %s writes in parts',
+  'serves every Service throughout a restart in a user namespace, where the mode %s writes in parts [1 of modes]',
   async (mode) => {
     const program = join(import.meta.dirname, 'testdata/test-host.mjs');
     const node = spawn('unshare', ['--map-root-user', '--net', process.execPath, program, 'node']);

@@ -96,44 +96,41 @@ it('runs as the service account of its manifests, and releases its Lease at SIGT
   }
 });
 
-it("is installed, upgraded, failed over and uninstalled on upstream's control plane [needs kube-apiserver, etcd]", async () => {
+it("is installed, upgraded, failed over and uninstalled on upstream's control plane [needs kube-apiserver, etcd] [long]", async () => {
   await liveOnUpstream(project, join(folder, 'upstream'));
 });
 
 it.each([
   ['11.1.6', '11.1.6'],
   ['12.9.0', '12.8.0'],
-])(
-  "works in the user's own Nest %s, as an application and with --service [1 of versions]",
-  async (version, ofMicroservices) => {
-    const nest = [`@nestjs/common@${version}`, `@nestjs/core@${version}`, `@nestjs/microservices@${ofMicroservices}`];
-    await run(
-      'npm',
-      'install',
-      '--prefer-offline',
-      '--no-save',
-      '--legacy-peer-deps',
-      ...nest,
-      'reflect-metadata@0.2.2',
-      'rxjs@7.8.2',
-    );
-    cpSync(join(import.meta.dirname, 'testdata/own-nest.ts.txt'), join(project, 'src/own-nest.ts'));
-    cpSync(join(import.meta.dirname, 'testdata/own-service.ts.txt'), join(project, 'src/own-service.ts'));
-    await run('npm', 'run', 'build', '--', '--skipLibCheck');
-    expect(await run(process.execPath, 'dist/own-nest.js')).toBe('tar:1\n1\n');
+])("works in the user's own Nest %s, as an application and with --service [long]", async (version, ofMicroservices) => {
+  const nest = [`@nestjs/common@${version}`, `@nestjs/core@${version}`, `@nestjs/microservices@${ofMicroservices}`];
+  await run(
+    'npm',
+    'install',
+    '--prefer-offline',
+    '--no-save',
+    '--legacy-peer-deps',
+    ...nest,
+    'reflect-metadata@0.2.2',
+    'rxjs@7.8.2',
+  );
+  cpSync(join(import.meta.dirname, 'testdata/own-nest.ts.txt'), join(project, 'src/own-nest.ts'));
+  cpSync(join(import.meta.dirname, 'testdata/own-service.ts.txt'), join(project, 'src/own-service.ts'));
+  await run('npm', 'run', 'build', '--', '--skipLibCheck');
+  expect(await run(process.execPath, 'dist/own-nest.js')).toBe('tar:1\n1\n');
 
-    const data = join(folder, version);
-    const orrery = (...args: string[]) => run('node_modules/.bin/orrery', ...args, `--data=${data}`);
-    const kubectl = (...args: string[]) => run('kubectl', `--kubeconfig=${data}/kubeconfig`, ...args);
-    const services = ['--service=dist/service.js', '--service=dist/own-service.js'];
-    await orrery('up', '--bus=nats', '--containers=simulated', '--port=0', `--owner=${process.pid}`, ...services);
-    try {
-      await kubectl('apply', '--validate=false', '-f', 'sample.yaml');
-      await kubectl('wait', '--for=condition=Ready', '--timeout=60s', 'backupplan/shop');
-      await kubectl('wait', '--for=create', '--timeout=60s', 'configmap/shop');
-      expect(await kubectl('get', 'configmap/shop', '-o=jsonpath={.data.image}')).toBe('mirror.example/nginx:1.29');
-    } finally {
-      await orrery('down');
-    }
-  },
-);
+  const data = join(folder, version);
+  const orrery = (...args: string[]) => run('node_modules/.bin/orrery', ...args, `--data=${data}`);
+  const kubectl = (...args: string[]) => run('kubectl', `--kubeconfig=${data}/kubeconfig`, ...args);
+  const services = ['--service=dist/service.js', '--service=dist/own-service.js'];
+  await orrery('up', '--bus=nats', '--containers=simulated', '--port=0', `--owner=${process.pid}`, ...services);
+  try {
+    await kubectl('apply', '--validate=false', '-f', 'sample.yaml');
+    await kubectl('wait', '--for=condition=Ready', '--timeout=60s', 'backupplan/shop');
+    await kubectl('wait', '--for=create', '--timeout=60s', 'configmap/shop');
+    expect(await kubectl('get', 'configmap/shop', '-o=jsonpath={.data.image}')).toBe('mirror.example/nginx:1.29');
+  } finally {
+    await orrery('down');
+  }
+});

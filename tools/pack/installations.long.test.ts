@@ -17,7 +17,7 @@ const project = new UserProject(join(folder, 'project'));
 beforeAll(async () => project.install(await packedOnce(), ...missingRunners()));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it.each(['jest-commonjs', 'vitest-typescript'])('passes examples/%s [long]', async (example) => {
+it.each(['jest-commonjs', 'vitest-typescript'])('passes examples/%s', async (example) => {
   expect(passedTests(await project.testExample(example))).toBe(declaredTests(example));
 });
 
@@ -26,7 +26,7 @@ it('runs startCluster(), up and envtest', async () => {
   expect(await project.run('node', smoke)).toContain('# pass 3');
 });
 
-it("runs the README's example, and has the chaos guide's [long]", async () => {
+it("runs the README's example, and has the chaos guide's", async () => {
   const [example = ''] = new MarkdownPage('tools/pack/README.md').blocks('js');
   const experiment = 'node_modules/orrery/dist/k8s-manifests/experiments/dying-pods.yaml';
   const script = `process.on('warning', (warning) => console.log(warning.name));
@@ -61,7 +61,7 @@ it('tells an older Node in one sentence what it needs: the command, an import, a
   expect(run('--input-type=module', '--eval', script).stdout).toBe(sentence);
 });
 
-it('runs a cluster and a controller in each of two versions, in one process [long]', async () => {
+it('runs a cluster and a controller in each of two versions, in one process', async () => {
   const next = join(project.folder, 'node_modules/orrery-next');
   cpSync(join(project.folder, 'node_modules/orrery'), next, { recursive: true });
   const manifest = join(next, 'package.json');

@@ -8,7 +8,7 @@ const user = new User();
 afterAll(() => user.leave());
 
 it.each(['--bus=nats', '--processes'])(
-  'a cluster in the foreground with %s shows events and logs, and goes on Ctrl-C [1 of modes]',
+  'a cluster in the foreground with %s shows events and logs, and goes on Ctrl-C',
   async (mode) => {
     const up = user.start(
       orreryScript,

@@ -121,22 +121,19 @@ it('serves two API servers from one etcd', async () => {
   ]);
 });
 
-it.each(['SIGTERM', 'SIGKILL'] as const)(
-  'stops storage at %s of etcd, and goes on with the next [1 of signals]',
-  async (signal) => {
-    const etcd = await plane.startEtcd();
-    const server = await plane.startApiServer();
-    const api = closedLater(plane.client());
-    await create(api, 'before');
-    expect(await etcd.stop(signal)).toMatchObject({ exitCode: signal === 'SIGTERM' ? 0 : null });
-    await eventually('the API server has closed the log', async () => logAccess(server) === 'none');
-    const pending = create(api, 'during');
-    await plane.startEtcd();
-    await pending;
-    expect(await namesIn(api)).toEqual(['before', 'during']);
-    await server.stop();
-  },
-);
+it.each(['SIGTERM', 'SIGKILL'] as const)('stops storage at %s of etcd, and goes on with the next', async (signal) => {
+  const etcd = await plane.startEtcd();
+  const server = await plane.startApiServer();
+  const api = closedLater(plane.client());
+  await create(api, 'before');
+  expect(await etcd.stop(signal)).toMatchObject({ exitCode: signal === 'SIGTERM' ? 0 : null });
+  await eventually('the API server has closed the log', async () => logAccess(server) === 'none');
+  const pending = create(api, 'during');
+  await plane.startEtcd();
+  await pending;
+  expect(await namesIn(api)).toEqual(['before', 'during']);
+  await server.stop();
+});
 
 it('fails the start of etcd on damaged data, a port in use, or a wrong flag', async () => {
   await plane.startEtcd();
