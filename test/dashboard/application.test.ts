@@ -71,7 +71,7 @@ it('opens with the problems by root cause, and leads to the sentence on the obje
   await checkScreen(page, 'application-crash');
 });
 
-it('draws what leads to what, in the past too', async () => {
+it('draws what leads to what, in the past too [long]', async () => {
   const page = await open(`/?at=${whileHealthy}`);
   await page.getByText('No problems found.').waitFor();
   const nodes = region(page, 'Namespace shop').getByRole('link');
@@ -94,7 +94,7 @@ it('draws what leads to what, in the past too', async () => {
   await checkScreen(page, 'application-graph');
 });
 
-it("shows a Service's pods, and a Node's pods and capacity", async () => {
+it("shows a Service's pods, and a Node's pods and capacity [long]", async () => {
   const page = await open('/objects/services/shop/api');
   const pods = region(page, 'Pods').locator('tbody tr');
   await pods.first().filter({ hasText: 'ImagePull' }).waitFor();
@@ -131,7 +131,7 @@ it('diagnoses for other users only from what they may read', async () => {
   await region(page, 'Problems').getByText('History is for administrators').waitFor();
 });
 
-it('hides system objects until they are requested, and filters Diff', async () => {
+it('hides system objects until they are requested, and filters Diff [long]', async () => {
   const page = await open('/objects/configmaps');
   await expectRows(page, ['settings']);
   await page.getByLabel('Namespace', { exact: true }).selectOption('default');
@@ -166,7 +166,7 @@ it('hides system objects until they are requested, and filters Diff', async () =
   await page.getByRole('link', { name: 'Namespace fresh' }).waitFor();
 });
 
-it('shows new values whole at 720 px, and opens the other fields', async () => {
+it('shows new values whole at 720 px, and opens the other fields [long]', async () => {
   const data = (version: string) => ({
     address: `https://example.com/${'segment/'.repeat(30)}${version}`,
     body: `${'line '.repeat(500)}${version}`,
@@ -200,7 +200,7 @@ it('shows new values whole at 720 px, and opens the other fields', async () => {
   }
 });
 
-it('drops a problem when it is solved, while a recording keeps it', async () => {
+it('drops a problem when it is solved, while a recording keeps it [long]', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'orrery-dashboard-'));
   const file = join(directory, 'shop.orrery');
   await cluster.saveRecording(file);

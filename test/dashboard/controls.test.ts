@@ -71,7 +71,7 @@ it('pauses, advances, saves and resumes as the user', async () => {
   await page.getByRole('button', { name: 'Save snapshot', disabled: true }).waitFor();
 });
 
-it('kills the containers of a pod, and says when none runs', async () => {
+it('kills the containers of a pod, and says when none runs [long]', async () => {
   const page = await open('/objects/pods/default/bare');
   await press(page, 'Make it fail');
   await checkScreen(page, 'control-fail');
@@ -130,7 +130,7 @@ it('tells a user what is not permitted, and denies it on the server', async () =
   );
 });
 
-it('cordons, and drains as far as a PDB allows', async () => {
+it('cordons, and drains as far as a PDB allows [long]', async () => {
   const page = await open('/objects/nodes/-/node-1');
   for (const name of ['Cordon', 'Uncordon', 'Drain']) {
     await press(page, name);

@@ -43,7 +43,7 @@ it('shows an experiment while it runs, with its timeline afterwards, and as it w
   expect(await article.getByRole('img').count()).toBe(0);
 }, 60_000);
 
-it('folds 300 nodes into a belt, from which one can be chosen, while virtual time stands still', async () => {
+it('folds 300 nodes into a belt, from which one can be chosen, while virtual time stands still [long]', async () => {
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };
   const names = Array.from({ length: 299 }, (_, index) => `node-${index + 2}`);
   await cluster.settle(Promise.all(names.map((name) => cluster.api.create(Node, { metadata: { name }, status }))));

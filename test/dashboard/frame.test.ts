@@ -45,7 +45,7 @@ it('loads less than 150 kB for its first view, and is operated by keyboard and m
   await page.getByRole('combobox', { name: 'Search' }).waitFor();
 });
 
-it('tells a second browser that the link has been used', async () => {
+it('tells a second browser that the link has been used [long]', async () => {
   const { url } = await cluster.dashboard({ path: '/no-such-view' });
   await (await browser.open(url)).getByText('There is no such view').waitFor();
 
@@ -54,7 +54,7 @@ it('tells a second browser that the link has been used', async () => {
   await checkScreen(second, 'sign-in');
 });
 
-it('offers other users neither history nor services', async () => {
+it('offers other users neither history nor services [long]', async () => {
   const page = await browser.open((await cluster.dashboard({ user: 'jane', path: '/changes' })).url);
   await page.getByText('History is for administrators. You are signed in as jane.').waitFor();
 
@@ -115,7 +115,7 @@ it('signs in with a bearer token where its settings allow that, and writes as th
   expect(deletion?.cause).toMatchObject({ user: 'system:serviceaccount:default:robot', userAgent: 'orrery-dashboard' });
 });
 
-it('reports a dead API server and a dead recorder, and recovers', async () => {
+it('reports a dead API server and a dead recorder, and recovers [long]', async () => {
   const page = await browser.open((await cluster.dashboard({ path: '/changes' })).url);
   await page.locator('.changes').waitFor();
 

@@ -65,7 +65,7 @@ it("opens Changes on users' writes, also in the past, and adds those of controll
   await page.waitForURL(/changes\?at=\d+$/);
 });
 
-it('lists changes live with their writers, without Leases and Events, and with names as text', async () => {
+it('lists changes live with their writers, without Leases and Events, and with names as text [long]', async () => {
   const page = await open('/changes');
   await changeRows(page).filter({ hasText: 'replicaset-controller' }).first().waitFor();
   expect(
@@ -91,7 +91,7 @@ it('lists changes live with their writers, without Leases and Events, and with n
   await page.getByText('No matching changes').waitFor();
 });
 
-it('moves in time by slider, step, palette and play, and keeps the moment in the address', async () => {
+it('moves in time by slider, step, palette and play, and keeps the moment in the address [long]', async () => {
   const page = await open('/changes');
   const newest = changeRows(page).first();
   await page.getByRole('slider').fill(String(beforeRollout));
@@ -147,7 +147,7 @@ it('shows the diff between two moments, with Secret values masked', async () => 
   await page.getByText('"yesterday" is not a point in time').waitFor();
 });
 
-it("leads from a pod back to the user's request, also for one field", async () => {
+it("leads from a pod back to the user's request, also for one field [long]", async () => {
   const [pod] = (await cluster.api.list(Pod, { namespace: 'default' })).items;
   const page = await open(`/why/pods/default/${pod?.metadata.name}`);
   const writers = page.getByRole('list', { name: 'Chain of writes' }).locator('.writer-name');
@@ -169,7 +169,7 @@ it("leads from a pod back to the user's request, also for one field", async () =
   await checkScreen(page, 'why-start');
 });
 
-it('opens a recording at its end', async () => {
+it('opens a recording at its end [long]', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'orrery-dashboard-'));
   const file = join(directory, 'rollout.orrery');
   await cluster.saveRecording(file);

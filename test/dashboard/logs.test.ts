@@ -48,7 +48,7 @@ it('searches by keyboard, shows lines as text, and links a deleted pod to its la
   await page.getByRole('heading', { name: 'migrate' }).waitFor();
 });
 
-it('opens a search from its address, follows it, and explains errors and empty results', async () => {
+it('opens a search from its address, follows it, and explains errors and empty results [long]', async () => {
   const page = await open('/logs?q=%5Elate%5Cd&regex=true&pod=late');
   await page.getByText('No matching lines').waitFor();
   await checkScreen(page, 'log-search-empty');
@@ -60,7 +60,7 @@ it('opens a search from its address, follows it, and explains errors and empty r
   await checkScreen(page, 'log-search-invalid');
 });
 
-it('pages back through more matches than it shows', async () => {
+it('pages back through more matches than it shows [long]', async () => {
   await run('counter', Array.from({ length: 600 }, (_, at) => `echo count ${at}.`).join('; '));
   await cluster.waitForLog({ text: 'count 599.' });
   const page = await open('/logs?pod=counter');
@@ -69,7 +69,7 @@ it('pages back through more matches than it shows', async () => {
   await page.getByRole('log').getByText('count 0.').waitFor();
 });
 
-it('names a node that does not respond, until it is back', async () => {
+it('names a node that does not respond, until it is back [long]', async () => {
   const page = await open('/logs?q=timeout');
   await page.getByText('3 lines').waitFor();
   await cluster.stop('log-collector-node-2');

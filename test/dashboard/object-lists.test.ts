@@ -54,7 +54,7 @@ it("lists pods with upstream's columns, and searches, filters and sorts them in 
   await page.getByText('Invalid label selector').waitFor();
 });
 
-it('searches across kinds', async () => {
+it('searches across kinds [long]', async () => {
   await cluster.apply([deployment('needle', 0), configMap('needle-config')]);
   const page = await open('/objects?q=needle');
   await page.getByRole('link', { name: 'needle-config' }).waitFor();
@@ -62,7 +62,7 @@ it('searches across kinds', async () => {
   await checkScreen(page, 'objects-search');
 });
 
-it('has elements only for the visible rows of a long list, and is operated by keyboard', async () => {
+it('has elements only for the visible rows of a long list, and is operated by keyboard [long]', async () => {
   const names = Array.from({ length: 300 }, (_, index) => `map-${String(index).padStart(3, '0')}`);
   await Promise.all(names.map((name) => cluster.api.create(ConfigMap, configMap(name, {}, 'many'))));
   const page = await open('/objects/configmaps?namespace=many&q=map-');
@@ -75,7 +75,7 @@ it('has elements only for the visible rows of a long list, and is operated by ke
   await page.getByRole('heading', { name: 'map-298' }).waitFor();
 });
 
-it('shows a list as it was at each step of the slider, and then live again', async () => {
+it('shows a list as it was at each step of the slider, and then live again [long]', async () => {
   await cluster.time.advance('1s');
   const created = await cluster.api.create(ConfigMap, configMap('step-a', {}, 'past'));
   await cluster.api.update(ConfigMap, { ...created, data: { one: '1' } });
@@ -102,7 +102,7 @@ it('shows a list as it was at each step of the slider, and then live again', asy
   await expectRows(page, []);
 });
 
-it('discovers CRDs with their columns, and at a past revision knows those of then', async () => {
+it('discovers CRDs with their columns, and at a past revision knows those of then [long]', async () => {
   const page = await open('/objects');
   await page.getByLabel('Filter kinds').fill('plan');
   await page.getByRole('link', { name: 'Planets' }).click();
@@ -120,7 +120,7 @@ it('discovers CRDs with their columns, and at a past revision knows those of the
   expect(await page.getByRole('link', { name: 'Planets' }).count()).toBe(0);
 });
 
-it('keeps the rows while the API server is down, says so, and catches up', async () => {
+it('keeps the rows while the API server is down, says so, and catches up [long]', async () => {
   await cluster.apply(configMap('outage-a'));
   const page = await open('/objects/configmaps?q=outage');
   await expectRows(page, ['outage-a']);

@@ -61,14 +61,14 @@ it('shows overview, last writers, owner tree, events and versions', async () => 
   await checkScreen(page, 'object-owners');
 });
 
-it('shows the end of long YAML on request', async () => {
+it('shows the end of long YAML on request [long]', async () => {
   await cluster.apply(configMap('long', { text: `${'line\n'.repeat(1500)}the end\n` }));
   const page = await open('configmaps/default/long?tab=yaml');
   await page.locator('.objects-yaml button', { hasText: 'Show more' }).click();
   await page.getByText('the end', { exact: true }).waitFor();
 });
 
-it('applies an edit after a dry run, and reports invalid fields and conflicts', async () => {
+it('applies an edit after a dry run, and reports invalid fields and conflicts [long]', async () => {
   const patch = (spec: object) => cluster.api.patch(Deployment, key('api'), { type: 'merge', body: { spec } });
   const page = await open('deployments.apps/default/api');
   await press(page, 'Edit');
@@ -95,7 +95,7 @@ it('applies an edit after a dry run, and reports invalid fields and conflicts', 
   await page.getByRole('textbox', { name: 'YAML' }).getByText('minReadySeconds: 6').waitFor();
 });
 
-it('scales, restarts and deletes, and then shows the deleted object and its past read-only', async () => {
+it('scales, restarts and deletes, and then shows the deleted object and its past read-only [long]', async () => {
   await cluster.apply(deployment('old', 1));
   const page = await open('deployments.apps/default/old');
   await press(page, 'Scale');

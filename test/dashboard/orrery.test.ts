@@ -44,7 +44,7 @@ it('draws leaders, pods and measured traffic, and moves only if the user allows 
   await checkScreen(page, 'orrery');
 }, 60_000);
 
-it('partitions the scheduler by keyboard, so that a pod stays pending until the fault is ended', async () => {
+it('partitions the scheduler by keyboard, so that a pod stays pending until the fault is ended [long]', async () => {
   const hostile = '<img src=x onerror=alert(1)>';
   cluster.log.warn(`${hostile}\u001b[2J`, { unit: 'scheduler-1' });
   const page = await open();
@@ -91,7 +91,7 @@ it("kills one of a node's services after a confirmation", async () => {
   await page.getByRole('log').getByText('service started').nth(1).waitFor();
 }, 60_000);
 
-it('shows nodes, pods, leaders and writers of a past moment, without health', async () => {
+it('shows nodes, pods, leaders and writers of a past moment, without health [long]', async () => {
   const page = await open(`/orrery?at=${beforePods}`);
   await page.getByText('3 nodes and 0 pods at this moment of the log. Health and faults are live only.').waitFor();
   await body(page, /^node-1 Ready 0 pods/).waitFor();
@@ -102,7 +102,7 @@ it('shows nodes, pods, leaders and writers of a past moment, without health', as
   expect(await page.getByRole('button', { name: 'Partition' }).count()).toBe(0);
 }, 60_000);
 
-it("shows each consumer's backlog, running handler and dead letters", async () => {
+it("shows each consumer's backlog, running handler and dead letters [long]", async () => {
   const handle = (job: string) => (job === 'bad' ? Promise.reject(new Error('<b>no</b>')) : released.promise);
   const released = Promise.withResolvers<void>();
   const moreServices = [
@@ -151,7 +151,7 @@ it('rejects a user who is no administrator, on the server', async () => {
   expect(await cluster.chaos.active()).toEqual([]);
 }, 60_000);
 
-it('names what is wrong with a request', async () => {
+it('names what is wrong with a request [long]', async () => {
   const page = await open();
   await body(page, /^scheduler-1/).waitFor();
   const messageOf = async (name: string, input: object) => (await callFrom(page, name, input)).problem?.message;

@@ -71,7 +71,7 @@ it('draws states below their owners, in order across an advance and a restore', 
   await page.locator('.objects-crumbs', { hasText: /(CrashLoopBackOff|Error).*Read-only/ }).waitFor();
 });
 
-it('shows a recording in a narrow window, with the bars of the slider and no controls', async () => {
+it('shows a recording in a narrow window, with the bars of the slider and no controls [long]', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'orrery-timeline-'));
   await cluster.saveRecording(join(directory, 'run.orrery'));
   const server = await serveRecording('run', await openRecording(join(directory, 'run.orrery')), cluster.log);
@@ -90,7 +90,7 @@ it('shows a recording in a narrow window, with the bars of the slider and no con
   }
 });
 
-it('follows writes, filters, and shows hostile names as text', async () => {
+it('follows writes, filters, and shows hostile names as text [long]', async () => {
   const page = await open('?failing=1');
   await lane(page, 'Deployment worker').waitFor();
   expect(await lane(page, /^(ConfigMap|Node)/).count()).toBe(0);
@@ -108,7 +108,7 @@ it('follows writes, filters, and shows hostile names as text', async () => {
   expect(await page.locator('main img, main script').count()).toBe(0);
 });
 
-it('marks an advance of virtual time, which cannot be paused', async () => {
+it('marks an advance of virtual time, which cannot be paused [long]', async () => {
   const page = await open();
   await page.getByTitle('Virtual time passes only when it is advanced.').waitFor();
   await page.getByRole('button', { name: 'Advance clock' }).click();
@@ -118,7 +118,7 @@ it('marks an advance of virtual time, which cannot be paused', async () => {
   await page.getByText('+90s').waitFor({ state: 'attached' });
 });
 
-it('folds many dependents, and pages many lanes', async () => {
+it('folds many dependents, and pages many lanes [long]', async () => {
   await apply(deployment('many', 15), ...Array.from({ length: 100 }, (_, index) => configMap(`many-${index}`)));
   const page = await open('?q=many');
   await page.getByText('117 objects, page 1 of 2').waitFor();

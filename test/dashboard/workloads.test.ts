@@ -19,7 +19,7 @@ afterEach(() => cluster.close());
 
 const open = async (path: string, user?: string) => browser.open((await cluster.dashboard({ path, user })).url);
 
-it('charts what the pods of a workload use, and a node', async () => {
+it('charts what the pods of a workload use, and a node [long]', async () => {
   const page = await open(`${web}?tab=usage`);
   await page.getByRole('region', { name: 'Memory' }).getByText('96 MiB of 128 MiB requested').waitFor();
   await page
@@ -55,7 +55,7 @@ it('merges logs as text, follows new pods and filters', async () => {
   await page.getByText('No container has restarted.').waitFor();
 }, 60_000);
 
-it('shows the run before a crash', async () => {
+it('shows the run before a crash [long]', async () => {
   const containers = [{ name: 'main', image: 'busybox', command: ['sh', '-c', 'echo last words; exit 1'] }];
   await cluster.api.create(Pod, { metadata: { namespace: 'default', name: 'crash' }, spec: { containers } });
   const page = await open('/objects/pods/default/crash?tab=logs&previous=true');
