@@ -42,7 +42,7 @@ it('a sweep does not pass a service whose handler hangs, and the survey names th
   ]);
 });
 
-it('a sweep does not pass a service that fails on every event', async () => {
+it('a sweep does not pass a service that fails on every event [long]', async () => {
   const { firstRow, emit, timers } = await start([]);
   const traffic = timers.every(1_000, () => void emit(['bad']).catch(() => undefined));
   const { reason } = await firstRow();
@@ -54,7 +54,7 @@ it.each([
   ['has only a poison event', ['0', 'bad'], {}],
   ['takes 45 seconds for each event', ['45', '45', '45'], {}],
   ['takes longer than the recovery, within its ack wait', ['150', '150', '150'], { ackWaitMs: 200_000 }],
-])('a sweep passes a service that %s', async (_, jobs, delivery) => {
+])('a sweep passes a service that %s [1 of services]', async (_, jobs, delivery) => {
   const { firstRow } = await start(jobs, delivery);
   expect((await firstRow()).cells).toEqual(['no', 'no', 'Passed']);
 });

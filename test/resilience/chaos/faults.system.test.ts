@@ -70,7 +70,7 @@ describe('a fault between a client and its write', () => {
   it.each<ChaosFault>([
     { kind: 'disk-full', service: 'storage' },
     { kind: 'cut', service: 'storage', peer: 'apiserver', direction: 'in' },
-  ])('%j refuses writes, and keeps what was written', async (fault) => {
+  ])('%j refuses writes, and keeps what was written [1 of refusals]', async (fault) => {
     cluster = await startCluster(controlPlane);
     await tryWrite('before');
     const injected = await cluster.chaos.inject(fault);
@@ -96,7 +96,7 @@ describe('a fault between a client and its write', () => {
 });
 
 describe('services under faults', () => {
-  it('hear late of changes, each by the lag and not by the sum, and at once when it is over', async () => {
+  it('hear late of changes, each by the lag and not by the sum, and at once when it is over [long]', async () => {
     cluster = await startCluster();
     const plain = await timeToRun('plain', 5);
     const lag = await cluster.chaos.inject({ kind: 'watch-lag', service: 'kubelet', delay: '7s' });
@@ -126,7 +126,7 @@ describe('services under faults', () => {
     expect(await history(3)).toEqual(first);
   });
 
-  it('replace a pod that came and went while the watch of its controller was broken', async () => {
+  it('replace a pod that came and went while the watch of its controller was broken [long]', async () => {
     cluster = await startCluster();
     await timeToRun('web');
     const fault = { kind: 'watch-break', service: 'controller-manager', resource: 'pods', duration: '1m' } as const;
@@ -145,7 +145,7 @@ describe('services under faults', () => {
     expect((await cluster.settle(cluster.api.list(Pod, { namespace: 'default' }))).items).toHaveLength(1);
   });
 
-  it('write the time of a clock that is ahead, until the fault ends', async () => {
+  it('write the time of a clock that is ahead, until the fault ends [long]', async () => {
     cluster = await startCluster();
     const aheadBy = async (): Promise<number> => {
       await cluster.time.advance('11s');
@@ -158,7 +158,7 @@ describe('services under faults', () => {
     expect(await aheadBy()).toBe(0);
   });
 
-  it('are killed at each start, and come back afterwards', async () => {
+  it('are killed at each start, and come back afterwards [long]', async () => {
     cluster = await startCluster();
     const loop = await cluster.chaos.inject({ kind: 'crash-loop', service: 'scheduler', duration: '3s' });
     expect((await loop.over())[0]?.strikes).toBe(5);
@@ -187,7 +187,7 @@ describe('services under faults', () => {
     expect(await cluster.settle(told)).toBe('BusClosedError');
   });
 
-  it('stop in good order in the middle of a pause', async () => {
+  it('stop in good order in the middle of a pause [long]', async () => {
     cluster = await startCluster();
     await cluster.chaos.inject({ kind: 'pause', service: 'scheduler', duration: '1h' });
     await cluster.stop('scheduler-1');
@@ -224,7 +224,7 @@ describe('pods and containers', () => {
 });
 
 describe('aiming', () => {
-  it('chooses whole nodes anew in each round, and names what there is when it finds nothing', async () => {
+  it('chooses whole nodes anew in each round, and names what there is when it finds nothing [long]', async () => {
     cluster = await startCluster({ nodes: 4 });
     const began = cluster.time.now();
     const fault = { kind: 'clock', nodeLabels: 'kubernetes.io/os', duration: '1s' } as const;

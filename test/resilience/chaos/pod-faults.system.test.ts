@@ -43,7 +43,7 @@ describe('a fault of simulated pods', () => {
     ['cut', 'server', [false, false, true]],
     ['cut', 'client', [true, false, true]],
     ['dns-error', 'resolver', [true, true, false]],
-  ])('%s of the %s lasts until its end', async (kind, name, expected) => {
+  ])('%s of the %s lasts until its end [1 of faults]', async (kind, name, expected) => {
     const fault = await cluster.chaos.inject({ kind, pod: name, duration: '1m' });
     expect(await readiness()).toEqual(expected);
     expect(await cluster.chaos.active()).toMatchObject([{ strikes: 1 }]);
@@ -51,7 +51,7 @@ describe('a fault of simulated pods', () => {
     expect(await readiness()).toEqual([true, true, true]);
   });
 
-  it('memory kills a container only above its limit', async () => {
+  it('memory kills a container only above its limit [long]', async () => {
     await cluster.chaos.inject({ kind: 'memory', pod: 'client', megabytes: 40, duration: '5s' });
     await readiness();
     await cluster.chaos.inject({ kind: 'memory', pod: 'client', megabytes: 40 });
@@ -85,7 +85,7 @@ describe('an experiment', () => {
   });
   const scaled = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec: { replicas: 9 } };
 
-  it('patches single fields, and its report labels the marks and shows the tolerances', async () => {
+  it('patches single fields, and its report labels the marks and shows the tolerances [long]', async () => {
     const probes = [
       { kind: 'rollout', deployment: 'web' },
       { kind: 'nodes', tolerate: '7s' },

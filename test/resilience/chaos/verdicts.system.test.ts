@@ -37,7 +37,7 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
     expect(probes[0]?.unanswered).toBeGreaterThan(35_000);
   });
 
-  it('never passes through more damage', async () => {
+  it('never passes through more damage [long]', async () => {
     const fault = fc.record({
       kind: fc.constantFrom('partition', 'freeze', 'lose', 'delay'),
       service: fc.constantFrom('storage', 'apiserver', 'kubelet', 'container-runtime', 'controller-manager'),
@@ -107,7 +107,7 @@ describe('a sweep with all faults', () => {
     return cluster.settle(sweepMatrix(chaos, { services: [service], faults, duration: '30s' }));
   }
 
-  it("holds a leader's partition until another takes over, and ends a harmless fault early", async () => {
+  it("holds a leader's partition until another takes over, and ends a harmless fault early [long]", async () => {
     const { cells } = await matrixOf(
       'scheduler',
       ['partition', 'repeat'],
@@ -122,7 +122,7 @@ describe('a sweep with all faults', () => {
     expect(repeat?.duration).toBeLessThan(partition?.duration ?? 0);
   });
 
-  it('restarts a storage member after disk-no-sync', async () => {
+  it('restarts a storage member after disk-no-sync [long]', async () => {
     const { cells, endedEarly } = await matrixOf('storage', ['disk-no-sync']);
     expect([endedEarly, cells]).toMatchObject([undefined, [{ outcome: 'noticed', lost: 'no' }]]);
   });
@@ -132,7 +132,7 @@ describe('a sweep with all faults', () => {
     expect(cells).toMatchObject([{ outcome: 'lost', lost: 'yes' }]);
   });
 
-  it('ends at a service that does not recover', async () => {
+  it('ends at a service that does not recover [long]', async () => {
     const { cells, endedEarly } = await matrixOf(
       'scheduler',
       ['api-error', 'api-late'],

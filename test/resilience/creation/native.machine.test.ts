@@ -57,8 +57,8 @@ const ways: Record<string, () => Promise<Way>> = {
   'join --control-plane': () => joining('--control-plane'),
 };
 
-describe.each(Object.entries(ways))('orrery %s can be repeated [2 of ways]', (_, wayOf) => {
-  it('after it was killed at any step', async () => {
+describe.each(Object.entries(ways))('orrery %s can be repeated [1 of ways]', (_, wayOf) => {
+  it('after it was killed at any step [long]', async () => {
     expect(await failuresAtSteps(await wayOf())).toEqual([]);
   });
 

@@ -13,7 +13,7 @@ it('every acknowledged event is delivered after one of three servers has been da
   await runDamage(planDamage(campaignSeed()));
 });
 
-describe('the files of a stream', () => {
+describe('the files of a stream [long]', () => {
   let broker: EventBroker;
   afterEach(() => broker.remove());
 

@@ -94,7 +94,7 @@ it('an interrupted rebuild is finished, with the sequences and the position of t
   expect(readdirSync(path('one/jetstream'))).toEqual(['jetstream']);
 });
 
-it('dead letters keep their failures through a rebuild, and replayed ones neither return nor count as lost', async () => {
+it('dead letters keep their failures through a rebuild, and replayed ones neither return nor count as lost [long]', async () => {
   const dead = { ...key, name: 'billing-dead' };
   const failure = { error: 'no: stock', time: '2026-01-01T00:00:00Z', sequence: 7 };
   await start('one');
@@ -108,7 +108,7 @@ it('dead letters keep their failures through a rebuild, and replayed ones neithe
   expect(await statusMessage()).toBe('');
 });
 
-it('a stream whose files are deleted reports that, and its sequences go on', async () => {
+it('a stream whose files are deleted reports that, and its sequences go on [long]', async () => {
   rmSync(path('one/jetstream'), { recursive: true });
   await start('one');
   expect(await statusMessage()).toMatch(/^the stream orders has lost events from #1 to #3;/);
@@ -138,7 +138,7 @@ it('a consumer whose position is on disk without its events skips no new event',
   expect(await statusMessage()).toBe('');
 });
 
-it('a server that leaves its cluster keeps the events that only its Raft log has', async () => {
+it('a server that leaves its cluster keeps the events that only its Raft log has [long]', async () => {
   cpSync(path('one'), path('three/nats-1'), { recursive: true });
   await start('three', 3);
   const producer = new StreamProducer(bus.streams, host, key, 1 << 20);
@@ -163,7 +163,7 @@ it('a server that leaves its cluster keeps the events that only its Raft log has
   expect([await statusMessage(), await emit('g')]).toEqual(['', 8]);
 }, 180_000);
 
-it('copies that have made room and disagree are merged, and an unreadable one is kept', async () => {
+it('copies that have made room and disagree are merged, and an unreadable one is kept [long]', async () => {
   for (const [server, names] of Object.entries({ 'nats-1': 'de', 'nats-2': 'x', 'nats-3': '' })) {
     cpSync(path('one'), path('three', server), { recursive: true });
     await start(`three/${server}`);

@@ -1,14 +1,16 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
-import { repetitions } from '../../../tools/test/variations.ts';
+import { isLong, repetitions } from '../../../tools/test/variations.ts';
 import { eventually } from '../../support/eventually.ts';
+import { withoutAddOns } from '../../support/orrery-command.ts';
 import { ProcessCluster } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';
 
 describe('a cluster whose every process is killed at once, the launcher too', () => {
   const cluster = new ProcessCluster();
   const everything: string[] = [];
-  beforeAll(() => cluster.up());
+  const flags = isLong() ? [] : withoutAddOns();
+  beforeAll(() => cluster.up(...flags));
   afterAll(() => cluster.remove());
 
   it.each([1, 2].slice(0, repetitions(1, 2)))(
@@ -19,7 +21,7 @@ describe('a cluster whose every process is killed at once, the launcher too', ()
         await cluster.moreWritten(clients, 20);
         cluster.killEverything();
         // What nobody answered any more is tried again until the cluster is back.
-        await cluster.up();
+        await cluster.up(...flags);
         await cluster.moreWritten(clients, 20);
       });
       everything.push(...acknowledged);

@@ -33,7 +33,7 @@ describe('a cluster in virtual time', () => {
   };
 
   it.each(waysToGo.flatMap((how) => units.map((unit) => [how, unit] as const)))(
-    'heals after %s and start of %s, and has lost nothing',
+    'heals after %s and start of %s, and has lost nothing [3 of outages]',
     async (how, unit) => {
       const { api, time } = cluster;
       await becomesReady('before');

@@ -57,7 +57,7 @@ describe('three storage members', () => {
     },
   );
 
-  it('go on with two, wait with one, and continue when another is back', async () => {
+  it('go on with two, wait with one, and continue when another is back [long]', async () => {
     cluster = await startCluster({ storageReplicas: 3 });
     const { time } = cluster;
     await cluster.crash('storage-1');

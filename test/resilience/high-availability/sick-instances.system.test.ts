@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { isLong } from '../../../tools/test/variations.ts';
 import { eventually } from '../../support/eventually.ts';
 import { CommandLineCluster, succeeded, withoutAddOns } from '../../support/orrery-command.ts';
 
@@ -43,17 +44,17 @@ const untilNamed = (cause: string) => eventually(`why names ${cause}`, async () 
 
 beforeAll(async () => {
   const without = withoutAddOns('scheduler').map((flag) => flag.replace('recorder,', ''));
-  const services = [
-    serviceFlag('teller', 'teller()'),
-    serviceFlag('customer', `customer(${JSON.stringify(responses)})`),
-  ];
+  // Only long tests use them.
+  const services = isLong()
+    ? [serviceFlag('teller', 'teller()'), serviceFlag('customer', `customer(${JSON.stringify(responses)})`)]
+    : [];
   await cluster.up('--topology=ha', '--containers=simulated', '--restart-unresponsive=off', ...without, ...services);
   const rows: { instance: string; processId: number }[] = JSON.parse(succeeded(await orrery('status --json')));
   processIds = Object.fromEntries(rows.map(({ instance, processId }) => [instance, processId]));
 });
 afterAll(() => cluster.remove());
 
-it("a frozen replica of a user's service gets no requests, and gets them again afterwards", async () => {
+it("a frozen replica of a user's service gets no requests, and gets them again afterwards [long]", async () => {
   const [program = '', ...args] = readFileSync(`/proc/${processIds['teller-1']}/cmdline`, 'utf8')
     .split('\0')
     .slice(0, -1);
@@ -81,6 +82,10 @@ it('a frozen API server is named, and costs no leader its Lease', async () => {
     JSON.parse(succeeded(await orrery('status --json')))
       .filter(({ service }: { service: string }) => service === 'controller-manager')
       .map(({ leader, restarts }: Record<string, unknown>) => ({ leader, restarts }));
+  await eventually('a controller manager leads', async () =>
+    (await leaders()).some(({ leader }: Record<string, unknown>) => leader),
+  );
+  await untilHealthy();
   const before = await leaders();
   await whileFrozen(processIds['apiserver-2'], async () => {
     await untilNamed('Unresponsive apiserver-2');
@@ -112,7 +117,7 @@ it('a frozen API server is named, and costs no leader its Lease', async () => {
   ).toHaveLength(20);
 });
 
-it('a skewed clock is named, and fails the check', async () => {
+it('a skewed clock is named, and fails the check [long]', async () => {
   const injected = orrery('chaos inject clock-skew instance=teller-1 duration=12s');
   await untilNamed('ClockSkew teller-1');
   expect(await orrery('status --check --all=false')).toMatchObject({

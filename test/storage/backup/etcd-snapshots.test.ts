@@ -127,7 +127,7 @@ describe('a backup of ours', () => {
     expect(await inEtcd(0)).toContain(`after the restore ${store.revision + 1} ${store.revision + 1} 1`);
   });
 
-  it('is to etcdctl snapshot status what it is to us', async () => {
+  it('is to etcdctl snapshot status what it is to us [long]', async () => {
     const path = await saveBackup(storeWithHistory());
     etcd = await EtcdCluster.start();
     const told = JSON.parse(await etcd.etcdctl('snapshot', 'status', path, '-w', 'json')) as Record<string, number>;
@@ -135,7 +135,7 @@ describe('a backup of ours', () => {
     expect({ hash, revision, totalKey, totalSize }).toEqual(told);
   });
 
-  it('begins three members alike', async () => {
+  it('begins three members alike [long]', async () => {
     const store = storeWithHistory();
     etcd = await EtcdCluster.start({ members: 3, snapshot: await saveBackup(store) });
     const words = ['endpoint', 'hashkv', '--rev', String(store.revision), '-w', 'json'];
@@ -145,7 +145,7 @@ describe('a backup of ours', () => {
     await etcd.etcdctl('put', 'after', 'the restore');
   });
 
-  it('of an empty store is an empty etcd', async () => {
+  it('of an empty store is an empty etcd [long]', async () => {
     const store = new KvStore();
     etcd = await EtcdCluster.start({ snapshot: await saveBackup(store) });
     await expectSameStates(store);
@@ -176,7 +176,7 @@ describe('a snapshot of etcd', () => {
     expect([...(kept?.keys ?? [])].sort()).toEqual(attached?.split(' ').sort());
   });
 
-  it('comes back to etcd through us unchanged', async () => {
+  it('comes back to etcd through us unchanged [long]', async () => {
     etcd = await EtcdCluster.start();
     for (let n = 0; n < 20; n++) await etcd.etcdctl('put', `key-${n % 7}`, `value ${n}`);
     const path = join(folder, 'theirs.db');

@@ -215,7 +215,7 @@ describe('the registry log on a real broker', () => {
     expect(followers.map(({ lists }) => lists)).toEqual([1, 1, 1]);
   });
 
-  it('is filled up again after it was deleted under load, and nobody lists again', async () => {
+  it('is filled up again after it was deleted under load, and nobody lists again [long]', async () => {
     await world.publisher();
     const followers = await world.followers();
     world.write(200);
@@ -229,7 +229,7 @@ describe('the registry log on a real broker', () => {
     expect(followers.map(({ lists }) => lists)).toEqual([1, 1, 1]);
   });
 
-  it('begins anew after it was deleted and the source has forgotten the beginning', async () => {
+  it('begins anew after it was deleted and the source has forgotten the beginning [long]', async () => {
     await world.publisher();
     const followers = await world.followers();
     world.write(50);
@@ -253,7 +253,7 @@ describe('the registry log on a real broker', () => {
     await world.untilUpToDate(followers);
   });
 
-  it.each([1, 2, 3])('is whole when several publishers write it at the same time (%d)', async () => {
+  it.each([1, 2, 3])('is whole when several publishers write it at the same time (%d) [1 of rounds]', async () => {
     await world.publisher();
     world.write(20);
     await world.whole();
@@ -268,7 +268,7 @@ describe('the registry log on a real broker', () => {
     expect(followers.map(({ lists }) => lists)).toEqual([1, 1, 1]);
   });
 
-  it('is whole when several publishers begin it at once, and again whenever it is deleted by hand', async () => {
+  it('is whole when several publishers begin it at once, and again whenever it is deleted by hand [long]', async () => {
     world.write(10);
     await Promise.all([world.publisher(), world.publisher(), world.publisher(), world.publisher(100)]);
     const followers = await world.followers();

@@ -6,12 +6,9 @@ import { type EventFault, planEventFaults } from './event-faults.ts';
 
 const seed = campaignSeed();
 
-it.each([
-  ['ha', ''],
-  ['single', ' [long]'],
-] as const)(
-  'on the %s topology, every acknowledged event is delivered after all disks were full, and one more fault%s',
-  async (topology, _) => {
+it.each(['ha', 'single'] as const)(
+  'on the %s topology, every acknowledged event is delivered after all disks were full, and one more fault',
+  async (topology) => {
     const campaign = new EventCampaign(topology);
     const { servers } = campaign;
     const allFull: EventFault = { kind: seed % 2 ? 'disk-full' : 'no-space', servers, durationMs: 5_000 };

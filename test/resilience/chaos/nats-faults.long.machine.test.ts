@@ -42,13 +42,13 @@ afterAll(async () => {
 });
 
 describe('a fault of a NATS server', () => {
-  it('pause freezes its process [1 of kinds]', async () => {
+  it('pause freezes its process', async () => {
     await during('pause', async () =>
       /^State:\s+T/m.test(readFileSync(`/proc/${(await nats()).processId}/status`, 'utf8')),
     );
   });
 
-  it('cut closes its routes [1 of kinds]', async () => {
+  it('cut closes its routes', async () => {
     const monitor = async () => {
       const sockets = await user.run('ss', '-Hltnp');
       const own = sockets.split('\n').filter((line) => line.includes(`pid=${pid},`));
@@ -61,7 +61,7 @@ describe('a fault of a NATS server', () => {
     });
   });
 
-  it('disk-full fails its writes [1 of kinds]', async () => {
+  it('disk-full fails its writes', async () => {
     await during('disk-full', async () => {
       await write();
       // No write reaches it while its routes are still closed after a cut.
@@ -70,7 +70,7 @@ describe('a fault of a NATS server', () => {
     });
   });
 
-  it('kill is followed by a restart [1 of kinds]', async () => {
+  it('kill is followed by a restart', async () => {
     const { processId } = await nats();
     expect((await inject('kill', 'instance=nats-2').ended).stdout).toContain('kill is over: 1 struck');
     await cluster.allHealthy();
