@@ -110,7 +110,7 @@ describe(`the work of a request, counted in calls (seed ${seed})`, () => {
     }
   });
 
-  it('grows in proportion to any list of a built-in object', async () => {
+  it('grows in proportion to any list of a built-in object [long]', async () => {
     const lists = ResourceTable.builtIn()
       .all()
       .filter(({ verbs, version }) => verbs.includes('create') && verbs.includes('get') && version === 'v1')

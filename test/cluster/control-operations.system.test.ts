@@ -54,7 +54,7 @@ describe('a snapshot of an earlier version', () => {
     }
   });
 
-  it('is forked into a later one', async () => {
+  it('is forked into a later one [long]', async () => {
     const cluster = await open(startQuietCluster());
     await cluster.settle();
     await expectToRunPods(await open(cluster.fork({ version: '1.37' })));
@@ -125,7 +125,7 @@ it('a restore warns of a Fault that it ends without a strike', async () => {
   expect(printed).toEqual([expect.stringContaining('never struck')]);
 });
 
-describe('in real time', () => {
+describe('in real time [long]', () => {
   const isOnRealTime = ({ clock }: TestCluster): boolean => {
     const [before, now, after] = [Date.now(), clock.now(), Date.now()];
     return before <= now && now <= after;

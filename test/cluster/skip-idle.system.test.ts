@@ -62,7 +62,7 @@ it('skipIdle ends in the state that firing every timer does, with fewer writes',
   expect(skipped.writes).toBeLessThan(0.5 * fired.writes);
 });
 
-it("skips a sole candidate's renewals, but none while another waits for the Lease", async () => {
+it("skips a sole candidate's renewals, but none while another waits for the Lease [long]", async () => {
   const cluster = await open(startCluster({ skipIdle: true, services: ['storage', 'apiserver'], storageReplicas: 3 }));
   const first = await compete(cluster, 'first');
   await cluster.clock.advance('24h');
@@ -76,7 +76,7 @@ it("skips a sole candidate's renewals, but none while another waits for the Leas
   await cluster.settle(Promise.all([first.stop(), second.stop()]));
 });
 
-it('skips after a restore and a crash of storage, and in a fork', async () => {
+it('skips after a restore and a crash of storage, and in a fork [long]', async () => {
   const cluster = await open(startCluster({ skipIdle: true }));
   await cluster.restore(await cluster.snapshot());
   await cluster.crash('storage-1');

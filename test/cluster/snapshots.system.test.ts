@@ -99,7 +99,7 @@ describe('a restore', () => {
     expect(new Set(pods.lister.list().map(({ status }) => status.podIP)).size).toBe(12);
   });
 
-  describe('of a running kubelet', () => {
+  describe('of a running kubelet [long]', () => {
     const restartsOf = (cluster: TestCluster) =>
       cluster.log.lines.filter(({ message, fields }) => message === 'service stopped' && fields.service === 'kubelet')
         .length;
@@ -198,7 +198,7 @@ describe('a restore', () => {
     });
   });
 
-  it('reads only the objects that changed, and all of them from an API server that has restarted', async () => {
+  it('reads only the objects that changed, and all of them from an API server that has restarted [long]', async () => {
     const cluster = await open(startQuietCluster({ services: ['storage', 'apiserver'] }));
     await cluster.api.create(ConfigMap, { metadata: key('saved') });
     const [saved, snapshot] = [await objectsOf(cluster), await cluster.snapshot()];
@@ -234,7 +234,7 @@ describe('a restore', () => {
     expect((await cluster.api.list(Job)).items).toEqual([]);
   });
 
-  it('frees the room of the volumes that it removes', async () => {
+  it('frees the room of the volumes that it removes [long]', async () => {
     const cluster = await open(startQuietCluster({ addOns: true }));
     await cluster.settle();
     const snapshot = await cluster.snapshot();
@@ -257,7 +257,7 @@ function database(storage: string) {
 }
 
 describe('a fork', () => {
-  it('keeps its rules for simulated pods when the test adds another', async () => {
+  it('keeps its rules for simulated pods when the test adds another [long]', async () => {
     const cluster = await open(startQuietCluster());
     const inherited = await cluster.simulate({ match: { image: 'web' }, usage: { cpu: '100m' } });
     const added = await (await open(cluster.fork())).simulate({ match: { image: 'web' }, usage: { memory: '1Mi' } });
@@ -308,7 +308,7 @@ describe('a fork', () => {
   });
 });
 
-describe('with any changes', () => {
+describe('with any changes [long]', () => {
   const change = fc.record({
     verb: fc.constantFrom('config', 'scale', 'delete', 'namespace', 'kill'),
     name: fc.constantFrom('a', 'b'),

@@ -36,7 +36,7 @@ describe('pods and workloads', () => {
   }, 120_000);
   afterAll(() => cluster.close());
 
-  it('survives the loss or corruption of any field', () => {
+  it('survives the loss or corruption of any field [long]', () => {
     const objects = [...found.view.all()].filter(({ metadata }) => metadata.namespace);
     const junk = [undefined, null, 'x', 7, [], [null], {}];
     for (const [offset, value] of junk.entries()) {
@@ -120,7 +120,7 @@ describe('as a cluster changes', () => {
     expect(await after('5s')).toEqual([]);
   });
 
-  it('says that a repaired StatefulSet still waits for its broken pod', async () => {
+  it('says that a repaired StatefulSet still waits for its broken pod [long]', async () => {
     await cluster.apply(workload('StatefulSet', {}, podSpec({ image: 'does-not-exist:2' })));
     await cluster.clock.advance('5s');
     await cluster.apply(workload('StatefulSet'));
@@ -129,7 +129,7 @@ describe('as a cluster changes', () => {
     expect(sentence).toContain('Pod shop-0 keeps an older template');
   });
 
-  it('stops blaming a quota that was raised and a ConfigMap that was created, before the next retry', async () => {
+  it('stops blaming a quota that was raised and a ConfigMap that was created, before the next retry [long]', async () => {
     const quota = (pods: string) => manifest('v1 ResourceQuota', 'budget', { spec: { hard: { pods } } });
     await cluster.apply([pod({ envFrom: [{ configMapRef: { name: 'prices' } }] }), quota('1')]);
     await cluster.clock.advance('1s');
@@ -139,7 +139,7 @@ describe('as a cluster changes', () => {
     expect(await after('1ms')).toEqual([]);
   });
 
-  it('names the rule behind an OOM kill while the pod runs again, and lists it for ten minutes', async () => {
+  it('names the rule behind an OOM kill while the pod runs again, and lists it for ten minutes [long]', async () => {
     await cluster.apply(pod());
     await cluster.clock.advance('5s');
     await cluster.simulate({ match: { name: 'shop' }, oomKilled: true, crashes: 1 });
@@ -149,19 +149,19 @@ describe('as a cluster changes', () => {
     expect((await later.explain(objectId(Pod, 'default', 'shop'))).sentence).toContain('OOMKilled');
   });
 
-  it('names a failing liveness probe in every phase of the loop', async () => {
+  it('names a failing liveness probe in every phase of the loop [long]', async () => {
     await cluster.apply(pod({ livenessProbe: { exec: { command: ['false'] }, periodSeconds: 5 } }));
     for (const wait of ['20s', '7s', '13s', '31s']) expect(await after(wait)).toEqual(only('liveness probe'));
   });
 
-  it('names the fault that kills a container', async () => {
+  it('names the fault that kills a container [long]', async () => {
     await cluster.apply(pod());
     await cluster.clock.advance('5s');
     await cluster.chaos.inject({ kind: 'crash-loop', pod: 'shop', container: 'app' });
     expect(await after('20s')).toEqual(only('code 137*injected the fault "crash-loop'));
   });
 
-  it('says who preempted a pod that is gone', async () => {
+  it('says who preempted a pod that is gone [long]', async () => {
     const large = (spec = {}) =>
       podSpec(
         { resources: { requests: { cpu: '6' } } },
@@ -178,7 +178,7 @@ describe('as a cluster changes', () => {
     expect(sentence).toBe('Pod shop is gone: it was preempted by Pod audit, which has priority 100.');
   });
 
-  it('names taints and cordons', async () => {
+  it('names taints and cordons [long]', async () => {
     await cluster.apply([
       node('node-1', { taints: [{ key: 'team', value: 'data', effect: 'NoSchedule' }] }),
       node('node-2', { unschedulable: true }),
@@ -191,7 +191,7 @@ describe('as a cluster changes', () => {
     ]);
   });
 
-  it.each(['scheduler', 'controller-manager'])('names a stopped %s', async (service) => {
+  it.each(['scheduler', 'controller-manager'])('names a stopped %s [long]', async (service) => {
     await cluster.stop(`${service}-1`);
     await cluster.apply(workload('Deployment'));
     expect(await after('1s', [service])).toEqual(only(`because the ${service} is stopped`));

@@ -67,7 +67,7 @@ it('finds what goes wrong in each situation', async () => {
   expect(report.exitCode).toBe(1);
 });
 
-it('reports an update of an immutable field that only the log tells of', async () => {
+it('reports an update of an immutable field that only the log tells of [long]', async () => {
   const field = { object: note, field: 'spec.title', edits: [{ text: 'retitle', patch: { spec: { title: 'Bye' } } }] };
   writeFileSync(join(user.home, 'plan.json'), JSON.stringify({ name: 'one', steps: ['create'], chances: [], field }));
   expect(titlesOf(await user.report({}, '--replay', 'plan.json', ...publisher, 'secret-type'))).toEqual([
@@ -77,7 +77,7 @@ it('reports an update of an immutable field that only the log tells of', async (
 
 const baselineOnly = ['--only', 'lost-node', '--requeue-wait', '2s'];
 
-it('reports writes that trigger each other slowly, and a hidden variable, as confirmed by the runs of the baseline', async () => {
+it('reports writes that trigger each other slowly, and a hidden variable, as confirmed by the runs of the baseline [long]', async () => {
   expect(await user.report({ steps }, ...baselineOnly, ...publisher, 'stamps', 'shared-env')).toMatchObject({
     findings: [
       { headline: 'the operator defines WORKER more than once in a PodTemplate', retries: 0 },

@@ -75,7 +75,7 @@ it("reports a crash in plain mode, where the user's flag replaces the pod's [lon
   expect(findings[0]?.story).toContain("--deploy chart --values 'my values.yaml' --run-mode plain");
 });
 
-it('chooses config/default, and tries the host if the operator does not start there', async () => {
+it('chooses config/default, and tries the host if the operator does not start there [long]', async () => {
   writeFileSync(join(user.home, 'failing'), '#!/bin/sh\necho "$# arguments"; exit 3\n', { mode: 0o755 });
   const { stderr, exitCode } = await user.explore(stepsOf(quorum), '--', './failing').ended;
   expect(stderr).toMatch(/trying the host.*3 arguments.*does not start.*0 arguments/s);

@@ -79,7 +79,7 @@ describe('orrery why leads from a pod back to the kubectl request', () => {
     expect(lines((await whyPod(pods[0], 'spec.nodeName')).steps).at(-1)).toBe('default-scheduler create Pod/binding');
   });
 
-  it('for a cascading delete', async () => {
+  it('for a cascading delete [long]', async () => {
     await apply('doomed', 1);
     const [pod] = await running('doomed', 1);
     await kubectl('delete deployment doomed --wait=false');
@@ -93,7 +93,7 @@ describe('orrery why leads from a pod back to the kubectl request', () => {
     expect(steps.at(-1)).toMatchObject({ type: 'DELETED', cause: { controller: 'kubelet' } });
   });
 
-  it('for an HPA scale-up', async () => {
+  it('for an HPA scale-up [long]', async () => {
     const metrics = await serveMetrics();
     try {
       await apply('hello', 1);
@@ -115,7 +115,7 @@ describe('orrery why leads from a pod back to the kubectl request', () => {
     }
   });
 
-  it('for a preemption', async () => {
+  it('for a preemption [long]', async () => {
     const onFirstNode = { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } };
     await kubectl('create priorityclass urgent --value=1000');
     await apply('victim', 1, onFirstNode, '5');
@@ -133,7 +133,7 @@ describe('orrery why leads from a pod back to the kubectl request', () => {
     ]);
   });
 
-  it('for a node loss', async () => {
+  it('for a node loss [long]', async () => {
     await kubectl('cordon node-1');
     await apply('stranded', 1);
     const [lost] = await running('stranded', 1);

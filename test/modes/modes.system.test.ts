@@ -24,13 +24,13 @@ const cases = Object.entries({
 
 const modes: readonly (readonly [string, Mode])[] = [
   ['--processes [needs nats-server]', up('--processes')],
-  ['startCluster() [1 of modes]', inTest],
-  ['one process [needs nats-server] [1 of modes]', up('--bus=nats')],
-  ['separate node processes [needs nats-server] [1 of modes]', up('--processes', '--node-processes=separate')],
-  ['--topology ha [needs nats-server] [1 of modes]', up('--topology=ha')],
-  ['a deployment [needs root, nats-server, ip] [1 of modes]', deployment],
-  ['a fork [1 of modes]', fork],
-  ['a restored backup [1 of modes]', restoredBackup],
+  ['startCluster() [long]', inTest],
+  ['one process [needs nats-server] [long]', up('--bus=nats')],
+  ['separate node processes [needs nats-server] [long]', up('--processes', '--node-processes=separate')],
+  ['--topology ha [needs nats-server] [long]', up('--topology=ha')],
+  ['a deployment [needs root, nats-server, ip] [long]', deployment],
+  ['a fork [long]', fork],
+  ['a restored backup [long]', restoredBackup],
 ];
 
 describe.each(modes)('on %s', (_, mode) => {

@@ -130,7 +130,7 @@ export function itIsMonitored(cluster: MonitoredCluster, lacking: readonly strin
     });
   });
 
-  it('fires the alert of a stopped scheduler, and resolves it', async () => {
+  it('fires the alert of a stopped scheduler, and resolves it [long]', async () => {
     const schedulers = (await cluster.instances()).filter((instance) => instance.startsWith('scheduler-'));
     expect(await cluster.firing()).toEqual([]);
     for (const instance of schedulers) succeeded(await cluster.orrery('stop', instance));

@@ -19,7 +19,7 @@ describe('a cluster in one process', () => {
     for (const outcome of outcomes) expect(outcome).toMatchObject({ exitCode: 0, stderr: '' });
   });
 
-  it("keeps getting the pods' usage after the clock is advanced", async () => {
+  it("keeps getting the pods' usage after the clock is advanced [long]", async () => {
     expect(await cluster.orrery('time', 'advance', '15m')).toMatchObject({ exitCode: 0 });
     const fresh = `timestamp(container_memory_working_set_bytes) > ${Date.now() / 1000} and container_last_seen > time() + 600`;
     await eventually('a new sample arrives', async () => (await cluster.prometheus.query(fresh)).length > 0);

@@ -42,7 +42,7 @@ it("a Deployment rolls out on the guide's server, whose other streams outlive th
   expect(await server.streams()).toEqual(others);
 });
 
-it('a deployment has no NATS of its own, and its services keep a second deployment out', async () => {
+it('a deployment has no NATS of its own, and its services keep a second deployment out [long]', async () => {
   const server = await GuideServer.start(user);
   await storageOf('first', server);
   const workloads = await user.run('kubectl', 'kustomize', 'first');

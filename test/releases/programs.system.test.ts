@@ -18,7 +18,7 @@ afterAll(() => rmSync(project.folder, { recursive: true, force: true }));
 for (const program of releasedPrograms()) {
   const needs = needsOf(program);
   it(
-    `${program} of the last release passes [2 of programs]${needs.length > 0 ? ` [needs ${needs.join(', ')}]` : ''}`,
+    `${program} of the last release passes [1 of programs]${needs.length > 0 ? ` [needs ${needs.join(', ')}]` : ''}`,
     async () => {
       expect(passedTests(await runProgram(project, program))).toBeGreaterThan(0);
     },

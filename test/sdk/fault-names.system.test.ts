@@ -32,7 +32,7 @@ const copying: ReconcilerTest = {
   ],
 };
 
-it('a conflict changes nothing that a correct reconciler copies', async () => {
+it('a conflict changes nothing that a correct reconciler copies [long]', async () => {
   const { faults } = await testReconciler(MetadataCopier, { ...copying, replay: 'api-conflict' });
   expect(faults.conflict).toBeGreaterThan(0);
   expect(printed).toEqual([]);
@@ -54,7 +54,7 @@ it('warns of a fault in failOn that never strikes, unless the test skips it', as
   expect(printed).toEqual(['the fault "lost-node" in failOn never struck, or was left out']);
 });
 
-it('takes null for a list of faults', async () => {
+it('takes null for a list of faults [long]', async () => {
   const lists: object = { without: null, failOn: null };
   expect((await testReconciler(MetadataCopier, { ...copying, ...lists, replay: 'calm' })).trials).toEqual(['calm']);
 });
@@ -63,7 +63,7 @@ it.each<Partial<ReconcilerTest>>([
   { replay: 'delete-owned' },
   { replay: 'drift', without: ['edit-owned'] },
   { without: ['edit-owned'], mixes: 0 },
-])('%j chooses one half of drift', async (options) => {
+])('%j chooses one half of drift [long]', async (options) => {
   const { reconciler, test } = knownBugs['skips a generation that it has seen'];
   await expect(
     testReconciler(reconciler(true), { ...test, steps: test.steps.slice(0, 1), ...options }),

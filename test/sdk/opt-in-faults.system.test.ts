@@ -25,7 +25,7 @@ describe('what others do to its objects', () => {
     expect(trials).not.toContain('drift');
   });
 
-  it('does not fail a test that deletes its CRD', async () => {
+  it('does not fail a test that deletes its CRD [long]', async () => {
     const act = (api: ApiClient) => api.delete(CustomResourceDefinition, { namespace: '', name: 'notes.example.org' });
     const check = async (api: ApiClient) => (await api.list(CustomResourceDefinition)).items.length === 0;
     const steps = [{ name: 'uninstall', act, check }];
@@ -71,7 +71,7 @@ describe('a generated value', () => {
     ['Secret', 'drift', Secret],
     ['ConfigMap', 'drift', ConfigMap],
     ['Secret', 'recreate', Secret],
-  ])('in a %s may be new after %s', async (_, fault, store) => {
+  ])('in a %s may be new after %s [1 of stores]', async (_, fault, store) => {
     const report = await testReconciler(keeping(store), testOf(store, fault).test);
     expect(report).toEqual({
       trials: ['calm', fault],
@@ -80,7 +80,7 @@ describe('a generated value', () => {
     });
   });
 
-  it('may be new where only "always" compares it, in a later step', async () => {
+  it('may be new where only "always" compares it, in a later step [long]', async () => {
     const { test, stays } = testOf(Secret);
     const reconciler = reconcilerOf(() => ({
       async sync({ spec }, context) {
@@ -113,7 +113,7 @@ describe('a generated value', () => {
         await apply(ConfigMap, {});
       },
     ],
-  ])('does not excuse a reconciler that %s', async (_, fault, work) => {
+  ])('does not excuse a reconciler that %s [1 of bugs]', async (_, fault, work) => {
     const reconciler = reconcilerOf(() => {
       let runs = 0;
       return { sync: async (_note, context) => void (await work(context, runs++ === 0)) };
@@ -136,7 +136,7 @@ describe('a generated value', () => {
     );
   });
 
-  it('does not excuse an unrepaired edit of a field beside it', async () => {
+  it('does not excuse an unrepaired edit of a field beside it [long]', async () => {
     const reconciler = reconcilerOf(() => ({
       async sync(_, { cached, apply }) {
         if (!cached(ConfigMap).get(key)) await apply(ConfigMap, { data: { host: 'db', password: generate() } });
@@ -145,7 +145,7 @@ describe('a generated value', () => {
     await expect(testReconciler(reconciler, testOf(ConfigMap).test)).rejects.toThrow('somebody edits ConfigMap');
   });
 
-  it('does not hide a later object that is never recreated', async () => {
+  it('does not hide a later object that is never recreated [long]', async () => {
     const { test, stays } = testOf(ConfigMap);
     const reconciler = reconcilerOf(() => ({
       async sync({ spec, status }, context) {

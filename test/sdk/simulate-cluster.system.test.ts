@@ -75,14 +75,14 @@ describe('simulateCluster', () => {
     expect((await bugOf(runPrintedTest(bug, lazy))).message).toBe(bug.message);
   });
 
-  it('takes every name of a fault, and prefers an action of the user to an alias', async () => {
+  it('takes every name of a fault, and prefers an action of the user to an alias [long]', async () => {
     const plan = ['cut', 'watch-lag', 'kill', 'pause'].map((action, at) => ({ at, action, seed: 1 }));
     const [run] = await simulateCluster({ plan, actions: { pause: ({ note }) => note('my own pause') } });
     expect(run?.timeline).toMatch(/drop \w+ traffic.*stale-cache on.*power off.*my own pause/s);
     expect(run?.faults).toBe(3);
   });
 
-  it('runs the given Kubernetes version, and keeps it for the replay', async () => {
+  it('runs the given Kubernetes version, and keeps it for the replay [long]', async () => {
     const actions: ClusterSimulation['actions'] = {
       tell: ({ objects }) => Promise.reject(new Error(objects.list(Node)[0]?.status.nodeInfo?.kubeletVersion)),
     };
@@ -97,7 +97,7 @@ describe('simulateCluster', () => {
     ['"no pods": the check returned false', { invariants: { 'no pods': (_, { resource }) => resource !== 'pods' } }],
     ['must be synchronous', { invariants: { late: async () => true } }],
     ['broken failed: oops', { actions: { broken: () => Promise.reject(new Error('oops')) } }],
-  ])('reports %s', async (text, options) => {
+  ])('reports %s [2 of reports]', async (text, options) => {
     expect((await bugOf(simulateCluster({ ...options, shrinkRuns: 0 }))).message).toContain(text);
   });
 

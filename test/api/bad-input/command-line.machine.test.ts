@@ -85,7 +85,7 @@ describe('orrery up', () => {
     it.each([
       ['in one process', [], ''],
       ['each service its own process', ['--processes'], 'storage-1 did not start: '],
-    ])('says the same of storage’s own data: %s [1 of layouts]', async (_, options, who) => {
+    ])('says the same of storage’s own data: %s [long]', async (_, options, who) => {
       const storage = join(data, 'services/storage-1');
       mkdirSync(storage, { recursive: true });
       writeFileSync(join(storage, 'format.json'), '{"format":"orrery-storage","version":9}\n');

@@ -2,11 +2,10 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
-import { kubectlVersions } from '../../support/kubectl-versions.ts';
+import { triedKubectls } from '../../support/kubectl-versions.ts';
 import { type Outcome, run } from '../../support/orrery-command.ts';
 
-const versions = kubectlVersions();
-const oldestAndNewest = [...new Set([versions.at(0), versions.at(-1)])].filter((version) => version !== undefined);
+const versions = triedKubectls();
 
 let cluster: HttpsCluster;
 beforeAll(async () => {
@@ -15,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 /** What a person sees who makes a mistake: kubectl's own words around the server's. */
-describe.each(oldestAndNewest)('a mistake typed into $label', ({ label, path }) => {
+describe.each(versions)('a mistake typed into $label', ({ label, path }) => {
   const kubectl = (args: string, input = ''): Promise<Outcome> => {
     const env = { ...process.env, KUBECONFIG: join(cluster.folder, 'kubeconfig'), HOME: cluster.folder };
     return run(path, args.split(' '), { env, input, timeoutMs: 30_000 });

@@ -88,7 +88,7 @@ describe('the kubelet', () => {
   });
 });
 
-describe('add-ons', () => {
+describe('add-ons [long]', () => {
   it('count the calls of the CSI driver', async () => {
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
     await cluster.settle(cluster.api.create(PersistentVolumeClaim, { metadata: key('data'), spec }));
@@ -122,7 +122,7 @@ describe('storage', () => {
     expect(sum(ofMembers('etcd_network_peer_sent_bytes_total{To="storage-2"}'))).toBeGreaterThan(0);
   });
 
-  it('measures the round trip to a member that is slow to reach', async () => {
+  it('measures the round trip to a member that is slow to reach [long]', async () => {
     const series = ['sum', 'count'].map((part) => `etcd_network_peer_round_trip_time_seconds_${part}{To="storage-2"}`);
     const fault = await cluster.chaos.inject({ kind: 'delay', instance: 'storage-2', delay: '100ms', duration: '25s' });
     const [seconds = 0, count = 0] = await growth('storage-1', series, () => fault.over());
@@ -142,7 +142,7 @@ describe('the bus', () => {
     expect(metricOf('recorder', 'orrery_recorder_revision')).toBe(appended);
   });
 
-  it('shows how late a lagging consumer is, and the fault that makes it so', async () => {
+  it('shows how late a lagging consumer is, and the fault that makes it so [long]', async () => {
     const delivery = 'orrery_registry_log_delivery_duration_seconds';
     const late = () =>
       (metricOf('scheduler', `${delivery}_count`) ?? 0) -
@@ -158,7 +158,7 @@ describe('the bus', () => {
     expect([ofFault('faults_active'), ofFault('fault_strikes_total')]).toEqual([0, round?.strikes]);
   });
 
-  it('counts a consumer whose position has expired', async () => {
+  it('counts a consumer whose position has expired [long]', async () => {
     const fault = await cluster.chaos.inject({ kind: 'watch-expire', service: 'scheduler', resource: 'pods' });
     await createPod('relisted');
     await cluster.time.advance('5s');
@@ -166,7 +166,7 @@ describe('the bus', () => {
     expect(metricOf('scheduler', 'orrery_registry_log_consumer_errors_total{reason="expired"}')).toBeGreaterThan(0);
   });
 
-  it('counts requests that time out, and reconnects', async () => {
+  it('counts requests that time out, and reconnects [long]', async () => {
     // Its exit gives the kubelet a status to report while it is cut off.
     await cluster.simulate({ match: { image: 'pause' }, exitAfter: '5s' });
     await createPod('exiting');
@@ -205,7 +205,7 @@ describe('an experiment', () => {
   });
 });
 
-it('a kubelet lists the runtime every five minutes, beside its events', async () => {
+it('a kubelet lists the runtime every five minutes, beside its events [long]', async () => {
   const own = await startCluster({ services: ['storage', 'apiserver', 'container-runtime', 'kubelet'] });
   await own.time.advance('10m30s');
   const values = metricValues(own.metrics('kubelet-node-1'));

@@ -25,7 +25,7 @@ function signingKeysIn(directory: string): string[] {
 }
 
 // The backups of later releases contain such a file.
-it('restores a storage backup of the first release', async () => {
+it('restores a storage backup of the first release [long]', async () => {
   await restore(firstRelease, 'storage restore storage.db');
   await expectWholeCluster(session, firstRelease);
 });

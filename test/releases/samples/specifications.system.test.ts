@@ -12,7 +12,7 @@ const inDefault = '/api/v1/namespaces/default';
 const hull = `${inDefault}/configmaps/hull`;
 
 describe.each(releases.filter((release) => isSince(release, specificationRelease)))(
-  'the cluster that release %s started with --config',
+  'the cluster that release %s started with --config [1 of samples]',
   (release) => {
     let session: Session;
     beforeEach(() => {
@@ -57,7 +57,7 @@ describe.each(releases.filter((release) => isSince(release, specificationRelease
 );
 
 it.each(releases.filter((release) => isSince(release, lenientRelease)))(
-  'resumes the cluster that release %s started from an orrery.dev/v1 file, with the defaults of that file [1 of releases]',
+  'resumes the cluster that release %s started from an orrery.dev/v1 file, with the defaults of that file [long]',
   async (release) => {
     const session = openSample(release);
     try {

@@ -1,5 +1,5 @@
 /**
- * The same Nest modules on Nest's own NATS transport and on the installed package. The long tier runs every version and mode.
+ * The same Nest modules on Nest's own NATS transport and on the installed package.
  * @needs nats-server
  */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,6 @@ import { NatsServer } from '@orrery/nats-server';
 import { MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import { UserProject } from '../../../tools/pack/user-project.ts';
 import { builtOnce } from '../../../tools/test/built-once.ts';
-import { share } from '../../../tools/test/variations.ts';
 import { eventually } from '../../support/eventually.ts';
 import { cases } from './cases.fixture.ts';
 
@@ -70,7 +69,7 @@ async function onNest(project: UserProject): Promise<Results> {
   return takeResults(project);
 }
 
-describe.each(versions)('Nest %s [1 of versions]', (version, ofMicroservices, client) => {
+describe.each(versions)('Nest %s', (version, ofMicroservices, client) => {
   let directory: string;
   let project: UserProject;
   let expected: Results;
@@ -83,7 +82,7 @@ describe.each(versions)('Nest %s [1 of versions]', (version, ofMicroservices, cl
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  describe.each(share(['--processes', '--bus=memory'], 1))('and Orrery with %s', (mode) => {
+  describe.each(['--processes', '--bus=memory'])('and Orrery with %s', (mode) => {
     let actual: Results;
     let status: string;
 

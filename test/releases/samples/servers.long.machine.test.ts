@@ -13,7 +13,7 @@ let network: HostNetwork;
 afterEach(() => network.remove());
 
 it.each(releases.filter((release) => isSince(release, specificationRelease)))(
-  'starts a server of release %s under its number, and takes another one [1 of releases]',
+  'starts a server of release %s under its number, and takes another one',
   async (release) => {
     network = new HostNetwork(2);
     const [newcomer, server] = [network.host(1), network.host(2)];

@@ -14,7 +14,7 @@ let engine: DockerEngine;
 afterEach(() => engine.remove());
 
 it.each(releases.filter((release) => isSince(release, specificationRelease)))(
-  "lists, resumes and removes the cluster in Docker of release %s, on today's image [1 of releases]",
+  "lists, resumes and removes the cluster in Docker of release %s, on today's image",
   async (release) => {
     engine = new DockerEngine();
     const { host, user } = engine;
