@@ -46,7 +46,7 @@ it.each([
   [['up', run, '--topology=ha'], 'start it without --topology ha'],
   [['up', run, '--node-ip=192.0.2.1'], 'do not run with --node-ip'],
   [['envtest', run, '--preset=bare'], '--run needs --preset full'],
-])('rejects %j before it starts anything', async (args, message) => {
+])('rejects %j before it starts anything [2 of refusals]', async (args, message) => {
   expect(await attempt(...args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
   expect(existsSync(join(user.home, '.orrery'))).toBe(false);
 });
@@ -81,7 +81,7 @@ describe('a cluster from orrery up --run', () => {
     expect(filesWith(join(user.home, 'saved'), token)).toEqual([]);
   });
 
-  it('keeps them in an upgrade', async () => {
+  it('keeps them in an upgrade [long]', async () => {
     const before = await started();
     await user.orrery('upgrade');
     expect(await started()).not.toBe(before);
@@ -119,13 +119,13 @@ describe('a cluster from orrery up --run', () => {
     expect((await attempt('up', run, '--run-mode=namespaces')).stderr).toContain('needs orrery down first');
   });
 
-  it('keeps those when a start with others fails', async () => {
+  it('keeps those when a start with others fails [long]', async () => {
     await user.orrery('down');
     expect((await attempt('up', '--reset=run', '--audit-policy=gone.yaml')).stderr).toContain('gone.yaml');
     expect(readFileSync(join(user.home, '.orrery/local-binaries.json'), 'utf8')).toContain('"other"');
   });
 
-  it('drops them with --reset run', async () => {
+  it('drops them with --reset run [long]', async () => {
     expect((await attempt('up', '--processes')).stderr).toContain('drop its image mappings with --reset run');
     await user.orrery('up', '--reset=run');
     expect(await mappingsOf(user)).toEqual({ mappings: [] });

@@ -161,7 +161,7 @@ describe('a local pod in namespaces', () => {
     await until(`Promise.all([get('http://web'), get('http://${serverIp}', 5000)])`, ['server', 'server']);
   });
 
-  it('dials an etcd cluster that a StatefulSet has formed on three nodes [needs etcd]', async () => {
+  it('dials an etcd cluster that a StatefulSet has formed on three nodes [needs etcd] [long]', async () => {
     const members = ['etcd-0', 'etcd-1', 'etcd-2'];
     const url = (member: string, port: number) => `http://${member}.etcd.default.svc.cluster.local.:${port}`;
     const labels = { app: 'etcd' };

@@ -77,7 +77,7 @@ describe('two nodes with real containers', () => {
     expect(await machine.shell(forward, kubectlPath())).toBe('node-2');
   });
 
-  it('deliver all output of exec and attach to a reader that pauses for longer than kubectl waits between pings', async () => {
+  it('deliver all output of exec and attach to a reader that pauses for longer than kubectl waits between pings [long]', async () => {
     const output = 'seq 300000';
     const image = await machine.kubectl('get', 'pod', 'one', '-o', 'jsonpath={.spec.containers[0].image}');
     const script = `set -o pipefail; slowly() { dd bs=1 count=1 status=none; sleep 6; cat; }
@@ -132,7 +132,7 @@ describe('services', () => {
     expect(await machine.shell(retried('curl -s --max-time 1 "$1" | grep -v two'), address)).toBe('one');
   });
 
-  it('lead a UDP client that keeps its port to a new endpoint', async () => {
+  it('lead a UDP client that keeps its port to a new endpoint [long]', async () => {
     // One socket asks until it is answered, before and after the name server has moved to other ports.
     const question = String.raw`\0\1\0\0\0\1\0\0\0\0\0\0\7cluster\5local\0\0\6\0\1`;
     const ask = retried(`printf '${question}' >&3; timeout 0.3 cat <&3 | grep -ac hostmaster >&2`);
@@ -175,7 +175,7 @@ describe('a network policy', () => {
   });
 });
 
-describe('a firewall reload', () => {
+describe('a firewall reload [long]', () => {
   /** Signals the monitors in the network namespace `$1`. */
   const signalMonitors = (signal: string) =>
     `for pid in $(pgrep -x xtables-monitor); do if [ /proc/$pid/ns/net -ef "$1" ]; then kill -${signal} $pid; fi; done`;

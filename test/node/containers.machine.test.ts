@@ -121,7 +121,7 @@ describe('a real container [ordered]', () => {
     await start(pod('lost', using('Localhost', 'lost.json')), 'cannot load seccomp profile');
   });
 
-  it('is root in a user namespace, with its files and volumes, and a stranger on the machine', async () => {
+  it('is root in a user namespace, with its files and volumes, and a stranger on the machine [long]', async () => {
     const shared = dirname(write('shared/before', ''));
     const volumes = [{ name: 'shared', hostPath: { path: shared } }];
     const container = {
@@ -138,7 +138,7 @@ describe('a real container [ordered]', () => {
     expect(await machine.inPod('neighbour', facts)).toBe('0 1549795328 65536 1');
   });
 
-  it('sees the processes of a pod that shares them, and ends with its first one', async () => {
+  it('sees the processes of a pod that shares them, and ends with its first one [long]', async () => {
     const command = ['sh', '-c', 'sleep 1000 & grep -q pause /proc/1/cmdline && exit 7'];
     await start(pod('sharing', { command }, { shareProcessNamespace: true, restartPolicy: 'Never' }), '"exitCode":7');
   });
@@ -156,7 +156,7 @@ describe('a real container [ordered]', () => {
     expect(await machine.inPod('group', 'id -g')).toBe('6');
   });
 
-  it('is run by the program that its runtime class names', async () => {
+  it('is run by the program that its runtime class names [long]', async () => {
     await machine.apply({
       apiVersion: 'node.k8s.io/v1',
       kind: 'RuntimeClass',
@@ -168,7 +168,7 @@ describe('a real container [ordered]', () => {
     expect(await machine.shell('cat "$HOME/marking.calls"')).toMatch(/ run --keep .* exec /s);
   });
 
-  it('has its log rotated, of which a follower misses nothing', async () => {
+  it('has its log rotated, of which a follower misses nothing [long]', async () => {
     await start(pod('chatty', { command: ['sh', '-c', 'while :; do seq $((n+1)) $((n=n+50)); sleep 0.2; done'] }));
     const numbers = (await machine.kubectl('logs', '-f', '--limit-bytes=6000', 'chatty'))
       .split('\n')
@@ -212,13 +212,13 @@ describe('a private image', () => {
     await start(pod('stranger', { image, imagePullPolicy: 'IfNotPresent' }), 'pull access denied');
   });
 
-  it("is for all pods where the node's credential provider knows a login", async () => {
+  it("is for all pods where the node's credential provider knows a login [long]", async () => {
     await publish('provided');
     await start(pod('provided', { image: `${registry}/provided:1` }));
   });
 });
 
-describe('the metrics API', () => {
+describe('the metrics API [long]', () => {
   it('serves kubectl top and the autoscaler', async () => {
     const { metadata, spec } = pod('busy', {
       command: ['sh', '-c', 'while :; do :; done'],

@@ -67,7 +67,7 @@ describe('orrery up --container-runtime-endpoint [ordered]', () => {
     expect(await machine.shell(`${ctr} images list --quiet`)).toContain('docker.io/library/later:1');
   });
 
-  it('releases the address of a sandbox that has died', async () => {
+  it('releases the address of a sandbox that has died [long]', async () => {
     await machine.shell(retried('[ $("$1" get pods -o name | wc -l) = 1 ]'), kubectlPath());
     const before = await addresses();
     await machine.shell(`${ctr} tasks kill --signal KILL $(${ctr} containers list | awk '/pause/ { print $1 }')`);

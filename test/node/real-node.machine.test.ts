@@ -74,7 +74,7 @@ describe('streaming sessions', () => {
     ['WebSocket', true, ['x'.repeat(17_000)]],
     ['SPDY', false, ['x'.repeat(17_000)]],
     ['WebSocket, where the API server escapes more than kubectl', true, Array(5).fill('~'.repeat(100_000))],
-  ])('take a long exec command over %s', async (_, webSockets, words) => {
+  ])('take a long exec command over %s [long]', async (_, webSockets, words) => {
     expect(succeeded(await kubectl(webSockets, ['exec', 'open', '--', 'echo', ...words]))).toBe(`${words.join(' ')}\n`);
   });
 
@@ -96,7 +96,7 @@ it("keeps the host's files from a pod that empties its hostPath, and names the f
   );
 });
 
-it('keeps a pod pending whose local block volume is a folder', async () => {
+it('keeps a pod pending whose local block volume is a folder [long]', async () => {
   const volumeMode = 'Block';
   const onNode = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'Exists' }] };
   const spec = {
@@ -118,7 +118,7 @@ it('keeps a pod pending whose local block volume is a folder', async () => {
   expect(await machine.kubectl('get', 'pod', 'raw', '-o', 'jsonpath={.status.phase}')).toBe('Pending');
 });
 
-it('applies NetworkPolicies to cluster DNS and the ingress controller, but not to probes', async () => {
+it('applies NetworkPolicies to cluster DNS and the ingress controller, but not to probes [long]', async () => {
   await machine.kubectl('create', 'namespace', 'shop');
   await machine.apply(closedPolicy('shop'));
   await machine.kubectl('-n', 'shop', 'apply', '-f', `${repository}/k8s-manifests/examples/hello.yaml`);

@@ -62,7 +62,7 @@ it('gives a pod and its class their weights and limits, and changes them in plac
   expect(cgroups.filter(existsSync)).toEqual([]);
 });
 
-it('takes a CPU from the other pods for one that is to have its own', async () => {
+it('takes a CPU from the other pods for one that is to have its own [long]', async () => {
   const cpus = 'grep Cpus_allowed_list /proc/1/status | cut -f2';
   await run('sharing', {});
   const all = await machine.inPod('sharing', cpus);
@@ -81,7 +81,7 @@ it("puts a plugin's device into a container", async () => {
   expect(await machine.inPod('user', 'echo $DONGLES $(head -c 3 /dev/dongle | wc -c)')).toBe('b 3');
 });
 
-it('evicts a pod whose emptyDir has outgrown its limit', async () => {
+it('evicts a pod whose emptyDir has outgrown its limit [long]', async () => {
   await run(
     'writer',
     { volumeMounts: [{ name: 'v', mountPath: '/v' }] },

@@ -115,7 +115,7 @@ it("runs an image from the host's localhost as another user, with a claim and a 
   await warned(/^web .*limits are not enforced/m);
 });
 
-it('pulls each layer once for all nodes and clusters of the user, one of which has hostPaths of its own', async () => {
+it('pulls each layer once for all nodes and clusters of the user, one of which has hostPaths of its own [long]', async () => {
   machine.registry.requests.length = 0;
   await machine.shell('orrery up second --containers runc --bus memory --json > second.json');
   const { kubeconfig, dashboard } = JSON.parse(readFileSync(join(machine.folder, 'second.json'), 'utf8'));
@@ -139,7 +139,7 @@ it('publishes the Ingress, a NodePort and a hostPort, on loopback unless asked',
   expect(await machine.run(['curl', '-s', `${outerAddress}:8001`])).toMatchObject({ exitCode: 7 });
 });
 
-it('publishes a UDP port', async () => {
+it('publishes a UDP port [long]', async () => {
   const slice = JSON.parse(
     await machine.kubectl(
       'get',
@@ -168,7 +168,7 @@ it("gives pods Services and egress, but nothing on the host's loopback", async (
   expect(await machine.inPod('client', attempts)).toBe('refused\nrefused\nrefused');
 });
 
-it('resolves the names of nodes, and lets a pod whose egress is limited to port 6443 reach the API', async () => {
+it('resolves the names of nodes, and lets a pod whose egress is limited to port 6443 reach the API [long]', async () => {
   expect(await machine.inPod('client', 'nslookup -type=a e2e-worker.')).toContain('Address: 10.243.0.2');
   const webIp = await machine.kubectl('get', 'service/web', '-o=jsonpath={.spec.clusterIP}');
   await machine.apply({
@@ -234,7 +234,7 @@ it('shows the mistakes of a chart that simulated pods hide', async () => {
   expect((await machine.run(['curl', '-s', '127.0.0.1:8003'])).exitCode).not.toBe(0);
 });
 
-it("names IDs outside the subordinate range, and a claim that kind's provisioner refuses", async () => {
+it("names IDs outside the subordinate range, and a claim that kind's provisioner refuses [long]", async () => {
   await machine.apply(
     machine.pod('user', serve, { automountServiceAccountToken: false, securityContext: { runAsUser: 1_000_650_000 } }),
     machine.pod('group', serve, { securityContext: { fsGroup: 70_000 } }),

@@ -71,7 +71,7 @@ describe('a snapshot with volumes', () => {
     ).toMatch(/^saved saved saved\n999:998:700\n[01]$/);
   });
 
-  it('is forked into a real cluster with its own data, CA and DNS, which pulls nothing', async () => {
+  it('is forked into a real cluster with its own data, CA and DNS, which pulls nothing [long]', async () => {
     machine.registry.requests.length = 0;
     const { kubeconfig } = JSON.parse(await orrery('fork', 'copy', '--volumes', '--json'));
     const inFork = (script: string) =>
@@ -185,7 +185,7 @@ describe('an advance with --wait-for-jobs', () => {
     expect(phases).toMatch(/^Succeeded Succeeded( Succeeded)?$/);
   });
 
-  it('fails with the name of a Job that outlasts the timeout, and has skipped none of its time', async () => {
+  it('fails with the name of a Job that outlasts the timeout, and has skipped none of its time [long]', async () => {
     await machine.apply({
       apiVersion: 'batch/v1',
       kind: 'Job',
@@ -217,7 +217,7 @@ describe('a local binary', () => {
     await logs('app', 'second mapped own test');
   });
 
-  it('gets an empty root where the image was never built, and an error if it needs more', async () => {
+  it('gets an empty root where the image was never built, and an error if it needs more [long]', async () => {
     const [whole, linked] = [machine.image('static'), machine.image('dynamic')];
     await machine.shell('cp /bin/busybox ls');
     await orrery('up', '--run', `${whole}=./ls`, '--run', `${linked}=/bin/ls`);

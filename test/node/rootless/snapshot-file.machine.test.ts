@@ -123,7 +123,7 @@ it('forks it with a published port, resets the fork to the snapshot, and removes
   await eventually('the fork is removed', async () => !existsSync(clusterOf('daemon', 'worker')));
 });
 
-it('resets the cluster to the snapshot, also after a plain restart [1 of crashes]', async () => {
+it('resets the cluster to the snapshot, also after a plain restart [long]', async () => {
   await inVolume('daemon', 'copy', 'rm -r odd');
   await machine.as('daemon', 'orrery down copy; orrery up copy; orrery snapshot restore seeded --name copy');
   expect(await stateOf('daemon', 'copy')).toBe(saved);
@@ -149,13 +149,13 @@ it('rejects a truncated file after it has begun to unpack it, and leaves nothing
   expect(existsSync(clusterOf('daemon', 'short'))).toBe(false);
 });
 
-describe('after a failure', () => {
+describe('after a failure [long]', () => {
   /** Starts `orrery up` on the first part of the file, and kills it once it has unpacked some of that. */
   const killedImport = (name: string, flags = '') => `mkfifo ${name}.pipe; exec 5<> ${name}.pipe
     "\${ORRERY[@]}" up ${name} --from ${name}.pipe ${flags} > /dev/null 2>&1 & head -c 5M seed.orrery >&5
     ${retried(`ls -d $clusters/${name}/nodes/.saved-volumes/*/node-1 > /dev/null 2>&1`)}; kill -9 $!; wait $! 2> /dev/null || :`;
 
-  it('a killed import is repeated, and is not started half done [1 of crashes]', async () => {
+  it('a killed import is repeated, and is not started half done', async () => {
     await machine.as('daemon', killedImport('killed'));
     expect(await machine.as('daemon', '! orrery up killed 2>&1')).toContain('has not finished');
     await machine.as('daemon', 'orrery up killed --from seed.orrery');
@@ -163,12 +163,12 @@ describe('after a failure', () => {
     await machine.as('daemon', 'orrery down killed --remove');
   });
 
-  it('a killed import of an ephemeral cluster leaves nothing [1 of crashes]', async () => {
+  it('a killed import of an ephemeral cluster leaves nothing', async () => {
     await machine.as('daemon', killedImport('brief', '--ephemeral --detach'));
     await eventually('the directory is removed', async () => !existsSync(clusterOf('daemon', 'brief')));
   });
 
-  it('a killed export leaves the old file, and the next one removes its draft [1 of crashes]', async () => {
+  it('a killed export leaves the old file, and the next one removes its draft', async () => {
     const drafts = () => readdirSync(machine.folder).filter((name) => name.endsWith('.tmp~'));
     const { ino } = statSync(join(machine.folder, 'seed.orrery'));
     const command = 'snapshot export seeded seed.orrery --images --force --name seed';
@@ -183,7 +183,7 @@ describe('after a failure', () => {
     expect(drafts()).toEqual([]);
   });
 
-  it('a full disk is named, and is left empty [1 of crashes]', async () => {
+  it('a full disk is named, and is left empty', async () => {
     const small = join(machine.folder, 'small');
     await machine.asRoot(`mkdir '${small}'; mount -t tmpfs -o size=4m,uid=65534,gid=65534,mode=700 tmpfs '${small}'`);
     const attempt = (command: string) => machine.as('nobody', `! orrery ${command} 2>&1; echo "left: $(ls -A small)."`);
@@ -191,7 +191,7 @@ describe('after a failure', () => {
     expect(await attempt('up --data small --from seed.orrery')).toMatch(/small is full.*left: \.$/s);
   });
 
-  it('a restore on a full disk keeps the data, and succeeds once there is room [1 of crashes]', async () => {
+  it('a restore on a full disk keeps the data, and succeeds once there is room', async () => {
     const disk = clusterOf('daemon', 'tight');
     await machine.asRoot(`truncate -s 700M '${disk}.img'; mkfs.ext4 -q -m0 -E root_owner=1:1 '${disk}.img'
       mkdir '${disk}'; mount -o loop '${disk}.img' '${disk}'; rmdir '${disk}/lost+found'`);

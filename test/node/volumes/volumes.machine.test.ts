@@ -37,7 +37,7 @@ describe('volumes of real containers [ordered]', () => {
     expect(await machine.inPod('diary-0', 'stat -c "%a %u:%g" /data /data/starts')).toBe('2777 0:2000\n644 1000:2000');
   });
 
-  it('are as large as their claim where the class says so, and grow with it', async () => {
+  it('are as large as their claim where the class says so, and grow with it [long]', async () => {
     const pod = podWith('sized', claimed('sized'));
     const fill = 'dd if=/dev/zero of=/data/fill bs=1M count=20 2>&1 || true; rm /data/fill';
     await machine.apply(claim('sized', sized), pod);
@@ -54,7 +54,7 @@ describe('volumes of real containers [ordered]', () => {
   it.each([
     ['diary-0', 'data-diary-0'],
     ['sized', 'sized'],
-  ])('of %s come back from a snapshot as they were', async (pod, source) => {
+  ])('of %s come back from a snapshot as they were [1 of sources]', async (pod, source) => {
     const copy = `${pod}-copy`;
     await machine.inPod(pod, 'echo before > /data/note');
     await machine.apply(snapshot(copy, source));

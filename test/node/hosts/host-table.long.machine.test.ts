@@ -54,7 +54,7 @@ afterEach(async () => {
 });
 
 for (const { conditions, fails } of rows) {
-  const outcome = fails ? `fails at the step ${fails.step} [long]` : 'passes [1 of hosts]';
+  const outcome = fails ? `fails at the step ${fails.step}` : 'passes';
 
   it(`with ${conditions.map(({ name }) => name).join(', ')}, the probe ${outcome}`, async () => {
     host = new ProbedHost(new RootlessMachine());

@@ -150,7 +150,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
       expect(await state()).toEqual(saved);
     });
 
-    it('are no longer frozen or unattended after a save that failed [long]', async () => {
+    it('are no longer frozen or unattended after a save that failed', async () => {
       const outcome = await machine.shell(
         'touch slow; orrery snapshot save late --volumes --timeout 1s --data "$1" 2>&1 || :',
         machine.data,
@@ -161,7 +161,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
       expect(await state()).toEqual(saved);
     });
 
-    it('are the same in a fork [long]', async () => {
+    it('are the same in a fork', async () => {
       const { kubeconfig } = JSON.parse(
         succeeded(await machine.orrery('fork', 'copy', '--volumes', '--snapshot=seeded', '--json')),
       );
@@ -169,7 +169,7 @@ describe.each(modes.map((flags) => [flags.join(' '), flags] as const))(
       await machine.shell('orrery down copy --remove');
     });
 
-    it('run their init containers again after a reboot, as upstream does [long]', async () => {
+    it('run their init containers again after a reboot, as upstream does', async () => {
       succeeded(await machine.orrery('down'));
       await machine.up();
       const runs = () =>
