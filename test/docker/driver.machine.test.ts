@@ -87,7 +87,7 @@ it("runs a pod from the user's own registry, and publishes its port and the dash
   expect(await failure('orrery up dev')).toContain('a cluster is running from');
 });
 
-it("pulls with the user's CA, gives a pod the added capability, and names the field for a missing one", async () => {
+it("pulls with the user's CA, gives a pod the added capability, and names the field for a missing one [long]", async () => {
   for (const capability of ['WAKE_ALARM', 'SYS_TIME']) {
     const [name, securityContext] = [capability.slice(-4).toLowerCase(), { capabilities: { add: [capability] } }];
     const containers = [{ name, image: 'corp.example/images:busybox', command: ['sh', '-c', ':'], securityContext }];
@@ -99,7 +99,7 @@ it("pulls with the user's CA, gives a pod the added capability, and names the fi
   await type('on dev delete pods larm time --wait=false');
 });
 
-it('loads an index with one other platform, and fails for what no node can use', async () => {
+it('loads an index with one other platform, and fails for what no node can use [long]', async () => {
   const load = (name: string, platforms: Parameters<typeof platformArchive>[1]) => {
     writeFileSync(join(engine.user.folder, 'image.tar'), platformArchive(`localhost/${name}:1`, platforms));
     return failure('orrery image load image.tar --name dev');
@@ -112,7 +112,7 @@ it('loads an index with one other platform, and fails for what no node can use',
   await type('on dev create deployment other --image=localhost/other:1 --replicas=0');
 });
 
-it("names Docker's disk where that is full", async () => {
+it("names Docker's disk where that is full [long]", async () => {
   const inContainer = (...command: string[]) => engine.docker('exec', started.container, ...command);
   await inContainer('mount', '-t', 'tmpfs', '-o', 'size=4k', 'tmpfs', 'dev/images');
   const printed = await failure('orrery image load image.tar --name dev');
@@ -120,7 +120,7 @@ it("names Docker's disk where that is full", async () => {
   expect(printed).toMatch(/no space left on the Docker engine's disk.*\nexit code 1$/);
 });
 
-it('publishes a UDP port', async () => {
+it('publishes a UDP port [long]', async () => {
   const spec = { type: 'NodePort', ports: [{ port: 53, protocol: 'UDP', nodePort: 30053, name: 'dns' }] };
   await type('on dev patch service kube-dns -n kube-system --type=merge -p "$1"', JSON.stringify({ spec }));
   const clusterIp = await type('on dev get service web -o jsonpath={.spec.clusterIP}');
@@ -144,12 +144,12 @@ it('forwards commands with their exit codes and files', async () => {
   );
 });
 
-it('opens its ports again after its relay was killed', async () => {
+it('opens its ports again after its relay was killed [long]', async () => {
   await type(`kill -9 ${started.pid}; ${retried('! curl -s 127.0.0.1:8080 > /dev/null')}; orrery status dev --check`);
   expect(await page(8080)).toBe('saved');
 });
 
-it('is listed as running without its relay, and orrery up keeps its container', async () => {
+it('is listed as running without its relay, and orrery up keeps its container [long]', async () => {
   const { processId } = JSON.parse(await type('cat "$clusters/dev/run/processes.json"')).launcher;
   const startedAt = () => engine.docker('inspect', '--format={{.State.StartedAt}}', started.container);
   const before = await startedAt();
@@ -159,7 +159,7 @@ it('is listed as running without its relay, and orrery up keeps its container', 
   expect([await page(8080), await startedAt()]).toEqual(['saved', before]);
 });
 
-it('refuses down on another engine, and keeps the cluster', async () => {
+it('refuses down on another engine, and keeps the cluster [long]', async () => {
   const other = `DOCKER_HOST=${await engine.host.startOtherDaemon()}`;
   for (const flags of ['', '--remove'])
     expect(await failure(`${other} orrery down dev ${flags}`)).toMatch(/on another Docker engine .*code 1$/s);
@@ -172,7 +172,7 @@ it('keeps its data through a restart of the container', async () => {
   expect(await type('on dev exec web -- cat /host/note')).toBe('kept');
 });
 
-it('forks a snapshot into a second container, which goes with its owner', async () => {
+it('forks a snapshot into a second container, which goes with its owner [long]', async () => {
   const owner = await type('sleep 600 > /dev/null 2>&1 & echo $!');
   await type(`orrery fork copy --name dev --volumes --snapshot first --publish 8081:30080 --remove-with ${owner}`);
   expect([await page(8081), await page(8080)]).toEqual(['saved', 'later']);
@@ -185,7 +185,7 @@ it('forks a snapshot into a second container, which goes with its owner', async 
   expect(await engine.docker('exec', started.container, 'ls', '-A')).toBe('dev');
 });
 
-it("starts an ephemeral cluster from the file, with port 80 on emulated macOS, and removes it after its owner's death", async () => {
+it("starts an ephemeral cluster from the file, with port 80 on emulated macOS, and removes it after its owner's death [long]", async () => {
   const owner = await type('sleep 600 > /dev/null 2>&1 & echo $!');
   const flags = `--ephemeral --detach --owner ${owner} --bus memory --publish 80:30080 --publish 53:30053/udp`;
   await engine.user.asRoot('echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start');
@@ -203,7 +203,7 @@ it("starts an ephemeral cluster from the file, with port 80 on emulated macOS, a
   await eventually('it is removed', async () => !existsSync(join(clusters(), 'brief')));
 });
 
-it('starts a restored backup with the images that were loaded before, by the command that restore prints', async () => {
+it('starts a restored backup with the images that were loaded before, by the command that restore prints [long]', async () => {
   writeFileSync(join(engine.user.folder, 'early.tar'), writeTar(busybox().filter(({ type }) => type === 'file')));
   const printed = await type(
     `on dev create configmap kept; orrery backup saved --name dev; docker import early.tar early:1
@@ -216,7 +216,7 @@ it('starts a restored backup with the images that were loaded before, by the com
   expect(await type('orrery image list --name again')).toContain('early:1');
 });
 
-it('forgets a deleted container-runtime.json, and stops when its directory is deleted', async () => {
+it('forgets a deleted container-runtime.json, and stops when its directory is deleted [long]', async () => {
   const containerOf = async () => JSON.parse(await type('cat "$clusters/again/cluster-record.json"')).docker.container;
   const container = await containerOf();
   const files = () => engine.docker('exec', container, 'ls', 'again');

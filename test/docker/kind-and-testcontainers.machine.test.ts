@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => engine.remove());
 
-describe('kind with the Docker driver [ordered]', () => {
+describe('kind with the Docker driver [ordered] [long]', () => {
   const kind = (...args: string[]) => user.shell('orrery-kind/kind "$@" --name=e2e 2>&1', ...args);
   const action = (step: string) =>
     user.shell(
@@ -69,7 +69,7 @@ describe('kind with the Docker driver [ordered]', () => {
     expect(readFileSync(join(user.folder, 'logs/orrery/container/orrery.log'), 'utf8')).toContain('kubelet');
   });
 
-  it('still exports logs when its container has stopped, and resumes under the same context [long]', async () => {
+  it('still exports logs when its container has stopped, and resumes under the same context', async () => {
     await user.shell('docker kill $(docker ps --quiet)');
     expect(await kind('export', 'logs', 'stopped')).toContain('cluster "e2e" is not running');
     await user.shell('orrery up kind-e2e');

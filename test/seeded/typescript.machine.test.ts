@@ -28,7 +28,7 @@ it('the Jest suite seeds the shop, passes with two workers, and leaves only the 
   expect(await shop.leftovers()).toEqual([]);
 });
 
-it('a run that starts from the file has the rows, and leaves nothing if it is killed during a fork', async () => {
+it('a run that starts from the file has the rows, and leaves nothing if it is killed during a fork [long]', async () => {
   rmSync(shop.path('shop.tar'));
   cpSync(join(import.meta.dirname, 'killed-run.fixture.cjs'), shop.path('killed-run.cjs'));
   const output = await shop.shell('setsid --wait node killed-run.cjs || echo "exit code $?"');

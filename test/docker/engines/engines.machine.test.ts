@@ -58,7 +58,7 @@ describe.each(share(engines, 1))('$name [ordered]', (engine) => {
     expect(await laptop.onEngine()).toBe('');
   });
 
-  it("builds the seeded example's Dockerfile with each of its builders", async () => {
+  it("builds the seeded example's Dockerfile with each of its builders [long]", async () => {
     const built = await laptop.shell(
       `PATH=$PATH:/usr/bin; mkdir -p base/bin; cp /bin/busybox base/bin; for name in chmod sh stat; do ln -s busybox base/bin/$name; done
       tar -cf base.tar -C base bin; chmod 644 shop/image/orders
@@ -82,7 +82,7 @@ describe.each(share(engines, 1))('$name [ordered]', (engine) => {
     expect([kept, await laptop.onEngine()]).toEqual(['configmap/kept', '']);
   });
 
-  it('passes the seeded Jest suite, which leaves nothing', async () => {
+  it('passes the seeded Jest suite, which leaves nothing [long]', async () => {
     expect(await laptop.shop.jest(1)).toMatch(/Tests: +3 passed, 3 total/);
     expect([await laptop.onEngine(), await laptop.shop.leftovers()]).toEqual(['', []]);
   });
