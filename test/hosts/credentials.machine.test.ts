@@ -69,7 +69,7 @@ it("a worker's unit has no credential, and starts it from another directory with
   expect([logConfig, logOtlp]).toEqual([`${worker.environment.HOME}/logs.yaml`, expect.stringContaining(secret)]);
 });
 
-it("the signal of a unit's restart leaves the cluster running, and the next command stays with it until SIGTERM", async () => {
+it("the signal of a unit's restart leaves the cluster running, and the next command stays with it until SIGTERM [long]", async () => {
   const launcher = () => worker.shell('pgrep -f "[o]rrery.*run --data" || true');
   const signal = (name: string) =>
     worker.shell(`pkill -${name} -f "[j]oin .*--reattach"; ${retried('! pgrep -f "[j]oin .*--reattach" > /dev/null')}`);

@@ -3,6 +3,7 @@
  * @ordered
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { isLong } from '../../tools/test/variations.ts';
 import { eventually } from '../support/eventually.ts';
 import { webPod } from '../support/web.fixture.ts';
 import { HostCluster } from './harness/host-cluster.ts';
@@ -28,10 +29,8 @@ async function areServed(): Promise<boolean> {
   return true;
 }
 
-beforeAll(async () => {
-  await network.start();
-  await cluster.up('--without=dashboard,recorder,log-collector,metrics-server');
-  for (const host of [survivor, third]) await cluster.join(host, 'server');
+/** Joins the worker, and puts its pod behind a load balancer and an Ingress. */
+async function serveFromWorker(): Promise<void> {
   await cluster.join(worker, 'worker');
   await survivor.apply(webPod('web', worker.nodeName));
   await survivor.shell(`kubectl expose pod web --type=LoadBalancer --port=80 --target-port=8080
@@ -42,6 +41,14 @@ beforeAll(async () => {
     );
     return addresses.length === 2 && (await areServed());
   });
+}
+
+beforeAll(async () => {
+  await network.start();
+  await cluster.up('--without=dashboard,recorder,log-collector,metrics-server');
+  for (const host of [survivor, third]) await cluster.join(host, 'server');
+  if (isLong()) await serveFromWorker();
+  await cluster.untilHealthy();
 }, startTimeoutMs);
 afterAll(() => cluster.remove());
 
@@ -58,7 +65,7 @@ it('acknowledges no write after two of three servers have lost power, and names 
   expect((await survivor.orrery('host', 'remove', first.nodeName)).stderr).toContain('reset-quorum');
 });
 
-it('keeps serving the load balancer and Ingress addresses without a quorum, each from one node', async () => {
+it('keeps serving the load balancer and Ingress addresses without a quorum, each from one node [long]', async () => {
   await eventually('the survivor has noticed', async () => (await survivor.orrery('status')).stderr.includes('quorum'));
   await eventually('the addresses are served', areServed);
   const links = await Promise.all([survivor, worker].map((host) => host.shell('ip -o address')));

@@ -3,6 +3,7 @@
  * @ordered
  */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { isLong } from '../../tools/test/variations.ts';
 import { claim, claimed, podWith } from '../node/volumes/volume-objects.ts';
 import { eventually } from '../support/eventually.ts';
 import type { Outcome } from '../support/orrery-command.ts';
@@ -18,6 +19,8 @@ import { Load } from './load/load.ts';
 jest.setTimeout(240_000);
 /** With empty caches, Go first compiles nats-server. */
 const startTimeoutMs = 900_000;
+/** The long tier runs the clients at their own pace. */
+const loadIntervalMs = isLong() ? 0 : 400;
 
 const network = new HostNetwork(3);
 const [first, second, third] = [network.host(1), network.host(2), network.host(3)];
@@ -76,7 +79,7 @@ function step(title: string, take: () => Promise<void>): void {
 beforeAll(async () => {
   await network.start();
   await cluster.up(load.prepare());
-  await load.startWritesAndEvents();
+  await load.startWritesAndEvents(loadIntervalMs);
 }, startTimeoutMs);
 afterAll(() => cluster.remove());
 
@@ -102,22 +105,22 @@ describe('orrery join --control-plane explains', () => {
     );
   });
 
-  it('a duplicate name', async () => {
+  it('a duplicate name [long]', async () => {
     expect(await attempt(...invitation, `--node-name=${first.nodeName}`)).toMatch(/node-1 already.*--node-name/s);
   });
 
-  it('a closed port', async () => {
+  it('a closed port [long]', async () => {
     const rule = 'INPUT -i eth0 -p tcp --dport 6451 -j REJECT';
     await first.shell(`iptables -I ${rule}`);
     expect(await attempt(...invitation).finally(() => first.shell(`iptables -D ${rule}`))).toMatch(/6451.*firewall/s);
   });
 
-  it('an expired token', async () => {
+  it('an expired token [long]', async () => {
     expect(await attempt(...expired)).toMatch(/has expired.*token create/s);
   });
 
   // The distribution's own may be recent enough.
-  it("a nats-server with Debian 12's version", async () => {
+  it("a nats-server with Debian 12's version [long]", async () => {
     await second.shell(
       'mkdir old; printf "#!/bin/sh\\necho nats-server: v2.9.10\\n" > old/nats-server; chmod +x old/*',
     );

@@ -9,7 +9,7 @@ export function commandCases({ first, second, worker }: ThreeHosts): void {
   const orrery = async (...args: string[]) => succeeded(await second.orrery(...args));
   const nodes = [second, first, worker].map(({ nodeName }) => nodeName);
 
-  it("stop a worker's instance, which status and why then report", async () => {
+  it("stop a worker's instance, which status and why then report [long]", async () => {
     const instance = `volume-provisioner-${worker.nodeName}`;
     await orrery('stop', instance);
     const [status, why] = await Promise.all([second.orrery('status', '--check', '--json'), second.orrery('why')]);
@@ -26,7 +26,7 @@ export function commandCases({ first, second, worker }: ThreeHosts): void {
       for (const node of nodes) expect(output).toContain(`kubelet-${node} service started`);
   });
 
-  it('name an unreachable host, which gets the image that it has missed', async () => {
+  it('name an unreachable host, which gets the image that it has missed [long]', async () => {
     const rule = 'INPUT -p tcp --dport 6451 -j REJECT --reject-with tcp-reset';
     await worker.shell(`iptables -I ${rule}`);
     const [status, build, fault] = await Promise.all([
@@ -47,7 +47,7 @@ export function commandCases({ first, second, worker }: ThreeHosts): void {
     expect(await orrery('image', 'list')).not.toContain('missed:1');
   });
 
-  it("strike a worker's container, and its kubelet's requests", async () => {
+  it("strike a worker's container, and its kubelet's requests [long]", async () => {
     await second.apply(webPod('struck', worker.nodeName));
     await second.kubectl('wait', '--for=condition=Ready', 'pod/struck', '--timeout=60s');
     const kubelet = `kubelet-${worker.nodeName}`;

@@ -44,7 +44,12 @@ export function networkCases(hosts: ThreeHosts): void {
     expect(await client.fetch(`${await addressOf('service')}/cgi-bin/client`)).toBe(client.address);
   });
 
-  it("the other server takes the Ingress's address over, and tells clients with a gratuitous ARP", async () => {
+  it("the Ingress leads from a server to the worker's pod", async () => {
+    const request = `curl -fs --max-time 1 -H 'Host: ${name}' ${await addressOf('ingress')}`;
+    expect(await hosts.client.shell(retried(request))).toBe(name);
+  });
+
+  it("the other server takes the Ingress's address over, and tells clients with a gratuitous ARP [long]", async () => {
     const { first, second, client } = hosts;
     const ip = await addressOf('ingress');
     const request = retried(`curl -fs --max-time 1 -H 'Host: ${name}' ${ip} | grep -x ${name}`);
@@ -59,7 +64,7 @@ export function networkCases(hosts: ThreeHosts): void {
     await other.shell(retried(`! ${holds(ip)}`));
   });
 
-  it('a pod that loses the first server gets DNS and the API from the second', async () => {
+  it('a pod that loses the first server gets DNS and the API from the second [long]', async () => {
     const { first, second, worker } = hosts;
     const always = `(for i in $(seq 20); do ${lookUp} && ${connectToApi} || exit 1; done)`;
     // Responses pass, since the first server may relay the command.

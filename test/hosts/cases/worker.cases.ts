@@ -12,7 +12,7 @@ export function workerCases({ first, second, worker }: ThreeHosts): void {
     second.kubectl('wait', `--for=${condition}`, ...what, '--timeout=60s');
   const onWorker = () => ({ nodeSelector: { 'kubernetes.io/hostname': worker.nodeName } });
 
-  it('a worker provisions, snapshots, restores, expands and deletes volumes', async () => {
+  it('a worker provisions, snapshots, restores, expands and deletes volumes [long]', async () => {
     await second.kubectl('create', '--validate=false', '-f', snapshotKinds);
     await waitFor('condition=Established', '-f', snapshotKinds);
     await second.kubectl('create', '--validate=false', '-f', snapshotClass);
@@ -37,7 +37,7 @@ export function workerCases({ first, second, worker }: ThreeHosts): void {
     await second.kubectl('delete', '-f', snapshotKinds);
   });
 
-  it('a worker moves its watches away from each server that goes silent', async () => {
+  it('a worker moves its watches away from each server that goes silent [long]', async () => {
     for (const silent of [first, second]) {
       const rule = `INPUT -p tcp -s ${silent.address} --sport 6443 -j DROP`;
       const name = `without-${silent.name}`;
