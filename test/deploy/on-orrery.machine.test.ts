@@ -17,31 +17,40 @@ beforeAll(async () => {
 });
 afterAll(() => machine.remove());
 
-describe('in a namespace that allows only restricted pods', () => {
+describe('in a namespace that allows only restricted pods [ordered]', () => {
   const outer = (...args: string[]) => machine.kubectl('--namespace=restricted', ...args);
+  const natsAddress = () =>
+    outer('get', 'pods', '-l=app.kubernetes.io/name=nats', '-o=jsonpath={.items[0].status.podIP}');
 
   beforeAll(async () => {
     await outer('create', 'namespace', 'restricted');
     await outer('label', 'namespace/restricted', 'pod-security.kubernetes.io/enforce=restricted');
-    await outer('apply', '-k', `${repository}/k8s-manifests/overlays/single`);
   });
 
-  it('a cluster with simulated nodes runs the example and the services of --service', async () => {
+  it('a cluster with simulated nodes runs the example', async () => {
     await outer('apply', '-k', inner.folder);
     await inner.findApiIn('restricted');
     await inner.applyExample();
     expect(await inner.scaleExample(3)).toBe(3);
     expect(await inner.kubectl('exec', 'deployment/hello', '--', 'hostname')).toMatch(/^hello-/);
     expect(await inner.kubectl('exec', 'deployment/hello', '--', 'curl', '-s', 'hello')).toMatch(/^hello-/);
+  });
 
-    const nats = await outer('get', 'pods', '-l=app.kubernetes.io/name=nats', '-o=jsonpath={.items[0].status.podIP}');
-    const { strikes } = await inner.chaos(nats, 'inject', 'kill', 'instance=storage-1');
+  it('the cluster recovers from a kill of its storage [long]', async () => {
+    const { strikes } = await inner.chaos(await natsAddress(), 'inject', 'kill', 'instance=storage-1');
     expect([strikes, await inner.scaleExample(4)]).toEqual([1, 4]);
     expect(await outer('get', 'pod/storage-1', '-o=jsonpath={..lastState.terminated.exitCode}')).toBe('137');
+  });
 
+  it('the cluster runs the services of --service', async () => {
     expect(await inner.priceTicket()).toBe('24 EUR');
-    expect(await inner.chaos(nats, 'inject', 'kill', 'service=prices')).toMatchObject({ strikes: 1 });
+  });
 
+  it('orrery chaos kills one of those services [long]', async () => {
+    expect(await inner.chaos(await natsAddress(), 'inject', 'kill', 'service=prices')).toMatchObject({ strikes: 1 });
+  });
+
+  it('the storage grows and shrinks', async () => {
     for (const count of [2, 1]) {
       succeeded(await machine.orrery('deployment', 'scale-storage', inner.folder, String(count)));
       expect((await outer('get', 'pvc', '-o=name')).match(/storage/g)).toHaveLength(count);
@@ -49,7 +58,8 @@ describe('in a namespace that allows only restricted pods', () => {
     expect(await inner.scaleExample(5)).toBe(5);
   });
 
-  it('the overlay single is a whole cluster', async () => {
+  it('the overlay single is a whole cluster [long]', async () => {
+    await outer('apply', '-k', `${repository}/k8s-manifests/overlays/single`);
     await outer('rollout', 'status', 'statefulset/orrery');
     const nodes = await machine.shell(`cd
       kubectl -n restricted exec orrery-1 -- cat /var/lib/orrery/cluster/kubeconfig > single

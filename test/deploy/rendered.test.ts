@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parse, parseAllDocuments } from 'yaml';
+import { share } from '../../tools/test/variations.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 
 /** Objects by kind and name, without what only one of the tools adds: the hash of a Secret, as a name's end or as an annotation. */
@@ -20,10 +21,13 @@ function rendered(command: string, ...args: string[]): Record<string, unknown> {
   return Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
 }
 
-describe.each([
-  ['dev', 'simulated', 1],
+const shapes: [topology: string, containers: string, members: number][] = [
   ['ha', 'runc', 3],
-])('a deployment with --topology %s --containers %s', (topology, containers, members) => {
+  ['dev', 'simulated', 1],
+];
+const chosen = share(shapes, 1);
+
+describe.each(chosen)('a deployment with --topology %s --containers %s', (topology, containers, members) => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-deployment-'));
   const kustomized = (path: string) => rendered(kubectlPath(), 'kustomize', join(folder, path));
   let whole: Record<string, unknown>;

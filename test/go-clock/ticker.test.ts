@@ -31,7 +31,7 @@ it('an advance wakes a Go program that sleeps, at each due time', async () => {
   await ticker.stop('SIGKILL');
 });
 
-it('orrery explore skips its waits', async () => {
+it('orrery explore skips its waits [long]', async () => {
   const steps = [
     { ...create, check: '"ConfigMap default/tick-3" in objects' },
     { name: 'delete', delete: note },
