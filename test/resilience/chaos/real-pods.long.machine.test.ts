@@ -42,7 +42,7 @@ describe('a fault of real pods [ordered]', () => {
     expect(await machine.inPod('client', `${get(addresses.server)}; echo reached`)).toBe('reached');
   });
 
-  it('cut with a peer partitions two pods, also through a Service [long]', async () => {
+  it('cut with a peer partitions two pods, also through a Service', async () => {
     await during({ kind: 'cut', pod: 'client', peer: 'app=server', direction: 'out' }, async () => {
       await machine.inPod('client', `${unanswered('server')} || exit 1; ${get(addresses.other)}`);
       await machine.inPod('other', get('server'));
@@ -57,7 +57,7 @@ describe('a fault of real pods [ordered]', () => {
     expect([share > 25, share < 75, await loss()]).toEqual([true, true, 0]);
   });
 
-  it('delay holds packets back, or names the kernel module that it lacks [long]', async () => {
+  it('delay holds packets back, or names the kernel module that it lacks', async () => {
     const hasNetem = (await machine.run(['unshare', '--net', 'tc', 'qdisc', 'add', 'dev', 'lo', 'root', 'netem']))
       .exitCode;
     const delayed = during({ kind: 'delay', pod: 'server', delay: '3s' }, () =>
@@ -68,7 +68,7 @@ describe('a fault of real pods [ordered]', () => {
     await machine.inPod('client', get(addresses.server));
   });
 
-  it('dns-error fails lookups only [long]', async () => {
+  it('dns-error fails lookups only', async () => {
     await during({ kind: 'dns-error', pod: 'client' }, () =>
       machine.inPod('client', `if ${resolves}; then exit 1; fi; ${get(addresses.server)}`),
     );
@@ -87,7 +87,7 @@ describe('a fault of real pods [ordered]', () => {
     expect(await megabytes()).toBeLessThan(50);
   });
 
-  it("cpu counts as the container's, and ends with it [long]", async () => {
+  it("cpu counts as the container's, and ends with it", async () => {
     const microseconds = () =>
       cgroupFigure("awk '/usage_usec/ { print $2 }' cpu.stat", 'expr $(cat cpuacct/cpuacct.usage) / 1000');
     const hogs = () => machine.shell("pgrep -cf '[g]lobalThis.ballast' || true");

@@ -32,7 +32,7 @@ async function stepsOf(lists: LongLists, length: number): Promise<number> {
 }
 
 it.each(allLongLists().map((lists) => [lists.title, lists] as const))(
-  'the work on %s grows in proportion to its lists [8 of lists]',
+  'the work on %s grows in proportion to its lists',
   async (_, lists) => {
     const [short, long] = [await stepsOf(lists, 200), await stepsOf(lists, 800)];
     // Linear work gives 4, a little more where a message changes its form; quadratic work gives up to 16.
