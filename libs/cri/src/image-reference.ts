@@ -1,3 +1,4 @@
+import { orElse } from '@orrery/runtime';
 import { CriError } from './cri.ts';
 
 /** Which image, and where it lives. `docker.io/library/busybox:1.36` has registry `docker.io` and repository `library/busybox`. */
@@ -52,9 +53,5 @@ function splitOnce(text: string, separator: string): [string, string | undefined
 
 /** `undefined` for a text that is no image reference. */
 export function tryParseImageReference(image: string): ImageReference | undefined {
-  try {
-    return parseImageReference(image);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => parseImageReference(image), undefined);
 }

@@ -100,6 +100,6 @@ function inGap(what: string, { after, before }: Span['gaps'][number]): HistoryEr
   return new HistoryError('not-recorded', `${what} is in a gap: nothing was recorded between ${range}`);
 }
 
-function momentText({ revision, timeMs }: Moment): string {
+export function momentText({ revision, timeMs }: Moment): string {
   return `revision ${revision} (${formatTime(timeMs)})`;
 }

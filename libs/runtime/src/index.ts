@@ -56,6 +56,7 @@ export * from './machine/unix-socket.ts';
 export * from './options/check-options.ts';
 export { type OptionRule, type OptionRules, rule, shownValue, unknownNames } from './options/option-rules.ts';
 export * from './options/release-flags.ts';
+export { orElse } from './or-else.ts';
 export * from './process/helper-processes.ts';
 export { nodeProgram, sourceFlags } from './process/node-child.ts';
 export * from './process/process-family.ts';

@@ -1,4 +1,4 @@
-import { apiVersionOf, isNotFound, SimulatedPodRule, type SimulatedPodRuleSpec } from '@orrery/api/objects';
+import { apiVersionOf, SimulatedPodRule, type SimulatedPodRuleSpec } from '@orrery/api/objects';
 import type { Snapshot } from '@orrery/control';
 import { type WithMilliseconds, withDurationTexts } from './duration-texts.ts';
 import type { TestCluster } from './test-cluster.ts';
@@ -40,11 +40,7 @@ export class Simulation {
       spec,
     });
     const remove = async () => {
-      try {
-        await cluster.settle(cluster.api.delete(SimulatedPodRule, { namespace: '', name }));
-      } catch (error) {
-        if (!isNotFound(error)) throw error;
-      }
+      await cluster.settle(cluster.api.delete(SimulatedPodRule, { namespace: '', name }));
     };
     return { name, remove };
   }

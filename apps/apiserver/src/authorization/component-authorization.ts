@@ -2,6 +2,7 @@ import type { ApiRights, ApiRule } from '@orrery/service';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
 import type { AuthorizationMode, Decision } from './authorization-mode.ts';
+import { has } from './rbac/policy-rule.ts';
 
 const allowed: Decision = { verdict: 'allow', reason: '' };
 const noOpinion: Decision = { verdict: 'noOpinion', reason: '' };
@@ -26,9 +27,5 @@ function allows({ verbs, apiGroups, resources, namespace }: ApiRule, request: Re
   if (request.kind !== 'resource') return false;
   if (namespace !== undefined && namespace !== request.namespace) return false;
   const resource = request.subresource === '' ? request.resource : `${request.resource}/${request.subresource}`;
-  return holds(verbs, request.verb) && holds(apiGroups, request.group) && holds(resources, resource);
-}
-
-function holds(allowedNames: readonly string[], name: string): boolean {
-  return allowedNames.includes('*') || allowedNames.includes(name);
+  return has(verbs, request.verb) && has(apiGroups, request.group) && has(resources, resource);
 }

@@ -50,8 +50,7 @@ export class WriteCauses {
   watcher(request: ApiRequest, target: ResourceRequest, user: UserInfo): ((revision: number) => void) | undefined {
     const client = target.verb === 'watch' ? clientOf(request, target, user) : undefined;
     if (client === undefined) return undefined;
-    const events = this.sent.get(client) ?? [];
-    this.sent.set(client, events);
+    const events = this.sent.getOrInsert(client, []);
     return (revision) => {
       if (events.at(-1)?.revision === revision) return;
       if (events.push({ revision, at: this.clock.monotonic() }) > triggersMax) events.shift();

@@ -1,4 +1,5 @@
 import { booleanParameter } from '@orrery/api';
+import { orElse } from '@orrery/runtime';
 import type { ApiRequest } from '../http/api-request.ts';
 
 /** What a request is about, read from its path, method and query alone. */
@@ -56,11 +57,7 @@ interface Head {
 }
 
 function decodeParts(parts: readonly string[]): string[] | undefined {
-  try {
-    return parts.map(decodeURIComponent);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => parts.map(decodeURIComponent), undefined);
 }
 
 function groupVersionOf(parts: readonly string[]): Head | undefined {

@@ -1,4 +1,4 @@
-import { type IPAddress, type ResourceInfo, type ResourceTable, Service, storageKey } from '@orrery/api';
+import { type IPAddress, keyOf, type ResourceInfo, type ResourceTable, Service, storageKey } from '@orrery/api';
 import { type Host, parseTime, type Timer } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { AddressClaims, ClaimOwner } from './address-claims.ts';
@@ -53,7 +53,7 @@ export class AddressRepair {
     const known = new Set(claimed.map(({ object }) => object.metadata.name));
     for (const { object } of this.cache.resource('', 'services').range('')) {
       for (const ip of heldBy(object as Service).ips) {
-        if (!known.has(ip)) await this.claims.claimIp(ip, ownerOf(object as Service));
+        if (!known.has(ip)) await this.claims.claimIp(ip, keyOf(object as Service));
       }
     }
     for (const { object } of claimed) {
@@ -77,7 +77,7 @@ export class AddressRepair {
     }
     for (const { object } of this.cache.resource('', 'services').range('')) {
       for (const port of heldBy(object as Service).ports) {
-        if (!known.has(port)) await this.claims.claimPort(port, ownerOf(object as Service));
+        if (!known.has(port)) await this.claims.claimPort(port, keyOf(object as Service));
       }
     }
   }
@@ -90,8 +90,4 @@ export class AddressRepair {
   private isYoung(atMs: number | undefined, graceMs: number): boolean {
     return graceMs > 0 && atMs !== undefined && this.host.clock.now() - atMs < graceMs;
   }
-}
-
-function ownerOf(service: Service): ClaimOwner {
-  return { namespace: service.metadata.namespace ?? '', name: service.metadata.name };
 }

@@ -190,12 +190,8 @@ export class ContainerProcess {
   }
 
   private async feed(stdin: AsyncIterable<Uint8Array>): Promise<void> {
-    const fifo = await open(join(this.options.folder, 'stdin'), 'r+');
-    try {
-      for await (const chunk of stdin) await fifo.writeFile(chunk);
-    } finally {
-      await fifo.close();
-    }
+    await using fifo = await open(join(this.options.folder, 'stdin'), 'r+');
+    for await (const chunk of stdin) await fifo.writeFile(chunk);
     const holder = Number(await this.read('stdin-holder'));
     if (this.options.stdinOnce && holder > 0) await this.mustRun('kill', [String(holder)]).catch(() => {});
   }

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { CertificateSigningRequest } from '@orrery/api/objects';
-import { type Milliseconds, parseTime } from '@orrery/runtime';
+import { type Milliseconds, orElse, parseTime } from '@orrery/runtime';
 
 const hour: Milliseconds = 3_600_000;
 /** For whoever asked, to fetch the answer. */
@@ -38,9 +38,5 @@ function later(time: string | undefined, delay: Milliseconds | undefined): Milli
 
 /** Of the first certificate of a PEM text in base64; `undefined` where it cannot be read: signers may be anybody's. */
 function expiryOf(certificate = ''): Milliseconds | undefined {
-  try {
-    return new X509Certificate(Buffer.from(certificate, 'base64')).validToDate.getTime();
-  } catch {
-    return undefined;
-  }
+  return orElse(() => new X509Certificate(Buffer.from(certificate, 'base64')).validToDate.getTime(), undefined);
 }

@@ -1,6 +1,5 @@
 import {
   deviceProtection,
-  isNotFound,
   isReservedForPod,
   keyOf,
   keyText,
@@ -141,11 +140,7 @@ export class ResourceClaimReconciler {
     if (owner?.kind !== 'Pod' || owner.apiVersion !== 'v1' || claim.metadata.deletionTimestamp) return;
     const pod = this.pods.get({ namespace: claim.metadata.namespace ?? '', name: owner.name });
     if (pod === undefined || (pod.metadata.uid === owner.uid && !isDone(pod))) return;
-    try {
-      await api.delete(ResourceClaim, keyOf(claim), { preconditions: { uid: claim.metadata.uid } });
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-    }
+    await api.delete(ResourceClaim, keyOf(claim), { preconditions: { uid: claim.metadata.uid } });
   }
 }
 

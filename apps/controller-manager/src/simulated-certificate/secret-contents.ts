@@ -1,16 +1,13 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { Secret } from '@orrery/api/objects';
+import { orElse } from '@orrery/runtime';
 
 /** The certificates of a PEM bundle in base64; none where one is invalid. */
 export function readBundle(base64 = ''): X509Certificate[] {
   const blocks = Buffer.from(base64, 'base64')
     .toString()
     .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-  try {
-    return (blocks ?? []).map((block) => new X509Certificate(block));
-  } catch {
-    return [];
-  }
+  return orElse(() => (blocks ?? []).map((block) => new X509Certificate(block)), []);
 }
 
 export function encodeBundle(certificates: readonly X509Certificate[]): string {
@@ -19,11 +16,7 @@ export function encodeBundle(certificates: readonly X509Certificate[]): string {
 
 /** `undefined` where `tls.key` is missing or invalid. */
 export function readKey(secret: Secret | undefined): KeyObject | undefined {
-  try {
-    return createPrivateKey(Buffer.from(secret?.data?.['tls.key'] ?? '', 'base64'));
-  } catch {
-    return undefined;
-  }
+  return orElse(() => createPrivateKey(Buffer.from(secret?.data?.['tls.key'] ?? '', 'base64')), undefined);
 }
 
 export interface TlsPair {

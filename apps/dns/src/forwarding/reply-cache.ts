@@ -1,4 +1,4 @@
-import { BoundedMap, type Clock, type Milliseconds } from '@orrery/runtime';
+import { BoundedMap, type Clock, type Milliseconds, orElse } from '@orrery/runtime';
 import { codeOf, codes, flags, ttlOffsets } from '../messages/message-layout.ts';
 import type { Query } from '../messages/query.ts';
 
@@ -47,9 +47,5 @@ function keyOf({ transport, message }: Query): string {
 }
 
 function readableOffsets(reply: Buffer): number[] {
-  try {
-    return ttlOffsets(reply);
-  } catch {
-    return [];
-  }
+  return orElse(() => ttlOffsets(reply), []);
 }

@@ -1,3 +1,5 @@
+import { orElse } from '@orrery/runtime';
+
 /** Places in a DNS message (RFC 1035, 4.1), for passing it on without writing it anew. The functions throw `RangeError` for a message that ends early. */
 
 export const headerBytes = 12;
@@ -27,11 +29,7 @@ export function questionOf(message: Buffer): Buffer {
 
 /** The type of the first question; `undefined` for a message without a whole one. */
 export function questionTypeOf(message: Buffer): number | undefined {
-  try {
-    return message.readUInt16BE(endOfName(message, headerBytes));
-  } catch {
-    return undefined;
-  }
+  return orElse(() => message.readUInt16BE(endOfName(message, headerBytes)), undefined);
 }
 
 /** Where each record of a message with one question has its time to live. */

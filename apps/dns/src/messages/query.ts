@@ -1,3 +1,4 @@
+import { orElse } from '@orrery/runtime';
 import packet, { type Packet, type RecordType } from 'dns-packet';
 import { codes, flags, questionOf } from './message-layout.ts';
 
@@ -49,9 +50,5 @@ export function withName(query: Query, name: string): Query {
 
 /** `undefined` for bytes that are no DNS message. */
 export function decoded(message: Buffer): Packet | undefined {
-  try {
-    return packet.decode(message);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => packet.decode(message), undefined);
 }

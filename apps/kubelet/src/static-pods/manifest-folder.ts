@@ -1,6 +1,6 @@
 import type { Pod } from '@orrery/api/objects';
 import { readYamlDocuments } from '@orrery/api/yaml';
-import { type Disk, formatTime, type Host } from '@orrery/runtime';
+import { type Disk, formatTime, type Host, orElse } from '@orrery/runtime';
 import { staticPodOf } from './static-pod-manifest.ts';
 
 /** The pods in a folder of manifests. A file that turns bad is logged once, and its last good pod runs on. */
@@ -41,9 +41,5 @@ export class ManifestFolder {
 
 /** The first document must be valid. */
 function hasMoreDocuments(bytes: Uint8Array): boolean {
-  try {
-    return readYamlDocuments(bytes).length > 1;
-  } catch {
-    return true;
-  }
+  return orElse(() => readYamlDocuments(bytes).length > 1, true);
 }

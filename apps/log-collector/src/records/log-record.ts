@@ -1,4 +1,4 @@
-import { parseTime } from '@orrery/runtime';
+import { parseTime, tryParseJson } from '@orrery/runtime';
 
 /** Where records come from. Consecutive records of a container share one object, so destinations can cache by identity. */
 export interface LogSource {
@@ -34,11 +34,7 @@ export interface LogRecord {
 /** `LogRecord.fields` of a message. */
 export function fieldsOf(message: string): LogRecord['fields'] {
   if (message[0] !== '{' || !message.trimEnd().endsWith('}') || message.includes('\n')) return undefined;
-  try {
-    return JSON.parse(message);
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(message) as LogRecord['fields'];
 }
 
 /** The record's real time since 1970, in nanoseconds. Its rank is added, so that lines with one timestamp stay distinct and ordered. */

@@ -1,8 +1,7 @@
 import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UnitStatus } from '@orrery/cluster/basics';
-import { containerHostSocket, systemProcesses } from '@orrery/runtime';
-import { orElse } from '../host/or-else.ts';
+import { containerHostSocket, orElse, systemProcesses } from '@orrery/runtime';
 import { dockerDisk } from './docker-disk.ts';
 
 /** With less free space a disk counts as full: a failed write may leave a few blocks unused. */

@@ -1,8 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
-import { FileDisk } from '@orrery/runtime';
-import { orElse } from '../host/or-else.ts';
+import { FileDisk, orElse } from '@orrery/runtime';
 import type { ResolvedOptions } from '../options/up-options.ts';
 import type { ClusterRecord, Lifetime } from './cluster-record.ts';
 import { explainingDenial, handOver } from './folder-owner.driver.ts';

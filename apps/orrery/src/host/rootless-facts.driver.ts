@@ -1,8 +1,7 @@
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { findProgram } from '@orrery/runtime';
+import { findProgram, orElse } from '@orrery/runtime';
 import type { RootlessFacts } from './host-facts.ts';
-import { orElse } from './or-else.ts';
 import { subordinateRanges } from './subordinate-ids.ts';
 
 const firstSubordinateId = 100_000;

@@ -1,5 +1,6 @@
 import { deepEqual } from '../object/deep-equal.ts';
 import { isJsonArray, isJsonObject } from '../patch/json-value.ts';
+import { isComposite } from '../schema/copy-json.ts';
 import { FieldSet } from './field-set.ts';
 import { groupItems } from './list-items.ts';
 import {
@@ -70,10 +71,6 @@ function comparePartsAt(element: PathElement, schema: MergeSchema, old: unknown,
   into.modified.attach(element, below.modified);
   into.removed.attach(element, below.removed);
   return isLeaf;
-}
-
-function isComposite(value: unknown): boolean {
-  return typeof value === 'object' && value !== null;
 }
 
 /** Most places are such. */

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@orrery/runtime';
 import { encodeInOrder } from '../patch/key-order.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { misfitOf } from './check-applied-value.ts';
@@ -50,10 +51,6 @@ function textOf(config: ApiObject): string {
 
 function parsed(text: string | undefined): ApiObject | undefined {
   if (!text) return undefined;
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? (value as ApiObject) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = tryParseJson(text);
+  return typeof value === 'object' && value !== null ? (value as ApiObject) : undefined;
 }

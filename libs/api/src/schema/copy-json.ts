@@ -20,6 +20,6 @@ function copyOf(value: Composite): Composite {
 
 const ordinaryField = { writable: true, enumerable: true, configurable: true };
 
-function isComposite(value: unknown): value is Composite {
+export function isComposite(value: unknown): value is Composite {
   return typeof value === 'object' && value !== null;
 }

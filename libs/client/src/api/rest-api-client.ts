@@ -7,6 +7,7 @@ import {
   type GroupVersionResource,
   isNotFound,
   isRecord,
+  keyOf,
   type LookupKey,
   type ObjectList,
   ResourceTable,
@@ -166,11 +167,11 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   }
 
   update<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
-    return this.call<T>('PUT', objectPath(type, keyIn(object)) + this.writeQuery(options), { type, body: object });
+    return this.call<T>('PUT', objectPath(type, keyOf(object)) + this.writeQuery(options), { type, body: object });
   }
 
   updateStatus<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
-    return this.call<T>('PUT', objectPath(type, keyIn(object), 'status') + this.writeQuery(options), {
+    return this.call<T>('PUT', objectPath(type, keyOf(object), 'status') + this.writeQuery(options), {
       type,
       body: object,
     });
@@ -250,7 +251,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   /** PUTs to a subresource: `finalize`, `ephemeralcontainers`. */
   updateSubresource<T extends ApiObject>(type: ResourceType<T>, object: T, subresource: string): Promise<T> {
-    return this.call<T>('PUT', objectPath(type, keyIn(object), subresource) + this.writeQuery(), {
+    return this.call<T>('PUT', objectPath(type, keyOf(object), subresource) + this.writeQuery(), {
       type,
       body: object,
     });
@@ -412,10 +413,6 @@ function checkCreation(type: unknown, draft: unknown): void {
 function chosenPath<T extends ApiObject>(type: ResourceType<T>, options: ListOptions): string {
   const { namespace = '', continue: from, metadataOnly: _, ...parameters } = options;
   return collectionPath(type, namespace) + queryText({ ...parameters, continue: from });
-}
-
-function keyIn(object: ApiObject): LookupKey {
-  return { namespace: object.metadata.namespace ?? '', name: object.metadata.name };
 }
 
 function getRequest(path: string): ApiTransportRequest {

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { isEncrypted } from '@orrery/api/objects';
 import { statev1 } from '@orrery/proto';
 import { errorMessage } from '@orrery/runtime';
@@ -29,7 +29,7 @@ export function encodeSnapshot({ objects, ...rest }: Snapshot): Uint8Array {
   const saved = objects.map(({ key, value }) => ({ key, value, modRevision: 0 }));
   const content = statev1.Snapshot.encode({ ...rest, objects: saved }).finish();
   const format = hasCiphertext(objects) ? formats.encrypted : formats.plain;
-  return Buffer.concat([Buffer.from(`orrery-snapshot ${format} ${digestOf(content)}\n`), content]);
+  return Buffer.concat([Buffer.from(`orrery-snapshot ${format} ${hash('sha256', content)}\n`), content]);
 }
 
 /** `encodeSnapshot`, with the objects encrypted that `vault` encrypts. Throws `SnapshotError`. */
@@ -81,7 +81,7 @@ function decodeStored(bytes: Uint8Array, name: string): Snapshot {
     );
   }
   const content = bytes.subarray(line.length);
-  if (Number(version) < formats.plain || digestOf(content) !== digest)
+  if (Number(version) < formats.plain || hash('sha256', content) !== digest)
     throw new SnapshotError(`${name} is damaged: its checksum does not match`);
   return statev1.Snapshot.decode(content);
 }
@@ -92,8 +92,4 @@ function headerOf(bytes: Uint8Array): readonly (string | undefined)[] {
 
 function hasCiphertext(objects: Snapshot['objects']): boolean {
   return objects.some(({ value }) => isEncrypted(value));
-}
-
-function digestOf(content: Uint8Array): string {
-  return createHash('sha256').update(content).digest('hex');
 }

@@ -36,9 +36,7 @@ export class UnchangedValues {
 
   has(value: unknown, old: OldValue): boolean {
     if (typeof value !== 'object' || value === null) return deepEqual(value, old.value);
-    const known = this.known.get(value) ?? this.compare(value, old);
-    this.known.set(value, known);
-    return known;
+    return this.known.getOrInsertComputed(value, () => this.compare(value, old));
   }
 
   private compare(value: object, old: OldValue): boolean {

@@ -155,12 +155,10 @@ export class NatsServer {
 
   /** Resolves with the sequence up to which its copy of that stream survives a power failure. */
   syncStream(stream: string): Promise<number> {
-    let replica = this.streamSyncs.get(stream);
-    if (!replica) {
+    const replica = this.streamSyncs.getOrInsertComputed(stream, () => {
       const files = new SyncedTree(this.options.folder, dirname(blocksPath(stream)), essentialFiles);
-      replica = new ReplicaSync(this.blockFiles(stream), () => files.sync());
-      this.streamSyncs.set(stream, replica);
-    }
+      return new ReplicaSync(this.blockFiles(stream), () => files.sync());
+    });
     return replica.sync();
   }
 

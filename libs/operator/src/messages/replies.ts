@@ -1,5 +1,7 @@
 /** The formats of responses and errors between a `MessageClient` and a `MessageServer`. */
+
 import { type HandlerFailure, RemoteError } from '@orrery/bus';
+import { orElse } from '@orrery/runtime';
 import type { MessageType } from './define-messages.ts';
 import type { NestClasses } from './nest-classes.ts';
 
@@ -77,11 +79,7 @@ export function observableError(error: unknown): unknown {
 /** The bus cuts a message that is too long for it. */
 function isRejection(error: unknown): error is RemoteError {
   if (!(error instanceof RemoteError) || error.remoteName !== rejectionName) return false;
-  try {
-    return Boolean(JSON.parse(error.remoteMessage));
-  } catch {
-    return false;
-  }
+  return orElse(() => Boolean(JSON.parse(error.remoteMessage)), false);
 }
 
 /** Nest's default filter also logs an unexpected error. */

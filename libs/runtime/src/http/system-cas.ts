@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import tls from 'node:tls';
+import { orElse } from '../or-else.ts';
 import { decodeText } from '../text/decode-text.ts';
 
 /** Where distributions keep their CAs, as Go knows them. Only the first bundle that exists is read. */
@@ -49,17 +50,9 @@ function nativeStore(): readonly string[] {
 }
 
 function filesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder).map((name) => join(folder, name));
-  } catch {
-    return [];
-  }
+  return orElse(() => readdirSync(folder).map((name) => join(folder, name)), []);
 }
 
 function contentOf(path: string): string {
-  try {
-    return decodeText(readFileSync(path));
-  } catch {
-    return '';
-  }
+  return orElse(() => decodeText(readFileSync(path)), '');
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { orElse } from '../or-else.ts';
 
 /** What the processes of a cluster in a user namespace know of the host around it. */
 export interface RootlessHost {
@@ -24,11 +25,7 @@ export function rootlessHost(): RootlessHost | undefined {
 
 /** Also in a container of a rootless engine. The initial namespace maps every UID to itself, and a kernel without user namespaces has no map. */
 export function isInUserNamespace(): boolean {
-  try {
-    return !readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295');
-  } catch {
-    return false;
-  }
+  return orElse(() => !readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295'), false);
 }
 
 /** Why no process or file can have these IDs; `undefined` if it can. */

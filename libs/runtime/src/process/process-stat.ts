@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { orElse } from '../or-else.ts';
 
 /** From `/proc/PID/stat`; see proc(5). A tick is a hundredth of a second. */
 export interface ProcessStat {
@@ -44,9 +45,5 @@ export function threadStates(pid: number): string {
 
 /** `undefined` if the process has exited meanwhile, or is somebody else's. */
 export function ifAlive<T>(access: () => T): T | undefined {
-  try {
-    return access();
-  } catch {
-    return undefined;
-  }
+  return orElse(access, undefined);
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
+import { orElse } from '@orrery/runtime';
 import { kubernetesVersion } from '../version.ts';
 import type { MetricsRegistry } from './metrics-registry.ts';
 
@@ -57,9 +58,5 @@ export function registerProcessMetrics(registry: MetricsRegistry): void {
 
 /** Only Linux tells. */
 function fromProc(read: () => number): [labels: [], value: number][] {
-  try {
-    return [[[], read()]];
-  } catch {
-    return [];
-  }
+  return orElse(() => [[[], read()]], []);
 }

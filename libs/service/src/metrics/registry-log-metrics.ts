@@ -1,6 +1,7 @@
 import { type Bus, type LogEntry, LogExpiredError, type LogPosition, SlowConsumerError } from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
 import type { Clock, Milliseconds } from '@orrery/runtime';
+import { orElse } from '@orrery/runtime';
 import { exponentialBuckets } from './durations.ts';
 import { type Histogram, type MetricsRegistry, onFirstUse, type Series, type Value } from './metrics-registry.ts';
 
@@ -76,9 +77,5 @@ export class RegistryLogMetrics {
 
 /** 0 on etcd, which has no commit times. A damaged entry is for its consumer to report. */
 function commitTimeOf(data: Uint8Array): Milliseconds {
-  try {
-    return registryv1.Event.decode(data).commitTimeMs;
-  } catch {
-    return 0;
-  }
+  return orElse(() => registryv1.Event.decode(data).commitTimeMs, 0);
 }

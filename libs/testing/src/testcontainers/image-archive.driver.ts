@@ -1,5 +1,5 @@
 import { createWriteStream, statSync } from 'node:fs';
-import { mkdtemp, realpath, rm } from 'node:fs/promises';
+import { mkdtempDisposable, realpath } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -17,12 +17,8 @@ export async function withImageArchive(source: string, use: (file: string) => Pr
       throw new Error(`${source} is neither a file nor an image of the engine: ${errorMessage(cause)}`, { cause });
     });
   // Testcontainers would hold a stream of unknown length in memory.
-  const directory = await mkdtemp(join(tmpdir(), 'orrery-image-'));
-  try {
-    const file = join(directory, 'image.tar');
-    await pipeline(saved, createWriteStream(file));
-    await use(file);
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'orrery-image-'));
+  const file = join(directory.path, 'image.tar');
+  await pipeline(saved, createWriteStream(file));
+  await use(file);
 }

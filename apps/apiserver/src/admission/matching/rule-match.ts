@@ -1,4 +1,5 @@
 import type { ResourceInfo } from '@orrery/api';
+import { has } from '../../authorization/rbac/policy-rule.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 
 /** A rule of a webhook or of a policy. A list that is missing is empty, and matches nothing. */
@@ -18,9 +19,9 @@ export function ruleMatches(rule: Rule, attributes: AdmissionAttributes, row: Re
   const { apiGroups = [], apiVersions = [], operations = [], resources = [], resourceNames = [] } = rule;
   return (
     scopeMatches(rule.scope, row) &&
-    includes(operations, attributes.operation) &&
-    includes(apiGroups, row.group) &&
-    includes(apiVersions, row.version) &&
+    has(operations, attributes.operation) &&
+    has(apiGroups, row.group) &&
+    has(apiVersions, row.version) &&
     resources.some((resource) => resourceMatches(resource, row.resource, attributes.subresource)) &&
     (resourceNames.length === 0 || resourceNames.includes(attributes.name))
   );
@@ -29,10 +30,6 @@ export function ruleMatches(rule: Rule, attributes: AdmissionAttributes, row: Re
 function scopeMatches(scope: string | undefined, { namespaced }: ResourceInfo): boolean {
   if (scope === 'Namespaced') return namespaced;
   return scope !== 'Cluster' || !namespaced;
-}
-
-function includes(wanted: readonly string[], value: string): boolean {
-  return wanted.includes('*') || wanted.includes(value);
 }
 
 /** `pods`, `pods/log`, `pods/*` (the pods themselves too), `*` (no subresources), `*` + `/scale`, `*` + `/*`. */

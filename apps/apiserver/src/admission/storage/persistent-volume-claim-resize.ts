@@ -1,4 +1,4 @@
-import { claimClass, PersistentVolumeClaim, Quantity, StorageClass } from '@orrery/api';
+import { claimClass, PersistentVolumeClaim, requestedSize, StorageClass } from '@orrery/api';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -15,7 +15,7 @@ export class PersistentVolumeClaimResize implements AdmissionPlugin {
   async validate(attributes: AdmissionAttributes): Promise<void> {
     const claim = objectOf(attributes, PersistentVolumeClaim);
     const old = attributes.old as PersistentVolumeClaim | undefined;
-    if (claim === undefined || old === undefined || sizeOf(claim).compare(sizeOf(old)) <= 0) return;
+    if (claim === undefined || old === undefined || requestedSize(claim).compare(requestedSize(old)) <= 0) return;
     if (old.status?.phase !== 'Bound') {
       throw admissionForbidden(attributes, 'Only bound persistent volume claims can be expanded');
     }
@@ -31,8 +31,4 @@ export class PersistentVolumeClaimResize implements AdmissionPlugin {
     if (name === '' || name !== claimClass(old)) return false;
     return (await this.reader.find(StorageClass, '', name))?.allowVolumeExpansion === true;
   }
-}
-
-function sizeOf({ spec }: PersistentVolumeClaim): Quantity {
-  return Quantity.parse(spec.resources?.requests?.storage ?? '0');
 }

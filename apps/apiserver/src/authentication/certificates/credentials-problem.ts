@@ -1,4 +1,5 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { orElse } from '@orrery/runtime';
 import type { RemoteAccess } from '../../remote-servers/http-exchange.ts';
 import { certificatesOf } from './certificate-bundle.ts';
 
@@ -10,17 +11,9 @@ export function credentialsProblem({ certificateAuthority, clientCertificate, cl
     return 'unable to load root certificates: unable to parse bytes as PEM block';
   }
   if (clientCertificate === undefined && clientKey === undefined) return undefined;
-  const certificate = readable(() => new X509Certificate(clientCertificate ?? ''));
+  const certificate = orElse(() => new X509Certificate(clientCertificate ?? ''), undefined);
   if (certificate === undefined) return 'tls: failed to find any PEM data in certificate input';
-  const key = readable<KeyObject>(() => createPrivateKey(clientKey ?? ''));
+  const key = orElse(() => createPrivateKey(clientKey ?? ''), undefined);
   if (key === undefined) return 'tls: failed to find any PEM data in key input';
   return certificate.checkPrivateKey(key) ? undefined : 'tls: private key does not match public key';
-}
-
-function readable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

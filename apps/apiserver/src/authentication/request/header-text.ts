@@ -1,3 +1,5 @@
+import { orElse } from '@orrery/runtime';
+
 /** Node writes one byte for each character of a header, and throws beyond U+00FF. Go's headers are UTF-8. */
 export function encodeHeader(text: string): string {
   return Buffer.from(text).toString('latin1');
@@ -10,9 +12,5 @@ export function decodeHeader(value: string): string {
 
 /** The name of a header cannot hold everything that a key can; what is no escape stays. */
 export function decodedKey(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return orElse(() => decodeURIComponent(text), text);
 }

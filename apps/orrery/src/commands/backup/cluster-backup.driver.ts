@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import {
@@ -69,7 +69,7 @@ export async function backUp(
     await askAdmin(cluster.adminSocket, ['backup', join(folder, files.storage)]);
     const { revision } = await statusOf(join(folder, files.storage), false);
     const keys = await keysOf(cluster, options);
-    const checksums = Object.fromEntries([...keys].map(([name, content]) => [name, checksumOf(content)]));
+    const checksums = Object.fromEntries([...keys].map(([name, content]) => [name, hash('sha256', content)]));
     // The encryption configuration has a file of its own.
     const { spec, problems } = await lastSpec(cluster, options, ({ flag }) => flag !== 'encryption-provider-config');
     const saved = { ...options, owner: undefined, spec: { ...specHeader, ...spec } };
@@ -203,10 +203,6 @@ function manifestIn(folder: string): Manifest {
 
 function checked(path: string, checksum: string | undefined): Buffer {
   const content = existsSync(path) ? readFileSync(path) : undefined;
-  if (content && checksumOf(content) === checksum) return content;
+  if (content && hash('sha256', content) === checksum) return content;
   throw new CommandError(`${path} is ${content ? 'not as it was saved' : 'missing'}`);
-}
-
-function checksumOf(content: Buffer): string {
-  return createHash('sha256').update(content).digest('hex');
 }

@@ -1,7 +1,7 @@
 import { type ApiObject, decodeObject, type PersistentVolume, type Pod, type Secret } from '@orrery/api/objects';
 import { podsOf, type Snapshot, someOf } from '@orrery/control';
 import { statev1 } from '@orrery/proto';
-import { orElse } from '../../host/or-else.ts';
+import { orElse } from '@orrery/runtime';
 
 /** In volume sources. The last three are those of a projected pod certificate. */
 const pathFields: ReadonlySet<string> = new Set(['path', 'keyPath', 'certificateChainPath', 'credentialBundlePath']);

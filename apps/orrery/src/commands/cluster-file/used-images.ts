@@ -2,7 +2,7 @@ import { decodeObject, type Pod } from '@orrery/api/objects';
 import type { UsedImage } from '@orrery/container-runtime';
 import type { Snapshot } from '@orrery/control';
 import { normalizeImageReference } from '@orrery/cri';
-import { orElse } from '../../host/or-else.ts';
+import { orElse } from '@orrery/runtime';
 
 /** The images of pods, and of the pod templates in any kind of object. */
 export function usedImages({ objects }: Snapshot): UsedImage[] {

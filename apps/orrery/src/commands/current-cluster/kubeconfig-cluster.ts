@@ -1,5 +1,6 @@
 import { delimiter, dirname } from 'node:path';
 import { firstDocumentOf } from '@orrery/cluster/user-files';
+import { orElse } from '@orrery/runtime';
 import { isRunning } from '../../channels/admin/admin-socket.driver.ts';
 import {
   type Cluster,
@@ -7,7 +8,6 @@ import {
   namedClusters,
   temporaryClusters,
 } from '../../data-directory/known-clusters.driver.ts';
-import { orElse } from '../../host/or-else.ts';
 
 interface Kubeconfig {
   readonly 'current-context'?: string;

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { topicOf, topics } from '@orrery/cluster/basics';
 import type { DecodedEvent } from '@orrery/cluster/events';
+import { orElse } from '@orrery/runtime';
 import protobuf from 'protobufjs';
-import { orElse } from '../../host/or-else.ts';
 import { ownRoot } from '../../host/own-package.ts';
 import type { RawEvent } from '../../launcher/verbs/event-feed.ts';
 

@@ -4,7 +4,8 @@ import { dirname, join } from 'node:path';
 import { type PastApiServer, startPastApiServer } from '@orrery/apiserver';
 import { kubeconfig } from '@orrery/cluster/basics';
 import type { Moment } from '@orrery/history';
-import { formatTime, removeTree } from '@orrery/runtime';
+import { momentText } from '@orrery/history';
+import { removeTree } from '@orrery/runtime';
 import type { Call } from '../../command-line/command.ts';
 import { CaughtSignals, type Exit, exitAs, runInForeground } from '../../terminal/foreground.driver.ts';
 import { quoted } from '../../terminal/quoted.ts';
@@ -67,8 +68,4 @@ function run(client: readonly string[], served: Served, signals: CaughtSignals, 
   // kubectl would keep the discovery of each port in the user's home.
   const variables = { KUBECONFIG: served.kubeconfig, KUBECACHEDIR: join(dirname(served.kubeconfig), 'cache') };
   return runInForeground(client, variables, signals, terminal);
-}
-
-function momentText({ revision, timeMs }: Moment): string {
-  return `revision ${revision} (${formatTime(timeMs)})`;
 }

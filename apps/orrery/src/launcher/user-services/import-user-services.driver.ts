@@ -2,8 +2,8 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { loadUserServices, UsageError, type UserService } from '@orrery/cluster';
 import { textOf } from '@orrery/cluster/user-files';
+import { orElse } from '@orrery/runtime';
 import { ORRERY_VERSION, runService } from '@orrery/service';
-import { orElse } from '../../host/or-else.ts';
 
 /** A service gets this process's bus and host, whose interfaces have only grown since the first of these. */
 const compatibleVersions = ['0.5.0', ORRERY_VERSION];

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { orElse } from '@orrery/runtime';
 import { pemBlocks } from './pem.ts';
 
 /** What keeps the text (in base64, as the API carries it) from being a list of certificates; `undefined` if nothing does. */
@@ -15,9 +16,5 @@ export function certificateListError(base64: string): string | undefined {
 
 /** `undefined` for bytes that are no certificate. */
 export function parseCertificate(bytes: Buffer): X509Certificate | undefined {
-  try {
-    return new X509Certificate(bytes);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => new X509Certificate(bytes), undefined);
 }

@@ -1,4 +1,5 @@
 import { constants, createPublicKey, type KeyObject, verify } from 'node:crypto';
+import { orElse } from '@orrery/runtime';
 import { type FieldError, invalidField, invalidValue, tooLong } from '../../errors/field-error.ts';
 import type { PodCertificateRequest } from '../../generated/kinds.ts';
 import { isSigned, parseSigningRequest } from './signing-request.ts';
@@ -22,11 +23,7 @@ export function validateRequestedKey(spec: Spec): FieldError[] {
 /** `undefined` where it is malformed. */
 export function requestedKey({ stubPKCS10Request: stub, pkixPublicKey }: Spec): KeyObject | undefined {
   const key = stub ? parseSigningRequest(bytesOf(stub))?.publicKey : bytesOf(pkixPublicKey);
-  try {
-    return key && createPublicKey({ key, format: 'der', type: 'spki' });
-  } catch {
-    return undefined;
-  }
+  return orElse(() => key && createPublicKey({ key, format: 'der', type: 'spki' }), undefined);
 }
 
 function validateStub(spec: Spec): FieldError[] {

@@ -19,8 +19,10 @@ export class ReplicaAudits {
     this.audited = processes();
     const found: string[] = [];
     for (const stream of new Set(streams)) {
-      const audit = audits.get(stream) ?? new ReplicaAudit(servers.map((server) => server.blockFiles(stream)));
-      audits.set(stream, audit);
+      const audit = audits.getOrInsertComputed(
+        stream,
+        () => new ReplicaAudit(servers.map((server) => server.blockFiles(stream))),
+      );
       if (await audit.findsDivergence()) found.push(stream);
     }
     return processes() === this.audited ? found : [];

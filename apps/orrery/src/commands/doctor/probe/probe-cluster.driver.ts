@@ -9,13 +9,12 @@ import { Event, PersistentVolumeClaim, Pod, Service } from '@orrery/api/objects'
 import { ApiUnreachableError, HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { type ClusterLayout, clusterLayout } from '@orrery/cluster/basics';
 import { readNodeOptions } from '@orrery/container-runtime';
-import { errorMessage, SystemTimers } from '@orrery/runtime';
+import { errorMessage, orElse, SystemTimers } from '@orrery/runtime';
 import { askAdmin } from '../../../channels/admin/admin-socket.driver.ts';
 import { runtimeOptionsFile } from '../../../data-directory/initial-snapshot.ts';
 import { chosenCluster } from '../../../data-directory/known-clusters.driver.ts';
 import { readRecord } from '../../../data-directory/record-file.driver.ts';
 import { forwardedResult } from '../../../drivers/docker/forward-command.driver.ts';
-import { orElse } from '../../../host/or-else.ts';
 import { ownProgram } from '../../../host/own-package.ts';
 import type { Terminal } from '../../../terminal/terminal.ts';
 import { upAsStep } from '../../up/up-command.driver.ts';
