@@ -26,6 +26,7 @@ export * from './disk/remove-tree.ts';
 export { draftSuffix, replaceFile } from './disk/replace-file.ts';
 export * from './disk/sub-disk.ts';
 export * from './disk/sync-folder.ts';
+export { ignoring } from './disk/system-error.ts';
 export * from './host.ts';
 export * from './identity/share-identity.ts';
 export * from './invariant.ts';

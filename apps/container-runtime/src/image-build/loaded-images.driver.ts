@@ -4,7 +4,7 @@ import { copyFile, link, mkdir, readdir, readFile, rename, rm, writeFile } from 
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { syncFolder } from '@orrery/runtime';
+import { ignoring, syncFolder } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 import { readArchive } from '../images/archive-contents.driver.ts';
 import { ArchiveSource } from '../images/archive-source.driver.ts';
@@ -127,9 +127,7 @@ export class LoadedImages {
 
   private delete({ path }: Load): Promise<void> {
     return this.withDraft(async (draft) => {
-      await rename(path, join(draft, 'deleted')).catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'ENOENT') throw error;
-      });
+      await rename(path, join(draft, 'deleted')).catch(ignoring('ENOENT'));
       await rm(`${path}.index`, { force: true });
     });
   }

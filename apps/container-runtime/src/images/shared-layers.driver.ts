@@ -4,6 +4,7 @@ import { join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { CriError } from '@orrery/cri';
 import type { StreamingProcesses } from '@orrery/runtime';
+import { ignoring } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 
 /**
@@ -28,9 +29,7 @@ export class SharedLayers {
     this.way = relative(own, shared);
     const back = relative(join(shared, 'users'), own);
     const name = createHash('sha256').update(back).digest('hex').slice(0, 16);
-    await symlink(back, join(shared, 'users', name)).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'EEXIST') throw error;
-    });
+    await symlink(back, join(shared, 'users', name)).catch(ignoring('EEXIST'));
   }
 
   /** Gives the node the layer if another node has unpacked it. */
@@ -66,9 +65,7 @@ export class SharedLayers {
 
   private async isUsed(chain: string): Promise<boolean> {
     for (const user of await readdir(join(this.folder, 'users'))) {
-      const entry = await lstat(join(this.folder, 'users', user, chain)).catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'ENOENT') throw error;
-      });
+      const entry = await lstat(join(this.folder, 'users', user, chain)).catch(ignoring('ENOENT'));
       if (entry?.isSymbolicLink()) return true;
     }
     return false;
@@ -76,9 +73,7 @@ export class SharedLayers {
 
   private async link(chain: string): Promise<boolean> {
     if (!(await exists(join(this.folder, chain)))) return false;
-    await symlink(join(this.way, chain), join(this.own, chain)).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'EEXIST') throw error;
-    });
+    await symlink(join(this.way, chain), join(this.own, chain)).catch(ignoring('EEXIST'));
     return true;
   }
 

@@ -1,5 +1,4 @@
 import type { Fault } from '@orrery/proto/chaos';
-import { shellQuoted } from '../runc/container-shim.ts';
 
 /** A command in a pod's network namespace, and the one that reverts it. */
 export interface Step {
@@ -55,4 +54,8 @@ export function holdingScript(steps: readonly Step[]): string {
     ({ apply, revert }) => `${line(apply)} || exit 1; revert=${shellQuoted(`${line(revert)};`)}$revert`,
   );
   return [`revert=; trap 'eval "$revert"' EXIT; trap exit TERM INT HUP PIPE`, ...applied, 'echo; read -r _'].join('\n');
+}
+
+export function shellQuoted(word: string): string {
+  return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -46,7 +46,3 @@ export function lastRuncError(log: string): string | undefined {
   const entries: { level?: string; msg?: string }[] = log.split('\n').map((line) => Object(tryParseJson(line)));
   return entries.findLast(({ level, msg }) => level === 'error' && msg !== undefined)?.msg;
 }
-
-export function shellQuoted(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
-}

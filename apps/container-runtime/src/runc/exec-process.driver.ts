@@ -5,8 +5,9 @@ import { CriError } from '@orrery/cri';
 import { exitCodeOf, type Processes, type StreamedProcess, type StreamingProcesses } from '@orrery/runtime';
 import type { ExecCommand, PortIo, ProcessIo } from '../cri-service/runtime-driver.ts';
 import { exists } from '../files/exists.driver.ts';
+import { shellQuoted } from '../pod-faults/network-commands.ts';
 import type { Runc } from './container-process.driver.ts';
-import { lastRuncError, shellQuoted } from './container-shim.ts';
+import { lastRuncError } from './container-shim.ts';
 import type { OciProcess } from './oci-spec.ts';
 import { resizeTerminal } from './terminal.driver.ts';
 

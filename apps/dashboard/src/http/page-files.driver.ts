@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { ignoring } from '@orrery/runtime';
 import { contentSecurityPolicy } from '../access/request-guard.ts';
 
 const assetPath = /^\/assets\/([\w-]+\.(js|css|svg))$/;
@@ -36,12 +37,7 @@ export async function servePage(path: string, request: IncomingMessage, response
 }
 
 async function readAsset(name: string): Promise<Buffer | undefined> {
-  try {
-    return await readFile(new URL(`../../dist/page/${name}`, import.meta.url));
-  } catch (error) {
-    if (['ENOENT', 'ENAMETOOLONG'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
-    throw error;
-  }
+  return await readFile(new URL(`../../dist/page/${name}`, import.meta.url)).catch(ignoring('ENOENT', 'ENAMETOOLONG'));
 }
 
 function html(nonce: string): string {

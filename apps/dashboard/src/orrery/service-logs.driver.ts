@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { tryParseJson } from '@orrery/runtime';
+import { ignoring, tryParseJson } from '@orrery/runtime';
 
 /** Of the end of a file. */
 const bytesMax = 512 * 1024;
@@ -19,9 +19,7 @@ export async function readServiceLog(directory: string, unit: string): Promise<R
 }
 
 async function endOf(directory: string, name: string): Promise<string[]> {
-  const file = await open(join(directory, name)).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT') throw error;
-  });
+  const file = await open(join(directory, name)).catch(ignoring('ENOENT'));
   if (!file) return [];
   try {
     const position = Math.max(0, (await file.stat()).size - bytesMax);

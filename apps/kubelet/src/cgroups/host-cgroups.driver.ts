@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ignoring } from '../volumes/machine-files.driver.ts';
+import { ignoring } from '@orrery/runtime';
 import { type CgroupLimits, type CgroupTree, cgroupFiles } from './cgroup-files.ts';
 
 /** Where the processes of a container's root cgroup are moved, under the name that Docker-in-Docker uses. */

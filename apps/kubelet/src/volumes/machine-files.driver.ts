@@ -33,10 +33,3 @@ export async function changeOwner(path: string, uid: number, gid: number): Promi
   if (problem) throw new RangeError(problem);
   await chown(path, uid, gid);
 }
-
-export function ignoring(...codes: readonly string[]): (error: NodeJS.ErrnoException) => undefined {
-  return (error) => {
-    if (codes.includes(error.code ?? '')) return undefined;
-    throw error;
-  };
-}

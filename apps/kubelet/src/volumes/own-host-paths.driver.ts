@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readFile, readlink, stat, symlink, writeFile } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { ignoring, unlessMissing } from './machine-files.driver.ts';
+import { ignoring } from '@orrery/runtime';
+import { unlessMissing } from './machine-files.driver.ts';
 import { VolumeError } from './volume-error.ts';
 
 export interface OwnHostPathsSettings {

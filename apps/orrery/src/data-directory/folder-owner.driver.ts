@@ -1,6 +1,7 @@
 import { chownSync, lchownSync, lstatSync, mkdirSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { chmod, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { ignoring } from '@orrery/runtime';
 import { ignoreInGit } from '../host/git-ignore.driver.ts';
 import { asCaller, sudoCaller } from '../host/sudo.driver.ts';
 import { clusterPatterns } from './cluster-entries.ts';
@@ -94,12 +95,7 @@ async function restrict(folder: string, except: ReadonlySet<string>): Promise<vo
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
     if (except.has(entry.name)) continue;
-    if (entry.isDirectory()) await restrict(path, new Set()).catch(unlessGone);
-    else if (entry.isFile()) await chmod(path, 0o600).catch(unlessGone);
+    if (entry.isDirectory()) await restrict(path, new Set()).catch(ignoring('ENOENT'));
+    else if (entry.isFile()) await chmod(path, 0o600).catch(ignoring('ENOENT'));
   }
-}
-
-/** In an upgrade the services run meanwhile, and remove files. */
-function unlessGone(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'ENOENT') throw error;
 }

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { openSyncable, syncFolder } from '@orrery/runtime';
+import { ignoring, openSyncable, syncFolder } from '@orrery/runtime';
 
 /** Syncs the files that another process writes below a directory, and that it may delete at any time. */
 export class SyncedTree {
@@ -32,7 +32,7 @@ export class SyncedTree {
       found.set(path, { inode: stats.ino, version });
     }
     const syncs = [...[...files].map(syncFile), ...[...directories].map(syncFolder)];
-    await Promise.all(syncs.map((sync) => sync.catch(unlessMissing)));
+    await Promise.all(syncs.map((sync) => sync.catch(ignoring('ENOENT'))));
     this.synced = found;
   }
 
@@ -56,8 +56,4 @@ export class SyncedTree {
 async function syncFile(path: string): Promise<void> {
   const file = await openSyncable(path, 'r+');
   await file.datasync().finally(() => file.close());
-}
-
-function unlessMissing(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'ENOENT') throw error;
 }

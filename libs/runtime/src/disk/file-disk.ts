@@ -4,7 +4,7 @@ import type { Disk, DiskFile } from './disk.ts';
 import { FileDiskFile, fullOr } from './file-disk-file.ts';
 import { draftSuffix, rename, replaceFile } from './replace-file.ts';
 import { syncFolder } from './sync-folder.ts';
-import { hasCode } from './system-error.ts';
+import { hasCode, ignoring } from './system-error.ts';
 
 /** A folder of the machine's file system. Files and folders that it makes are their owner's only. */
 export class FileDisk implements Disk {
@@ -36,12 +36,7 @@ export class FileDisk implements Disk {
   }
 
   async readFile(path: string): Promise<Uint8Array | undefined> {
-    try {
-      return await readFile(join(this.root, path));
-    } catch (error) {
-      if (hasCode(error, 'ENOENT')) return undefined;
-      throw error;
-    }
+    return await readFile(join(this.root, path)).catch(ignoring('ENOENT'));
   }
 
   async writeFile(path: string, data: Uint8Array, beforeRename?: () => void): Promise<void> {
@@ -79,11 +74,7 @@ export class FileDisk implements Disk {
   async remove(path: string): Promise<void> {
     const target = join(this.root, path);
     await rm(target, { recursive: true, force: true });
-    try {
-      await this.syncFolder(dirname(target));
-    } catch (error) {
-      if (!hasCode(error, 'ENOENT')) throw error;
-    }
+    await this.syncFolder(dirname(target)).catch(ignoring('ENOENT'));
   }
 
   private async syncFolder(folder: string): Promise<void> {

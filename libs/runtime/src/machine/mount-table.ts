@@ -1,6 +1,6 @@
 import { open, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { hasCode } from '../disk/system-error.ts';
+import { ignoring } from '../disk/system-error.ts';
 
 /** A line of /proc/self/mountinfo. */
 export interface MountEntry {
@@ -73,10 +73,5 @@ export async function bindOptions(source: string, flags: readonly string[]): Pro
 }
 
 async function procText(name: string): Promise<string> {
-  try {
-    return await readFile(`/proc/self/${name}`, 'utf8');
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return '';
-    throw error;
-  }
+  return (await readFile(`/proc/self/${name}`, 'utf8').catch(ignoring('ENOENT'))) ?? '';
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { lstat, mkdir, readdir, readlink, symlink, unlink, writeFile } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { hasCode } from '../disk/system-error.ts';
+import { ignoring } from '../disk/system-error.ts';
 
 export interface NodeRootSettings {
   /** Absolute. */
@@ -114,11 +114,4 @@ export class NodeRoot {
   private targetOf(path: string): Promise<string | undefined> {
     return readlink(this.folder + path).catch(ignoring('ENOENT', 'EINVAL'));
   }
-}
-
-function ignoring(...codes: readonly string[]): (error: unknown) => undefined {
-  return (error) => {
-    if (codes.some((code) => hasCode(error, code))) return undefined;
-    throw error;
-  };
 }

@@ -1,4 +1,3 @@
-import { firstLine } from '../cluster-campaign/cluster-order.ts';
 import { findMutation, MUTATIONS } from '../mutations/mutations.ts';
 import { SAFETY_MS } from '../storage/storage-scenario.ts';
 import type { SeedReport } from './seed-report.ts';
@@ -118,7 +117,7 @@ async function findMutant(options: SimulatorOptions, name: string, inFull: boole
   const outcome =
     found === undefined
       ? `NOT found in ${lived} seeds${missed}`
-      : `found by seed ${found.seed}: ${firstLine(found.violation ?? '')}`;
+      : `found by seed ${found.seed}: ${found.violation?.split('\n')[0]}`;
   say(`${name} (${breaks}): ${outcome}`);
   return found;
 }

@@ -1,4 +1,5 @@
-import { claimClass, PersistentVolumeClaim, requestedSize, StorageClass } from '@orrery/api';
+import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api';
+import { requestedSize } from '@orrery/api/objects';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';

@@ -7,7 +7,7 @@ type Pems = Pick<RemoteAccess, 'certificateAuthority' | 'clientCertificate' | 'c
 
 /** Why the certificates and keys of a kubeconfig lead nowhere, in the words of upstream's client; `undefined` where they are well. */
 export function credentialsProblem({ certificateAuthority, clientCertificate, clientKey }: Pems): string | undefined {
-  if (certificateAuthority !== undefined && readable(() => certificatesOf(certificateAuthority)) === undefined) {
+  if (certificateAuthority !== undefined && !orElse(() => certificatesOf(certificateAuthority), undefined)) {
     return 'unable to load root certificates: unable to parse bytes as PEM block';
   }
   if (clientCertificate === undefined && clientKey === undefined) return undefined;

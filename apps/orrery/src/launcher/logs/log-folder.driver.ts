@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { existsSync, watch } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { ignoring } from '@orrery/runtime';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import { type LogLine, readLogLine } from './log-line.ts';
 
@@ -17,9 +18,7 @@ export class LogFolder {
 
   /** The whole lines that the file has gained. */
   async *newLines(name: string): AsyncGenerator<LogLine> {
-    const file = await open(join(this.folder, name)).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT') throw error;
-    });
+    const file = await open(join(this.folder, name)).catch(ignoring('ENOENT'));
     if (!file) return;
     let offset = this.offsets.get(name) ?? 0;
     if ((await file.stat()).size < offset) offset = 0;
