@@ -49,6 +49,8 @@ describe('the control commands [ordered]', () => {
     await kubectl('delete', 'deployment', 'web');
     expect(await dev('time', 'pause')).toMatch(/^2031-01-01T00:0.* \(paused\)/);
     await dev('time', 'advance', '6m');
+    expect(await dev('time', 'resume')).not.toContain('paused');
+    await dev('time', 'pause');
     const advance = { apiVersion: 'control.orrery.dev/v1', kind: 'Advance', spec: { duration: '5m' } };
     writeFileSync(join(user.home, 'advance.json'), JSON.stringify(advance));
     await kubectl('create', '-f', 'advance.json');
