@@ -7,7 +7,6 @@ export * from './kinds.ts';
 export { ListedHistory } from './listed-history.ts';
 export * from './mask-secrets.ts';
 export * from './moment.ts';
-export { momentText } from './moment.ts';
 export {
   type Operation,
   type OperationDescription,
