@@ -183,7 +183,7 @@ describe('the control commands [ordered]', () => {
     await kubectl(...label);
   });
 
-  it('keep the advanced time over a restart', async () => {
+  it('keep the advanced time over a restart [long]', async () => {
     await dev('time', 'advance', '10m');
     await dev('down');
     await user.orrery(...up);

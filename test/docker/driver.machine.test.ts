@@ -54,7 +54,7 @@ afterAll(async () => {
   await engine.remove();
 });
 
-it('says what is wrong with the engine, a flag or a port, and leaves nothing', async () => {
+it('says what is wrong with the engine, a flag or a port, and leaves nothing [long]', async () => {
   expect(await failure(`DOCKER_HOST=unix://$HOME/none.sock ${up}`)).toMatch(
     /engine is not running; start it.*code 1$/s,
   );

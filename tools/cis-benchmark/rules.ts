@@ -251,7 +251,7 @@ export const rules: readonly Rule[] = [
     holds: 'yes',
     how: 'With upstream’s role for it: [RBAC permissions](rbac-permissions.md).',
     test: [
-      'tools/rights/rights.system.test.ts',
+      'tools/rights/rights.long.test.ts',
       'finds docs/reference/rbac-permissions.md as the audit log has it; `npm run rights` writes it anew',
     ],
   },
@@ -280,7 +280,7 @@ export const rules: readonly Rule[] = [
     name: 'kubelets’ certificates renewed',
     holds: 'yes',
     how: 'The launcher makes new ones in time, and hands them to running services.',
-    test: ['test/cluster/services/certificate-renewal.test.ts', 'are renewed in time, and nothing is refused'],
+    test: ['test/cluster/services/certificate-renewal.long.test.ts', 'are renewed in time, and nothing is refused'],
   },
   {
     ids: ['2.1', '2.2', '2.3'],
@@ -389,7 +389,7 @@ export const rules: readonly Rule[] = [
     name: 'metrics not open to others',
     holds: 'yes',
     how: 'Its metrics port listens on loopback only.',
-    test: ['test/network/proxy-modes.machine.test.ts', 'serves its metrics on loopback only'],
+    test: ['test/network/proxy-modes.long.machine.test.ts', 'serves its metrics on loopback only'],
   },
 ];
 

@@ -100,7 +100,7 @@ describe('a sweep', () => {
   });
 });
 
-describe('a sweep with all faults', () => {
+describe('a sweep with all faults [long]', () => {
   async function matrixOf(service: string, faults: string[] | undefined, options: TestClusterOptions = {}) {
     const cluster = await closing(startCluster(options));
     const chaos = await cluster.chaos.connection();

@@ -132,7 +132,7 @@ it('a skewed clock is named, and fails the check [long]', async () => {
   await untilHealthy();
 });
 
-it('a lost quorum is named, with who is missing', async () => {
+it('a lost quorum is named, with who is missing [long]', async () => {
   succeeded(await orrery('stop storage-1'));
   await whileFrozen(processIds['storage-2'], () =>
     eventually('status names the quorum', async () =>

@@ -64,7 +64,7 @@ it('has the manifests that follow from its code', async () => {
   expect(readFileSync(join(project, 'manifests.yaml'), 'utf8')).toBe(computed);
 });
 
-it('runs as the service account of its manifests, and releases its Lease at SIGTERM', async () => {
+it('runs as the service account of its manifests, and releases its Lease at SIGTERM [long]', async () => {
   const cluster = await startCluster({ https: true, time: 'real' });
   try {
     writeFileSync(env.KUBECONFIG, cluster.kubeconfig ?? '');

@@ -55,7 +55,7 @@ describe('a wait that fails in virtual time', () => {
   it("names the test's line, the object, its state, what it owns and their warnings", async () => {
     const error = await failureOf(cluster.waitFor(Deployment, keyNamed('web'), (d) => d?.status.readyReplicas === 1));
     const lines = readFileSync(import.meta.filename, 'utf8').split('\n');
-    const place = `failed-waits.system.test.ts:${lines.findIndex((line) => line.includes('d?.status.readyReplicas')) + 1}:`;
+    const place = `failed-waits.long.test.ts:${lines.findIndex((line) => line.includes('d?.status.readyReplicas')) + 1}:`;
     const [headline, caller, sentence] = error.message.split('\n');
     expect(error.name).toBe('ConditionNotMetError');
     expect(headline).toBe('condition not met within 10000 ms of virtual time: waitFor Deployment default/web');
@@ -161,7 +161,7 @@ describe('a wait in real time', () => {
       const report = printed('when the cluster was closed');
       void cluster.waitFor(ConfigMap, keyNamed('colours'), never);
       await cluster.close();
-      expect(await report).toMatch(/failed-waits.system.test.ts[\s\S]*sky: 'blue'/);
+      expect(await report).toMatch(/failed-waits.long.test.ts[\s\S]*sky: 'blue'/);
     } finally {
       await cluster.close();
     }
