@@ -1,4 +1,7 @@
-/** @needs nats-server, linux */
+/**
+ * @needs nats-server, linux
+ * @alone
+ */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * @needs linux, nats-server, kubectl
  * @ordered
+ * @alone
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+/** @alone */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { SeededRandom, SystemTimers } from '@orrery/runtime';
 import { campaignSeed, faultsCount } from './campaign-size.ts';
