@@ -113,12 +113,12 @@ describe('Ingresses', () => {
   });
 
   it('leave a path to the older rule, and other hosts to a default backend', async () => {
-    await given(
-      Ingress,
-      ingress('rival', { ...ingress('shop').spec, defaultBackend: { resource: { kind: 'Bucket', name: 'b' } } }),
-    );
+    const backend = { resource: { kind: 'Bucket', name: 'b' } };
+    const rules = [{ host: 'shop.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }];
+    await given(Ingress, ingress('rival', { ...ingress('shop').spec, rules, defaultBackend: backend }));
     expect(await warningsOf('rival')).toContain('Conflict: an older rule serves shop.test/');
     expect(await statusOf('anything.test')).toBe(500);
+    expect(await statusOf('shop.test')).toBe(503);
   });
 
   it('are served again after a crash', async () => {
