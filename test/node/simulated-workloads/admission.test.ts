@@ -99,6 +99,17 @@ spec: {restartPolicy: Never, containers: [{name: main, image: other}]}`);
     await expect(write()).resolves.toBeDefined();
   });
 
+  it("stays a problem while the components' own writes pass", async () => {
+    await start();
+    await cluster.apply(deployment('policy', 'policy'));
+    await available('policy');
+    await cluster.time.advance('5s');
+    await cluster.apply(webhook('Ignore').replace("['']", "['*']").replace('[configmaps,', '[leases, configmaps,'));
+    await expect(write()).rejects.toThrow(notRun);
+    await cluster.time.advance('20s');
+    expect(JSON.stringify(await cluster.problems())).toContain('blocks writes of configmaps');
+  });
+
   it('allows requests with runStrict: false', async () => {
     await start({ runStrict: false });
     await cluster.apply(webhook());

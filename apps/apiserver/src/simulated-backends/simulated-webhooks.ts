@@ -45,7 +45,8 @@ export function withSimulatedWebhooks(
       const review = call.review as Review;
       if (review.kind !== 'AdmissionReview' || backends.modeOf(owner) === 'healthy' || admission.isAllowed(service))
         backends.report(owner, service, effects[review.kind]);
-      else if (!admission.isEssential(review.request, service)) throw backends.notRun(owner, service);
+      else if (admission.isEssential(review.request, service)) call.onExempt?.();
+      else throw backends.notRun(owner, service);
       return { apiVersion: review.apiVersion, kind: review.kind, response: responseTo(review) };
     },
   };

@@ -33,6 +33,8 @@ export interface WebhookOwner {
 
 /** One question to a webhook. */
 export interface WebhookCall {
+  /** The request passes without the webhook, so the response says nothing about it. */
+  readonly onExempt?: () => void;
   readonly owner: WebhookOwner;
   readonly clientConfig: WebhookClientConfig;
   /** Default: the webhook is not told who asks. */

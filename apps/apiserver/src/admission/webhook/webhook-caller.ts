@@ -124,6 +124,7 @@ export class WebhookCaller {
     };
     const { requested, signal } = invocation.attributes;
     let answered = false;
+    let isExempt = false;
     try {
       const call: ClientCall & { readonly credentials?: ClientCredentials } = {
         owner,
@@ -132,11 +133,14 @@ export class WebhookCaller {
         review: admissionReview(version, uid, invocation, objects),
         timeout: timeoutSeconds * 1_000,
         signal,
+        onExempt: () => {
+          isExempt = true;
+        },
       };
       const review = decodeReview(await this.client.call(call), version);
       answered = true;
       const answer = readAnswer(review, version, uid, mutating);
-      this.calls.responded(owner, name);
+      if (!isExempt) this.calls.responded(owner, name);
       return answer;
     } catch (error) {
       if (answered && !(error instanceof InvalidAnswerError)) throw error;
