@@ -1,8 +1,10 @@
+import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { builtOnce } from '../../tools/test/built-once.ts';
-import { repository, run, succeeded } from './orrery-command.ts';
 
+const repository = join(import.meta.dirname, '../..');
 /** A first build compiles Kubernetes' libraries. */
 const buildTimeoutMs = 1_200_000;
 
@@ -18,10 +20,12 @@ export async function goProgram(directory: string, verb: 'build' | 'test', ...fl
     'apps/orrery/go-clock',
   ];
   // One compiler for each core, with one thread each, takes less CPU time than compilers that compete for all cores.
-  const options = { env: { ...process.env, GOMAXPROCS: '1' }, timeoutMs: buildTimeoutMs };
-  const built = await builtOnce({ kind: 'go', inputs, settings: [...args, ...flags] }, async (output) =>
-    succeeded(
-      await run('go', [...args, `-p=${availableParallelism()}`, '-o', join(output, 'program'), ...flags], options),
+  const options = { cwd: repository, env: { ...process.env, GOMAXPROCS: '1' }, timeout: buildTimeoutMs };
+  const built = await builtOnce({ kind: 'go', inputs, settings: [...args, ...flags] }, (output) =>
+    promisify(execFile)(
+      'go',
+      [...args, `-p=${availableParallelism()}`, '-o', join(output, 'program'), ...flags],
+      options,
     ),
   );
   return join(built, 'program');

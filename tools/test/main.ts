@@ -18,6 +18,7 @@ import { npmCommand } from '../setup/npm-command.mjs';
 import { returningFilesToCaller } from '../setup/sudo-caller.mjs';
 import { changedFiles } from './changed-files.ts';
 import { outgrown, recordCosts, recordedCosts } from './costs.ts';
+import { provideGoSettings } from './go-settings.ts';
 import { jestNode, runJest, workers } from './jest-step.ts';
 import { affectedParts, longPartNames, planOfPart } from './long-parts.ts';
 import { type Plan, planOfFiles, planOfTier, type Step } from './plans.ts';
@@ -27,13 +28,10 @@ import { runCheck, type StepOutcome } from './step.ts';
 import { summary, withSkipsAsFailures } from './summary.ts';
 import { isTooCostlyForQuick, testFiles, tiersOfFile } from './tiers.ts';
 
-// Fewer collections in the Go programs that end soon: the compiler, esbuild, kubectl.
-process.env.GOGC ??= '400';
-// Go's programs compile for much longer than they run, and share compiled packages only where their flags are the same.
-process.env.GOFLAGS = `'-gcflags=all=-N -l -dwarf=false' '-ldflags=-s -w' -buildvcs=false ${process.env.GOFLAGS ?? ''}`;
 // Nx sets it, and tests compare what commands print.
 delete process.env.FORCE_COLOR;
 useCondaPackages(process.cwd());
+provideGoSettings();
 provideShortTmpdir();
 
 const words = process.argv.slice(2);

@@ -1,5 +1,6 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { builtOnce } from '../../../tools/test/built-once.ts';
-import { run, succeeded } from '../../support/orrery-command.ts';
 
 /** A directory with a `nats-server` that several servers can use. Debian 12's is too old, and conda-forge has none. */
 export function recentNatsServer(): Promise<string> {
@@ -11,6 +12,6 @@ export function builtNatsServer(version: string): Promise<string> {
   const release = `github.com/nats-io/nats-server/v2@v${version}`;
   return builtOnce({ kind: 'nats-server', inputs: [], settings: [release] }, async (directory) => {
     const env = { ...process.env, GOBIN: directory, GOTOOLCHAIN: 'auto' };
-    succeeded(await run('go', ['install', '-ldflags=-s -w', release], { env, timeoutMs: 600_000 }));
+    await promisify(execFile)('go', ['install', '-ldflags=-s -w', release], { env, timeout: 1_200_000 });
   });
 }

@@ -1,0 +1,9 @@
+/** Go's programs compile for much longer than they run, and share compiled packages only where their flags are the same. */
+const flags = `'-gcflags=all=-N -l -dwarf=false' '-ldflags=-s -w' -buildvcs=false`;
+
+/** Sets the environment variables with which all tests build and run Go's programs. */
+export function provideGoSettings(): void {
+  // Fewer collections in the programs that end soon: the compiler, esbuild, kubectl.
+  process.env.GOGC ??= '400';
+  if (!process.env.GOFLAGS?.startsWith(flags)) process.env.GOFLAGS = `${flags} ${process.env.GOFLAGS ?? ''}`;
+}
