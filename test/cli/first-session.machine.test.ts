@@ -1,10 +1,12 @@
 /** @ordered */
-import { readFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CronJob, Job } from '@orrery/api';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { formatTime, SystemTimers } from '@orrery/runtime';
+import { claim, claimed, podWith } from '../node/volumes/volume-objects.ts';
 import { mastersRequest } from '../support/certificate-requests.fixture.ts';
 import { type Kubectl, kubectlVersions, triedKubectls } from '../support/kubectl-versions.ts';
 import { CommandLineCluster, run, succeeded } from '../support/orrery-command.ts';
@@ -156,6 +158,42 @@ describe('the first session, with real containers', () => {
       await kubectl('wait', '--for=delete', 'pod', '-l', 'app=hello', '--timeout=60s').catch(() => '');
       expect(await kubectl('get', 'all,configmaps,endpointslices', '-l', 'app=hello', '-o', 'name')).toBe('');
       expect(await kubectl('get', 'pods', '-o', 'name')).toBe('');
+    });
+  });
+
+  describe('a pod', () => {
+    const newest = versions.at(-1)?.path ?? '';
+    const kubectl = async (...args: string[]) => succeeded(await cluster.kubectl(newest, ...args));
+
+    /** What the script prints in the last of the objects, a pod that is deleted afterwards. */
+    async function printed(script: string, ...items: { metadata: { name: string } }[]): Promise<string> {
+      const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+      succeeded(await run(newest, ['create', '-f', '-'], { env: cluster.environment, input }));
+      const pod = `pod/${items.at(-1)?.metadata.name}`;
+      await kubectl('wait', '--for=condition=Ready', '--timeout=90s', pod);
+      const output = await kubectl('exec', pod, '--', 'sh', '-ec', script);
+      await kubectl('delete', pod);
+      return output.trim();
+    }
+
+    it("finds an earlier pod's files on its PVC", async () => {
+      await printed('echo rows > /data/table', claim('kept'), podWith('writer', claimed('kept')));
+      expect(await printed('cat /data/table', podWith('reader', claimed('kept')))).toBe('rows');
+    });
+
+    it("has its memory limit and seccomp profile, and cannot empty the host's directory", async () => {
+      using mine = mkdtempDisposableSync(join(tmpdir(), 'orrery-mine-'));
+      writeFileSync(join(mine.path, 'file'), '');
+      const pod = podWith(
+        'confined',
+        { hostPath: { path: mine.path, type: 'DirectoryOrCreate' } },
+        { securityContext: { seccompProfile: { type: 'RuntimeDefault' } } },
+        { resources: { limits: { memory: '64Mi' } } },
+      );
+      const limit = 'cd /sys/fs/cgroup; cat memory.max 2> /dev/null || cat memory/memory.limit_in_bytes';
+      const output = await printed(`rm -f /data/*; grep Seccomp: /proc/self/status; ${limit}`, pod);
+      expect(output).toBe(`Seccomp:\t2\n${64 * 1024 ** 2}`);
+      expect(readdirSync(mine.path)).toEqual(['file']);
     });
   });
 

@@ -1,6 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
+import { UserProject } from '../../tools/pack/user-project.ts';
 import { builtOnce, productInputs } from '../../tools/test/built-once.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { repository, run, succeeded } from '../support/orrery-command.ts';
@@ -36,6 +37,14 @@ export class DeployedCluster {
       join(await builtOnce(recipe, (directory) => build(join(directory, 'images.tar'))), 'images.tar'),
       this.images,
     );
+  }
+
+  /** As a user of the package does it. Returns the archive, which has only the images of this deployment. */
+  async buildOwnImages(): Promise<string> {
+    const user = new UserProject(`${this.folder} project`);
+    await user.installOrrery();
+    await user.run('orrery', ['deployment', 'images', this.folder]);
+    return join(this.folder, 'images.tar');
   }
 
   async prepare(...flags: string[]): Promise<void> {

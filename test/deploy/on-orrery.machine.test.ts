@@ -11,9 +11,9 @@ const inner = new DeployedCluster(machine);
 beforeAll(async () => {
   await machine.start();
   await inner.prepare('--namespace=restricted', ...ownServices);
-  await inner.buildImages(`--deployment=${inner.folder}`);
+  const images = await inner.buildOwnImages();
   await machine.up();
-  succeeded(await machine.orrery('image', 'load', inner.images));
+  succeeded(await machine.orrery('image', 'load', images));
 });
 afterAll(() => machine.remove());
 
@@ -59,6 +59,8 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
   });
 
   it('the overlay single is a whole cluster [long]', async () => {
+    await inner.buildImages();
+    succeeded(await machine.orrery('image', 'load', inner.images));
     await outer('apply', '-k', `${repository}/k8s-manifests/overlays/single`);
     await outer('rollout', 'status', 'statefulset/orrery');
     const nodes = await machine.shell(`cd

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { builtOnce, productInputs } from '../../tools/test/built-once.ts';
-import { repository } from '../support/orrery-command.ts';
+import { installedOnce } from '../../tools/pack/user-project.ts';
+import { builtOnce } from '../../tools/test/built-once.ts';
 import { dockerfile } from './dockerfile.ts';
 
 /** What Debian's slim image has and a cluster uses. */
@@ -10,10 +10,10 @@ const basePackages =
   'base-files bash bsdutils coreutils dash debianutils dpkg findutils grep gzip hostname libc-bin libc6 libstdc++6 mawk mount perl-base sed tar util-linux';
 
 /** Does by hand what the Dockerfile and the packages' scripts do. */
-const build = String.raw`cd "$1"; node=$2; checkout=$3; plugins=$4; shift 4
+const build = String.raw`cd "$1"; node=$2; dist=$3; plugins=$4; shift 4
 mkdir -p own/{etc/alternatives,mnt,opt/orrery,proc,root,run,sys,usr/local/bin,var/lib/dpkg/alternatives}
 mkdir -m 1777 own/tmp own/var/tmp; ln -s /run own/var/run
-"$node" "$checkout/tools/pack/command-files.ts" own/opt/orrery/dist
+cp -r "$dist" own/opt/orrery/dist
 ln -s /opt/orrery/dist/apps/orrery/bin/orrery.js own/usr/local/bin/orrery
 cp /usr/share/base-passwd/passwd.master own/etc/passwd; cp /usr/share/base-passwd/group.master own/etc/group
 cp /var/lib/dpkg/alternatives/ip{,6}tables own/var/lib/dpkg/alternatives
@@ -49,9 +49,9 @@ export async function importArguments(): Promise<string[]> {
  */
 async function driverImageFiles(): Promise<string> {
   const packages = [...basePackages.split(' '), ...dockerfile.packages];
-  const settings = [process.execPath, repository, dockerfile.cniPlugins.join(' '), ...packages];
-  const inputs = [...productInputs, 'tools/pack/command-files.ts'];
-  const directory = await builtOnce({ kind: 'driver-image', inputs, settings: [build, ...settings] }, (draft) =>
+  const dist = join(await installedOnce(), 'node_modules/orrery/dist');
+  const settings = [process.execPath, dist, dockerfile.cniPlugins.join(' '), ...packages];
+  const directory = await builtOnce({ kind: 'driver-image', inputs: [], settings: [build, ...settings] }, (draft) =>
     promisify(execFile)('bash', ['-eo', 'pipefail', '-c', build, 'bash', draft, ...settings], {
       env: { ...process.env, NODE_OPTIONS: '' },
     }),

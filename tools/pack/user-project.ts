@@ -34,6 +34,15 @@ export function missingRunners(): string[] {
     .concat(`@types/node@${ours['@types/node']}`);
 }
 
+/** A project in which npm has installed the checkout's package, without a registry and without the user's npm cache. Only read it. */
+export async function installedOnce(): Promise<string> {
+  const tarball = await packedOnce();
+  return builtOnce({ kind: 'installed', inputs: [], settings: [tarball] }, async (directory) => {
+    const cache = `--cache=${join(directory, '.npm')}`;
+    await new UserProject(directory).run(...npmCommand(['install', '--offline', cache, ...quietly, tarball]));
+  });
+}
+
 /** Somebody's npm project outside the checkout. Jest and the compiler come from the checkout, at the end of its PATH. */
 export class UserProject {
   readonly folder: string;
@@ -63,13 +72,9 @@ export class UserProject {
     return packedOnce();
   }
 
-  /** Copies an installation of the checkout's package, which npm has made once, without a registry and without the user's npm cache. */
+  /** Copies the shared installation of the checkout's package. */
   async installOrrery(): Promise<void> {
-    const tarball = await this.pack();
-    const installed = await builtOnce({ kind: 'installed', inputs: [], settings: [tarball] }, async (directory) => {
-      const cache = `--cache=${join(directory, '.npm')}`;
-      await new UserProject(directory).run(...npmCommand(['install', '--offline', cache, ...quietly, tarball]));
-    });
+    const installed = await installedOnce();
     for (const name of ['node_modules', 'package-lock.json'])
       cpSync(join(installed, name), join(this.folder, name), { recursive: true, verbatimSymlinks: true });
   }

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { availableParallelism } from 'node:os';
 import { promisify } from 'node:util';
 import { builtOnce } from '../../../tools/test/built-once.ts';
 
@@ -11,7 +12,10 @@ export function recentNatsServer(): Promise<string> {
 export function builtNatsServer(version: string): Promise<string> {
   const release = `github.com/nats-io/nats-server/v2@v${version}`;
   return builtOnce({ kind: 'nats-server', inputs: [], settings: [release] }, async (directory) => {
-    const env = { ...process.env, GOBIN: directory, GOTOOLCHAIN: 'auto' };
-    await promisify(execFile)('go', ['install', '-ldflags=-s -w', release], { env, timeout: 1_200_000 });
+    const env = { ...process.env, GOBIN: directory, GOTOOLCHAIN: 'auto', GOMAXPROCS: '1' };
+    await promisify(execFile)('go', ['install', `-p=${availableParallelism()}`, '-ldflags=-s -w', release], {
+      env,
+      timeout: 1_200_000,
+    });
   });
 }

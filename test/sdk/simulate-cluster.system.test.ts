@@ -58,7 +58,7 @@ function runPrintedTest({ message }: Error, options: ClusterSimulation): Promise
 }
 
 describe('simulateCluster', () => {
-  it('passes a correct controller, with one history for each seed', async () => {
+  it('passes a correct controller, with one history for each seed [long]', async () => {
     const [first, second] = await simulateCluster({ ...notes, seed: 1, seeds: 2 });
     const [again] = await simulateCluster({ ...notes, seed: 2 });
     expect(first?.timeline).toContain('write-note');
@@ -97,7 +97,7 @@ describe('simulateCluster', () => {
     ['"no pods": the check returned false', { invariants: { 'no pods': (_, { resource }) => resource !== 'pods' } }],
     ['must be synchronous', { invariants: { late: async () => true } }],
     ['broken failed: oops', { actions: { broken: () => Promise.reject(new Error('oops')) } }],
-  ])('reports %s [2 of reports]', async (text, options) => {
+  ])('reports %s [long]', async (text, options) => {
     expect((await bugOf(simulateCluster({ ...options, shrinkRuns: 0 }))).message).toContain(text);
   });
 

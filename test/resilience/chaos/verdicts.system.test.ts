@@ -57,7 +57,7 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
 it.each([
   [1, 'Inconclusive'],
   [2, 'Passed'],
-])('with a pod on each of %d nodes and one kubelet partitioned, a budget of one pod is %s', async (nodes, verdict) => {
+])('with a pod on each of %d nodes and one kubelet partitioned, a budget of one pod is %s [long]', async (nodes, verdict) => {
   const cluster = await closing(startCluster({ nodes }));
   const setup = Array.from({ length: nodes }, (_, index) => ({
     apiVersion: 'v1',
@@ -83,7 +83,7 @@ describe('a sweep', () => {
     return rows;
   }
 
-  it('shows that pods wait for the scheduler, and that writes do not', async () => {
+  it('shows that pods wait for the scheduler, and that writes do not [long]', async () => {
     const rows = await rowsOf('scheduler');
     const seconds = expect.stringMatching(/^[\d.]+s$/);
     expect(rows.map(({ fault }) => fault)).toEqual(['kill', 'freeze', 'partition']);
