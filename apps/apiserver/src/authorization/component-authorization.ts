@@ -2,7 +2,7 @@ import type { ApiRights, ApiRule } from '@orrery/service';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
 import type { AuthorizationMode, Decision } from './authorization-mode.ts';
-import { has } from './rbac/policy-rule.ts';
+import { isListed } from './rbac/policy-rule.ts';
 
 const allowed: Decision = { verdict: 'allow', reason: '' };
 const noOpinion: Decision = { verdict: 'noOpinion', reason: '' };
@@ -27,5 +27,5 @@ function allows({ verbs, apiGroups, resources, namespace }: ApiRule, request: Re
   if (request.kind !== 'resource') return false;
   if (namespace !== undefined && namespace !== request.namespace) return false;
   const resource = request.subresource === '' ? request.resource : `${request.resource}/${request.subresource}`;
-  return has(verbs, request.verb) && has(apiGroups, request.group) && has(resources, resource);
+  return isListed(verbs, request.verb) && isListed(apiGroups, request.group) && isListed(resources, resource);
 }

@@ -1,6 +1,6 @@
 import type { FlowSchema, NonResourcePolicyRule, PolicyRulesWithSubjects, ResourcePolicyRule } from '@orrery/api';
 import type { UserInfo } from '../authentication/user-info.ts';
-import { has } from '../authorization/rbac/policy-rule.ts';
+import { isListed } from '../authorization/rbac/policy-rule.ts';
 import type { PathRequest, RequestInfo, ResourceRequest } from '../request-info/request-info.ts';
 
 /** Which flow a request belongs to: requests of one flow share queues. */
@@ -74,12 +74,12 @@ function isServiceAccount(account: { name: string; namespace: string } | undefin
 function isResource(rule: ResourcePolicyRule, target: ResourceRequest): boolean {
   const { verb, group, resource, subresource, namespace } = target;
   const named = subresource === '' ? resource : `${resource}/${subresource}`;
-  if (!has(rule.verbs, verb) || !has(rule.apiGroups, group) || !has(rule.resources, named)) return false;
-  return namespace === '' ? rule.clusterScope === true : has(rule.namespaces ?? [], namespace);
+  if (!isListed(rule.verbs, verb) || !isListed(rule.apiGroups, group) || !isListed(rule.resources, named)) return false;
+  return namespace === '' ? rule.clusterScope === true : isListed(rule.namespaces ?? [], namespace);
 }
 
 function isPath(rule: NonResourcePolicyRule, { verb, path }: PathRequest): boolean {
-  if (!has(rule.verbs, verb)) return false;
+  if (!isListed(rule.verbs, verb)) return false;
   return rule.nonResourceURLs.some((url) => {
     if (url === '*' || url === path) return true;
     return url.endsWith('/*') && path.startsWith(url.slice(0, -1));

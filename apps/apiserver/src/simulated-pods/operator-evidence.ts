@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api';
-import { has, type PolicyRule } from '../authorization/rbac/policy-rule.ts';
+import { isListed, type PolicyRule } from '../authorization/rbac/policy-rule.ts';
 
 const leaderElection = /(?:^|\s)(--?(?:enable-)?leader-elect(?:ion)?)(?:=true)?(?:\s|$)/;
 /** A pod for debugging may borrow an operator's ServiceAccount. */
@@ -29,13 +29,13 @@ export function operatorEvidence(
 
 /** A custom resource that may be watched and updated, or a built-in one whose status may. Permissions on every group say nothing of a pod's purpose. */
 function reconciledResource(rules: readonly PolicyRule[], isBuiltIn: (group: string) => boolean): string | undefined {
-  const watching = rules.filter(({ verbs }) => has(verbs, 'watch'));
-  const writing = rules.filter(({ verbs }) => has(verbs, 'update') || has(verbs, 'patch'));
+  const watching = rules.filter(({ verbs }) => isListed(verbs, 'watch'));
+  const writing = rules.filter(({ verbs }) => isListed(verbs, 'update') || isListed(verbs, 'patch'));
   for (const { apiGroups = [], resources = [] } of writing) {
     for (const group of apiGroups.filter((name) => name !== '*')) {
       const found = (isBuiltIn(group) ? resources.filter((name) => name.endsWith('/status')) : resources)
         .map((name) => name.replace(/\/.*/, ''))
-        .find((name) => watching.some((rule) => has(rule.apiGroups, group) && has(rule.resources, name)));
+        .find((name) => watching.some((rule) => isListed(rule.apiGroups, group) && isListed(rule.resources, name)));
       if (found !== undefined) return group === '' ? found : `${found}.${group}`;
     }
   }

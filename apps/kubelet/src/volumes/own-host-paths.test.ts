@@ -27,7 +27,7 @@ it.each([
   ['/dev/null', '/dev/null'],
   ['/run/crio/crio.sock', '/run/crio/crio.sock'],
   [join(folder, 'a/plugins'), join(folder, 'a/plugins')],
-])('stores %s at %s', async (named, path) => {
+])('stores a hostPath in its place, case %#', async (named, path) => {
   expect(await node.locateOwn?.(named)).toEqual({ path, readOnly: false });
 });
 

@@ -35,7 +35,7 @@ describe('an error of the API', () => {
       'BadRequest',
       'Deployment in version "v1" cannot be handled as a Deployment: strict decoding error: unknown field "spec.foo"',
     ],
-  ])('%s', (error, code, reason, message) => {
+  ])('has its code, reason and message, case %#', (error, code, reason, message) => {
     expect(error).toBeInstanceOf(ApiError);
     expect(error.status).toMatchObject({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message });
   });

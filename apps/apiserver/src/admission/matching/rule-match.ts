@@ -1,5 +1,5 @@
 import type { ResourceInfo } from '@orrery/api';
-import { has } from '../../authorization/rbac/policy-rule.ts';
+import { isListed } from '../../authorization/rbac/policy-rule.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 
 /** A rule of a webhook or of a policy. A list that is missing is empty, and matches nothing. */
@@ -19,9 +19,9 @@ export function ruleMatches(rule: Rule, attributes: AdmissionAttributes, row: Re
   const { apiGroups = [], apiVersions = [], operations = [], resources = [], resourceNames = [] } = rule;
   return (
     scopeMatches(rule.scope, row) &&
-    has(operations, attributes.operation) &&
-    has(apiGroups, row.group) &&
-    has(apiVersions, row.version) &&
+    isListed(operations, attributes.operation) &&
+    isListed(apiGroups, row.group) &&
+    isListed(apiVersions, row.version) &&
     resources.some((resource) => resourceMatches(resource, row.resource, attributes.subresource)) &&
     (resourceNames.length === 0 || resourceNames.includes(attributes.name))
   );
