@@ -57,19 +57,22 @@ describe('a pod that is unready for longer than its probe tolerates', () => {
 it.each([
   [1, 'Inconclusive'],
   [2, 'Passed'],
-])('with a pod on each of %d nodes and one kubelet partitioned, a budget of one pod is %s [long]', async (nodes, verdict) => {
-  const cluster = await closing(startCluster({ nodes }));
-  const setup = Array.from({ length: nodes }, (_, index) => ({
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { name: `web-${index}`, labels: { app: 'web' } },
-    spec: { nodeName: `node-${index + 1}`, containers: [{ name: 'web', image: 'web' }] },
-  }));
-  const faults: Fault[] = [{ kind: 'partition', instance: 'kubelet-node-1', peer: 'apiserver', duration: '25s' }];
-  const probes = [{ kind: 'budget', podLabels: 'app=web', minAvailable: 1 } as const];
-  const spec = { question: 'Does web stay up?', setup, faults, probes };
-  expect(await cluster.chaos.run({ metadata: { name: 'hidden' }, spec })).toMatchObject({ verdict });
-});
+])(
+  'with a pod on each of %d nodes and one kubelet partitioned, a budget of one pod is %s [long]',
+  async (nodes, verdict) => {
+    const cluster = await closing(startCluster({ nodes }));
+    const setup = Array.from({ length: nodes }, (_, index) => ({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: `web-${index}`, labels: { app: 'web' } },
+      spec: { nodeName: `node-${index + 1}`, containers: [{ name: 'web', image: 'web' }] },
+    }));
+    const faults: Fault[] = [{ kind: 'partition', instance: 'kubelet-node-1', peer: 'apiserver', duration: '25s' }];
+    const probes = [{ kind: 'budget', podLabels: 'app=web', minAvailable: 1 } as const];
+    const spec = { question: 'Does web stay up?', setup, faults, probes };
+    expect(await cluster.chaos.run({ metadata: { name: 'hidden' }, spec })).toMatchObject({ verdict });
+  },
+);
 
 describe('a sweep', () => {
   async function rowsOf(service: string, options: TestClusterOptions = {}) {
