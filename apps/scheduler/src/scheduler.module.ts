@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { KubernetesRelease } from '@orrery/api/objects';
+import { guardedBy } from '@orrery/client';
 import { CONFIG, CONTEXT, HOST, Leadership, Manager, provide, provideClass, type Token, token } from '@orrery/service';
 import type { SchedulerConfiguration } from './configuration/configuration-types.ts';
 import { makeProfiles } from './configuration/make-profiles.ts';
@@ -19,6 +20,8 @@ const SCHEDULER_CONFIG: Token<SchedulerConfig> = CONFIG;
 /** The `KubeSchedulerConfiguration`. */
 const CONFIGURATION = token<SchedulerConfiguration>('CONFIGURATION');
 const EVENTS = token<EventRecorders>('EVENTS');
+/** It sends no write while another instance may hold the Lease. */
+const API = token<Manager['cluster']['api']>('API');
 const PROFILES = token<Profile[]>('PROFILES');
 
 /** One scheduler with its profiles and extenders. Every instance keeps its caches; only the leader binds pods. */
@@ -49,13 +52,14 @@ const PROFILES = token<Profile[]>('PROFILES');
       const leaderElect = config.leaderElect && leaderElection.leaderElect;
       return manager.leadership({ lease: { namespace, name }, leaderElect, leaseDuration, renewDeadline, retryPeriod });
     }),
+    provide(API, [Manager, Leadership], ({ cluster }, { lease }) => guardedBy(cluster.api, lease)),
     provide(EVENTS, [Manager, CONTEXT], ({ cluster }, { instance }) =>
       eventRecorders(cluster.api, cluster.host, instance),
     ),
     provide(
       PROFILES,
-      [SCHEDULER_CONFIG, CONFIGURATION, Manager, EVENTS],
-      ({ plugins = {}, ...config }, configuration, { cluster: { api, host }, informers }, events) =>
+      [SCHEDULER_CONFIG, CONFIGURATION, Manager, API, EVENTS],
+      ({ plugins = {}, ...config }, configuration, { cluster: { host }, informers }, api, events) =>
         makeProfiles(configuration, builtInPlugins(KubernetesRelease.of(config)), plugins, {
           informers,
           api,
@@ -79,6 +83,7 @@ const PROFILES = token<Profile[]>('PROFILES');
         config: SCHEDULER_CONFIG,
         configuration: CONFIGURATION,
         manager: Manager,
+        api: API,
         host: HOST,
         profiles: PROFILES,
         events: EVENTS,
@@ -89,7 +94,6 @@ const PROFILES = token<Profile[]>('PROFILES');
         new Scheduler({
           ...parts,
           release: KubernetesRelease.of(config),
-          api: manager.cluster.api,
           informers: manager.informers,
           backOffMin: configuration.podInitialBackoffSeconds * 1_000,
           backOffMax: configuration.podMaxBackoffSeconds * 1_000,

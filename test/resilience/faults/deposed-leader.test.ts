@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { Pod } from '@orrery/api/objects';
+import { Lease, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 
 let cluster: TestCluster;
@@ -34,4 +34,18 @@ it('a deposed scheduler does not report the timeout of its last binding', async 
   const pod = await cluster.settle(cluster.api.get(Pod, key));
   expect(pod?.status.phase).toBe('Pending');
   expect(pod?.status.conditions).toBeUndefined();
+});
+
+it('a scheduler that was frozen until another one took its Lease binds nothing when it thaws', async () => {
+  const key = { namespace: 'default', name: 'late' };
+  await cluster.chaos.inject({ kind: 'freeze', service: 'scheduler', duration: '20s' });
+  await cluster.api.create(Pod, { metadata: key, spec: { containers: [{ name: 'main', image: 'app' }] } });
+  await cluster.time.advance('16s');
+  const body = { spec: { holderIdentity: 'successor' } };
+  await cluster.api.patch(Lease, { namespace: 'kube-system', name: 'kube-scheduler' }, { type: 'merge', body });
+  await cluster.time.advance('10s');
+  expect((await cluster.api.get(Pod, key))?.spec.nodeName).toBeUndefined();
+
+  // The successor renews nothing.
+  await cluster.waitFor(Pod, key, (pod) => pod?.status.phase === 'Running');
 });
