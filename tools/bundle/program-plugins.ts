@@ -1,6 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { dirname, join, sep } from 'node:path';
 import type { Plugin, ResolveResult } from 'esbuild';
+import { checkout } from './destination.ts';
 import { relativeSpecifier } from './relative-specifier.ts';
 
 const ourModules = /[\\/](apps|libs)[\\/][^\\/]+[\\/](dist|src)[\\/].*\.[jt]s$/;
@@ -40,23 +42,30 @@ const resolved = Symbol('resolved');
 export const onlyWhatIsUsed: Plugin = {
   name: 'only what is used',
   setup: ({ onResolve, resolve }) => {
-    // Each question is a round trip to esbuild's process, which reads all directories on the way anew: so ask few, and each once.
-    const answers = new Map<string, Promise<ResolveResult>>();
-    onResolve({ filter: /^/ }, async ({ path, pluginData, ...importer }) => {
-      if (importer.kind === 'entry-point' || pluginData === resolved) return undefined;
-      const file = join(importer.resolveDir, path);
-      if (/^\..*\.[jt]s$/.test(path) && isOurs(file) && existsSync(file)) return { path: file, sideEffects: false };
-      const isSameEverywhere = /^(@orrery\/|node:)/.test(path) && importer.namespace === 'file';
-      const question = [isSameEverywhere ? '' : importer.resolveDir, importer.kind, path].join('\0');
-      const answer = answers.get(question) ?? resolve(path, { ...importer, pluginData: resolved });
-      answers.set(question, answer);
-      const found = await answer;
-      // Nest asks for packages that only some of its users have.
-      if (found.errors.length > 0) return { external: true };
-      return isOurs(found.path) && !found.external ? { ...found, sideEffects: false } : found;
+    onResolve({ filter: /^\..*\.[jt]s$/ }, ({ path, kind, resolveDir }) => {
+      const file = join(resolveDir, path);
+      return kind !== 'entry-point' && isOurs(file) && existsSync(file)
+        ? { path: file, sideEffects: false }
+        : undefined;
     });
+    // For each call of `resolve`, esbuild reads all directories on the way anew: so call it only for our packages, and once for each.
+    const packages = new Map<string, Promise<ResolveResult>>();
+    onResolve({ filter: /^@orrery\// }, async ({ path, kind, resolveDir, pluginData }) => {
+      if (pluginData === resolved) return undefined;
+      const found = packages.getOrInsertComputed(path, () => resolve(path, { kind, resolveDir, pluginData: resolved }));
+      return { ...(await found), sideEffects: false };
+    });
+    // Nest asks for packages that only some of its users have.
+    onResolve({ filter: /^[^./][^:]*$/ }, ({ path, importer }) =>
+      importer.includes(`${sep}@nestjs${sep}`) && !isInstalled(path) ? { external: true } : undefined,
+    );
   },
 };
+
+function isInstalled(specifier: string): boolean {
+  const name = /^(@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? specifier;
+  return isBuiltin(specifier) || existsSync(join(checkout.folder, 'node_modules', name));
+}
 
 /** To import one of our own modules does nothing by itself. */
 function isOurs(path: string): boolean {
