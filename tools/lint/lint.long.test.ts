@@ -125,6 +125,8 @@ describe('npm run lint', () => {
       'today.ts': ['export const today = (): Date => new Date();\n', 'Time is injected'],
       'later.ts': ['export const later = (act: () => void): unknown => setTimeout(act, 1);\n', 'Time is injected'],
       'chance.ts': ['export const chance = (): number => Math.random();\n', 'Randomness is injected'],
+      'id.ts': ["export { randomUUID } from 'node:crypto';\n", 'Randomness is injected'],
+      'uuid.ts': ['export const uuid = (): string => crypto.randomUUID();\n', 'Randomness is injected'],
       'files.ts': ["export { readFileSync } from 'node:fs';\n", 'touch the operating system'],
     };
     const folders = ['libs/kv/src', 'apps/scheduler/src'];
