@@ -45,7 +45,8 @@ export class User {
   private readonly started: Running[] = [];
 
   start(program: string, ...args: string[]): Running {
-    const env = { PATH: process.env.PATH, HOME: this.home, TMPDIR: this.home, TERM: 'xterm', ORRERY: orreryScript };
+    const { PATH, GOGC } = process.env;
+    const env = { PATH, GOGC, HOME: this.home, TMPDIR: this.home, TERM: 'xterm', ORRERY: orreryScript };
     const running = new Running(spawn(program, args, { cwd: this.home, env }));
     this.started.push(running);
     return running;

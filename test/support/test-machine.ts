@@ -17,6 +17,9 @@ ip6tables -P FORWARD DROP`;
 export const closeInput = `iptables -P INPUT DROP; iptables -A INPUT -i lo -j ACCEPT
 iptables -A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`;
 
+/** Go's collections would take a fifth of its time. */
+const kubectl = () => ['env', 'GOGC=400', kubectlPath()];
+
 /** A network, mount and cgroup namespace without a way out, in which a test types commands as a user does on a machine. */
 export class TestMachine {
   readonly folder = mkdtempSync(join(tmpdir(), 'orrery-net-'));
@@ -116,12 +119,12 @@ export class TestMachine {
   }
 
   async kubectl(...args: string[]): Promise<string> {
-    return succeeded(await this.run([kubectlPath(), ...args])).trim();
+    return succeeded(await this.run([...kubectl(), ...args])).trim();
   }
 
   async apply(...items: object[]): Promise<void> {
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
-    succeeded(await this.run([kubectlPath(), 'apply', '--validate=false', '-f', '-'], list));
+    succeeded(await this.run([...kubectl(), 'apply', '--validate=false', '-f', '-'], list));
   }
 
   inPod(pod: string, script: string): Promise<string> {

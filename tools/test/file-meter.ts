@@ -8,7 +8,8 @@ import { relative } from 'node:path';
 /** The file that workers append to. */
 const logVariable = 'ORRERY_TEST_COSTS';
 const ticksPerSecond = 100;
-const sampleIntervalMs = 200;
+/** A daemon's last interval is not counted. A sample costs about 5 ms. */
+const sampleIntervalMs = 1000;
 
 export interface FileCost {
   readonly cpuSeconds: number;
