@@ -91,8 +91,8 @@ module.exports = {
         path: '^(apps|libs)/[^/]+/src/',
         pathNot: [
           '^$1/',
-          '^(apps|libs)/[^/]+/src/(index|basics|objects|yaml|simulation|http|tar|cri|etcd|nest|main)\\.ts$',
-          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|api/src/(metrics|routing)|bus/src/jet-stream|grpc/src/plugins|control/src/import|testing/src/(trials|testcontainers)|cluster/src/(events|image-mappings|runtime-config|user-files))\\.ts$',
+          '^(apps|libs)/[^/]+/src/(index|basics|objects|yaml|simulation|http|tar|cri|etcd|nest|main|host-volumes)\\.ts$',
+          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|api/src/(metrics|routing)|bus/src/jet-stream|client/src/https|service/src/version|grpc/src/plugins|control/src/import|testing/src/(trials|testcontainers)|cluster/src/(events|image-mappings|runtime-config|user-files))\\.ts$',
         ],
       },
     },

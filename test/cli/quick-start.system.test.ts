@@ -28,6 +28,9 @@ function partExporting(name: string): string {
 
 it('loads no service before a command needs one', () => {
   expect(packagesLoadedWith('commands.js')).toEqual(['apps/orrery', 'libs/cluster', 'libs/runtime']);
+  // Those of status, settle and down.
+  for (const name of ['checkServices', 'settle', 'down'])
+    expect([name, packagesLoadedWith(partExporting(name))]).toEqual([name, expect.not.arrayContaining(['libs/bus'])]);
 });
 
 it.each([

@@ -15,7 +15,6 @@ export type { NodeAssignment } from './node/node-registration.ts';
 export type { GrpcProbe, HttpProbe, ProbeNetwork, ProbeTarget, TcpProbe } from './probes/probe-network.ts';
 export { finishedContainers, restartedContainers } from './restore/saved-containers.ts';
 export { readUpkeepPolicy } from './upkeep/upkeep-policy.ts';
-export { HostVolumes } from './volumes/host-volumes.driver.ts';
 export { populatedHostPaths } from './volumes/own-host-paths.driver.ts';
 export { containerLogPath, PodFolders, podLogFolder } from './volumes/pod-folders.ts';
 export type { VolumeDriver } from './volumes/volume-driver.ts';

@@ -1,5 +1,5 @@
 import { type ClusterLayout, clusterLayout } from '@orrery/cluster';
-import { HostVolumes } from '@orrery/kubelet';
+import { HostVolumes } from '@orrery/kubelet/host-volumes';
 import { type Disk, FileDisk, forEachBounded } from '@orrery/runtime';
 import type { RealNodes } from './test-cluster-parts.ts';
 import type { TestLauncher } from './test-launcher.ts';

@@ -1,4 +1,4 @@
-import { ORRERY_VERSION } from '@orrery/service';
+import { ORRERY_VERSION } from '@orrery/service/version';
 
 /** The bundler replaces it; it is not defined in code that runs from its sources. */
 declare const ORRERY_COMMIT: string | undefined;

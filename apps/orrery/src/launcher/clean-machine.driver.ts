@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type ClusterLayout, layoutIn, machineCniFolder, networkOf } from '@orrery/cluster';
 import { containerRuntimeSettings } from '@orrery/container-runtime';
 import { removeServiceRules } from '@orrery/kube-proxy';
-import { HostVolumes } from '@orrery/kubelet';
+import { HostVolumes } from '@orrery/kubelet/host-volumes';
 import { IptablesPacketFilter } from '@orrery/packet-filter';
 import { cleanupPodNetwork, cniFile, IpNodeNetwork, podNetworkSettings } from '@orrery/pod-network';
 import { createLogger, FileDisk, forEachBounded, type Host, systemHost, systemProcesses } from '@orrery/runtime';

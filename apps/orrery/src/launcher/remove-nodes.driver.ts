@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterLayout } from '@orrery/cluster/basics';
-import { HostVolumes } from '@orrery/kubelet';
+import { HostVolumes } from '@orrery/kubelet/host-volumes';
 import { nodesOf } from '../data-directory/cluster-record.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';

@@ -1,6 +1,6 @@
 import { ApiError } from '@orrery/api/objects';
 import { type ControlResource, controlGroup, controlKinds, controlVersion } from '@orrery/api/simulation';
-import { HttpsTransport, openResponse, readKubeconfigFile, wholeAnswer } from '@orrery/client';
+import { HttpsTransport, openResponse, readKubeconfigFile, wholeAnswer } from '@orrery/client/https';
 import { UsageError } from '@orrery/cluster/basics';
 import { SystemTimers } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';

@@ -5,7 +5,7 @@ import { badRequest, serviceUnavailable } from '@orrery/api/objects';
 import type { ClusterLayout } from '@orrery/cluster/basics';
 import { whileContainersFrozen } from '@orrery/container-runtime';
 import { type CopyOperation, podsOf, type Snapshot, type VolumeData } from '@orrery/control';
-import { HostVolumes } from '@orrery/kubelet';
+import { HostVolumes } from '@orrery/kubelet/host-volumes';
 import { type Host, type RunOptions, systemProcesses, Turns } from '@orrery/runtime';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import { saveFinished, sourcesOf } from './node-sources.driver.ts';
