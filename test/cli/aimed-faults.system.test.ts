@@ -1,14 +1,16 @@
 /** @needs kubectl */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
+import { withoutAddOns } from '../support/orrery-command.ts';
 
 jest.setTimeout(180_000);
 
 const user = new User();
-beforeAll(() => user.orrery('up', '--bus=memory', '--port=0'));
+beforeAll(() => user.orrery('up', '--bus=memory', '--port=0', ...withoutAddOns()));
 afterAll(() => user.leave());
 
 const inject = (words: string) => user.start(orreryScript, 'chaos', 'inject', ...words.split(' ')).ended;

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { kubectlPath } from '../support/kubectl-versions.ts';
-import { succeeded } from '../support/orrery-command.ts';
+import { succeeded, withoutAddOns } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 
 const machine = new TestMachine();
@@ -93,7 +93,7 @@ describe('orrery image load IMAGE', () => {
   });
 
   it('takes images from Docker and Podman, which pods run, and which are listed until they are removed', async () => {
-    await machine.up();
+    await machine.up(...withoutAddOns());
     expect(succeeded(await load('in-docker', 'in-podman:1')).split('\n')).toEqual([
       'pods must name in-podman:1 as localhost/in-podman:1',
       'loaded docker.io/library/in-docker:latest',

@@ -12,7 +12,7 @@ beforeAll(async () => {
   await machine.start();
   await inner.prepare('--namespace=restricted', ...ownServices);
   const images = await inner.buildOwnImages();
-  await machine.up();
+  await machine.up('--without=dashboard,recorder,log-collector,ingress-controller,metrics-server');
   succeeded(await machine.orrery('image', 'load', images));
 });
 afterAll(() => machine.remove());

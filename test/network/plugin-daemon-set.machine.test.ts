@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { succeeded } from '../support/orrery-command.ts';
+import { succeeded, withoutAddOns } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
@@ -74,7 +74,7 @@ beforeAll(async () => {
   await machine.start();
   await machine.shell('mount -t tmpfs tmpfs /run; echo shared > /run/of-the-host; mount --make-rshared /');
   untouched = await machine.state();
-  await machine.up('--nodes', '2', '--cni', 'none', '--host-paths=host');
+  await machine.up('--nodes', '2', '--cni', 'none', '--host-paths=host', ...withoutAddOns());
   await machine.apply(daemonSet);
   await machine.kubectl('wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=60s');
   await machine.apply(webPod('one', 'node-1'), webPod('two', 'node-2'), webService('web', 'two', 80));

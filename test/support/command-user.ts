@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync, watch } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { pathWithKubectl } from './kubectl-versions.ts';
 import { type Outcome, repository, succeeded } from './orrery-command.ts';
 
 export const orreryScript = join(repository, 'apps/orrery/bin/orrery.js');
@@ -45,8 +46,14 @@ export class User {
   private readonly started: Running[] = [];
 
   start(program: string, ...args: string[]): Running {
-    const { PATH, GOGC } = process.env;
-    const env = { PATH, GOGC, HOME: this.home, TMPDIR: this.home, TERM: 'xterm', ORRERY: orreryScript };
+    const env = {
+      PATH: pathWithKubectl(),
+      GOGC: process.env.GOGC,
+      HOME: this.home,
+      TMPDIR: this.home,
+      TERM: 'xterm',
+      ORRERY: orreryScript,
+    };
     const running = new Running(spawn(program, args, { cwd: this.home, env }));
     this.started.push(running);
     return running;

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { onPath } from '../../tools/setup/on-path.mjs';
 import { repository } from './orrery-command.ts';
 
@@ -36,6 +36,12 @@ export function triedKubectls(): Kubectl[] {
 /** The newest; `kubectl` itself where there is none at all. Where versions lie side by side, the one on PATH would only start one of them. */
 export function kubectlPath(): string {
   return kubectlVersions().at(-1)?.path ?? 'kubectl';
+}
+
+/** `PATH`, on which `kubectl` is `kubectlPath()` wherever that is one of our links. */
+export function pathWithKubectl(): string | undefined {
+  const directory = dirname(kubectlPath());
+  return directory.startsWith(join(cache, 'kubectls')) ? directory + delimiter + process.env.PATH : process.env.PATH;
 }
 
 /** A link of that name to a program such as `kubectl.1.33`: kubectl owns fields under the name by which it was started. */

@@ -22,7 +22,7 @@ describe('orrery storage', () => {
     ask(cluster, 'get', 'configmap', 'kept', '-o', 'jsonpath={.data.colour}');
 
   beforeAll(async () => {
-    await first.up('--containers', 'simulated');
+    await first.up('--containers', 'simulated', ...withoutAddOns(...podServices));
     await ask(first, 'create', 'configmap', 'kept', '--from-literal=colour=blue');
   });
   afterAll(async () => {
