@@ -151,7 +151,7 @@ it('the snapshots and forks of a cluster from flags keep its encryption and admi
   await orrery('down twin --remove');
 });
 
-it('its snapshot file needs the keys, unless it is exported with --decrypt', async () => {
+it('its snapshot file needs the keys, unless it is exported with --decrypt [long]', async () => {
   await orrery('snapshot export one one.orrery --name flags');
   expect((await outcome('up file --from one.orrery')).stderr).toContain(
     "add its original's --encryption-provider-config",
@@ -189,7 +189,7 @@ it('a fork with --same-config=false names what it drops, and encrypts its snapsh
   await orrery('down plain --remove');
 });
 
-it('its restored backup keeps the configuration, whose files are gone', async () => {
+it('its restored backup keeps the configuration, whose files are gone [long]', async () => {
   await orrery('backup saved --name flags');
   await orrery('down flags --remove');
   for (const file of ['admission.json', 'keys.json']) rmSync(join(user.home, file));
@@ -202,7 +202,7 @@ it('its restored backup keeps the configuration, whose files are gone', async ()
   expect([await admitsPrivilegedPods('again'), await storedPassword('again'), leaks()]).toEqual([false, password, []]);
 });
 
-it("git ignores the keys and objects of all of them, and none of the user's files [needs git]", async () => {
+it("git ignores the keys and objects of all of them, and none of the user's files [needs git] [long]", async () => {
   await orrery('down again');
   const again = join(user.home, '.local/state/orrery/again');
   // An earlier release has written none.

@@ -107,7 +107,7 @@ describe('the control commands [ordered]', () => {
     await user.orrery('down', 'saved', '--remove');
   });
 
-  it('import a running cluster without writing to it', async () => {
+  it('import a running cluster without writing to it [long]', async () => {
     await kubectl('create', 'secret', 'generic', 'login', '--from-literal=token=hunter2');
     await kubectl('create', 'clusterrole', 'reader', '--verb=list', '--resource=*.*');
     await kubectl('create', 'clusterrolebinding', 'reader', '--clusterrole=reader', '--user=reader');

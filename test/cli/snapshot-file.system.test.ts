@@ -98,7 +98,7 @@ it('gives a fork the snapshot that it came from, until a save takes its name [lo
   await untilRemoved(dataOf('worker'));
 });
 
-it("makes an existing directory private before it writes, and keeps the user's files when it is repeated", async () => {
+it("makes an existing directory private before it writes, and keeps the user's files when it is repeated [long]", async () => {
   const data = inHome('open');
   mkdirSync(data);
   chmodSync(data, 0o755);

@@ -166,7 +166,7 @@ it('refuses down on another engine, and keeps the cluster [long]', async () => {
   expect(await page(8080)).toBe('saved');
 });
 
-it('keeps its data through a restart of the container', async () => {
+it('keeps its data through a restart of the container [long]', async () => {
   await type(`on dev exec web -- sh -c 'echo later > /www/note'; docker restart ${started.container}`);
   expect(await page(8080)).toBe('later');
   expect(await type('on dev exec web -- cat /host/note')).toBe('kept');

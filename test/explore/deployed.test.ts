@@ -36,7 +36,7 @@ it('restarts the operator of a chart in parallel trials, and does not compare it
     '--run-mode',
     'namespaces',
     '--jobs',
-    '3',
+    '2',
     '--only',
     'restart',
     '--inherit-env',

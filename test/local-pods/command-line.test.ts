@@ -72,7 +72,7 @@ describe('a cluster from orrery up --run', () => {
     expect(statSync(join(user.home, '.orrery/local-binaries.json')).mode & 0o077).toBe(0);
   });
 
-  it('passes its mappings to a fork, and not to a backup', async () => {
+  it('passes its mappings to a fork, and not to a backup [long]', async () => {
     expect(await user.orrery('fork', 'copy')).toContain('app runs ');
     expect(await untilProcesses(user, 1, '--name=copy')).not.toEqual(await untilProcesses(user, 1));
     await user.orrery('down', 'copy', '--remove');

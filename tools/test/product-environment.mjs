@@ -61,9 +61,9 @@ export default class ProductEnvironment extends TestEnvironment {
 
   handleTestEvent({ name, test }, state) {
     if (name === 'run_start') {
+      this.variationCount = dropVariations(state.rootDescribeBlock);
       const tier = process.env.ORRERY_TEST_TIER;
       if (tier !== undefined) keepTier(state.rootDescribeBlock, tier, this.tiers);
-      this.variationCount = dropVariations(state.rootDescribeBlock);
       skipUnmet(state.rootDescribeBlock, this.needs, hostLack);
       orderTests(state.rootDescribeBlock, this.text);
     }

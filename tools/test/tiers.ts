@@ -16,7 +16,9 @@ export function testFiles(): string[] {
 export function tiersOfFile(path: string, text = readFileSync(path, 'utf8')): Tier[] {
   if (/\.long\.[^/]+$/.test(path)) return ['long'];
   if (/\.(machine|simulation|system)\.test\.ts$/.test(path) || pragmaNeeds(text).some(isBeyondNode)) return ['system'];
-  return needsOfTitle(text).some(isBeyondNode) ? ['quick', 'system'] : ['quick'];
+  // Otherwise the system tier could get a file of which it runs no test, which Jest takes for a failure.
+  const inCi = text.replaceAll(/^.*\[long\].*$/gm, '');
+  return needsOfTitle(inCi).some(isBeyondNode) ? ['quick', 'system'] : ['quick'];
 }
 
 function isBeyondNode(need: string): boolean {

@@ -87,7 +87,7 @@ describe('a snapshot with volumes', () => {
     await machine.shell('orrery down copy --remove');
   });
 
-  it('stays whole when the save that replaces it is killed [1 of crashes]', async () => {
+  it('stays whole when the save that replaces it is killed [long]', async () => {
     await machine.inPod('db', writeNotes('later'));
     await killedAt('nodes/.saved-volumes', /^filled_/, 'snapshot', 'save', 'filled', '--volumes', '--force');
     await machine.up();
@@ -100,7 +100,7 @@ describe('a snapshot with volumes', () => {
   it.each([
     ['at its commit', '', /^restoring\.snapshot$/],
     ['between two directories', 'nodes/node-1/pods/plugins/local.orrery.dev', /^volumes$/],
-  ])('is restored by the next start after a kill %s [1 of crashes]', async (_, directory, file) => {
+  ])('is restored by the next start after a kill %s [long]', async (_, directory, file) => {
     await machine.inPod('db', writeNotes('later'));
     await killedAt(directory, file, 'snapshot', 'restore', 'filled');
     expect((await machine.orrery('up')).stderr).toContain('a restore was interrupted');

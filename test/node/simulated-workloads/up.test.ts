@@ -13,7 +13,7 @@ const up = (...args: string[]) => user.orrery('up', '--bus=memory', '--port=0', 
 const kubectl = (...args: string[]) => user.run('kubectl', '--kubeconfig', '.orrery/kubeconfig', ...args);
 const wait = (condition: string, object: string) => kubectl('wait', `--for=${condition}`, object, '--timeout=60s');
 
-it('orrery up with simulated pods completes an application, also after a restart with unreachable backends [needs kubectl]', async () => {
+it('orrery up with simulated pods completes an application, also after a restart with unreachable backends [needs kubectl] [long]', async () => {
   await up();
   await kubectl('apply', '-f', join(repository, 'test/node/simulated-workloads/application.yaml'));
   await wait('jsonpath={.status.readyReplicas}=1', 'statefulset/shop');

@@ -18,7 +18,7 @@ it('names a member that exits during the election, and kills the others', async 
   expect(waiting.child.signalCode).toBe('SIGKILL');
 });
 
-it('starts the built members, which serve both clients across a kill [needs nats-server]', async () => {
+it('starts the built members, which serve both clients across a kill [needs nats-server] [long]', async () => {
   await using peer = await startOrreryPeer(folder, 3);
   await using bus = await peer.bus?.();
   await bus?.put(0, '/bench/key', Buffer.alloc(1_500));

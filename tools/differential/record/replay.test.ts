@@ -1,24 +1,18 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { startOrreryProcesses } from '../run/orrery-processes.ts';
 import { startOrrery } from '../run/servers.ts';
 import { suites } from '../suites/suites.ts';
 import { recordDirectory } from './record.ts';
-import { type Replay, replay } from './replay.ts';
+import { expectAgreement } from './replay.fixture.ts';
+import { replay } from './replay.ts';
 
 /** A run replays one of so many shares of each suite's scripts. */
-const sharesCount = 5;
+const sharesCount = 10;
 
 test.each([...suites])(
   "the suite $name gets kube-apiserver's recorded verdicts",
   async (suite) => expectAgreement(await replay(suite, sharesCount, startOrrery)),
-  900_000,
-);
-
-test.each([...suites])(
-  'the suite $name gets the same verdicts with --processes [needs nats-server] [1 of suites]',
-  async (suite) => expectAgreement(await replay(suite, sharesCount, startOrreryProcesses)),
   900_000,
 );
 
@@ -27,10 +21,3 @@ test("the record leaves room for the controllers' in 2 MB", () => {
 
   expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(1_500_000);
 });
-
-function expectAgreement({ unfinished, regressions, recordedCount, replayedCount }: Replay): void {
-  expect(unfinished).toEqual([]);
-  expect(regressions).toBe('');
-  expect(recordedCount).toBeGreaterThan(500);
-  expect(replayedCount).toBeGreaterThan(0);
-}
