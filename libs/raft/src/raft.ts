@@ -16,6 +16,7 @@ import { Leadership } from './replication/leadership.ts';
 import { mustAgreeWithLeader } from './replication/log-checks.ts';
 
 const Type = raftv1.Message_Type;
+const MAKE_WAY_TIMEOUTS = 4;
 
 /**
  * Raft as a pure state machine (Ongaro's dissertation; section numbers refer to it): messages, ticks and proposals in, `Ready` out.
@@ -120,6 +121,7 @@ export class Raft {
     if (this.#leadership !== undefined) {
       // 6.2: a leader that hears of no majority steps down, so that clients look for another one.
       if (!this.#leadership.tick()) this.#becomeFollower(me.term, '');
+      else if (this.#leadership.isBetterReplaced) this.#makeWay();
     } else if (me.electionElapsed >= this.#electionTimeout) {
       me.leader = '';
       this.campaign();
@@ -461,10 +463,10 @@ export class Raft {
     this.#concludeElection();
   }
 
-  #becomeLeader(): void {
+  #becomeLeader(isHeir: boolean): void {
     this.#leaveRole();
     this.#me.setLeader(this.id, this.#me.incarnation);
-    this.#leadership = new Leadership(this.#me);
+    this.#leadership = new Leadership(this.#me, isHeir);
   }
 
   #leaveRole(): void {
@@ -481,7 +483,13 @@ export class Raft {
     if (election === undefined || election.outcome === 'open') return;
     if (election.outcome === 'lost') this.#becomeFollower(this.term, '');
     else if (election.kind === 'pre-vote') this.#becomeCandidate(false);
-    else this.#becomeLeader();
+    else this.#becomeLeader(election.leadershipTransfer);
+  }
+
+  /** Its log is the longest, so it would win the next election again. It lets the others campaign first. */
+  #makeWay(): void {
+    this.resign();
+    this.#electionTimeout *= MAKE_WAY_TIMEOUTS;
   }
 
   /** 4.2.2: a leader that is not in the committed configuration any more has done its duty. */

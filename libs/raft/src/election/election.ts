@@ -16,7 +16,7 @@ export class Election {
     private readonly me: MemberState,
     readonly kind: 'pre-vote' | 'vote',
     /** The old leader wants this election (3.10). */
-    private readonly leadershipTransfer: boolean,
+    readonly leadershipTransfer: boolean,
   ) {
     this.#answers.set(me.id, true);
   }

@@ -39,12 +39,18 @@ export class Following {
     this.me.promise({ ...answer, logIndex: last });
   }
 
-  onHeartbeat({ from, fromIncarnation, commit, logTerm, context }: raftv1.Message): void {
+  onHeartbeat({ from, fromIncarnation, commit, logTerm, context, heartbeatTick }: raftv1.Message): void {
     if (!this.isInstalling) {
       mustHaveAcknowledged(this.me.log, { index: commit, term: logTerm });
       this.me.log.commitTo(commit);
     }
-    this.me.send({ type: Type.TYPE_HEARTBEAT_RESPONSE, to: from, toIncarnation: fromIncarnation, context });
+    this.me.send({
+      type: Type.TYPE_HEARTBEAT_RESPONSE,
+      to: from,
+      toIncarnation: fromIncarnation,
+      context,
+      heartbeatTick,
+    });
   }
 
   // Snapshots.

@@ -18,7 +18,7 @@ import {
   withIncarnation,
 } from '../membership/incarnations.ts';
 import { keepingRepairs, withRepair } from '../membership/repairs.ts';
-import { majorityValue } from '../quorum/quorum.ts';
+import { majorityHolds, majorityValue } from '../quorum/quorum.ts';
 import {
   ConfigurationPendingError,
   LeaderNotReadyError,
@@ -29,6 +29,7 @@ import {
   TransferringError,
 } from '../raft-error.ts';
 import { ReadIndex } from '../reads/read-index.ts';
+import { LinkHealth } from './link-health.ts';
 import { Replicator } from './replicator.ts';
 
 const Type = raftv1.Message_Type;
@@ -39,6 +40,7 @@ const NO_DATA = new Uint8Array(0);
 export class Leadership {
   readonly replicator: Replicator;
   readonly reads: ReadIndex;
+  readonly #links: LinkHealth;
   #heartbeatElapsed = 0;
   /** Data of the entries behind the commit index. */
   #uncommittedBytes: number;
@@ -46,9 +48,13 @@ export class Leadership {
   readonly #heardOf = new Map<string, number>();
   #transfer: { readonly to: string; ticks: number } | undefined;
 
-  /** Begins with an entry of its own term: with that, everything before is committed too (3.6.2). */
-  constructor(private readonly me: MemberState) {
+  /** Begins with an entry of its own term: with that, everything before is committed too (3.6.2). `isHeir`: the last leader asked for this one's election. */
+  constructor(
+    private readonly me: MemberState,
+    isHeir: boolean,
+  ) {
     const { log } = me;
+    this.#links = new LinkHealth(me, isHeir);
     this.replicator = new Replicator(me);
     this.reads = new ReadIndex(me);
     this.#uncommittedBytes = log.bytesBetween(log.committed, log.lastIndex);
@@ -68,6 +74,13 @@ export class Leadership {
     return !isVoter && log.configurationIndex <= log.committed;
   }
 
+  /** Are this leader's messages late or lost, while the other voters that it hears could elect another and commit without it? */
+  get isBetterReplaced(): boolean {
+    const { id, configuration } = this.me;
+    if (!this.#links.isPoor || this.#transfer !== undefined) return false;
+    return majorityHolds(configuration.voters, (voter) => voter !== id && this.replicator.isActive(voter));
+  }
+
   get transferringTo(): string {
     return this.#transfer?.to ?? '';
   }
@@ -78,6 +91,7 @@ export class Leadership {
   tick(): boolean {
     const { me } = this;
     this.replicator.tick();
+    this.#links.tick();
     if (this.#transfer !== undefined && ++this.#transfer.ticks >= me.electionTicks) this.#transfer = undefined;
     if (me.electionElapsed >= me.electionTicks) {
       me.electionElapsed = 0;
@@ -99,7 +113,8 @@ export class Leadership {
     if (!this.me.termIsDurable) return;
     this.#heartbeatElapsed = 0;
     this.reads.closeRound();
-    this.replicator.sendHeartbeats(this.reads.context);
+    this.#links.heartbeatsSent();
+    this.replicator.sendHeartbeats(this.reads.context, this.#links.now);
   }
 
   // Proposals.
@@ -283,6 +298,7 @@ export class Leadership {
   }
 
   onHeartbeatResponse(message: raftv1.Message): void {
+    this.#links.answered(message.from, message.heartbeatTick);
     this.replicator.onHeartbeatResponse(message);
     this.reads.onHeartbeatResponse(message.from, message.context);
   }

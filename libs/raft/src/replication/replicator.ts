@@ -120,11 +120,11 @@ export class Replicator {
   // Out.
 
   /** Says that the leader is there, with the commit index as far as the member is known to have it. */
-  sendHeartbeats(context: Uint8Array): void {
+  sendHeartbeats(context: Uint8Array, heartbeatTick: number): void {
     for (const [to, { match, incarnation, isNewcomer, since }] of this.#progress) {
       const address = { type: Type.TYPE_HEARTBEAT, to, toIncarnation: incarnation ?? 0 };
       if (isNewcomer) this.me.send({ ...address, context: encodeGreeting(this.me.term, since) });
-      else this.me.send({ ...address, ...this.#commitFor(match), context });
+      else this.me.send({ ...address, ...this.#commitFor(match), context, heartbeatTick });
     }
   }
 
