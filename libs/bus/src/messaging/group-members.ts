@@ -19,6 +19,9 @@ export interface Member {
   passedOver: number;
   /** By its own account. */
   isWell: boolean;
+  reconnects: number;
+  /** When it was last found to have left the broker or connected again, which may have lost messages. */
+  disruptedAt: Milliseconds;
 }
 
 /** What one requester knows of the members of a queue group. Times are those of its monotonic clock. */
@@ -58,14 +61,21 @@ export class GroupMembers {
   }
 
   /** A response to the roll call of `sentAt`. */
-  present(id: string, isWell: boolean, sentAt: Milliseconds, now: Milliseconds): void {
+  present(
+    id: string,
+    { isWell, reconnects }: Pick<Member, 'isWell' | 'reconnects'>,
+    sentAt: Milliseconds,
+    now: Milliseconds,
+  ): void {
     const never = Number.NEGATIVE_INFINITY;
-    const times = { confirmedAt: never, heardAt: never, missedAt: never, awaitedSince: sentAt };
-    const member = this.byId.get(id) ?? { id, ...times, passedOver: 0, isWell };
+    const times = { confirmedAt: never, heardAt: never, missedAt: never, disruptedAt: never, awaitedSince: sentAt };
+    const member = this.byId.get(id) ?? { id, ...times, passedOver: 0, isWell, reconnects };
     this.byId.set(id, member);
     if (now - (member.awaitedSince ?? sentAt) > promptWithin) member.missedAt = now;
     member.awaitedSince = undefined;
     member.isWell = isWell;
+    if (member.reconnects !== reconnects) member.disruptedAt = now;
+    member.reconnects = reconnects;
     if (now - sentAt <= promptWithin && sentAt !== this.lastPromptRollCall) {
       this.lastPromptRollCall = sentAt;
       for (const other of this.byId.values()) if (other.awaitedSince !== undefined) other.passedOver += 1;
@@ -80,8 +90,9 @@ export class GroupMembers {
   }
 
   /** It has left the broker. */
-  forget({ id }: Member): void {
-    this.byId.delete(id);
+  forget(member: Member, now: Milliseconds): void {
+    member.disruptedAt = now;
+    this.byId.delete(member.id);
   }
 }
 

@@ -17,6 +17,7 @@ let sent: number;
 /** A connection whose process can be slow or frozen: its messages wait in the socket. */
 class Connection extends MemoryWire {
   delayMs = 0;
+  private readonly reconnectListeners: (() => void)[] = [];
   private backlog: (() => void)[] | undefined;
 
   freeze(): void {
@@ -27,6 +28,17 @@ class Connection extends MemoryWire {
     const { backlog = [] } = this;
     this.backlog = undefined;
     for (const deliver of backlog) deliver();
+  }
+
+  /** What has waited in the old socket is lost. */
+  reconnect(): void {
+    this.backlog = undefined;
+    for (const listener of this.reconnectListeners) listener();
+  }
+
+  override onReconnect(listener: () => void): () => void {
+    this.reconnectListeners.push(listener);
+    return super.onReconnect(listener);
   }
 
   override receive(pattern: string, queue: string | undefined, deliver: (message: WireMessage) => void) {
@@ -186,6 +198,21 @@ it('a member that leaves costs no request, and one that joins gets its share', a
   await member('d');
   expect(await outcomes(ask, 3_000)).toEqual(new Set(['b', 'c', 'd']));
   expectNothingTwice();
+});
+
+it.each<[string, (lost: Awaited<ReturnType<typeof member>>) => unknown]>([
+  ['has left the broker', ({ wire }) => wire.close()],
+  ['has connected again', ({ wire }) => wire.reconnect()],
+])('a request that is lost with a member that %s fails within three seconds', async (_, disrupt) => {
+  const [a] = [await member('a'), await member('b')];
+  const ask = requester({ givesUp: true });
+  await outcomes(ask, 1_000);
+  a.wire.freeze();
+  const begunAt = time.monotonic();
+  const both = outcomes(ask, 200);
+  time.after(300, () => disrupt(a));
+  expect([...(await both)]).toEqual(['b', expect.any(RequestTimeoutError)]);
+  expect(time.monotonic() - begunAt).toBeLessThan(3_000);
 });
 
 it('members of an earlier release, and a requester without the permission, use the queue group', async () => {

@@ -1,7 +1,7 @@
 import type { Clock, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { GroupMembers, type Member } from './group-members.ts';
 import { everyMember, memberSubject } from './member-subjects.ts';
-import { SEQUENCE_HEADER, UNWELL_HEADER } from './reply-headers.ts';
+import { RECONNECTS_HEADER, SEQUENCE_HEADER, UNWELL_HEADER } from './reply-headers.ts';
 import type { WireMessage } from './wire.ts';
 
 /** A request without a response for so long causes roll calls. */
@@ -16,6 +16,8 @@ const requestsPerRollCallMin = 8;
 const stragglerTime: Milliseconds = 10;
 /** A member that has been silent for so long, while others respond promptly, is given up on. */
 const silenceMax: Milliseconds = 4_000;
+/** A request without a sign of life for so long is lost if a connection on its way was. A responder that is at work sends one every two seconds. */
+const lostAfter: Milliseconds = 2_250;
 /** An overdue request may be with a frozen member that this requester has never seen, so the queue group is avoided for so long. */
 const waryFor: Milliseconds = 300_000;
 /** Responses to older roll calls are ignored. */
@@ -40,6 +42,8 @@ export interface GroupRouteParts {
 
 interface Pending {
   since: Milliseconds;
+  /** Of the last sign that a member works on it. */
+  aliveAt?: Milliseconds;
   /** `undefined`: not sent yet. */
   holder: Member | 'queue' | undefined;
 }
@@ -57,6 +61,7 @@ export class GroupRoute {
   private waryUntil = Number.NEGATIVE_INFINITY;
   /** Until then, a member that has left is expected back. */
   private unsettledUntil = Number.NEGATIVE_INFINITY;
+  private reconnectedAt = Number.NEGATIVE_INFINITY;
   private isRefused = false;
   private check: Timer | undefined;
   private stragglers: Timer | undefined;
@@ -82,8 +87,12 @@ export class GroupRoute {
   /** For each message of the call's response. True: it is not for the caller, since the request goes to another member. */
   takes(call: GroupCall, message: WireMessage): boolean {
     const state = this.pending.get(call);
+    if (!state) return false;
     // A sign of life says nothing of the member's progress.
-    if (!state || message.headers[SEQUENCE_HEADER] === '0') return false;
+    if (message.headers[SEQUENCE_HEADER] === '0') {
+      state.aliveAt = this.parts.clock.monotonic();
+      return false;
+    }
     const { holder, since } = state;
     this.remove(call);
     if (typeof holder !== 'object') return false;
@@ -107,6 +116,11 @@ export class GroupRoute {
     if (now - state.since < timeoutMs / 2) return;
     if (state.holder === 'queue') this.waryUntil = now + waryFor;
     if (now - this.rollCalledAt >= rollCallInterval) this.callRoll(call.subject, now);
+  }
+
+  /** The requester's own connection was lost, and is back. */
+  noteReconnect(): void {
+    this.reconnectedAt = this.parts.clock.monotonic();
   }
 
   private remove(call: GroupCall): void {
@@ -154,14 +168,16 @@ export class GroupRoute {
     const id = Buffer.from(response.data).toString();
     if (!/^[\w-]+$/.test(id)) return;
     const now = parts.clock.monotonic();
-    members.present(id, response.headers[UNWELL_HEADER] === undefined, sentAt, now);
+    const { [UNWELL_HEADER]: unwell, [RECONNECTS_HEADER]: reconnects = 0 } = response.headers;
+    members.present(id, { isWell: unwell === undefined, reconnects: Number(reconnects) }, sentAt, now);
     if (members.size > 1 && members.stale(now).length === 0) this.release();
     else if (this.held().length > 0) this.stragglers ??= parts.timers.after(stragglerTime, () => this.release());
   }
 
   private forget(member: Member): void {
-    this.members.forget(member);
-    this.unsettledUntil = this.parts.clock.monotonic() + discoveryInterval;
+    const now = this.parts.clock.monotonic();
+    this.members.forget(member, now);
+    this.unsettledUntil = now + discoveryInterval;
   }
 
   /** Sends the requests that wait for a roll call. */
@@ -188,10 +204,17 @@ export class GroupRoute {
     const overdue = [...this.pending].filter(([, { since }]) => now - since >= overdueAfter);
     if (overdue[0] && now - this.rollCalledAt >= rollCallInterval) this.callRoll(overdue[0][0].subject, now);
     if (overdue.some(([, { holder }]) => holder === undefined)) this.release();
-    for (const [call, { holder, since }] of overdue) {
-      if (holder === 'queue') this.waryUntil = now + waryFor;
-      else if (holder && holder.passedOver > 1 && now - Math.max(since, holder.heardAt) >= silenceMax)
-        call.giveUp?.(Math.round(now - since));
+    for (const [call, state] of overdue) {
+      if (state.holder === 'queue') this.waryUntil = now + waryFor;
+      if (this.isLost(state, now)) call.giveUp?.(Math.round(now - state.since));
     }
+  }
+
+  private isLost({ holder, since, aliveAt = since }: Pending, now: Milliseconds): boolean {
+    if (holder === undefined) return false;
+    const member = holder === 'queue' ? undefined : holder;
+    const isDisrupted = this.reconnectedAt >= since || (member !== undefined && member.disruptedAt >= since);
+    if (isDisrupted && now - aliveAt >= lostAfter) return true;
+    return member !== undefined && member.passedOver > 1 && now - Math.max(since, member.heardAt) >= silenceMax;
   }
 }

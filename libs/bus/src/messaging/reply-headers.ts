@@ -12,6 +12,8 @@ export const ROLL_CALL_HEADER = 'Orrery-Roll-Call';
 export const ERROR_HEADER = 'Orrery-Error';
 /** Present on the response to a roll call of a member that cannot work. */
 export const UNWELL_HEADER = 'Orrery-Unwell';
+/** On the response to a roll call: how often the member has connected again. Left out: never. */
+export const RECONNECTS_HEADER = 'Orrery-Reconnects';
 /** Number of a part in its stream, from 1. 0: no part, but a sign that the responder is at work. */
 export const SEQUENCE_HEADER = 'Orrery-Sequence';
 /** Present on a part whose chunk goes on in the next one. */

@@ -61,6 +61,9 @@ export class Requester {
     private readonly clock?: Clock,
   ) {
     wire.onRefusal((subject) => this.refuse(subject));
+    wire.onReconnect(() => {
+      for (const route of this.routes.values()) route.noteReconnect();
+    });
   }
 
   request(subject: string, data: Uint8Array, options: RequestOptions = {}, headers?: WireHeaders): Promise<Uint8Array> {

@@ -6,6 +6,7 @@ import {
   DEMAND_HEADER,
   ERROR_HEADER,
   METADATA_HEADER,
+  RECONNECTS_HEADER,
   ROLL_CALL_HEADER,
   UNWELL_HEADER,
   WHOLE_HEADER,
@@ -24,6 +25,7 @@ const NAME_LENGTH_MAX = 256;
 export class Responder {
   private readonly streams = new Set<StreamedReply>();
   private streamCount = 0;
+  private reconnects = 0;
 
   constructor(
     private readonly wire: Wire,
@@ -31,7 +33,11 @@ export class Responder {
     private readonly logger: Logger,
     /** Without it, the options `isWell` and `timeSliceMs` are ignored. */
     private readonly clock?: Pick<Clock, 'monotonic'>,
-  ) {}
+  ) {
+    wire.onReconnect(() => {
+      this.reconnects += 1;
+    });
+  }
 
   serve(subject: string, handler: RequestHandler, options: ServeOptions = {}): Subscription {
     return this.serveWith(subject, options, ({ subject, data }, reply) =>
@@ -93,12 +99,9 @@ export class Responder {
   /** Past the gate, because a backlog is no sickness. */
   private async answerRollCall(reply: string, isWell: () => boolean | Promise<boolean>): Promise<void> {
     try {
-      this.wire.send(
-        reply,
-        Buffer.from(this.member),
-        undefined,
-        (await isWell()) ? undefined : { [UNWELL_HEADER]: '1' },
-      );
+      const unwell = (await isWell()) ? undefined : { [UNWELL_HEADER]: '1' };
+      const headers = this.reconnects === 0 ? unwell : { ...unwell, [RECONNECTS_HEADER]: String(this.reconnects) };
+      this.wire.send(reply, Buffer.from(this.member), undefined, headers);
     } catch (error) {
       this.logger.debug('roll call not answered', { error });
     }
