@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -99,6 +100,26 @@ it('reports a full disk once, lets the cluster go on, and resumes without a gap'
   expect(await namesAt(history, c)).toEqual(['a', 'b', 'c']);
   expect((await history.span()).gaps).toEqual([]);
   expect(cluster.log.lines.filter(({ message }) => message === 'recording history again')).toHaveLength(1);
+});
+
+it('stays within its size while the objects are too large for it, says so, and resumes when they are gone', async () => {
+  const bytesMax = 1_000_000;
+  await start({ recorder: true, settings: { recorder: { bytesMax } } });
+  const history = await cluster.recording();
+  const names = Array.from({ length: 30 }, (_, at) => `large-${at}`);
+  for (const name of names) {
+    const binaryData = { noise: randomBytes(100_000).toString('base64') };
+    await cluster.api.create(ConfigMap, { metadata: { namespace: 'default', name }, binaryData });
+    await cluster.time.advance('10s');
+    expect(cluster.disk('recorder-1').bytesUsed).toBeLessThan(1.1 * bytesMax);
+  }
+  expect(problems()).toMatchObject([{ fields: { problem: expect.stringContaining('raise --history-size') } }]);
+
+  for (const name of names) await cluster.api.delete(ConfigMap, { namespace: 'default', name });
+  await cluster.time.advance('61s');
+
+  expect(await namesAt(history, await create('small'))).toEqual(['small']);
+  expect((await history.span()).gaps).toHaveLength(1);
 });
 
 it('has a gap where the log has expired, and the right state on both sides', async () => {

@@ -1,5 +1,5 @@
 import { isUnanswered, type Log, LogExpiredError, openRegistryLog, SlowConsumerError } from '@orrery/bus';
-import { HistoryError, type Recording } from '@orrery/history';
+import { CheckpointTooLargeError, HistoryError, type Recording } from '@orrery/history';
 import { registryv1, statusv1 } from '@orrery/proto';
 import { Backoff, DiskFullError, errorMessage, type Milliseconds, sleepOrStop, type Timer } from '@orrery/runtime';
 import type { HealthCheck, ServiceContext } from '@orrery/service';
@@ -10,6 +10,8 @@ const firstRevision = 1;
 /** What a crash loses is read again from the log, which keeps ten minutes. */
 const flushDelayMs = 10_000;
 const retryBackoff = { initialMs: 100, maxMs: 5_000 };
+/** Each attempt reads much of the store. */
+const overLimitRetryMs = 60_000;
 const revisionTimeoutMs = 1_000;
 const catchUpTimeoutMs = 2_000;
 
@@ -26,6 +28,8 @@ export class LogRecorder implements HealthCheck {
   /** The recording is known to be this cluster's, up to its last revision. */
   private isVerified = false;
   private isOpen = false;
+  /** The last recorded state is too large to continue from. */
+  private isOverLimit = false;
   /** Of the last checkpoint that this process has taken. */
   private snapshotRevision: number | undefined;
   private log: Log | undefined;
@@ -110,9 +114,10 @@ export class LogRecorder implements HealthCheck {
       } catch (error) {
         // Opening cuts the newest segment at its first damaged block.
         if (error instanceof HistoryError) this.isOpen = false;
+        this.isOverLimit ||= error instanceof CheckpointTooLargeError;
         if (!signal.aborted && !(error instanceof SlowConsumerError)) this.report('consume', error);
       }
-      await sleepOrStop(this.context.host.timers, this.backoff.next(), signal);
+      await sleepOrStop(this.context.host.timers, this.isOverLimit ? overLimitRetryMs : this.backoff.next(), signal);
     }
   }
 
@@ -120,10 +125,12 @@ export class LogRecorder implements HealthCheck {
   private async record(): Promise<void> {
     if (!this.isOpen) await this.recording.open();
     this.isOpen = true;
+    const after = this.isOverLimit ? await this.checkpoint() : undefined;
+    this.isOverLimit = false;
     await this.recording.maintain();
     this.recover('flush');
     this.log ??= await openRegistryLog(this.context.bus, this.context.subjects);
-    if (await this.resume(this.log)) return;
+    if (after === undefined ? await this.resume(this.log) : await this.consume(this.log, after)) return;
     this.isVerified = false;
     if (!this.recording.last && (await this.consume(this.log, 0))) return;
     await this.consume(this.log, await this.checkpoint());
@@ -250,6 +257,10 @@ function problemOf(error: unknown): Problem {
   if (error instanceof DiskFullError) {
     const message = 'the disk is full: history is not recorded until there is space';
     return { message, reason: statusv1.CheckReason.CHECK_REASON_DISK_FULL };
+  }
+  if (error instanceof CheckpointTooLargeError) {
+    const cause = `the cluster's objects need more than half of its ${Math.round(error.bytesMax / 2 ** 19)} MiB`;
+    return { message: `history is not recorded: ${cause}; raise --history-size, or delete objects` };
   }
   const state = isUnanswered(error) ? 'waiting for the API server or NATS' : 'history is not recorded';
   return { message: `${state}: ${errorMessage(error)}` };

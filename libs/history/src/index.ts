@@ -18,6 +18,7 @@ export {
 export { OperationJournal } from './operations/operation-journal.ts';
 export { Recording, type Retention } from './recording/recording.ts';
 export { openRecording, saveRecording } from './recording/recording-paths.driver.ts';
+export { CheckpointTooLargeError } from './recording/segment-writer.ts';
 export { RemoteHistory } from './remote/remote-history.ts';
 export { RemoteOperationLog, respondToReport } from './remote/remote-operation-log.ts';
 export { respondToQuery } from './remote/respond-to-query.ts';

@@ -8,7 +8,7 @@ import { SegmentAges } from './segment-ages.ts';
 import { SegmentHistory } from './segment-history.ts';
 import { SegmentWriter, type State } from './segment-writer.ts';
 
-/** The oldest segments are removed beyond either limit. The newest always stays, even if its checkpoint alone is larger. */
+/** The oldest segments are removed beyond either limit. A segment grows to twice its checkpoint, so a checkpoint may have half of `bytesMax`. */
 export interface Retention {
   readonly bytesMax: number;
   /** In real time. */
@@ -28,7 +28,8 @@ export function isSegmentFile(name: string): boolean {
 
 /**
  * The recorder's directory: one file for each segment, of which only the newest is not sealed. Queries and `flush` may overlap with anything; the other
- * methods are for one writer. After a failed write, such as `DiskFullError`, `maintain` tries again.
+ * methods are for one writer. After a failed write, such as `DiskFullError`, `maintain` tries again. After `CheckpointTooLargeError`, only a
+ * `checkpoint` of fewer objects continues it.
  */
 export class Recording extends SegmentHistory {
   private active: { readonly writer: SegmentWriter; readonly file: DiskFile } | undefined;
@@ -147,7 +148,8 @@ export class Recording extends SegmentHistory {
     const file = await this.disk.open(path);
     try {
       await file.truncate(0);
-      const writer = await SegmentWriter.create(path, file, { revision, timeMs: Math.trunc(timeMs) }, objects);
+      const moment = { revision, timeMs: Math.trunc(timeMs) };
+      const writer = await SegmentWriter.create(path, file, moment, objects, this.retention.bytesMax / 2);
       await file.sync();
       this.active = { writer, file };
     } catch (error) {

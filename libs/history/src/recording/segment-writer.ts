@@ -18,6 +18,14 @@ const changesMax = 32_768;
 const changeBytesMax = 32 * 1024 * 1024;
 const changesPerObject = 3;
 
+/** The objects alone need more than a segment's share of the recording. */
+export class CheckpointTooLargeError extends Error {
+  override readonly name = 'CheckpointTooLargeError';
+  constructor(readonly bytesMax: number) {
+    super(`a checkpoint needs more than ${bytesMax} bytes`);
+  }
+}
+
 const nothing = new Uint8Array(0);
 
 /** The segment at the end of a file. A failed write loses nothing and may be repeated. Only `add` may overlap with another call. */
@@ -38,15 +46,25 @@ export class SegmentWriter implements Segment {
   /** Sizes of records before compression: all, those of the checkpoint, and those in blocks. */
   private readonly plainBytes = { all: 0, checkpoint: 0, written: 0 };
 
+  /** While the checkpoint is written. */
+  private bytesMax = Number.POSITIVE_INFINITY;
+
   private constructor(
     readonly name: string,
     private readonly file: SegmentFile,
     private readonly start: number,
   ) {}
 
-  /** Appends a checkpoint to the file. */
-  static async create(name: string, file: SegmentFile, moment: Moment, state: State): Promise<SegmentWriter> {
+  /** Appends a checkpoint to the file. Throws `CheckpointTooLargeError` before it exceeds `bytesMax`. */
+  static async create(
+    name: string,
+    file: SegmentFile,
+    moment: Moment,
+    state: State,
+    bytesMax = Number.POSITIVE_INFINITY,
+  ): Promise<SegmentWriter> {
     const writer = new SegmentWriter(name, file, file.size);
+    writer.bytesMax = bytesMax;
     await (state instanceof SegmentWriter ? writer.copyObjects(state) : writer.addObjects(state));
     await writer.flush();
     await writer.write(encodeFrame(FrameKind.checkpoint, Float64Array.of(moment.revision, moment.timeMs)));
@@ -176,6 +194,7 @@ export class SegmentWriter implements Segment {
     this.last = moment;
     this.objectCount = this.unsealed.index.tags.length;
     this.checkpointBytes = this.dataBytes;
+    this.bytesMax = Number.POSITIVE_INFINITY;
     this.plainBytes.checkpoint = this.plainBytes.all;
   }
 
@@ -194,6 +213,7 @@ export class SegmentWriter implements Segment {
   }
 
   private async write(frame: Uint8Array): Promise<void> {
+    if (this.dataBytes + frame.length > this.bytesMax) throw new CheckpointTooLargeError(this.bytesMax);
     await this.cutTail();
     await this.file.append(frame);
     this.dataBytes += frame.length;
