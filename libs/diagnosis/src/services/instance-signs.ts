@@ -87,12 +87,14 @@ function downSign(one: ExaminedInstance): Sign | undefined {
   const crashAges = one.examination?.crashAges ?? [];
   const lastCrash = crashAges.at(-1) ?? Number.POSITIVE_INFINITY;
   const hasJustCrashed = lastCrash < stableAfterMs;
+  // A standby has started, also while its service has no leader.
+  const isUp = one.healthy || one.reason === 'Leaderless';
   if (crashAges.length >= crashLoopCount && (one.state === 'restarting' || hasJustCrashed)) {
     const text = `keeps crashing: ${crashAges.length} times in the last minute${exitText(one)}; ${logHint(one)}`;
-    return own('CrashLoop', text, one.healthy ? lastCrash : 0);
+    return own('CrashLoop', text, isUp ? lastCrash : 0);
   }
   if (one.state === 'restarting') return own('NotRunning', stateText(one));
-  if (one.healthy || !hasJustCrashed) return undefined;
+  if (isUp || !hasJustCrashed) return undefined;
   return own('NotRunning', `${crashText(one, lastCrash)}, and is starting again; ${logHint(one)}`);
 }
 

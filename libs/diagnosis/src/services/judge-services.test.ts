@@ -83,6 +83,14 @@ it.each<[string, Record<string, Change>, string[]]>([
     ['Restarted scheduler-2'],
   ],
   [
+    'a crash of the leader, which is back as a standby',
+    {
+      ...everywhere('scheduler', unhealthy('no instance leads', 'Leaderless')),
+      'scheduler-2': { ...unhealthy('no instance leads', 'Leaderless'), crashAges: [4_000] },
+    },
+    ['Restarted scheduler-2'],
+  ],
+  [
     'a partitioned NATS server',
     {
       ...everywhere('nats', { ...unhealthy('JetStream has no leader'), hasRoutes: true }),
