@@ -10,9 +10,14 @@ export type Stage = readonly (readonly Step[])[];
 /** Stages run in turn. */
 export type Plan = readonly Stage[];
 
-/** CI repeats one file of the API tests in each of these ways, and the long tier all of them. */
+/** CI repeats a few of the API tests in each of these ways, and the long tier all of them. */
 const repeated: readonly JestStep[] = [
-  { name: 'on etcd', files: ['test/api/watches.test.ts'], variables: { ORRERY_TEST_STORAGE: 'etcd' }, workers: 1 },
+  {
+    name: 'on etcd',
+    files: ['test/api/watches.test.ts', 'test/api/fencing.test.ts'],
+    variables: { ORRERY_TEST_STORAGE: 'etcd' },
+    workers: 1,
+  },
   {
     name: 'over protobuf',
     files: ['test/api/objects.test.ts'],

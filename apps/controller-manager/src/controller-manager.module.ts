@@ -9,7 +9,7 @@ import { SigningAuthority } from './leading/signing-authority.ts';
 
 const MANAGER_CONFIG: Token<ControllerManagerConfig> = CONFIG;
 
-/** The controllers are no providers: each term as leader creates those of `leading/controllers.ts` again, with fresh caches. */
+/** The controllers are no providers: each term as leader has those of `leading/controllers.ts` anew, with caches of its own. */
 @Module({
   providers: [
     provideManager(MANAGER_CONFIG, ({ kubeconfig, monitoring }) => ({

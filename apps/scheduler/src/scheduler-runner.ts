@@ -1,4 +1,5 @@
 import { KubernetesRelease, type ReleaseChoice } from '@orrery/api/objects';
+import { unlessAborted } from '@orrery/runtime';
 import type { HealthCheck, Leadership, Manager } from '@orrery/service';
 import type { SchedulerConfiguration } from './configuration/configuration-types.ts';
 import { shownConfiguration } from './configuration/shown-configuration.ts';
@@ -23,7 +24,16 @@ export class SchedulerRunner implements HealthCheck {
       release: KubernetesRelease.of(this.choice),
     });
     await manager.startup.run(scheduler);
-    await manager.lead(this.leadership, (signal) => scheduler.lead(signal));
+    await manager.lead(this.leadership, (signal) => this.lead(signal));
+  }
+
+  private async lead(signal: AbortSignal): Promise<void> {
+    const { informers } = this.manager;
+    this.leadership.refresh(informers);
+    await unlessAborted(informers.start(), signal).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
+    if (!signal.aborted) await this.scheduler.lead(signal);
   }
 
   health(): string | undefined {

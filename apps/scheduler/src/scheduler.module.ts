@@ -41,17 +41,24 @@ const PROFILES = token<Profile[]>('PROFILES');
         sharesObjects,
       });
     }),
-    provide(Leadership, [SCHEDULER_CONFIG, CONFIGURATION, Manager], (config, { leaderElection }, manager) => {
-      const {
-        resourceNamespace: namespace,
-        resourceName: name,
-        leaseDuration,
-        renewDeadline,
-        retryPeriod,
-      } = leaderElection;
-      const leaderElect = config.leaderElect && leaderElection.leaderElect;
-      return manager.leadership({ lease: { namespace, name }, leaderElect, leaseDuration, renewDeadline, retryPeriod });
-    }),
+    provide(
+      Leadership,
+      [SCHEDULER_CONFIG, CONFIGURATION, Manager],
+      (config, { leaderElection, extenders }, manager) => {
+        const {
+          resourceNamespace: namespace,
+          resourceName: name,
+          leaseDuration,
+          renewDeadline,
+          retryPeriod,
+        } = leaderElection;
+        const leaderElect = config.leaderElect && leaderElection.leaderElect;
+        // An extender binds with a client of its own, which is not fenced.
+        const takesOverEarly = !extenders.some(({ bindVerb }) => bindVerb);
+        const timing = { leaseDuration, renewDeadline, retryPeriod, takesOverEarly };
+        return manager.leadership({ lease: { namespace, name }, leaderElect, ...timing });
+      },
+    ),
     provide(API, [Manager, Leadership], ({ cluster }, { lease }) => guardedBy(cluster.api, lease)),
     provide(EVENTS, [Manager, CONTEXT], ({ cluster }, { instance }) =>
       eventRecorders(cluster.api, cluster.host, instance),

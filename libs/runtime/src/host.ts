@@ -1,5 +1,6 @@
 import type { Disk } from './disk/disk.ts';
 import type { Logger } from './log/logger.ts';
+import type { MemoryGauge } from './machine/memory-gauge.ts';
 import type { StreamingProcesses } from './process/processes.ts';
 import type { Ids } from './random/ids.ts';
 import type { Random } from './random/random.ts';
@@ -28,6 +29,8 @@ export interface Host {
   readonly spans?: SpanRecorder;
   /** The service's own folder. */
   readonly disk: Disk;
+  /** Left out: memory counts as unlimited. */
+  readonly memory?: MemoryGauge;
   /** Starts programs. A host without it leaves that to `systemProcesses`. */
   readonly processes?: StreamingProcesses;
   /**

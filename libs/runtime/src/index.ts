@@ -45,6 +45,7 @@ export { containerHostSocket, containerHostVariable } from './machine/host-socke
 export * from './machine/idle-memory.ts';
 export * from './machine/interface-counters.ts';
 export * from './machine/join-lingering.ts';
+export type { MemoryGauge } from './machine/memory-gauge.ts';
 export * from './machine/mount-table.ts';
 export * from './machine/network-namespace.ts';
 export * from './machine/node-root.ts';

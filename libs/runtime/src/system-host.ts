@@ -1,6 +1,7 @@
 import { FileDisk } from './disk/file-disk.ts';
 import type { Host } from './host.ts';
 import type { Logger } from './log/logger.ts';
+import { systemMemory } from './machine/system-memory.ts';
 import { systemProcesses } from './process/system-processes.ts';
 import { systemIds } from './random/system-ids.ts';
 import { systemRandom } from './random/system-random.ts';
@@ -24,6 +25,7 @@ export function systemHost(options: SystemHostOptions): Host {
     ids: options.ids ?? systemIds,
     logger: options.logger,
     disk: new FileDisk(options.dataFolder),
+    memory: options.memory ?? systemMemory,
     processes: options.processes ?? systemProcesses,
   };
 }

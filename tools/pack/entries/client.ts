@@ -48,6 +48,7 @@ export {
   readKubeconfig,
   readKubeconfigFile,
   type ServedResource,
+  type Tenure,
   type UserAccess,
   type WatchEvent,
   type WatchInformerContext,

@@ -38,6 +38,8 @@ export class HistoryExpiredError extends Error {
 
 /** All objects of one stored resource, ordered by key, and its recent history. */
 export class ResourceCache {
+  /** Of the current objects, as JSON. */
+  bytes = 0;
   private readonly objects = new Map<string, CachedObject>();
   private keys = new SortedKeys();
   private history: CacheEvent[] = [];
@@ -126,6 +128,7 @@ export class ResourceCache {
   /** Forgets everything; the objects are loaded again as of `revision`. */
   reset(revision: number): void {
     this.objects.clear();
+    this.bytes = 0;
     this.lastRange = undefined;
     this.keys = new SortedKeys();
     this.changedAt = revision;
@@ -156,12 +159,15 @@ export class ResourceCache {
 
   private put(object: CachedObject): void {
     this.lastRange = undefined;
-    if (!this.objects.has(object.key)) this.keys.add(object.key);
+    const previous = this.objects.get(object.key);
+    if (previous === undefined) this.keys.add(object.key);
+    this.bytes += object.size - (previous?.size ?? 0);
     this.objects.set(object.key, object);
   }
 
   private remove(key: string): void {
     this.lastRange = undefined;
+    this.bytes -= this.objects.get(key)?.size ?? 0;
     if (this.objects.delete(key)) this.keys.delete(key);
   }
 }

@@ -3,6 +3,7 @@ import { podRouteOf, routeKeyOf } from '@orrery/registry-log';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import type {
   BesideKey,
+  Fence,
   KeyValueStore,
   LeaseId,
   Page,
@@ -59,9 +60,11 @@ export class EncryptedStore implements KeyValueStore {
     value: Uint8Array,
     lease?: LeaseId,
     beside: readonly BesideKey[] = [],
+    fence?: Fence,
   ): Promise<WriteOutcome> {
     const stored = await this.vault.conceal(key, value);
-    return this.outcome(await this.store.create(key, stored, lease, [...routeBeside(key, value, stored), ...beside]));
+    const others = [...routeBeside(key, value, stored), ...beside];
+    return this.outcome(await this.store.create(key, stored, lease, others, fence));
   }
 
   async update(
@@ -70,16 +73,22 @@ export class EncryptedStore implements KeyValueStore {
     modRevision: number,
     lease?: LeaseId,
     beside: readonly BesideKey[] = [],
+    fence?: Fence,
   ): Promise<WriteOutcome> {
     const stored = await this.vault.conceal(key, value);
     const others = [...routeBeside(key, value, stored), ...beside];
-    return this.outcome(await this.store.update(key, stored, modRevision, lease, others));
+    return this.outcome(await this.store.update(key, stored, modRevision, lease, others, fence));
   }
 
-  async delete(key: string, modRevision: number, beside: readonly BesideKey[] = []): Promise<WriteOutcome> {
+  async delete(
+    key: string,
+    modRevision: number,
+    beside: readonly BesideKey[] = [],
+    fence?: Fence,
+  ): Promise<WriteOutcome> {
     const routeKey = routeKeyOf(key);
     const route = routeKey === undefined ? [] : [{ key: routeKey, value: undefined }];
-    return this.outcome(await this.store.delete(key, modRevision, [...route, ...beside]));
+    return this.outcome(await this.store.delete(key, modRevision, [...route, ...beside], fence));
   }
 
   grantLease(ttlSeconds: number): Promise<LeaseId> {

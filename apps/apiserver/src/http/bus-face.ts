@@ -1,6 +1,6 @@
 import { tooLarge } from '@orrery/api';
 import type { Bus, Message, Subjects, Subscription } from '@orrery/bus';
-import { causeHeader, type SharedChunk, type SharedRequest } from '@orrery/client';
+import { causeHeader, type SharedChunk, type SharedRequest, termHeader } from '@orrery/client';
 import { apiv1, decodeShared, encodeMessage, shareMessage } from '@orrery/proto';
 import { awaited, forEachOf, type Producer, streamOf, type Task } from '@orrery/runtime';
 import type { RequestPipeline } from '../pipeline/request-pipeline.ts';
@@ -94,6 +94,7 @@ function requestOf(request: apiv1.Request, user: string, signal: AbortSignal): A
     traceparent: request.traceParent,
     'user-agent': request.userAgent,
     [causeHeader]: request.cause,
+    [termHeader]: request.term,
   };
   return {
     method: request.method,

@@ -23,6 +23,7 @@ import { ObjectCache } from '../cache/object-cache.ts';
 import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { AdmissionMetrics } from '../metrics/admission-metrics.ts';
+import { MemoryLimit } from '../registry/memory-limit.ts';
 import { ObjectLookup } from '../registry/object-lookup.ts';
 import { ObjectStore } from '../registry/object-store.ts';
 import { RequestLogKeeper } from '../request-log/request-log-keeper.ts';
@@ -47,8 +48,10 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
     provide(
       ObjectStore,
       [STORE, ObjectCache, ObjectVersions, HOST, SERVER_CONFIG],
-      (store, cache, versions, { clock }, { sharesObjects }) =>
-        new ObjectStore(store, cache, new ObjectLeases(store, clock), versions, sharesObjects),
+      (store, cache, versions, host, { sharesObjects }) => {
+        const memory = new MemoryLimit(() => cache.parts().reduce((sum, { part }) => sum + part.bytes, 0), host);
+        return new ObjectStore(store, cache, new ObjectLeases(store, host.clock), versions, memory, sharesObjects);
+      },
     ),
     provideClass(ObjectLookup, [ObjectCache, ObjectStore]),
     provide(

@@ -7,6 +7,7 @@ import { ObjectCache } from '../cache/object-cache.ts';
 import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { StrictDecodingHook } from '../custom-resources/strict-decoding-hook.ts';
+import { FenceHook } from '../fencing/fence-hook.ts';
 import { WatchMetrics } from '../metrics/watch-metrics.ts';
 import { BuiltInCreator } from '../registry/built-in-creator.ts';
 import { FieldTracker } from '../registry/field-tracker.ts';
@@ -48,7 +49,7 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
       ({ serviceCidr, nodePortRange }, claims, cache, { random }) => {
         const cidrs = parseCidrs(serviceCidr);
         const allocator = new AddressAllocator(claims, cidrs, nodePortRange, random, () => usableCidrs(cache, cidrs));
-        return [new ServiceAddressHook(allocator, claims), new StrictDecodingHook(cache)];
+        return [new ServiceAddressHook(allocator, claims), new StrictDecodingHook(cache), new FenceHook()];
       },
     ),
     provideClass(ObjectDecoder, [DefinitionCatalog, ObjectLookup]),

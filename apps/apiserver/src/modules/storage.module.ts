@@ -14,6 +14,7 @@ import { ObjectCache } from '../cache/object-cache.ts';
 import { controlResources } from '../control/control-resources.ts';
 import { DefinitionCatalog, withDefinitionRules } from '../custom-resources/definition-catalog.ts';
 import { Encryption } from '../encryption/encryption.ts';
+import { FencedStore } from '../fencing/fenced-store.ts';
 import { StorageMetrics } from '../metrics/storage-metrics.ts';
 import { RequestLogKeeper } from '../request-log/request-log-keeper.ts';
 import { metricsRows } from '../simulated-metrics/metrics-rows.ts';
@@ -61,7 +62,11 @@ export const STORE = token<KeyValueStore>('STORE');
       (etcd, metrics, { bus, subjects, host }, { sharesObjects }) =>
         etcd?.store ?? new BusKeyValueStore(new StorageConnection(bus, subjects, host, sharesObjects), metrics),
     ),
-    provide(STORE, [RAW_STORE, ENCRYPTION], (store, encryption) => encryption?.storeBefore(store) ?? store),
+    provide(
+      STORE,
+      [RAW_STORE, ENCRYPTION],
+      (store, encryption) => new FencedStore(encryption?.storeBefore(store) ?? store),
+    ),
     provideClass(SnapshotServer, [RAW_STORE, CONTEXT]),
     provide(
       ObjectCache,

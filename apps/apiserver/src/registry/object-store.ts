@@ -24,6 +24,7 @@ import { causedWrite, type WriteOrigin } from '../storage/caused-write.ts';
 import type { KeyValueStore, LeaseId, StoredValue, WriteOutcome } from '../storage/key-value-store.ts';
 import type { ObjectLeases } from '../storage/object-leases.ts';
 import { LeaseNotFoundError } from '../storage/storage-errors.ts';
+import type { MemoryLimit } from './memory-limit.ts';
 
 /** An object as it stands, in the version of its address; `object` is the caller's own copy, but see `takesFrozen`. */
 export interface CurrentObject {
@@ -52,6 +53,8 @@ export interface ObjectAddress {
 
 /** Attempts of one change under contention, before the client is asked to try again. */
 const attemptsMax = 50;
+/** An update that adds less, such as a status or a deletion's timestamp, is never refused for lack of memory. */
+const freeGrowthBytes = 4_096;
 
 /** Objects in storage with optimistic concurrency: changes are functions of the current state and are repeated when it moved. */
 export class ObjectStore {
@@ -63,6 +66,7 @@ export class ObjectStore {
     private readonly cache: ObjectCache,
     private readonly leases: ObjectLeases,
     private readonly versions: ObjectVersions,
+    private readonly memory: MemoryLimit,
     private readonly sharesObjects = false,
   ) {}
 
@@ -89,9 +93,11 @@ export class ObjectStore {
         : value;
       return yield* awaited(this.versions.serveOne(stored, new CachedObject(key, 0, echoed)));
     }
+    // Leaders and nodes must go on, or nothing could be deleted.
+    if (stored.resource !== 'leases') this.memory.admit(value.length);
     if (this.sharesObjects) noteWrite(key, converted, value);
     const writing = this.withLease(options, (lease) =>
-      causedWrite('create', key, options, (beside) => this.store.create(key, value, lease, beside)),
+      causedWrite('create', key, options, (beside) => this.store.create(key, value, lease, beside, options.fence)),
     );
     const outcome = yield* options.ttlSeconds === undefined ? writing : this.tracked(key, taskPromise(writing));
     if (!outcome.succeeded) throw alreadyExists(stored, name, isTerminating(outcome.current));
@@ -196,7 +202,7 @@ export class ObjectStore {
     if (change.kind === 'keep') return { result: { object: current, outcome: 'unchanged' } };
     if (options.dryRun) return { result: { object: current, outcome: 'deleted' } };
     const outcome = yield* awaited(
-      causedWrite('delete', key, options, (beside) => this.store.delete(key, current.revision, beside)),
+      causedWrite('delete', key, options, (beside) => this.store.delete(key, current.revision, beside, options.fence)),
     );
     if (!outcome.succeeded) return { moved: outcome.current };
     this.cache.noteWritten(outcome.revision);
@@ -221,10 +227,12 @@ export class ObjectStore {
       const bytes = revision === 0 ? value : spliceResourceVersion(value, revision);
       return { result: { object: new CachedObject(key, revision, bytes), outcome } };
     }
+    const growth = value.length - (current?.size ?? 0);
+    if (growth > freeGrowthBytes) this.memory.admit(growth);
     if (this.sharesObjects) noteWrite(key, object, value, current?.shared);
     const written = yield* this.withLease(options, (lease) =>
       causedWrite(revision === 0 ? 'create' : 'update', key, options, (beside) =>
-        this.store.update(key, value, revision, lease, beside),
+        this.store.update(key, value, revision, lease, beside, options.fence),
       ),
     );
     if (!written.succeeded) return { moved: written.current };

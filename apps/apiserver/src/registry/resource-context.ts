@@ -1,6 +1,7 @@
 import { badRequest, type ResourceInfo } from '@orrery/api';
 import type { registryv1 } from '@orrery/proto';
 import type { UserInfo } from '../authentication/user-info.ts';
+import { fenceOf } from '../fencing/term-fence.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ResourceRequest } from '../request-info/request-info.ts';
 import type { WriteOptions } from './object-store.ts';
@@ -37,6 +38,7 @@ export function writeOptionsOf(context: ResourceContext): WriteOptions {
   return {
     dryRun: request.query.has('dryRun'),
     cause,
+    fence: fenceOf(request),
     span: notes.span,
     ...(isEvent && { ttlSeconds: eventTtlSeconds }),
   };

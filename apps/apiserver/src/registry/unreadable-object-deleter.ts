@@ -64,7 +64,9 @@ export class UnreadableObjectDeleter {
     }
     const write = writeOptionsOf(context);
     if (write.dryRun) return;
-    const { succeeded } = await causedWrite('delete', key, write, (beside) => this.store.delete(key, revision, beside));
+    const { succeeded } = await causedWrite('delete', key, write, (beside) =>
+      this.store.delete(key, revision, beside, write.fence),
+    );
     if (!succeeded) throw conflict(info, target.name);
   }
 

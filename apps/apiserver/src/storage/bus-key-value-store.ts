@@ -1,10 +1,12 @@
 import { storagev1 } from '@orrery/proto';
 import { runTask, type Task, taskPromise } from '@orrery/runtime';
 import type { StorageMetrics } from '../metrics/storage-metrics.ts';
+import { checkFence } from './check-fence.ts';
 import { type Create, CreateBatches } from './create-batches.ts';
 import { endOfPrefix } from './key-range.ts';
 import type {
   BesideKey,
+  Fence,
   KeyValueStore,
   LeaseId,
   Page,
@@ -32,6 +34,7 @@ interface ConditionalWrite {
   readonly modRevision: number;
   readonly operation: Operation;
   readonly beside: readonly BesideKey[];
+  readonly fence: Fence | undefined;
 }
 
 /** `KeyValueStore` on our own storage service, over the bus. */
@@ -78,8 +81,10 @@ export class BusKeyValueStore implements KeyValueStore {
     value: Uint8Array,
     lease: LeaseId = '0',
     beside: readonly BesideKey[] = [],
+    fence?: Fence,
   ): Promise<WriteOutcome> {
-    return taskPromise(this.metrics.timed('create', key, () => this.batches.create({ key, value, lease, beside })));
+    const create = { key, value, lease, beside, fence };
+    return taskPromise(this.metrics.timed('create', key, () => this.batches.create(create)));
   }
 
   update(
@@ -88,12 +93,14 @@ export class BusKeyValueStore implements KeyValueStore {
     modRevision: number,
     lease: LeaseId = '0',
     beside?: readonly BesideKey[],
+    fence?: Fence,
   ): Promise<WriteOutcome> {
-    return taskPromise(this.write('update', key, modRevision, (keyBytes) => putOf(keyBytes, value, lease), beside));
+    const put = (keyBytes: Uint8Array) => putOf(keyBytes, value, lease);
+    return taskPromise(this.write('update', key, modRevision, put, beside, fence));
   }
 
-  delete(key: string, modRevision: number, beside?: readonly BesideKey[]): Promise<WriteOutcome> {
-    return taskPromise(this.write('delete', key, modRevision, deleteOf, beside));
+  delete(key: string, modRevision: number, beside?: readonly BesideKey[], fence?: Fence): Promise<WriteOutcome> {
+    return taskPromise(this.write('delete', key, modRevision, deleteOf, beside, fence));
   }
 
   async grantLease(ttlSeconds: number): Promise<LeaseId> {
@@ -113,10 +120,11 @@ export class BusKeyValueStore implements KeyValueStore {
     modRevision: number,
     operationOn: (keyBytes: Uint8Array) => Operation,
     beside: readonly BesideKey[] = [],
+    fence?: Fence,
   ): Task<WriteOutcome> {
     this.batches.flush();
     const keyBytes = Buffer.from(key);
-    const write = { key: keyBytes, modRevision, operation: operationOn(keyBytes), beside };
+    const write = { key: keyBytes, modRevision, operation: operationOn(keyBytes), beside, fence };
     return this.metrics.timed(name, key, () => this.transact([write]));
   }
 
@@ -124,23 +132,27 @@ export class BusKeyValueStore implements KeyValueStore {
   private *transact(writes: readonly ConditionalWrite[]): Task<WriteOutcome> {
     const transaction: storagev1.TxnRequest = { compare: writes.map(conditionOf), success: [], failure: [] };
     let traceParent: string | undefined;
-    for (const { operation, beside } of writes) {
+    for (const { operation, beside, fence } of writes) {
+      if (fence) transaction.compare.push(fenceCondition(fence));
       transaction.success.push({ operation }, ...beside.map(besideOf));
       traceParent ??= beside.find((one) => one.traceParent !== undefined)?.traceParent;
     }
     const single = writes.length === 1 ? writes[0] : undefined;
-    if (single) transaction.failure.push({ operation: { $case: 'range', value: { ...noRange, key: single.key } } });
+    if (single) transaction.failure.push(readOf(single.key));
+    if (single?.fence) transaction.failure.push(readOf(Buffer.from(single.fence.key)));
     const { value } = yield* this.connection.calling({ $case: 'txn', value: transaction }, 'txn', traceParent);
     if (value.succeeded) return { succeeded: true, revision: value.revision };
-    const found = value.results[0]?.result;
-    const current = found?.$case === 'range' ? storedValue(found.value.kvs[0]) : undefined;
-    return { succeeded: false, revision: value.revision, current };
+    const [current, term] = value.results.map(({ result }) =>
+      result?.$case === 'range' ? result.value.kvs[0] : undefined,
+    );
+    checkFence(single?.fence, term?.value);
+    return { succeeded: false, revision: value.revision, current: storedValue(current) };
   }
 }
 
-function creationOf({ key: text, value, lease, beside }: Create): ConditionalWrite {
+function creationOf({ key: text, value, lease, beside, fence }: Create): ConditionalWrite {
   const key = Buffer.from(text);
-  return { key, modRevision: 0, operation: putOf(key, value, lease), beside };
+  return { key, modRevision: 0, operation: putOf(key, value, lease), beside, fence };
 }
 
 function conditionOf({ key, modRevision }: ConditionalWrite): storagev1.Compare {
@@ -151,6 +163,20 @@ function conditionOf({ key, modRevision }: ConditionalWrite): storagev1.Compare 
     result: storagev1.Compare_Result.RESULT_EQUAL,
     number: modRevision,
   };
+}
+
+function fenceCondition({ key, value }: Fence): storagev1.Compare {
+  return {
+    ...noCompare,
+    key: Buffer.from(key),
+    target: storagev1.Compare_Target.TARGET_VALUE,
+    result: storagev1.Compare_Result.RESULT_EQUAL,
+    value,
+  };
+}
+
+function readOf(key: Uint8Array): storagev1.Operation {
+  return { operation: { $case: 'range', value: { ...noRange, key } } };
 }
 
 function besideOf({ key, value }: BesideKey): storagev1.Operation {

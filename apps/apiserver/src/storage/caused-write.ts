@@ -1,10 +1,12 @@
 import type { registryv1 } from '@orrery/proto';
 import { errorTypeOf, type RecordedSpan } from '@orrery/runtime';
-import type { BesideKey, WriteOutcome } from './key-value-store.ts';
+import type { BesideKey, Fence, WriteOutcome } from './key-value-store.ts';
 import { causeBeside } from './stored-cause.ts';
 
 export interface WriteOrigin {
   readonly cause?: registryv1.Cause | undefined;
+  /** Of a leader's write: its term. */
+  readonly fence?: Fence | undefined;
   /** Of the request, if it is traced. */
   readonly span?: RecordedSpan | undefined;
 }

@@ -1,5 +1,5 @@
 import { batchedCauseKey, causeKey, REGISTRY_PREFIX } from '@orrery/registry-log';
-import type { BesideKey, LeaseId, WriteOutcome } from './key-value-store.ts';
+import type { BesideKey, Fence, LeaseId, WriteOutcome } from './key-value-store.ts';
 import { LeaseNotFoundError, ValueTooLargeError } from './storage-errors.ts';
 
 export interface Create {
@@ -7,9 +7,10 @@ export interface Create {
   readonly value: Uint8Array;
   readonly lease: LeaseId;
   readonly beside: readonly BesideKey[];
+  readonly fence: Fence | undefined;
 }
 
-/** One transaction, which fails if any of the keys exists. Its revision is that of the last key. */
+/** One transaction, which fails if any of the keys exists or a fence has moved. Its revision is that of the last key. */
 type CreateAll = (creates: readonly Create[]) => Promise<WriteOutcome>;
 
 interface Waiting {

@@ -43,6 +43,12 @@ export interface BesideKey {
   readonly traceParent?: string;
 }
 
+/** A further condition of a write, in its transaction: this key, which is no object, has this value. Otherwise the write throws `FencedWriteError`. */
+export interface Fence {
+  readonly key: string;
+  readonly value: Uint8Array;
+}
+
 /**
  * Where the API server keeps objects. Every operation is linearizable; writes are atomic, touch one object and get one revision. Throws the
  * classes of `storage-errors.ts`.
@@ -55,7 +61,13 @@ export interface KeyValueStore {
   get(key: string): Promise<{ readonly revision: number; readonly stored: StoredValue | undefined }>;
   page(request: PageRequest): Promise<Page>;
   /** Writes unless the key exists. */
-  create(key: string, value: Uint8Array, lease?: LeaseId, beside?: readonly BesideKey[]): Promise<WriteOutcome>;
+  create(
+    key: string,
+    value: Uint8Array,
+    lease?: LeaseId,
+    beside?: readonly BesideKey[],
+    fence?: Fence,
+  ): Promise<WriteOutcome>;
   /** Writes if the key was last changed at `modRevision`. */
   update(
     key: string,
@@ -63,9 +75,10 @@ export interface KeyValueStore {
     modRevision: number,
     lease?: LeaseId,
     beside?: readonly BesideKey[],
+    fence?: Fence,
   ): Promise<WriteOutcome>;
   /** Deletes if the key was last changed at `modRevision`. */
-  delete(key: string, modRevision: number, beside?: readonly BesideKey[]): Promise<WriteOutcome>;
+  delete(key: string, modRevision: number, beside?: readonly BesideKey[], fence?: Fence): Promise<WriteOutcome>;
   /** A lease after whose end its keys are deleted. */
   grantLease(ttlSeconds: number): Promise<LeaseId>;
 }

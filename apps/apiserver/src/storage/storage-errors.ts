@@ -31,6 +31,11 @@ export class StorageFullError extends Error {
   override readonly name = 'StorageFullError';
 }
 
+/** The write's `Fence` has another value, or none; nothing was written. */
+export class FencedWriteError extends Error {
+  override readonly name = 'FencedWriteError';
+}
+
 export class LeaseNotFoundError extends Error {
   override readonly name = 'LeaseNotFoundError';
 }

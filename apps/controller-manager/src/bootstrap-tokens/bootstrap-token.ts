@@ -1,14 +1,15 @@
 import { createHmac } from 'node:crypto';
-import type { Secret } from '@orrery/api/objects';
+import { Secret } from '@orrery/api/objects';
+import { select } from '@orrery/controller';
 import { type Milliseconds, parseTime } from '@orrery/runtime';
 
-export const tokenNamespace = 'kube-system';
+const tokenNamespace = 'kube-system';
 const namePrefix = 'bootstrap-token-';
 export const signaturePrefix = 'jws-kubeconfig-';
 
-export function isBootstrapToken({ metadata, type }: Secret): boolean {
-  return type === 'bootstrap.kubernetes.io/token' && metadata.namespace === tokenNamespace;
-}
+export const BootstrapToken: typeof Secret = select(Secret, {
+  fieldSelector: `type=bootstrap.kubernetes.io/token,metadata.namespace=${tokenNamespace}`,
+});
 
 /** When the token ends; `undefined`: never. A text that is no time ends it at once. */
 export function expiryOf(secret: Secret): Milliseconds | undefined {

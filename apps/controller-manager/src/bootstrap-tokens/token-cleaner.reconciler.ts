@@ -2,11 +2,11 @@ import { keyOf, type ObjectKey, Secret } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, watch } from '@orrery/controller';
 import type { Clock } from '@orrery/runtime';
-import { expiryOf, isBootstrapToken } from './bootstrap-token.ts';
+import { BootstrapToken, expiryOf } from './bootstrap-token.ts';
 
 /** Deletes bootstrap tokens whose time is over. */
 @Reconciler({
-  watches: [watch(Secret, (secret) => (isBootstrapToken(secret) ? [keyOf(secret)] : []))],
+  watches: [watch(BootstrapToken, (secret) => [keyOf(secret)])],
   name: 'token-cleaner-controller',
 })
 export class TokenCleanerReconciler {
@@ -16,12 +16,12 @@ export class TokenCleanerReconciler {
     informers: Informers,
     private readonly clock: Clock,
   ) {
-    this.secrets = informers.for(Secret).lister;
+    this.secrets = informers.for(BootstrapToken).lister;
   }
 
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
     const secret = this.secrets.get(key);
-    const end = secret && isBootstrapToken(secret) ? expiryOf(secret) : undefined;
+    const end = secret && expiryOf(secret);
     if (secret === undefined || end === undefined) return done();
     const rest = end - this.clock.now();
     if (rest > 0) return requeueAfter(rest);

@@ -1,5 +1,7 @@
 import { KubernetesRelease } from '@orrery/api/objects';
+import { guardedBy } from '@orrery/client';
 import { type ControllerMetrics, ControllerRuntime, type LeaderTerms } from '@orrery/controller';
+import { ignoreAbort } from '@orrery/runtime';
 import type { HealthCheck, Leadership, Manager } from '@orrery/service';
 import type { ControllerManagerConfig } from '../config/controller-manager-config.ts';
 import { shownConfiguration } from '../config/shown-configuration.ts';
@@ -11,11 +13,18 @@ import type { SigningAuthority } from './signing-authority.ts';
 
 export const managerLease = { namespace: 'kube-system', name: 'kube-controller-manager' };
 
-/** Runs the selected controllers while this instance leads. */
+interface TermParts {
+  readonly runtime: ControllerRuntime;
+  readonly graph: ObjectGraph;
+}
+
+/** Runs the selected controllers while this instance leads, and keeps their caches filled while another one does. */
 export class ControllerManager implements HealthCheck {
   readonly checkName = 'controllers';
   private readonly names: readonly string[];
   private areRunning = false;
+  /** Of the next term, with its controllers registered and its informers running. */
+  private warm: TermParts | undefined;
 
   constructor(
     private readonly config: ControllerManagerConfig,
@@ -42,20 +51,50 @@ export class ControllerManager implements HealthCheck {
       name: 'kube-controller-manager',
       release: KubernetesRelease.of(this.config),
     });
-    await this.manager.lead(this.leadership, (signal) => this.lead(signal));
+    await this.manager.startup.run({ stop: async () => this.warm?.runtime.stop() });
+    await this.manager.lead(
+      this.leadership,
+      (signal) => this.lead(signal),
+      () => this.warmUp(),
+    );
   }
 
   health(): string | undefined {
     return this.terms.problem;
   }
 
-  private async lead(signal: AbortSignal): Promise<void> {
+  private newParts(): TermParts {
     const { cluster } = this.manager;
     const options = { metrics: this.controllerMetrics, lease: this.leadership.lease };
     const runtime = new ControllerRuntime({ ...cluster, skipsUnserved: true }, options);
-    const graph = new ObjectGraph(cluster, KubernetesRelease.of(this.config));
+    return { runtime, graph: new ObjectGraph(cluster, KubernetesRelease.of(this.config)) };
+  }
+
+  private warmUp(): void {
+    if (this.warm !== undefined) return;
+    const parts = this.newParts();
+    try {
+      this.register(parts);
+    } catch (error) {
+      // A term would meet it too, and report it in the instance's health.
+      this.manager.cluster.host.logger.debug('caches cannot be filled in advance', { error });
+      return;
+    }
+    this.warm = parts;
+    parts.runtime.informers.start().catch(ignoreAbort);
+  }
+
+  private async lead(signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    const {
+      warm,
+      manager: { cluster },
+    } = this;
+    this.warm = undefined;
+    const { runtime, graph } = warm ?? this.newParts();
     const register = (): void => {
-      this.register(runtime, graph);
+      if (warm) this.leadership.refresh(runtime.informers);
+      else this.register({ runtime, graph });
       // Each controller begins when it has what it needs; few need the graph.
       graph.start();
     };
@@ -71,16 +110,17 @@ export class ControllerManager implements HealthCheck {
     await this.terms.run({ runtime, register, started, failed, stop }, signal);
   }
 
-  private register(runtime: ControllerRuntime, graph: ObjectGraph): void {
+  private register({ runtime, graph }: TermParts): void {
     const { config, manager } = this;
     const { cluster, metrics } = manager;
     const signingAuthority = () => this.signingAuthority.current;
     for (const name of this.names) {
       const make = controllers[name];
       if (make === undefined) continue;
-      const api = manager.apiAs(controllerUser(name));
+      const eventApi = manager.apiAs(controllerUser(name));
+      const api = guardedBy(eventApi, this.leadership.lease);
       runtime.register(
-        (informers) => make({ ...cluster, api, config, informers, graph, signingAuthority, metrics }),
+        (informers) => make({ ...cluster, api, eventApi, config, informers, graph, signingAuthority, metrics }),
         api,
       );
     }

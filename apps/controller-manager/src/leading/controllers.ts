@@ -60,6 +60,8 @@ import { VolumeExpanderReconciler } from '../volume-expander/volume-expander.rec
 export interface ControllerDependencies {
   readonly config: ControllerManagerConfig;
   readonly api: DynamicClient;
+  /** Not fenced, since an Event may be sent after the term that it reports on. Default: `api`. */
+  readonly eventApi?: DynamicClient;
   readonly informers: Informers;
   readonly graph: ObjectGraph;
   readonly host: Host;
@@ -152,7 +154,7 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
     new NodeLifecycleReconciler(
       from.informers,
       // One for each node at a start: paced, they would keep a large cluster from settling for many heartbeats.
-      new ApiEventRecorder(from.api, from.host, { component: 'node-controller', burstMax: 1_000 }),
+      new ApiEventRecorder(from.eventApi ?? from.api, from.host, { component: 'node-controller', burstMax: 1_000 }),
       from.host.clock,
       release(from),
       from.metrics,
@@ -181,8 +183,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
     new StorageVersionGcReconciler(informers, host.clock),
 };
 
-function events({ api, host }: ControllerDependencies, component: string): EventRecorder {
-  return new ApiEventRecorder(api, host, { component });
+function events({ api, eventApi = api, host }: ControllerDependencies, component: string): EventRecorder {
+  return new ApiEventRecorder(eventApi, host, { component });
 }
 
 function release({ config }: ControllerDependencies): KubernetesRelease {

@@ -2,6 +2,7 @@ import { ConfigMap, keyOf, type ObjectKey, Pod, Secret, ServiceAccount, secretNa
 import type { Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
+import { TokenSecret } from '../service-account-token/service-account-token.reconciler.ts';
 import { isOwner, tokenOwner } from '../service-account-token/service-account-token.ts';
 import { dayText, fateOfToken, invalidSinceLabel, isTrackedLongEnough } from './plan-token-cleanup.ts';
 
@@ -21,7 +22,7 @@ export class LegacyTokenCleanerReconciler {
     private readonly unusedMax: Milliseconds = 365 * interval,
   ) {
     this.accounts = informers.for(ServiceAccount).lister;
-    this.secrets = informers.for(Secret).lister;
+    this.secrets = informers.for(TokenSecret).lister;
     this.pods = informers.for(Pod).lister;
   }
 

@@ -7,9 +7,10 @@ import {
   semanticEqual,
 } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
-import { done, type Outcome, type ReconcileContext, Reconciler, watch } from '@orrery/controller';
+import { done, type Outcome, type ReconcileContext, Reconciler, select, watch } from '@orrery/controller';
 
 const configMapName = 'kube-root-ca.crt';
+const RootCaConfigMap = select(ConfigMap, { fieldSelector: `metadata.name=${configMapName}` });
 const annotations = {
   'kubernetes.io/description':
     'Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.',
@@ -18,7 +19,7 @@ const annotations = {
 /** Publishes the certificate authority of the API server in every namespace. */
 @Reconciler({
   for: Namespace,
-  watches: [watch(ConfigMap, ({ metadata }) => namespaceOf(metadata))],
+  watches: [watch(RootCaConfigMap, ({ metadata }) => [{ namespace: '', name: metadata.namespace ?? '' }])],
   name: 'root-ca-certificate-publisher-controller',
 })
 export class RootCaReconciler {
@@ -31,7 +32,7 @@ export class RootCaReconciler {
     private readonly certificateAuthority: string,
   ) {
     this.namespaces = informers.for(Namespace).lister;
-    this.configMaps = informers.for(ConfigMap).lister;
+    this.configMaps = informers.for(RootCaConfigMap).lister;
   }
 
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
@@ -52,8 +53,4 @@ export class RootCaReconciler {
     }
     return done();
   }
-}
-
-function namespaceOf({ name, namespace = '' }: ConfigMap['metadata']): ObjectKey[] {
-  return name === configMapName ? [{ namespace: '', name: namespace }] : [];
 }

@@ -1,9 +1,10 @@
 import { keyOf, keyText, type ObjectKey, Secret, ServiceAccount, semanticEqual } from '@orrery/api/objects';
 import { TokenSigner } from '@orrery/certificates';
 import type { ApiClient, Informers, Lister } from '@orrery/client';
-import { done, type Outcome, type ReconcileContext, Reconciler, watch } from '@orrery/controller';
+import { done, type Outcome, type ReconcileContext, Reconciler, select, watch } from '@orrery/controller';
 import { isOwner, type TokenOwner, tokenOwner, withToken } from './service-account-token.ts';
 
+export const TokenSecret: typeof Secret = select(Secret, { fieldSelector: 'type=kubernetes.io/service-account-token' });
 const ownerIndex = 'account of token';
 const mentionIndex = 'secrets of account';
 
@@ -13,7 +14,7 @@ const mentionIndex = 'secrets of account';
  */
 @Reconciler({
   watches: [
-    watch(Secret, (secret) => (tokenOwner(secret) === undefined ? [] : [keyOf(secret)])),
+    watch(TokenSecret, (secret) => (tokenOwner(secret) === undefined ? [] : [keyOf(secret)])),
     watch(ServiceAccount, (account, informers) =>
       tokensOf(informers)
         .byIndex(ownerIndex, keyText(keyOf(account)))
@@ -73,7 +74,7 @@ export class ServiceAccountTokenReconciler {
 }
 
 function tokensOf(informers: Informers): Lister<Secret> {
-  return informers.for(Secret, { indexes: { [ownerIndex]: accountOfSecret } }).lister;
+  return informers.for(TokenSecret, { indexes: { [ownerIndex]: accountOfSecret } }).lister;
 }
 
 function accountOfSecret(secret: Secret): string[] {

@@ -11,7 +11,7 @@ export const certManagerAccount = {
       apiGroups: ['cert-manager.io'],
       resources: ['certificates/status', 'certificates/finalizers', 'issuers/status', 'clusterissuers/status'],
     },
-    { verbs: ['create', 'patch', 'delete'], apiGroups: [''], resources: ['secrets'] },
+    { verbs: ['get', 'create', 'patch', 'delete'], apiGroups: [''], resources: ['secrets'] },
     { verbs: ['create', 'patch', 'update'], apiGroups: ['', 'events.k8s.io'], resources: ['events'] },
     { verbs: ['list'], apiGroups: ['coordination.k8s.io'], resources: ['leases'] },
     {

@@ -32,14 +32,18 @@ export async function injectCas(pass: Pass, type: ResourceType<ApiObject>, sourc
     if (deletionTimestamp || !Object.keys(annotations).some((key) => key.startsWith('cert-manager.io/inject-')))
       continue;
     const object = await pass.api.get(type, keyOf(listed));
-    const ca = object && wantedCa(pass, object, sources);
+    const ca = object && (await wantedCa(pass, object, sources));
     const injected = object && ca && withCa(object, ca, pass.realNow);
     if (injected) await pass.attempt(injected, () => pass.api.update(type, injected, { fieldManager }));
   }
 }
 
 /** In base64; `undefined` while there is none. */
-function wantedCa(pass: Pass, object: ApiObject, { certificates, clusterCa }: CaSources): string | undefined {
+async function wantedCa(
+  pass: Pass,
+  object: ApiObject,
+  { certificates, clusterCa }: CaSources,
+): Promise<string | undefined> {
   const annotation = (name: string) => object.metadata.annotations?.[`cert-manager.io/${name}`];
   const fromSecret = annotation('inject-ca-from-secret');
   const source = fromSecret ?? annotation('inject-ca-from');
@@ -49,14 +53,14 @@ function wantedCa(pass: Pass, object: ApiObject, { certificates, clusterCa }: Ca
   const [namespace, name] = source.split('/');
   if (!namespace || !name) return refuse('it must be NAMESPACE/NAME');
   if (fromSecret !== undefined) {
-    const secret = pass.secrets.get({ namespace, name });
+    const secret = await pass.secret({ namespace, name });
     const consent = 'cert-manager.io/allow-direct-injection';
     if (secret && secret.metadata.annotations?.[consent] !== 'true')
       return refuse(`the Secret lacks the annotation ${consent}=true`);
     return secret?.data?.['ca.crt'];
   }
   const certificate = certificates.find((one) => keyText(keyOf(one)) === source);
-  const secret = certificate && pass.secrets.get(secretKey(certificate));
+  const secret = certificate && (await pass.secret(secretKey(certificate)));
   return secret?.metadata.annotations?.[certificateNameAnnotation] === name ? secret.data?.['ca.crt'] : undefined;
 }
 

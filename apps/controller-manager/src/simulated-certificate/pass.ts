@@ -1,5 +1,12 @@
-import { type ApiObject, deepEqual, isNotFound, type ResourceType, type Secret } from '@orrery/api/objects';
-import type { ApiClient, EventRecorder, Lister } from '@orrery/client';
+import {
+  type ApiObject,
+  deepEqual,
+  isNotFound,
+  type LookupKey,
+  type ResourceType,
+  type Secret,
+} from '@orrery/api/objects';
+import type { ApiClient, EventRecorder } from '@orrery/client';
 import { conditionOf, withCondition } from '@orrery/controller';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import { certManagerAccount } from './cert-manager-account.ts';
@@ -12,11 +19,12 @@ export const fieldManager = certManagerAccount.controller;
 export interface Pass extends Installation {
   readonly api: ApiClient;
   readonly signal: AbortSignal;
-  readonly secrets: Lister<Secret>;
   readonly events: EventRecorder;
   readonly host: Pick<Host, 'clock' | 'timers'>;
   /** The time by which TLS checks certificates. */
   readonly realNow: Milliseconds;
+  /** Reads it from the API. A change of it then causes another pass. */
+  secret(key: LookupKey): Promise<Secret | undefined>;
   /** Records a Warning event, unless the last pass had the same. */
   warn(object: ApiObject, reason: string, message: string): void;
   /** Works on one object. A failure becomes its Event and fails the pass, but only after the other objects. */

@@ -4,6 +4,7 @@ import {
   CustomResourceDefinition,
   isConflict,
   isNotFound,
+  keyText,
   MutatingWebhookConfiguration,
   type ObjectKey,
   Pod,
@@ -12,7 +13,7 @@ import {
   ValidatingWebhookConfiguration,
 } from '@orrery/api/objects';
 import type { EventRecorder, Informer, Informers } from '@orrery/client';
-import { done, type Outcome, type ReconcileContext, Reconciler, watch } from '@orrery/controller';
+import { done, type Outcome, type ReconcileContext, Reconciler } from '@orrery/controller';
 import { errorMessage, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
 import type { ControllerManagerConfig } from '../config/controller-manager-config.ts';
 import type { GraphNode } from '../object-graph/graph-node.ts';
@@ -36,14 +37,13 @@ const renewalDelayMax: Milliseconds = 86_400_000;
 
 /** Does the work of a simulated cert-manager for self-signed and CA issuers, and that of its CA injector. See ADR 0079. */
 @Reconciler({
-  // Wakes nothing, but makes each run wait until the cache has the Secrets that the last one wrote.
-  watches: [watch(Secret, () => [])],
   name: certManagerAccount.controller,
   retryDelayMax: 10_000,
 })
 export class SimulatedCertificateReconciler {
   private readonly pods: Informer<Pod>;
-  private readonly secrets: Informer<Secret>;
+  /** The Secrets that the last pass has looked for. */
+  private readonly secrets = new Set<string>();
   private wake = (): void => {};
   private renewal: Timer | undefined;
   /** Of the last pass. */
@@ -57,7 +57,6 @@ export class SimulatedCertificateReconciler {
     private readonly config: Pick<ControllerManagerConfig, 'certificateAuthority' | 'localPods'>,
   ) {
     this.pods = informers.for(Pod);
-    this.secrets = informers.for(Secret);
   }
 
   /** Changes come from the object graph, so a cluster without the CRDs pays for no further informer and no run. */
@@ -66,20 +65,19 @@ export class SimulatedCertificateReconciler {
       if (this.graph.resourceOfKind(certManagerGroup, 'Certificate')) enqueue(everything);
     };
     this.graph.onKnown(({ group }) => group === certManagerGroup && this.wake(), signal);
-    this.graph.onChange(({ previous, current }) => isRelevant(current ?? previous) && this.wake(), signal);
+    this.graph.onChange(
+      ({ previous, current }) => isRelevant(current ?? previous, this.secrets) && this.wake(),
+      signal,
+    );
     let hadMappings = false;
     const ofPods = this.pods.onChange(({ previous, current }) => {
       const hasMappings = this.config.localPods?.hasMappings === true;
       if (hasMappings !== hadMappings || isCertManagerController(current ?? previous)) this.wake();
       hadMappings = hasMappings;
     });
-    const ofSecrets = this.secrets.onChange(({ previous, current }) => {
-      if ([previous, current].some((one) => one?.data?.['tls.crt'] ?? one?.data?.['ca.crt'])) this.wake();
-    });
     signal.addEventListener('abort', () => {
       this.renewal?.cancel();
       void ofPods.stop();
-      void ofSecrets.stop();
     });
     this.wake();
   }
@@ -88,6 +86,7 @@ export class SimulatedCertificateReconciler {
     const { events, host, config } = this;
     const installation = simulatedInstallation(this.pods.lister.list(), config.localPods);
     if (installation === undefined) return done();
+    this.secrets.clear();
     const real = host.real ?? host;
     const errors: unknown[] = [];
     const warn = this.newWarner();
@@ -101,7 +100,11 @@ export class SimulatedCertificateReconciler {
       signal,
       events,
       host,
-      secrets: this.secrets.lister,
+      secret: ({ namespace = '', name }) => {
+        const key = { namespace, name };
+        this.secrets.add(keyText(key));
+        return api.get(Secret, key);
+      },
       realNow: real.clock.now(),
       warn,
       attempt: async (object, work) => (signal.aborted ? undefined : work().catch((error) => fail(object, error))),
@@ -125,12 +128,13 @@ export class SimulatedCertificateReconciler {
   }
 }
 
-function isRelevant(node: GraphNode | undefined): boolean {
+function isRelevant(node: GraphNode | undefined, secrets: ReadonlySet<string>): boolean {
   if (node === undefined) return false;
   const { type, key } = node;
   return (
     type.group === certManagerGroup ||
     key.name === certManagerLease ||
+    (type.resource === Secret.resource && secrets.has(keyText(key))) ||
     injectables.some(({ resource }) => resource === type.resource)
   );
 }

@@ -39,13 +39,13 @@ export async function syncCertificate(
 ): Promise<Milliseconds | undefined> {
   if (hasOtherManager(certificate) || certificate.metadata.deletionTimestamp) return undefined;
   const { spec = {} } = certificate;
-  const issuer = findIssuer(pass, certificate, all);
+  const issuer = await findIssuer(pass, certificate, all);
   if (issuer.is === 'unsupported') {
     pass.warn(certificate, 'SimulatedCertManager', onlyOwnIssuers);
     return certificate.status?.conditions && reportUnready(pass, certificate, 'IncorrectIssuer', onlyOwnIssuers);
   }
   warnOfIgnored(pass, certificate, ignoredFields(spec));
-  const secret = pass.secrets.get(secretKey(certificate));
+  const secret = await pass.secret(secretKey(certificate));
   const problem = specProblem(spec) ?? secretProblem(certificate, secret, all);
   if (problem !== undefined) {
     pass.warn(certificate, 'BadConfig', problem);
@@ -58,7 +58,11 @@ export async function syncCertificate(
   return secret && keep(pass, certificate, secret);
 }
 
-function findIssuer(pass: Pass, { metadata, spec = {} }: Certificate, { issuers }: Objects): IssuerState {
+async function findIssuer(
+  pass: Pass,
+  { metadata, spec = {} }: Certificate,
+  { issuers }: Objects,
+): Promise<IssuerState> {
   const { name, kind, group } = issuerOf(spec);
   if (group !== certManagerGroup || (kind !== 'Issuer' && kind !== 'ClusterIssuer')) return { is: 'unsupported' };
   const namespace = kind === 'Issuer' ? metadata.namespace : '';
@@ -97,9 +101,9 @@ async function issue(
   ];
   const issuing = await writeStatus(pass, Certificate, certificate, { conditions });
   const key = secretKey(certificate);
-  const data = await holdTime(pass.host.timers, sign(spec, pass.secrets.get(key), ca, pass.realNow));
+  let existing = await pass.secret(key);
+  const data = await holdTime(pass.host.timers, sign(spec, existing, ca, pass.realNow));
   if (pass.signal.aborted) return undefined;
-  let existing = pass.secrets.get(key);
   // A Secret's type cannot change.
   if (existing?.metadata.annotations?.[placeholderAnnotation] !== undefined) {
     await pass.api.delete(Secret, key, { preconditions: { uid: existing.metadata.uid } });

@@ -18,17 +18,17 @@ export type IssuerState =
 
 export const onlyOwnIssuers = 'cert-manager is simulated, and only selfSigned and ca issuers issue certificates';
 
-export function issuerState(pass: Pass, { metadata, spec }: Issuer): IssuerState {
+export async function issuerState(pass: Pass, { metadata, spec }: Issuer): Promise<IssuerState> {
   if (spec?.selfSigned) return { is: 'ready', reason: 'IsReady' };
   if (!spec?.ca) return { is: 'unsupported' };
   const { secretName: name = '' } = spec.ca;
-  return caState(name, pass.secrets.get({ namespace: metadata.namespace || pass.clusterResourceNamespace, name }));
+  return caState(name, await pass.secret({ namespace: metadata.namespace || pass.clusterResourceNamespace, name }));
 }
 
 /** Reports whether an Issuer or ClusterIssuer can sign. */
 export async function syncIssuer(pass: Pass, issuer: Issuer): Promise<void> {
   if (hasOtherManager(issuer)) return;
-  const state = issuerState(pass, issuer);
+  const state = await issuerState(pass, issuer);
   if (state.is === 'unsupported') return pass.warn(issuer, 'SimulatedCertManager', onlyOwnIssuers);
   const type = state.is === 'ready' && !state.ca ? 'selfSigned' : 'ca';
   const ignored = Object.keys(issuer.spec?.[type] ?? {}).filter((field) => field !== 'secretName');

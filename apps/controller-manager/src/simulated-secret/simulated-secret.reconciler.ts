@@ -1,6 +1,6 @@
 import { type ObjectKey, Pod, requiredKeys, Secret } from '@orrery/api/objects';
 import { type EventRecorder, type Informers, isTerminating, type Lister } from '@orrery/client';
-import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, watch } from '@orrery/controller';
+import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter } from '@orrery/controller';
 import { type Clock, type Milliseconds, parseTime } from '@orrery/runtime';
 import { completedPlaceholder, newPlaceholder } from './plan-placeholder.ts';
 import { SecretCreators } from './secret-creators.ts';
@@ -12,13 +12,10 @@ const recheckDelayMax: Milliseconds = 30_000;
 /** Creates placeholders for Secrets that pods wait for and that a simulated program would have created. See ADR 0044. */
 @Reconciler({
   for: Pod,
-  // Wakes nothing, but makes each run wait until the cache has the Secrets that the last one wrote.
-  watches: [watch(Secret, () => [])],
   name: 'simulated-secret-controller',
 })
 export class SimulatedSecretReconciler {
   private readonly pods: Lister<Pod>;
-  private readonly secrets: Lister<Secret>;
   private readonly creators: SecretCreators;
 
   constructor(
@@ -27,7 +24,6 @@ export class SimulatedSecretReconciler {
     private readonly clock: Clock,
   ) {
     this.pods = informers.for(Pod).lister;
-    this.secrets = informers.for(Secret).lister;
     this.creators = new SecretCreators(informers);
   }
 
@@ -41,7 +37,7 @@ export class SimulatedSecretReconciler {
     let isWaiting = false;
     for (const [name, keys] of requiredKeys(pod.spec, 'secret')) {
       if (context.signal.aborted) return done();
-      const secret = this.secrets.get({ namespace: key.namespace, name });
+      const secret = await context.api.get(Secret, { namespace: key.namespace, name });
       const completed = secret && completedPlaceholder(secret, keys);
       if (completed !== undefined) await context.api.update(Secret, completed);
       if (secret !== undefined) continue;

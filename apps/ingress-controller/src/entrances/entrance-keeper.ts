@@ -14,8 +14,10 @@ import {
   type ApiWatcher,
   CoalescedSync,
   createInformers,
+  guardedBy,
   type Informer,
   type Informers,
+  type LeaseGuard,
   withCause,
 } from '@orrery/client';
 import type { Host, Milliseconds } from '@orrery/runtime';
@@ -40,7 +42,7 @@ export interface ControllerContext {
   readonly informers: Informers;
   readonly metrics: ProxyMetrics;
   /** Every instance serves requests and writes its own EndpointSlices. The leader writes all other objects. */
-  readonly leadership: { readonly isLeader: boolean };
+  readonly leadership: { readonly isLeader: boolean; readonly lease?: LeaseGuard | undefined };
 }
 
 /** Ingresses or Gateways. */
@@ -156,9 +158,10 @@ export class EntranceKeeper {
     this.restEnd = begun + Math.min((clock.monotonic() - begun) * restFactor, restMax);
     const api = withCause(this.context.api, { controller: 'ingress-controller', triggers });
     if (!this.context.leadership.isLeader) return this.writer.writeSlices(api, bound);
-    await this.writer.write(api, plan, bound);
+    const asLeader = guardedBy(api, this.context.leadership.lease);
+    await this.writer.write(asLeader, plan, bound);
     if (this.hasClass) return;
-    await api.create(this.source.ownClass.type, this.source.ownClass.draft).catch((error: unknown) => {
+    await asLeader.create(this.source.ownClass.type, this.source.ownClass.draft).catch((error: unknown) => {
       if (!isAlreadyExists(error)) throw error;
     });
     this.hasClass = true;

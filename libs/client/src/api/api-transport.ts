@@ -13,6 +13,8 @@ export interface ApiTransportRequest {
   readonly body: Uint8Array;
   /** Of a write: the value of the header `Orrery-Cause`. */
   readonly cause?: string | undefined;
+  /** Of a leader's write: the value of the header `Orrery-Term`. */
+  readonly term?: string | undefined;
   /** The value of the header `traceparent`. */
   readonly traceParent?: string | undefined;
   /** Only the bus carries it. */

@@ -126,6 +126,7 @@ export class BusApiTransport implements ApiTransport {
       accept = 'application/json',
       body,
       cause = '',
+      term = '',
       traceParent = '',
       batch,
     } = request;
@@ -143,6 +144,7 @@ export class BusApiTransport implements ApiTransport {
         body,
         traceParent,
         cause,
+        term,
         userAgent: this.userAgent,
         batch,
         takesObject: options.takesObject,

@@ -3,6 +3,7 @@ import { pipeline } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { HttpConnections, ProxyError } from '@orrery/runtime/http';
 import { causeHeader } from '../cause/write-cause.ts';
+import { termHeader } from '../election/term.ts';
 import { accessOptions } from './access-options.ts';
 import {
   type ApiStreamOptions,
@@ -52,6 +53,7 @@ export class HttpsTransport implements ApiTransport {
     if (body.length > 0) headers['content-length'] = body.length;
     if (this.access.compression) headers['accept-encoding'] = 'gzip';
     if (request.cause !== undefined) headers[causeHeader] = request.cause;
+    if (request.term !== undefined) headers[termHeader] = request.term;
     if (request.traceParent !== undefined) headers.traceparent = request.traceParent;
     const options = await accessOptions(this.access, headers, signal);
     const url = new URL(this.server.pathname.replace(/\/+$/, '').replace(/^\/+/, '/') + path, this.server);

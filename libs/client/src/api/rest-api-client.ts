@@ -24,6 +24,7 @@ import {
   type Work,
 } from '@orrery/runtime';
 import { causeText, type WriteCause } from '../cause/write-cause.ts';
+import { guardedWrite } from '../election/guarded-write.ts';
 import type { LeaseGuard } from '../election/lease-guard.ts';
 import { failureOf, isSuccess, readAnswer } from './api-answer.ts';
 import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, WriteOptions } from './api-client.ts';
@@ -92,7 +93,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return client;
   }
 
-  /** The same client, which sends no write, and repeats none, while `lease` is in doubt. */
+  /** The same client, which sends no write while `lease` is in doubt. Orrery's storage also rejects its writes once another instance leads. */
   guardedBy(lease: LeaseGuard): this {
     const client = this.copy();
     client.lease = lease;
@@ -285,7 +286,13 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
       traceParent: this.cause?.span?.traceParent(),
       batch,
     };
-    return this.repeated(method, () => this.send(this.transportFor(type), request));
+    const transport = this.transportFor(type);
+    const { lease } = this;
+    if (lease === undefined || method === 'GET') return this.repeated(method, () => this.send(transport, request));
+    const { tenure } = lease;
+    return this.repeated(method, () =>
+      guardedWrite(lease, tenure, (term) => this.send(transport, { ...request, term })),
+    );
   }
 
   private transportFor(type: GroupVersionResource | undefined): ApiTransport {
@@ -321,7 +328,6 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   private *repeated<R>(method: string, attemptOnce: () => Work<R>): Task<R> {
     for (let attempt = 1; ; attempt++) {
-      if (method !== 'GET' && this.lease?.isOutlived) yield* awaited(this.lease.confirmed());
       try {
         return yield* awaited(attemptOnce());
       } catch (error) {

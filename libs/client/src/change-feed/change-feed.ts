@@ -38,6 +38,8 @@ export interface ChangeFeed<T extends ApiObject> {
    * Throws `FeedExpiredError` where that is not possible.
    */
   follow(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>>;
+  /** While `follow` runs: this process has received every change up to this revision. `undefined` where the feed cannot know that. */
+  readonly receivedRevision?: number | undefined;
 }
 
 /** The changes behind the resourceVersion cannot be told, or not any more: list again. */

@@ -13,6 +13,10 @@ export class OptionalFeed<T extends ApiObject> implements ChangeFeed<T> {
     private readonly timers: Timers,
   ) {}
 
+  get receivedRevision(): number | undefined {
+    return this.feed.receivedRevision;
+  }
+
   async list(signal: AbortSignal): Promise<ObjectList<T>> {
     try {
       return await this.feed.list(signal);

@@ -47,6 +47,7 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
   private readonly watch: ChangeFeed<T>;
   /** Only an API server makes this selection. */
   private readonly onlyWatches: boolean;
+  private readsLog = false;
 
   constructor(
     private readonly type: ResourceType<T>,
@@ -56,6 +57,10 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
     this.selects = selectorOf(type, selection);
     this.onlyWatches = Boolean(selection.labelSelector || selection.metadataOnly);
     this.watch = new WatchFeed(type, selection, context.api, context.host.random);
+  }
+
+  get receivedRevision(): number | undefined {
+    return this.readsLog ? this.context.bus.consumedPosition?.() : undefined;
   }
 
   list(signal: AbortSignal = new AbortController().signal): Promise<ObjectList<T>> {
@@ -86,12 +91,15 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
     const only = (skipsOtherNamespaces && namespace) || undefined;
     const filter = subjects.registryOf(this.type.group, this.type.resource, route, objectName, only);
     const cursor = { last: resourceVersion };
+    this.readsLog = true;
     try {
       const entries = log.follow({ after: Number(resourceVersion), filter, signal });
       yield* forEachOf(entries, (entry) => this.changeIn(entry, cursor));
     } catch (error) {
       const isCutOff = error instanceof LogExpiredError || error instanceof SlowConsumerError;
       throw isCutOff ? new FeedExpiredError(resourceVersion, { cause: error }) : error;
+    } finally {
+      this.readsLog = false;
     }
     return cursor.last;
   }

@@ -8,6 +8,7 @@ import { FeedInformer } from './feed-informer.ts';
 class QuietFeed implements ChangeFeed<ConfigMap> {
   refusal: Error | undefined;
   listCount = 0;
+  receivedRevision: number | undefined;
   /** Holds back the response to a list. */
   listed: Promise<void> | undefined;
 
@@ -22,6 +23,35 @@ class QuietFeed implements ChangeFeed<ConfigMap> {
     await new Promise((resolve) => signal.addEventListener('abort', resolve));
   }
 }
+
+describe("a new leader's informer", () => {
+  async function refreshed(receivedRevision: number | undefined) {
+    const host = virtualHost({ seed: 'refresh' });
+    const feed = Object.assign(new QuietFeed(), { receivedRevision });
+    const informer = new FeedInformer(ConfigMap, {}, feed, host);
+    await informer.start();
+    await host.time.advance(1);
+    informer.refresh(9);
+    let isSynced = false;
+    void informer.synced().then(() => {
+      isSynced = true;
+    });
+    const after = (ms: number) => host.time.advance(ms).then(() => ({ isSynced, lists: feed.listCount }));
+    return { feed, after, [Symbol.asyncDispose]: () => informer.stop() };
+  }
+
+  it('is synced without a list once the process has received the revision of the takeover', async () => {
+    await using informer = await refreshed(8);
+    expect(await informer.after(100)).toEqual({ isSynced: false, lists: 1 });
+    informer.feed.receivedRevision = 9;
+    expect(await informer.after(20)).toEqual({ isSynced: true, lists: 1 });
+  });
+
+  it.each([8, undefined])('lists again if the feed stays at revision %s', async (revision) => {
+    await using informer = await refreshed(revision);
+    expect(await informer.after(400)).toEqual({ isSynced: true, lists: 2 });
+  });
+});
 
 describe('an informer that may list but not follow', () => {
   let host: VirtualHost;

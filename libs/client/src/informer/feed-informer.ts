@@ -27,6 +27,8 @@ const relistBackoff = { initialMs: 20, maxMs: 30_000 };
 const quietTime: Milliseconds = 5_000;
 /** One watch may end at once because its server stops. */
 const emptyEndsMax = 5;
+/** `refresh` lists again if the feed has not received the revision after so many polls. */
+const refreshPolls = { count: 30, intervalMs: 10 };
 
 interface Failure {
   readonly in: 'listing' | 'following';
@@ -47,6 +49,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   private readonly stopping = new AbortController();
   private readonly logger: Logger;
   private readonly firstSync = withResolvers();
+  private ready = this.firstSync.promise;
   private hasSynced = false;
   private listsRequested = 0;
   /** The number of the request whose list is in the cache. */
@@ -58,6 +61,9 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   /** The cache holds every change up to this revision. */
   private revision = 0;
   private running: Promise<void> | undefined;
+  /** Aborting it ends the feed, and the informer lists again. */
+  private following = new AbortController();
+  private listed: PromiseWithResolvers<void> | undefined;
   /** What a new handler is told, until the cache changes: dozens of controllers add theirs in a row. */
   private replay: { readonly object: T; readonly revision: number }[] | undefined;
 
@@ -90,7 +96,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   }
 
   synced(): Promise<void> {
-    return this.firstSync.promise;
+    return this.ready;
   }
 
   get problem(): string | undefined {
@@ -126,6 +132,32 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     });
   }
 
+  /** Makes `synced` wait until the cache has every change up to a revision, which need not be a change of this resource. */
+  refresh(revision: number): void {
+    if (this.running === undefined) return;
+    this.ready = this.reach(revision);
+    this.ready.catch(ignoreAbort);
+  }
+
+  private async reach(revision: number): Promise<void> {
+    await this.firstSync.promise;
+    for (let poll = 0; poll < refreshPolls.count; poll++) {
+      if (this.revision >= revision) return;
+      const received = this.feed.receivedRevision;
+      if (received === undefined) break;
+      // What the process has received reaches the cache within this turn of the event loop.
+      await recoveryTimers(this.host).sleep(received < revision ? refreshPolls.intervalMs : 0, this.stopping.signal);
+      if (received >= revision) return;
+    }
+    const hasListed = this.relistedSinceNow();
+    while (!hasListed()) {
+      if (this.stopping.signal.aborted) throw new AbortedError(`a list of ${this.type.resource}`);
+      this.listed ??= Promise.withResolvers();
+      this.following.abort();
+      await this.listed.promise;
+    }
+  }
+
   relistedSinceNow(): () => boolean {
     const { listsRequested } = this;
     return () => this.lastList > listsRequested;
@@ -144,6 +176,8 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
 
   async stop(): Promise<void> {
     this.stopping.abort();
+    this.following.abort();
+    this.listed?.resolve();
     this.firstSync.reject(new AbortedError(`the first list of ${this.type.resource}`));
     await this.running;
   }
@@ -155,19 +189,25 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     let isListed = false;
     while (!signal.aborted) {
       try {
-        if (!isListed) await this.relist();
+        isListed &&= !this.following.signal.aborted;
+        if (!isListed) {
+          this.following = new AbortController();
+          await this.relist();
+        }
         isListed = true;
         let hasWorked = false;
-        await this.follow(signal, () => {
+        await this.follow(this.following.signal, () => {
           hasWorked = true;
           this.emptyEnds = 0;
           this.noteSuccess();
           retries.reset();
           relists.reset();
         });
-        if (!hasWorked && !signal.aborted && ++this.emptyEnds >= emptyEndsMax)
+        if (this.following.signal.aborted) continue;
+        if (!hasWorked && ++this.emptyEnds >= emptyEndsMax)
           this.noteFailure('following', new Error('each watch ends at once, without an event'));
       } catch (error) {
+        if (isListed && this.following.signal.aborted) continue;
         if (signal.aborted) return;
         const failedIn = isListed ? 'following' : 'listing';
         // Only where the server has not been reached is the rest of the history certainly still to be had there.
@@ -212,6 +252,8 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     this.listedAt = revision;
     this.lastList = this.listsRequested;
     this.advance(revision);
+    this.listed?.resolve();
+    this.listed = undefined;
     if (this.failure?.in === 'listing') this.noteSuccess();
     if (this.hasSynced) return;
     this.hasSynced = true;

@@ -52,6 +52,8 @@ export interface Informers {
   for<T extends ApiObject>(type: ResourceType<T>, options?: InformerOptions<T>): Informer<T>;
   /** Starts those that are not running yet; resolves when all have synced. */
   start(): Promise<void>;
+  /** Makes `start` and `synced` wait until the caches hold every change up to this resourceVersion, as those of a new leader must. */
+  refresh?(resourceVersion: string): void;
   /** Stops all of them. */
   stop(): Promise<void>;
   /** Why one of the caches is not filled, or does not follow; `undefined` when all do. For a service's `health()`. */

@@ -43,7 +43,10 @@ export function isFiltered(type: ResourceType<ApiObject>, namespaces: readonly s
 }
 
 class FeedInformers implements Informers {
-  private readonly informers = new Map<string, Pick<FeedInformer<ApiObject>, 'start' | 'stop' | 'problem'>>();
+  private readonly informers = new Map<
+    string,
+    Pick<FeedInformer<ApiObject>, 'start' | 'refresh' | 'stop' | 'problem'>
+  >();
   /** Those without a selection: key functions ask for them with every change. */
   private readonly ofWholeType = new WeakMap<object, unknown>();
   private readonly ofNamespaces = new Map<string, unknown>();
@@ -86,10 +89,18 @@ class FeedInformers implements Informers {
     await Promise.all([...this.informers.values()].map((informer) => informer.start()));
   }
 
+  refresh(resourceVersion: string): void {
+    for (const informer of this.informers.values()) informer.refresh(Number(resourceVersion));
+  }
+
   async stop(): Promise<void> {
     this.stopped = true;
     this.unskipped?.cancel();
     await Promise.all([...this.informers.values()].map((informer) => informer.stop()));
+  }
+
+  private get isOfService(): boolean {
+    return 'sharesObjects' in this.context && this.context.sharesObjects === true;
   }
 
   private filtered<T extends ApiObject>(type: ResourceType<T>, options: InformerOptions<T>): Informer<T> {
@@ -98,7 +109,9 @@ class FeedInformers implements Informers {
     const inNamespace = (name: string): Informer<T> => {
       const existing = this.informers.get(id + name) as FeedInformer<T> | undefined;
       existing?.addIndexes(options);
-      return existing ?? this.create(id + name, type, { ...options, namespace: name }, false);
+      // A built-in service may read the whole log, which costs less than a watch.
+      const readsLog = this.isOfService && kindFactsOf(type)?.converted !== true;
+      return existing ?? this.create(id + name, type, { ...options, namespace: name }, readsLog);
     };
     if (namespace !== '' || !this.namespaces || !isFiltered(type, this.namespaces)) return inNamespace(namespace);
     const existing = this.ofNamespaces.get(id) as Informer<T> | undefined;
@@ -123,8 +136,7 @@ class FeedInformers implements Informers {
       this.explain,
     );
     this.informers.set(id, informer);
-    const isOfService = 'sharesObjects' in this.context && this.context.sharesObjects;
-    if (!isOfService && includesNodeLeases(type, options.namespace ?? ''))
+    if (!this.isOfService && includesNodeLeases(type, options.namespace ?? ''))
       this.unskipped ??= this.context.host.timers.preventSkips?.();
     return informer;
   }

@@ -26,7 +26,7 @@ export function runContext(
   if (lease === undefined) return { signal, api, logger, cause };
   return {
     get signal() {
-      if (signal.aborted || !(run.isInterrupted || lease.isOutlived)) return signal;
+      if (signal.aborted || !(run.isInterrupted || lease.isOutlived || lease.isOverdue)) return signal;
       run.isInterrupted = true;
       api.revoke();
       return AbortSignal.abort();

@@ -19,7 +19,7 @@ export type ClusterConnection = InformerContext | WatchInformerContext;
 export interface LeadingOptions extends Pick<ControllerRuntimeOptions, 'tracer' | 'onProblem'> {
   /** Reconcilers run only while this instance holds the operator's Lease. Default true. */
   readonly leaderElection?: boolean;
-  /** The timing of that election. Default: as in client-go. */
+  /** The timing of that election. Default: as in client-go, except that on Orrery a standby takes over within three seconds. */
   readonly lease?: LeaseTiming;
 }
 
@@ -51,6 +51,7 @@ export class LeadingControllers {
       leaderElect: options.leaderElection !== false,
       lease: { namespace, name },
       identity: options.identity ?? `${name}_${cluster.host.ids.uuid()}`,
+      takesOverEarly: options.lease?.leaseDuration === undefined,
       renewsInRealTime: options.renewsInRealTime ?? false,
       onFailure: (error) => this.leaseFailed(error),
       onTaken: () => this.started.resolve(),

@@ -3,7 +3,7 @@ import type { Milliseconds } from '@orrery/runtime';
 
 /** The timing of leader election, in milliseconds. */
 export interface LeaseTiming {
-  /** Others take over after the leader has been silent for this long; whole seconds. Default 15,000. */
+  /** Others take over after the leader has been silent for this long; whole seconds. Default 15,000, and under 3,000 on Orrery. */
   readonly leaseDuration?: Milliseconds;
   /** The leader stops after failing to renew for this long. Default 10,000. */
   readonly renewDeadline?: Milliseconds;

@@ -25,7 +25,6 @@ export function releaseMemoryWhenIdle(
   let lowestRss = process.memoryUsage.rss();
   let collectionsLeft = 0;
   let before = performance.eventLoopUtilization();
-  let collect: Collect | undefined;
   return timers.every(INTERVAL_MS, () => {
     const { utilization } = performance.eventLoopUtilization(before);
     const { rss, heapUsed } = process.memoryUsage();
@@ -33,14 +32,21 @@ export function releaseMemoryWhenIdle(
     lowestRss = Math.min(lowestRss, rss);
     if (collectionsLeft > 0 && utilization <= UTILIZATION_MAX && heapUsed <= heapBytesMax) {
       const start = performance.now();
-      collect ??= exposedCollector();
-      collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+      collectGarbage();
       collectionsLeft -= 1;
       lowestRss = process.memoryUsage.rss();
       logger.debug('released idle memory', { rssBefore: rss, pauseMs: Math.round(performance.now() - start) });
     }
     before = performance.eventLoopUtilization();
   });
+}
+
+let collect: Collect | undefined;
+
+/** Blocks until the heap has no garbage, and its free pages are returned. */
+export function collectGarbage(): void {
+  collect ??= exposedCollector();
+  collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
 }
 
 /** The flag takes effect in new contexts only. */

@@ -110,6 +110,8 @@ export class FaultSeams {
       get streams() {
         return streamsThrough(bus.streams, crossing);
       },
+      // A fault may be holding back entries that the connection has received.
+      consumedPosition: () => (this.hooks ? undefined : bus.consumedPosition?.()),
       publish: (subject, data) => {
         busMetrics.countPublished(subject);
         sender(subject).publish(subject, data);

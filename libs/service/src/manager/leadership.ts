@@ -1,4 +1,10 @@
-import { type ApiClient, LeaderElection, type LeaderElectionOptions, type LeaseGuard } from '@orrery/client';
+import {
+  type ApiClient,
+  type Informers,
+  LeaderElection,
+  type LeaderElectionOptions,
+  type LeaseGuard,
+} from '@orrery/client';
 import type { Host } from '@orrery/runtime';
 import type { Leader } from '../service.ts';
 
@@ -13,9 +19,14 @@ export class Leadership implements Leader {
   private readonly stopping = new AbortController();
   /** Where there is no election. */
   private onlyTerm: Promise<void> | undefined;
+  private standBy: (() => void) | undefined;
 
   constructor(api: ApiClient, host: Host, options: LeadershipOptions) {
-    this.election = options.leaderElect ? new LeaderElection(api, host, options) : undefined;
+    const onTaken = (): void => {
+      options.onTaken?.();
+      this.standBy?.();
+    };
+    this.election = options.leaderElect ? new LeaderElection(api, host, { ...options, onTaken }) : undefined;
   }
 
   get isLeader(): boolean {
@@ -27,12 +38,19 @@ export class Leadership implements Leader {
     return this.election;
   }
 
+  /** At the start of a term: makes caches that were filled before it wait for the last writes of earlier leaders. */
+  refresh(informers: Informers): void {
+    const tenure = this.election?.tenure;
+    if (tenure !== undefined) informers.refresh?.(tenure.inheritedVersion);
+  }
+
   async leaveLeadership(): Promise<void> {
     await this.election?.resign();
   }
 
-  /** Calls `lead` for each term. Its signal aborts when the term is over. */
-  start(lead: (signal: AbortSignal) => Promise<void>): void {
+  /** Calls `lead` for each term. Its signal aborts when the term is over. `standBy` is called whenever another instance is found leading. */
+  start(lead: (signal: AbortSignal) => Promise<void>, standBy?: () => void): void {
+    this.standBy = standBy;
     if (this.election) this.election.start(lead);
     else this.onlyTerm ??= lead(this.stopping.signal);
   }

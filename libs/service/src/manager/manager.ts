@@ -69,11 +69,12 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
       .api;
   }
 
-  /** This instance as a candidate. Provide it, so that status and `orrery step-down` find it. */
+  /** This instance as a candidate. Provide it, so that status and `orrery step-down` find it. Its writes must be `guardedBy` its `lease`. */
   leadership(options: Omit<LeadershipOptions, 'identity'>): Leadership {
     const { host, instance } = this.context;
     // A cluster with an adjustable clock has one instance of each service.
     const leadership = new Leadership(this.cluster.api, host, {
+      takesOverEarly: true,
       ...options,
       identity: instance,
       renewsInRealTime: true,
@@ -83,8 +84,8 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
   }
 
   /** Calls `lead` for each term, until the application shuts down. */
-  lead(leadership: Leadership, lead: (signal: AbortSignal) => Promise<void>): Promise<void> {
-    return this.startup.run({ start: () => leadership.start(lead), stop: () => leadership.stop() });
+  lead(leadership: Leadership, lead: (signal: AbortSignal) => Promise<void>, standBy?: () => void): Promise<void> {
+    return this.startup.run({ start: () => leadership.start(lead, standBy), stop: () => leadership.stop() });
   }
 
   /** Serves `/metrics`, `/healthz` and `/configz`, if `monitoring` is set. `configuration` must contain no secrets. */

@@ -4,6 +4,7 @@ import type { StorageMetrics } from '../../metrics/storage-metrics.ts';
 import { endOfPrefix } from '../key-range.ts';
 import type {
   BesideKey,
+  Fence,
   KeyValueStore,
   LeaseId,
   Page,
@@ -54,8 +55,14 @@ export class EtcdKeyValueStore implements KeyValueStore {
     return { revision: shown, items: kvs.map((kv) => this.storedValue(kv)), more, count };
   }
 
-  create(key: string, value: Uint8Array, lease: LeaseId = '0', beside?: readonly BesideKey[]): Promise<WriteOutcome> {
-    return this.write('create', key, 0, { kind: 'put', value, lease }, beside);
+  create(
+    key: string,
+    value: Uint8Array,
+    lease: LeaseId = '0',
+    beside?: readonly BesideKey[],
+    fence?: Fence,
+  ): Promise<WriteOutcome> {
+    return this.write('create', key, 0, { kind: 'put', value, lease }, beside, fence);
   }
 
   update(
@@ -64,12 +71,13 @@ export class EtcdKeyValueStore implements KeyValueStore {
     modRevision: number,
     lease: LeaseId = '0',
     beside?: readonly BesideKey[],
+    fence?: Fence,
   ): Promise<WriteOutcome> {
-    return this.write('update', key, modRevision, { kind: 'put', value, lease }, beside);
+    return this.write('update', key, modRevision, { kind: 'put', value, lease }, beside, fence);
   }
 
-  delete(key: string, modRevision: number, beside?: readonly BesideKey[]): Promise<WriteOutcome> {
-    return this.write('delete', key, modRevision, { kind: 'delete' }, beside);
+  delete(key: string, modRevision: number, beside?: readonly BesideKey[], fence?: Fence): Promise<WriteOutcome> {
+    return this.write('delete', key, modRevision, { kind: 'delete' }, beside, fence);
   }
 
   /** A grant whose answer was lost leaves a lease without keys behind, which ends by itself. */
@@ -97,8 +105,10 @@ export class EtcdKeyValueStore implements KeyValueStore {
     modRevision: number,
     change: ConditionalWrite['change'],
     beside: readonly BesideKey[] = [],
+    fence?: Fence,
   ): Promise<WriteOutcome> {
-    const write = { key: this.keyOf(key), modRevision, change, beside: beside.map((one) => this.besideOf(one)) };
+    const term = fence && { key: this.keyOf(fence.key), value: fence.value };
+    const write = { key: this.keyOf(key), modRevision, change, beside: beside.map((one) => this.besideOf(one)), term };
     const outcome = await runTask(this.metrics.timed(operation, key, () => this.writer.write(write)));
     if (outcome.succeeded) return outcome;
     const { revision, current } = outcome;

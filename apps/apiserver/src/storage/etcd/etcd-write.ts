@@ -11,6 +11,8 @@ export interface ConditionalWrite {
   readonly change: KeyChange;
   /** Changed with it, whatever stands there. */
   readonly beside?: readonly BesideChange[];
+  /** Of a leader's write: a key that must have this value. */
+  readonly term?: { readonly key: Uint8Array; readonly value: Uint8Array } | undefined;
 }
 
 export interface BesideChange {
@@ -20,9 +22,9 @@ export interface BesideChange {
 
 const { Compare_CompareResult: Result, Compare_CompareTarget: Target } = etcdserverpb;
 
-/** The write as a transaction that also demands that the fence stands at `fenceVersion`; where it fails it reads the key, then the fence. */
+/** The write as a transaction that also demands that the fence stands at `fenceVersion`; where it fails it reads the key, the fence and the term. */
 export function fencedTransaction(
-  { key, modRevision, change, beside = [] }: ConditionalWrite,
+  { key, modRevision, change, beside = [], term }: ConditionalWrite,
   fenceKey: Uint8Array,
   fenceVersion: number,
 ): etcdserverpb.TxnRequest {
@@ -30,12 +32,13 @@ export function fencedTransaction(
     compare: [
       compare(key, Target.MOD, { $case: 'modRevision', value: modRevision }),
       compare(fenceKey, Target.VERSION, { $case: 'version', value: fenceVersion }),
+      ...(term ? [compare(term.key, Target.VALUE, { $case: 'value', value: term.value })] : []),
     ],
     success: [
       { request: operation(key, change) },
       ...beside.map((one) => ({ request: operation(one.key, one.change) })),
     ],
-    failure: [readKey(key), readKey(fenceKey)],
+    failure: [readKey(key), readKey(fenceKey), ...(term ? [readKey(term.key)] : [])],
   };
 }
 

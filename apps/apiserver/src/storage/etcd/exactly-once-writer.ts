@@ -1,5 +1,6 @@
 import { etcdserverpb, mvccpb } from '@orrery/proto/etcd';
 import type { Timers } from '@orrery/runtime';
+import { checkFence } from '../check-fence.ts';
 import { keyAfter } from '../key-range.ts';
 import { StorageUnavailableError } from '../storage-errors.ts';
 import { EtcdCallError } from './etcd-client.driver.ts';
@@ -55,6 +56,7 @@ export class ExactlyOnceWriter {
   private outcomeOf(write: ConditionalWrite, answer: etcdserverpb.TxnResponse): EtcdWriteOutcome | undefined {
     const revision = revisionOf(answer);
     if (answer.succeeded) return { succeeded: true, revision };
+    checkFence(write.term, rangeAt(answer, 2)?.value);
     const current = rangeAt(answer, 0);
     if ((current?.modRevision ?? 0) !== write.modRevision) return { succeeded: false, revision, current };
     this.fenceVersion = rangeAt(answer, 1)?.version ?? 0;

@@ -156,6 +156,9 @@ function exitReason(layout: ClusterLayout, killedBy: string | null): string {
         .trim()
         .replace(/^orrery: /, '')
     : '';
+  // V8's own report, which is many lines of collections and addresses.
+  if (written.includes('JavaScript heap out of memory'))
+    return 'the cluster ran out of heap memory; start it with a larger NODE_OPTIONS=--max-old-space-size=MEGABYTES';
   const reasons = [written, killedBy && `the launcher was killed by ${killedBy}`, fullDiskIn(layout.root)];
   return reasons.filter(Boolean).join('\n') || 'the cluster exited during startup';
 }
