@@ -16,6 +16,7 @@ const USAGE = `usage: npm run sim -- storage|cluster [OPTION]...
   --jobs N              worker processes (default 2)
 
   --steps N             cluster: user actions and faults for each seed (default 16)
+  --fault NAME          cluster: inject only this fault
   --kubernetes-version VERSION
                         cluster: such as 1.33 or 1.38 (default 1.36)
   --minutes N           storage: virtual time with faults for each seed (default 10; 4 with a planted bug)
@@ -32,6 +33,7 @@ function readArguments() {
         seeds: { type: 'string' },
         from: { type: 'string' },
         steps: { type: 'string' },
+        fault: { type: 'string' },
         'kubernetes-version': { type: 'string' },
         minutes: { type: 'string' },
         jobs: { type: 'string' },
@@ -81,7 +83,7 @@ function campaign() {
 }
 
 function storage(): Promise<boolean> {
-  forbid('is an option of the cluster simulator', 'steps', 'kubernetes-version');
+  forbid('is an option of the cluster simulator', 'steps', 'fault', 'kubernetes-version');
   return simulateStorage({
     ...campaign(),
     safetyMs: (number('minutes') ?? (values.mutation || values.mutations ? 4 : 10)) * 60_000,
@@ -94,10 +96,11 @@ function storage(): Promise<boolean> {
 
 function cluster(): Promise<boolean> {
   forbid('is an option of the storage simulator', 'minutes', 'lines');
-  if (values.mutation || values.mutations) forbid('cannot be combined with planted bugs', 'kubernetes-version');
+  if (values.mutation || values.mutations)
+    forbid('cannot be combined with planted bugs', 'fault', 'kubernetes-version');
   const given = values['kubernetes-version'];
   const version = given === undefined ? undefined : parseKubernetesVersion(given);
-  const options = { ...campaign(), version, steps: integer('steps', 1, 10_000) };
+  const options = { ...campaign(), version, fault: values.fault, steps: integer('steps', 1, 10_000) };
   if (values.mutations) return findPlantedBugs(options, clusterMutations);
   if (values.mutation === undefined) return runClusterSeeds(options);
   const mutation = clusterMutations.find(({ name }) => name === values.mutation);

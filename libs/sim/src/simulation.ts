@@ -11,3 +11,8 @@ export async function simulateCluster(simulation: ClusterSimulation = {}): Promi
   const { runSeeds } = await import('./cluster-run/run-seeds.ts');
   return runSeeds(simulation);
 }
+
+/** As `without`, it leaves one fault. */
+export async function faultsExcept(name: string): Promise<string[]> {
+  return (await import('./cluster-steps/generate-plan.ts')).otherFaults(name);
+}

@@ -95,6 +95,10 @@ export const faultCatalogue = {
   'restart-leader': { effect: 'the holder of a leader Lease gets SIGTERM', ids: { simulator: 'restart-leader' } },
   downtime: { effect: 'a step happens while the controller is down', ids: inSearches('downtime') },
   freeze: { effect: 'a process is suspended', ids: { chaos: 'pause', simulator: 'freeze' } },
+  'freeze-leader': {
+    effect: 'the holder of a leader Lease is suspended while it sends a write',
+    ids: { simulator: 'freeze-leader' },
+  },
   cpu: { effect: 'a process is throttled for a share of each 100 ms', ids: { chaos: 'cpu' } },
   memory: { effect: 'a process holds more memory', ids: { chaos: 'memory' } },
   'clock-skew': {

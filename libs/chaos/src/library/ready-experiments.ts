@@ -111,7 +111,7 @@ export function readyExperiments(): Readonly<Record<string, ExperimentSpec>> {
       question:
         'The leading scheduler cannot renew its Lease, but can still bind pods: does only one scheduler act? Needs two schedulers.',
       lesson:
-        'A leader that cannot renew stops after ten seconds, five before another may take the Lease. In that gap nobody acts, which is the price of never having two.',
+        'The standby takes the Lease within three seconds. The old leader does not know that yet, but storage rejects its writes, because they carry an earlier term.',
       setup: [web(1)],
       faults: [{ kind: 'api-error', service: 'scheduler', leader: true, resource: 'leases', duration: '50s' }],
       changes: [{ after: '30s', apply: web(3) }],

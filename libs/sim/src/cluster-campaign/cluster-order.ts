@@ -7,6 +7,8 @@ export interface ClusterOrder
   extends Pick<ClusterSimulation, 'seed' | 'steps' | 'version' | 'shrinkRuns' | 'patience'> {
   /** The planted bug that is switched on. */
   readonly mutation?: string;
+  /** The only fault that is injected. */
+  readonly fault?: string;
 }
 
 export type ClusterOutcome =
@@ -22,6 +24,7 @@ export interface ClusterCampaign {
   readonly from: number;
   readonly count: number;
   readonly steps?: number;
+  readonly fault?: string;
   readonly version?: string;
   /** Worker processes. */
   readonly jobs: number;

@@ -9,7 +9,7 @@ import type * as simulation from '../simulation.ts';
 import type { ClusterOrder, ClusterOutcome } from './cluster-order.ts';
 
 const bundle = new URL('../../../../node_modules/.cache/orrery/product/product.js', import.meta.url);
-const { simulateCluster, ClusterBugError } = load(process.argv[2] === 'mutated');
+const { simulateCluster, ClusterBugError, faultsExcept } = load(process.argv[2] === 'mutated');
 
 process.on('message', async (order: ClusterOrder) => {
   const before = process.cpuUsage();
@@ -19,10 +19,10 @@ process.on('message', async (order: ClusterOrder) => {
 });
 process.on('disconnect', () => process.exit(0));
 
-async function run({ mutation, ...options }: ClusterOrder): Promise<ClusterOutcome> {
+async function run({ mutation, fault, ...options }: ClusterOrder): Promise<ClusterOutcome> {
   Object.assign(globalThis, { [mutationSwitch]: mutation });
   try {
-    const [run] = await simulateCluster(options);
+    const [run] = await simulateCluster({ ...options, ...(fault && { without: await faultsExcept(fault) }) });
     return { kind: 'passed', run: run as simulation.SimulatedRun };
   } catch (error) {
     if (error instanceof ClusterBugError) return { kind: 'failed', check: error.check, text: error.message };

@@ -31,13 +31,13 @@ class Totals {
 
 /** Runs the campaign's seeds, and prints progress, failures and speed. True if all pass. */
 export async function runClusterSeeds(campaign: ClusterCampaign): Promise<boolean> {
-  const { from, count, steps, version, jobs, say } = campaign;
+  const { from, count, steps, fault, version, jobs, say } = campaign;
   const seeds = seedsOf(campaign);
   const totals = new Totals();
   const elapsedMs = await withWorkers(clusterWorker('original'), jobs, async (worker) => {
     for (const seed of seeds) {
       const isShrunk = totals.failed.length < shrunkMax;
-      const report = await worker.run({ seed, steps, version, ...(!isShrunk && { shrinkRuns: 0 }) });
+      const report = await worker.run({ seed, steps, fault, version, ...(!isShrunk && { shrinkRuns: 0 }) });
       totals.add(seed, report);
       if (report.kind !== 'passed') say(isShrunk ? `${report.text}\n` : firstLine(report.text));
       else if (count === 1) say(`${report.run.timeline}\n\nseed ${seed} passes; digest ${report.run.digest}`);
@@ -47,7 +47,8 @@ export async function runClusterSeeds(campaign: ClusterCampaign): Promise<boolea
   say(
     `seeds ${from} to ${from + count - 1}: ${totals.text}, ${Math.round((count * 3_600_000) / elapsedMs)} seeds an hour`,
   );
-  const flags = `${steps ? ` --steps ${steps}` : ''}${version ? ` --kubernetes-version ${version}` : ''}`;
+  const given = Object.entries({ steps, fault, 'kubernetes-version': version }).filter(([, value]) => value);
+  const flags = given.map(([name, value]) => ` --${name} ${value}`).join('');
   for (const seed of totals.failed) say(`once more: npm run sim -- cluster --seed ${seed}${flags}`);
   return totals.failed.length === 0;
 }

@@ -1,20 +1,17 @@
 import { Lease } from '@orrery/api/objects';
+import type { ObjectChange } from '../cluster-model/cluster-simulation.ts';
+import { nameOf } from '../cluster-model/stored-objects.ts';
 import type { CandidateWrite } from '../cluster-world/candidates.ts';
 import type { Observed } from './invariant.ts';
 
-/** Leases do not fence: a resumed process works until its next renewal (2 s) has failed (2 s) and its controllers have stopped (3 s). */
-const thawMs = 7_000;
-
-/** A candidate sends no write once another one has taken over its Lease. */
+/** At the revision at which a candidate's write is stored, the Lease has the term in which it was sent. */
 export function deposedWrite(
-  { objects, disturbances }: Observed,
-  { machine, request, claim }: CandidateWrite,
+  { objects }: Observed,
+  { object }: ObjectChange,
+  { machine, claim }: CandidateWrite,
 ): string | undefined {
-  if (claim === undefined) return `${machine} sent ${request} without ever acquiring its Lease`;
+  if (claim === undefined) return `${machine} wrote ${nameOf(object)} without ever acquiring its Lease`;
   const { holderIdentity, leaseTransitions = 0 } = objects.get(Lease, claim.lease)?.spec ?? {};
-  // The log may not show yet that this candidate has won.
-  if (!holderIdentity || holderIdentity === claim.identity || leaseTransitions < claim.term) return undefined;
-  if (disturbances.now <= (disturbances.pausedUntil.get(machine) ?? Number.NEGATIVE_INFINITY) + thawMs)
-    return undefined;
-  return `${machine} sent ${request} while ${holderIdentity} holds the Lease`;
+  if (holderIdentity === claim.identity && leaseTransitions === claim.term) return undefined;
+  return `${machine} wrote ${nameOf(object)} for term ${claim.term}, in term ${leaseTransitions} of ${holderIdentity || 'nobody'}`;
 }

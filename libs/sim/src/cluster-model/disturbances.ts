@@ -9,8 +9,6 @@ const recoveryMs = 30_000;
 export class Disturbances {
   /** Uids of pods that a user has deleted without waiting for their kubelet. */
   readonly forceDeleted = new Set<string>();
-  /** When each frozen process was resumed, or will be. */
-  readonly pausedUntil = new Map<string, Milliseconds>();
   faults = 0;
   private since = 0;
   private lastFaultEnd = Number.NEGATIVE_INFINITY;

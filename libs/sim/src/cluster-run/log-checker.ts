@@ -34,7 +34,6 @@ export class LogChecker {
 
   start(): void {
     const { world } = this;
-    world.candidates.onWrite = (write) => this.report('one leader acts', deposedWrite(world, write));
     this.consume().catch((error: unknown) => world.fail('the registry log is complete', errorMessage(error), error));
   }
 
@@ -63,9 +62,11 @@ export class LogChecker {
     const { group, resource, cause } = entry.event;
     const type = changeTypes[entry.event.type as number];
     if (type === undefined) return undefined;
-    const { user = '', subresource = '' } = cause ?? {};
+    const { user = '', subresource = '', reconcileId = '' } = cause ?? {};
     const change = this.world.objects.apply({ type, group, resource, object: entry.object, user, subresource });
     if (resource !== 'leases' && resource !== 'events') this.noteWrite(change);
+    const sent = resource === 'events' ? undefined : this.world.candidates.writes.get(reconcileId);
+    if (sent) this.report('one leader acts', deposedWrite(this.world, change, sent));
     return change;
   }
 

@@ -16,6 +16,13 @@ export function actionId(name: string): string {
   return faultIds('simulator', name)[0] ?? name;
 }
 
+/** Throws `TypeError` for an unknown name. */
+export function otherFaults(name: string): string[] {
+  const all = Object.keys(faultActions);
+  if (!all.includes(actionId(name))) throw new TypeError(`there is no fault ${name}; there are ${all.join(', ')}`);
+  return all.filter((id) => id !== actionId(name));
+}
+
 /** User actions that apply only to some workloads. */
 const targets: Readonly<Record<string, readonly (keyof typeof workloads)[]>> = {
   scale: ['create-deployment', 'create-statefulset'],

@@ -1,8 +1,13 @@
-import { Lease, Node } from '@orrery/api/objects';
+import { keyOf, Lease, Node, Pod } from '@orrery/api/objects';
+import { workloadNamespace } from '../cluster-model/topology.ts';
+import { writeIn } from '../cluster-world/candidates.ts';
 import type { ClusterMachine, ClusterWorld } from '../cluster-world/cluster-world.ts';
 import { BROKER } from '../network/broker-node.ts';
 import { CALM } from '../network/link-weather.ts';
-import { type Actions, faultDurations, faultLasts, nodeFaultDurations, type StepContext } from './step-context.ts';
+import { type Actions, faultLasts, nodeFaultDurations, type StepContext } from './step-context.ts';
+
+/** A leader that writes nothing for so long is frozen while it is idle. */
+const writeWaitMs = 3_000;
 
 /** Faults of processes, disks, clocks and the network. Each reverts itself. */
 export const machineFaults = {
@@ -12,7 +17,8 @@ export const machineFaults = {
   'reboot-node': (context) => crash(context, pickNode(context), context.pick(nodeFaultDurations)),
   'replace-node': replaceNode,
   'restart-leader': restartLeader,
-  freeze,
+  freeze: (context) => freeze(context, pickProcess(context)),
+  'freeze-leader': freezeLeader,
   partition: (context) => partition(context, [pickProcess(context)]),
   'partition-leader': (context) => partition(context, [pickLeader(context)]),
   'partition-node': (context) => partition(context, pickNode(context), context.pick(nodeFaultDurations)),
@@ -83,14 +89,28 @@ async function restartLeader(context: StepContext): Promise<void> {
   machine.start();
 }
 
-async function freeze(context: StepContext): Promise<void> {
-  const { pausedUntil, now } = context.world.disturbances;
-  const machine = pickProcess(context);
-  const duration = context.pick(faultDurations);
-  pausedUntil.set(machine.name, Math.max(now + duration, pausedUntil.get(machine.name) ?? 0));
+async function freeze(context: StepContext, machine: ClusterMachine): Promise<void> {
   machine.pause();
-  await faultLasts(context, `freeze ${machine.name}`, duration);
+  await faultLasts(context, `freeze ${machine.name}`);
   machine.resume();
+}
+
+/** One of its next writes has passed the client's own guard, and leaves the process only after the thaw. A deleted pod makes sure that it has work. */
+async function freezeLeader(context: StepContext): Promise<void> {
+  const { world, api, objects, pick } = context;
+  const machine = pickLeader(context);
+  const caught = Promise.withResolvers<void>();
+  let writesLeft = pick([0, 0, 1, 2, 4]);
+  const release = world.network.stall(machine.name, (sent) => {
+    if (!writeIn(sent)?.cause || writesLeft-- > 0) return false;
+    caught.resolve();
+    return true;
+  });
+  const pods = objects.list(Pod, workloadNamespace).filter(({ metadata }) => metadata.ownerReferences);
+  const deleted = Promise.allSettled(pods.length > 0 ? [api.delete(Pod, keyOf(pick(pods)))] : []);
+  await Promise.race([caught.promise, world.time.sleep(writeWaitMs)]);
+  await freeze(context, machine).finally(release);
+  await deleted;
 }
 
 async function partition(context: StepContext, inside: readonly ClusterMachine[], duration?: number): Promise<void> {

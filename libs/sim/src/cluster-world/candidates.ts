@@ -1,4 +1,5 @@
 import type { Lease, ObjectKey } from '@orrery/api/objects';
+import { fenceAnnotation, parseCause } from '@orrery/client';
 import { apiv1 } from '@orrery/proto';
 import type { Sent } from '../network/simulated-network.ts';
 
@@ -13,7 +14,6 @@ export interface LeaseClaim {
 /** An API write of a leader candidate, at the moment when it is sent. */
 export interface CandidateWrite {
   readonly machine: string;
-  readonly request: string;
   readonly claim: LeaseClaim | undefined;
 }
 
@@ -22,18 +22,33 @@ export class Candidates {
   /** The Lease of each candidate's machine. */
   readonly leases = new Map<string, ObjectKey>();
   readonly claims = new Map<string, LeaseClaim>();
-  onWrite: (write: CandidateWrite) => void = () => undefined;
+  /** The last write of each run, by the reconcile ID that the registry log has in its cause. */
+  readonly writes = new Map<string, CandidateWrite>();
 
-  see({ from: machine, subject, data }: Sent): void {
+  see(sent: Sent): void {
+    const { from: machine } = sent;
     const lease = this.leases.get(machine);
-    if (lease === undefined || subject.split('.', 2)[1] !== 'api') return;
-    const { method, path, body } = apiv1.Request.decode(data);
-    if (method === 'GET' || /\/events\b/.test(path)) return;
+    const request = lease && writeIn(sent);
+    if (!lease || !request) return;
+    const { method, path, body, cause } = request;
     const isLease = /^(PUT|POST)$/.test(method) && path.includes(`/namespaces/${lease.namespace}/leases`);
     const written = isLease ? (JSON.parse(Buffer.from(body).toString()) as Lease) : undefined;
-    if (written?.metadata.name === lease.name) {
-      const { holderIdentity: identity = '', leaseTransitions: term = 0 } = written.spec;
-      this.claims.set(machine, { lease, identity, term });
-    } else this.onWrite({ machine, request: `${method} ${path}`, claim: this.claims.get(machine) });
+    const reconcileId = parseCause(cause)?.reconcileId;
+    if (reconcileId) this.writes.set(reconcileId, { machine, claim: this.claims.get(machine) });
+    // A standby that announces itself writes the holder's claim back as it was stored.
+    if (
+      written?.metadata.name !== lease.name ||
+      written.metadata.annotations?.[fenceAnnotation]?.startsWith('enforced')
+    )
+      return;
+    const { holderIdentity: identity = '', leaseTransitions: term = 0 } = written.spec;
+    if (identity !== '') this.claims.set(machine, { lease, identity, term });
   }
+}
+
+/** The API request in a message, if it writes anything but an Event. */
+export function writeIn({ subject, data }: Sent): apiv1.Request | undefined {
+  if (subject.split('.', 2)[1] !== 'api') return undefined;
+  const request = apiv1.Request.decode(data);
+  return request.method === 'GET' || /\/events\b/.test(request.path) ? undefined : request;
 }

@@ -27,6 +27,12 @@ export interface SimulatedNetworkParts {
   readonly beforeDelivery?: (node: string) => void;
 }
 
+interface Stall {
+  readonly begins: (sent: Sent) => boolean;
+  /** `undefined` until it has begun. */
+  held?: (() => void)[];
+}
+
 const NO_HEADERS: WireHeaders = {};
 const NOTHING = new Uint8Array(0);
 
@@ -40,6 +46,9 @@ export class SimulatedNetwork {
   readonly #cuts = new Set<string>();
   /** Links that take so much longer, as `from>to`. */
   readonly #slow = new Map<string, Milliseconds>();
+  /** Links with a weather of their own, as `from>to`. */
+  readonly #weathers = new Map<string, LinkWeather>();
+  readonly #stalls = new Map<string, Stall>();
   /** When the last part that is under way to an inbox arrives. */
   readonly #lastParts = new Map<string, Milliseconds>();
   readonly #receivers = new SubjectTree<NetworkReceiver>();
@@ -73,6 +82,21 @@ export class SimulatedNetwork {
     for (const name of to) this.#slow.set(`${from}>${name}`, extra);
   }
 
+  /** From now on the link from `from` to `to` has this weather, whatever that of the others. */
+  degrade(from: string, to: string, weather: LinkWeather): void {
+    this.#weathers.set(`${from}>${to}`, weather);
+  }
+
+  /** Holds the first message of `from` for which `begins` is true, and all after it, as in a process that stops before its system call. Returns what sends them on. */
+  stall(from: string, begins: (sent: Sent) => boolean): () => void {
+    const stall: Stall = { begins };
+    if (!this.#stalls.has(from)) this.#stalls.set(from, stall);
+    return () => {
+      if (this.#stalls.get(from) === stall) this.#stalls.delete(from);
+      for (const send of stall.held?.splice(0) ?? []) send();
+    };
+  }
+
   /** Undoes one `cut`. */
   mend(from: string, to: string): void {
     this.#cuts.delete(`${from}>${to}`);
@@ -82,6 +106,7 @@ export class SimulatedNetwork {
   heal(): void {
     this.#cuts.clear();
     this.#slow.clear();
+    this.#weathers.clear();
   }
 
   isCut(from: string, to: string): boolean {
@@ -116,9 +141,18 @@ export class SimulatedNetwork {
   }
 
   send(from: string, subject: string, data: Uint8Array, reply: string | undefined, headers = NO_HEADERS): void {
-    this.parts.watch?.({ from, subject, data });
-    if (!this.#broker.isRunning) return;
+    const sent = { from, subject, data };
+    this.parts.watch?.(sent);
     const message: WireMessage = { subject, data, reply, headers, isNoResponders: false };
+    const stall = this.#stalls.get(from);
+    if (stall && !stall.held && stall.begins(sent)) stall.held = [];
+    if (stall?.held) stall.held.push(() => this.#route(from, message));
+    else this.#route(from, message);
+  }
+
+  #route(from: string, message: WireMessage): void {
+    if (!this.#broker.isRunning) return;
+    const { subject, reply } = message;
     const receivers = this.#oneOfEachQueue(this.#receivers.match(subject));
     for (const receiver of receivers) this.#carry(from, receiver, message);
     if (receivers.length === 0 && reply !== undefined) this.#answerNoResponders(from, reply);
@@ -132,7 +166,8 @@ export class SimulatedNetwork {
   #carry(from: string, receiver: NetworkReceiver, message: WireMessage): void {
     if (this.isCut(from, receiver.node)) return;
     const extra = this.#slow.size === 0 ? 0 : (this.#slow.get(`${from}>${receiver.node}`) ?? 0);
-    const delays = arrivals(this.weather, this.parts.random).map((after) => after + extra);
+    const own = this.#weathers.size === 0 ? undefined : this.#weathers.get(`${from}>${receiver.node}`);
+    const delays = arrivals(own ?? this.weather, this.parts.random).map((after) => after + extra);
     for (const after of this.#inOrder(message.subject, delays)) {
       this.parts.time.after(after, () => {
         if (!this.#broker.isRunning || this.isCut(from, receiver.node)) return;

@@ -94,7 +94,7 @@ export class CellRun {
   private async disturb(): Promise<void> {
     const { target, fault: name, durationMax } = this.plan;
     const isFreeze = name === 'freeze';
-    const length = isFreeze ? Math.min(freezeTime(target), durationMax) : durationMax;
+    const length = isFreeze ? Math.min(freezeTime, durationMax) : durationMax;
     const fault = { kind: name, instance: target.instance } as Fault;
     const isLasting = durationOf(fault) > 0;
     const enough = new AbortController();

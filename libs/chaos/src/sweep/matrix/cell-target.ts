@@ -12,8 +12,6 @@ export interface CellTarget {
   readonly hosts: readonly string[];
   /** Another instance could take over its work. */
   readonly hasPeers: boolean;
-  /** It holds a Lease, which has to expire first. */
-  readonly isElected: boolean;
 }
 
 /** Workers first, and the host of this command last: a fault there could also disturb the measurement. */
@@ -40,8 +38,6 @@ export async function chooseTarget(
     instance: struck.unit,
     hosts: struck.host ? [struck.host.node] : [...new Set(localNodes)],
     hasPeers: replicas.includes(struck) && replicas.length > 1,
-    // Raft elects its leader without a Lease.
-    isElected: leader !== undefined && service !== 'storage' && service !== 'nats',
   };
   return { struck, target };
 }

@@ -8,7 +8,7 @@ import { isFailure, type ProbeName } from './matrix-result.ts';
 import { cellFindings, cellLine, matrixLines } from './matrix-text.ts';
 import { confirmedCell } from './sweep-matrix.ts';
 
-const target: CellTarget = { service: 'dns', instance: 'dns-2', hosts: ['host-2'], hasPeers: true, isElected: false };
+const target: CellTarget = { service: 'dns', instance: 'dns-2', hosts: ['host-2'], hasPeers: true };
 
 /** An attempt each 500 ms: `.` succeeds in 100 ms, `x` fails in 100 ms, a digit succeeds after so many seconds, and `?` is pending. */
 function attempts(pattern: string, name: ProbeName = 'dns'): Pick<CellObservation, 'probes' | 'now'> {
@@ -55,18 +55,16 @@ describe('the longest stop', () => {
     expect(judged(attempts(pattern)).stops).toEqual({ writes: null, scheduling: null, dns: stop, ingress: null });
   });
 
-  it("misses an aim of 5 s, or of the Lease's duration, only where another instance exists", () => {
+  it('misses an aim of 5 s only where another instance exists', () => {
     const stop = (seconds: number, name: ProbeName) => attempts(`${'xx'.repeat(seconds)}.`, name);
-    const elected = { target: { ...target, isElected: true } };
     expect(judged(stop(6, 'dns'), said(2_000, {}))).toMatchObject({
       outcome: 'missesAim',
       missedAims: [{ probe: 'dns', stop: 6_100, aim: 5_000 }],
     });
     expect(isFailure(judged(stop(6, 'dns'), said(2_000, {})))).toBe(false);
     expect(judged(stop(6, 'dns'), { target: { ...target, hasPeers: false } }).missedAims).toEqual([]);
-    expect(judged(stop(14, 'scheduling'), elected).missedAims).toEqual([]);
-    expect(judged(stop(16, 'scheduling'), elected).missedAims).toMatchObject([{ aim: 15_000 }]);
-    expect(judged(stop(6, 'ingress'), elected).missedAims).toMatchObject([{ aim: 5_000 }]);
+    expect(judged(stop(4, 'scheduling')).missedAims).toEqual([]);
+    expect(judged(stop(6, 'scheduling')).missedAims).toMatchObject([{ aim: 5_000 }]);
   });
 });
 

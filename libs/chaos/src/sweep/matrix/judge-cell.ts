@@ -1,6 +1,5 @@
 import type { Milliseconds } from '@orrery/runtime';
 import type { FaultRound, Happening, TimeLine } from '../../description/result.ts';
-import type { CellTarget } from './cell-target.ts';
 import { blamesOf, type ExaminedFault, freshProblems, namingOf } from './judge-naming.ts';
 import { type CellOutcome, type MatrixCell, type ProbeName, probeNames } from './matrix-result.ts';
 import {
@@ -16,8 +15,9 @@ import {
 export const namingTime: Milliseconds = 30_000;
 /** How long a fault lasts that disturbs nothing. */
 export const faultTimeMin: Milliseconds = 4_000;
+/** A freeze cannot be ended early. It outlasts a takeover that meets the aim. */
+export const freezeTime: Milliseconds = 8_000;
 const stopAim: Milliseconds = 5_000;
-const leaseDuration: Milliseconds = 15_000;
 /** An attempt that is younger says nothing yet, and with overlapping attempts there may always be one. */
 const attemptAgeMin: Milliseconds = 250;
 
@@ -61,11 +61,6 @@ export function needsMoreTime(view: CellView): boolean {
   return target.hasPeers && probes.some(hasOpenStop);
 }
 
-/** A freeze cannot be ended early. That of a Lease's holder outlasts the election of another. */
-export function freezeTime({ hasPeers, isElected }: CellTarget): Milliseconds {
-  return hasPeers && isElected ? leaseDuration + 7_000 : 8_000;
-}
-
 export function judgeCell(observed: CellObservation): MatrixCell {
   const { target, fault, probes, now, round, rejection, losses, unrecovered } = observed;
   const stopOf = (name: ProbeName) => {
@@ -74,7 +69,7 @@ export function judgeCell(observed: CellObservation): MatrixCell {
   };
   const stops = Object.fromEntries(probeNames.map((name) => [name, stopOf(name)])) as MatrixCell['stops'];
   const missedAims = probeNames
-    .map((probe) => ({ probe, stop: stops[probe] ?? 0, aim: aimOf(target, probe) }))
+    .map((probe) => ({ probe, stop: stops[probe] ?? 0, aim: stopAim }))
     .filter(({ stop, aim }) => target.hasPeers && stop > aim);
   const { strikes = 0, isLowerBound, damage, from = 0, to = 0 } = round ?? {};
   const facts = {
@@ -88,11 +83,6 @@ export function judgeCell(observed: CellObservation): MatrixCell {
     ...{ missedAims, unrecovered, timeLine: timeLineOf(observed) },
   } as const;
   return { ...facts, outcome: outcomeOf(facts) };
-}
-
-/** Every instance serves writes and traffic, also of a service with a leader. */
-function aimOf({ isElected }: CellTarget, probe: ProbeName): Milliseconds {
-  return isElected && probe === 'scheduling' ? leaseDuration : stopAim;
 }
 
 function outcomeOf(cell: Omit<MatrixCell, 'outcome'>): CellOutcome {
