@@ -38,6 +38,14 @@ async function unansweredRequests(): Promise<string[]> {
   return (await Promise.all(lines)).flatMap((text) => text.split('\n').filter(Boolean));
 }
 
+/** How often an instance of each service has begun to lead. */
+async function elections(): Promise<Record<string, number>> {
+  const script = 'cd .orrery/logs; grep -HE \'"(became leader|leads the storage cluster)"\' *.log || true';
+  const lines = (await Promise.all(cluster.members.map((host) => host.shell(script)))).join('\n');
+  const byService = Object.groupBy(lines.match(/^[a-z-]+(?=-\d+\.log:)/gm) ?? [], (service) => service);
+  return Object.fromEntries(Object.entries(byService).map(([service, all = []]) => [service, all.length]));
+}
+
 /** Four busy loops for each CPU, during the middle third. */
 async function saturate(): Promise<void> {
   await sleep(durationMs / 3);
@@ -46,12 +54,13 @@ async function saturate(): Promise<void> {
   for (let at = 0; at < 4 * availableParallelism(); at++) spawn('timeout', loop, { stdio: 'ignore' });
 }
 
-it(`in ${minutes} minutes of pod churn, partly with saturated CPUs, nothing is restarted, fails or is blamed`, async () => {
+it(`in ${minutes} minutes of pod churn, partly with saturated CPUs, nothing is restarted, fails or is blamed, and leaders stay`, async () => {
   await network.start();
   await buildMatrixCluster(cluster, load, '--restart-unresponsive=30s');
   await load.startWritesAndEvents();
   await load.untilSteady();
   const [before, unanswered, from] = [await processes(), await unansweredRequests(), uptime()];
+  const electionsBefore = await elections();
   const blamed: string[] = [];
   const counts = { turns: 0, examinations: 0, notes: 0 };
   const repeat = async (work: () => Promise<void>) => {
@@ -74,12 +83,17 @@ it(`in ${minutes} minutes of pod churn, partly with saturated CPUs, nothing is r
     }),
   ]);
 
-  log(JSON.stringify({ ...counts, outages: Object.fromEntries(load.outages(from)) }));
+  const changes = Object.entries(await elections()).map(
+    ([service, count]) => [service, count - (electionsBefore[service] ?? 0)] as const,
+  );
+  log(JSON.stringify({ ...counts, changes, outages: Object.fromEntries(load.outages(from)) }));
   expect({
     processes: await processes(),
     unanswered: await unansweredRequests(),
     failedWrites: load.outages(from).get('writes')?.failures,
     blamed,
-  }).toEqual({ processes: before, unanswered, failedWrites: 0, blamed: [] });
+    flapping: changes.filter(([, count]) => count > 1),
+  }).toEqual({ processes: before, unanswered, failedWrites: 0, blamed: [], flapping: [] });
+  expect(Object.keys(electionsBefore)).toEqual(expect.arrayContaining(['controller-manager', 'scheduler', 'storage']));
   await load.verify();
 });

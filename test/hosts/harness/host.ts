@@ -23,7 +23,7 @@ mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
 sync -f "$2"`;
 
 /** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH drops unsynced writes. Then PID 1 exits, and the kernel kills the rest. */
-const powerCutScript = `perl -e '$flags = pack "L", 2; ioctl STDIN, 0x8004587D, $flags or die $!' <&9`;
+export const powerCutScript = `perl -e '$flags = pack "L", 2; ioctl STDIN, 0x8004587D, $flags or die $!' <&9`;
 
 /** What the hosts of one network have in common. */
 export interface Site {

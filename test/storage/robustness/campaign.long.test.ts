@@ -1,4 +1,4 @@
-/** @needs linux, go, nats-server */
+/** @needs linux, root, go, nats-server, mkfs.ext4, losetup, perl */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { campaignSeed } from '../../resilience/storage/campaign-size.ts';
 import { scenarioOf, scenarioText } from './history.ts';

@@ -12,6 +12,8 @@ export interface HistoryFault {
   readonly compactionMs?: number;
   /** The members' setting, where the fault needs a small one. */
   readonly keptEntriesMax?: number;
+  /** The members need disks that can lose power. */
+  readonly losesPower?: boolean;
   /** Resolves when the fault is over, with how often it is known to have struck. */
   inject(cluster: ServiceCluster, random: Random): Promise<number>;
 }
@@ -39,6 +41,12 @@ export const faults = {
   'snapshot catch-up': { compactionMs: 200, keptEntriesMax: 10, inject: leaveBehind },
   'member replacement': { inject: replaceMember },
   'NATS restart': { inject: restartBroker },
+  'power cut of a minority': powerCut(minority),
+  'power cut of a majority': powerCut(async (cluster) =>
+    (await cluster.byRole()).slice(0, (cluster.members.length + 1) / 2),
+  ),
+  'power cut of all': powerCut(async ({ members }) => members),
+  'slow leader': { inject: slowLeader },
 } satisfies Record<string, HistoryFault>;
 
 export type FaultName = keyof typeof faults;
@@ -84,6 +92,29 @@ async function restart(members: readonly ServiceMember[]): Promise<number> {
   await Promise.all(members.map((member) => member.kill()));
   for (const member of members) member.start();
   return members.length;
+}
+
+function powerCut(choose: (cluster: ServiceCluster, random: Random) => Promise<ServiceMember[]>): HistoryFault {
+  return {
+    losesPower: true,
+    async inject(cluster, random) {
+      const members = await choose(cluster, random);
+      const disks = members.flatMap((member) => cluster.disks.get(member) ?? []);
+      await Promise.all(members.map((member) => member.kill()));
+      await Promise.all(disks.map((disk) => disk.cutPower().then(() => disk.mount())));
+      for (const member of members) member.start();
+      return disks.length;
+    },
+  };
+}
+
+/** Too little delay for an election, so the leader has to make way by itself. */
+async function slowLeader(cluster: ServiceCluster, random: Random): Promise<number> {
+  const [leader] = await cluster.byRole();
+  const fault = { kind: 'delay', delay: '170ms', instance: leader.name, duration: '1m' } as const;
+  return strike(cluster, random, fault, async () => {
+    await eventually('another member leads', async () => (await cluster.byRole())[0] !== leader);
+  });
 }
 
 /** A member stops at a failed sync, and needs a restart. */

@@ -61,6 +61,7 @@ export async function runHistory(scenario: Scenario, mutation?: Mutation): Promi
     size: scenario.size,
     // Snapshots are frequent, but the WAL stays within one segment, and so keeps every entry.
     log: { snapshotAfterBytes: 16 * 1024, allocateBytes: 256 * 1024, keptEntriesMax },
+    losesPower: fault.losesPower === true,
     onCrash: failure.reject,
   });
   let traffic: Traffic | undefined;
@@ -87,6 +88,7 @@ export async function runHistory(scenario: Scenario, mutation?: Mutation): Promi
   } finally {
     traffic?.stop();
     await cluster.stop();
+    for (const disk of cluster.disks.values()) await disk.cutPower();
     if (process.env.ORRERY_KEEP === undefined) rmSync(directory, { recursive: true, force: true });
   }
 }

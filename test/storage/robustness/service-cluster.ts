@@ -10,6 +10,7 @@ import { type StorageConfig, storageService } from '@orrery/storage';
 import { freePort } from '@orrery/testing';
 import { answer } from '../../resilience/storage/etcd-access.ts';
 import { eventually } from '../../support/eventually.ts';
+import { PowerDisk } from './power-disk.ts';
 import { ServiceMember } from './service-member.ts';
 
 export const clusterName = 'robustness';
@@ -21,6 +22,8 @@ export interface ServiceClusterOptions {
   readonly directory: string;
   readonly size: number;
   readonly log: NonNullable<StorageConfig['log']>;
+  /** Each member gets a `PowerDisk`. */
+  readonly losesPower: boolean;
   /** A member exited by itself. */
   onCrash(error: Error): void;
 }
@@ -28,6 +31,8 @@ export interface ServiceClusterOptions {
 /** NATS and the processes of the storage service, without an API server: the validators need a store that nobody else writes to. */
 export class ServiceCluster {
   readonly members: ServiceMember[] = [];
+  /** They outlast `stop`, so that the WALs can be read. */
+  readonly disks = new Map<ServiceMember, PowerDisk>();
   readonly broker: NatsServer;
   readonly host: Host;
   private readonly reaper = new Reaper();
@@ -61,6 +66,7 @@ export class ServiceCluster {
       const added = new ServiceMember({ program, file, endpoint, reaper: this.reaper, onCrash });
       this.members.push(added);
       this.started.defer(() => added.close());
+      if (this.options.losesPower) await this.disks.getOrInsert(added, new PowerDisk(added.directory)).create();
       added.start();
     }
     await this.allServe();
