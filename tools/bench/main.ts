@@ -46,6 +46,7 @@ import { separateServices } from './separate.bench.ts';
 import { serviceBenchmarks } from './services.bench.ts';
 import { slo } from './slo.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
+import { takeover } from './takeover.bench.ts';
 import { testCluster } from './test-cluster.bench.ts';
 import { throughput } from './throughput.bench.ts';
 import { unmeasured } from './unmeasured.bench.ts';
@@ -80,6 +81,7 @@ const benchmarks: readonly Benchmark[] = [
   nodeFull,
   nodeSimulated,
   scheduling,
+  takeover,
   apiReads,
   apiCreates,
   apiWatches,
