@@ -1,9 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { isLong } from '../../tools/test/variations.ts';
 import { repository, succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 import { DeployedCluster, ownServices } from './deployed-cluster.ts';
 
 jest.setTimeout(600_000);
+
+/** No test here uses them, so only the long tier starts them. */
+const unusedAddOns =
+  'cloud-controller-manager,dashboard,ingress-controller,log-collector,metrics-server,recorder,volume-provisioner';
 
 const machine = new TestMachine();
 const inner = new DeployedCluster(machine);
@@ -28,7 +33,12 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
   });
 
   it('a cluster with simulated nodes runs the example', async () => {
-    await outer('apply', '-k', inner.folder);
+    await outer(
+      'apply',
+      '-k',
+      inner.folder,
+      ...(isLong() ? [] : [`-l=app.kubernetes.io/name notin (${unusedAddOns})`]),
+    );
     await inner.findApiIn('restricted');
     await inner.applyExample();
     expect(await inner.scaleExample(3)).toBe(3);
