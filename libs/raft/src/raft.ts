@@ -17,6 +17,8 @@ import { mustAgreeWithLeader } from './replication/log-checks.ts';
 
 const Type = raftv1.Message_Type;
 const MAKE_WAY_TIMEOUTS = 4;
+/** Poor links lose and delay messages, and a lost farewell costs an election timeout. */
+const FAREWELLS_ON_POOR_LINKS = 4;
 
 /**
  * Raft as a pure state machine (Ongaro's dissertation; section numbers refer to it): messages, ticks and proposals in, `Ready` out.
@@ -488,7 +490,8 @@ export class Raft {
 
   /** Its log is the longest, so it would win the next election again. It lets the others campaign first. */
   #makeWay(): void {
-    this.resign();
+    for (let sent = 0; sent < FAREWELLS_ON_POOR_LINKS; sent++) this.#leadership?.sayFarewell();
+    this.stepDown();
     this.#electionTimeout *= MAKE_WAY_TIMEOUTS;
   }
 
