@@ -70,6 +70,7 @@ it('makes a leader step down, which it logs unless its level is silent', async (
     await user.orrery('log-level', 'scheduler-1', level);
     const [before, log] = [await acquiredAt(), await user.orrery('logs', 'scheduler-1')];
     await user.orrery('step-down', 'scheduler-1');
+    await user.orrery('time', 'advance', '20s');
     await eventually('the Lease is acquired again', async () => (await acquiredAt()) !== before);
     return (await user.orrery('logs', 'scheduler-1')).slice(log.length);
   };

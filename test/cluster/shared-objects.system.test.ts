@@ -54,7 +54,7 @@ async function live(sharesObjects: boolean) {
 }
 
 describe('objects that are passed by reference', () => {
-  it('give the same history from one seed as over protobuf', async () => {
+  it('give the same history from one seed as over protobuf [long]', async () => {
     const [byReference, overProtobuf] = [await live(true), await live(false)];
     expect([byReference.labelObjects, overProtobuf.labelObjects]).toEqual([1, 7]);
     expect(byReference.history.length).toBeGreaterThan(200);

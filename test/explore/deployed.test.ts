@@ -107,7 +107,7 @@ it.each([
   ],
   [['--deploy', 'chart', '--set', 'secret='], /helm template chart fails: .*name the Secret/],
   [['--deploy', 'none', '--set', 'a=b'], 'takes no --set'],
-])('says why %j cannot be deployed [1 of mistakes]', async (flags, message) => {
+])('says why %j cannot be deployed [long]', async (flags, message) => {
   const { stderr, exitCode } = await user.explore(memos, ...flags, '--', './manager.mjs').ended;
   expect(stderr).toMatch(message);
   expect(exitCode).toBe(2);

@@ -17,7 +17,7 @@ import { HostNetwork } from './harness/host-network.ts';
 import { Load } from './load/load.ts';
 
 jest.setTimeout(240_000);
-/** With empty caches, Go first compiles nats-server. */
+/** Go may first have to compile nats-server. */
 const startTimeoutMs = 900_000;
 /** The long tier runs the clients at their own pace. */
 const loadIntervalMs = isLong() ? 0 : 400;
@@ -192,9 +192,12 @@ step('shrinks to one server, by removing a dead one and a live one', async () =>
   await Promise.all([untilShutDown(second), cluster.untilHealthy(), load.untilSteady()]);
 });
 
-step('has every acknowledged write and event on the last server, also after a reset of the quorum', async () => {
-  await third.shell('orrery down; orrery host reset-quorum; orrery up');
-  expect(cluster.servers.map(({ name }) => name)).toEqual([third.name]);
-  await load.verify();
-  await load.verifyStream();
-});
+step(
+  'has every acknowledged write and event on the last server, in the long tier after a reset of the quorum',
+  async () => {
+    if (isLong()) await third.shell('orrery down; orrery host reset-quorum; orrery up');
+    expect(cluster.servers.map(({ name }) => name)).toEqual([third.name]);
+    await load.verify();
+    await load.verifyStream();
+  },
+);

@@ -1,6 +1,7 @@
 import { cpSync, globSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserProject } from '../../tools/pack/user-project.ts';
+import { repetitions } from '../../tools/test/variations.ts';
 import type { RootlessMachine } from '../node/rootless/rootless-machine.ts';
 import { goProgram } from '../support/go-program.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
@@ -10,7 +11,7 @@ import { shopImage } from './shop-image.ts';
 /** The longest suite has fifty resets. */
 export const suiteTimeoutMs = 1_800_000;
 
-/** `examples/seeded-shop` as the package ships it, in the home directory of a machine's user. Each suite runs with two workers. */
+/** `examples/seeded-shop` as the package ships it, in the home directory of a machine's user. In the long tier, each suite has two workers. */
 export class ShopProject {
   private readonly project: UserProject;
 
@@ -54,7 +55,7 @@ export class ShopProject {
   }
 
   jest(resets: number): Promise<string> {
-    return this.shell(`RESETS=${resets} jest --maxWorkers 2 --cacheDirectory ~/jest-cache`);
+    return this.shell(`RESETS=${resets} jest --maxWorkers ${repetitions(1, 2)} --cacheDirectory ~/jest-cache`);
   }
 
   /** The machine reaches no registry, so the suite is compiled outside. */

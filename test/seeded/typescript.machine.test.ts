@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 afterAll(() => machine.remove());
 
-it('the Jest suite seeds the shop, passes with two workers, and leaves only the file', async () => {
+it('the Jest suite seeds the shop, passes, and leaves only the file', async () => {
   const output = await shop.jest(1);
   expect(output).toMatch(/Tests: +3 passed, 3 total/);
   expect(output).toMatch(/^orrery: .*Secrets/m);

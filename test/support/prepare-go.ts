@@ -3,14 +3,10 @@ import { join } from 'node:path';
 import { useCondaPackages } from '../../tools/setup/conda-packages.mjs';
 import { onPath } from '../../tools/setup/on-path.mjs';
 import { provideGoSettings } from '../../tools/test/go-settings.ts';
-import { recentNatsServer } from '../hosts/harness/nats-server.ts';
 import { goProgram } from './go-program.ts';
 
 const root = join(import.meta.dirname, '../..');
 
 useCondaPackages(root);
 provideGoSettings();
-if (onPath('go')) {
-  await recentNatsServer();
-  await goProgram(join(root, 'examples/controller-runtime/test/control'), 'test', '-vet=off', '-c');
-}
+if (onPath('go')) await goProgram(join(root, 'examples/controller-runtime/test/control'), 'test', '-vet=off', '-c');

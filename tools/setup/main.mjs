@@ -15,7 +15,13 @@ import { installNpmPackages } from './npm-packages.mjs';
 import { onPath } from './on-path.mjs';
 import { say } from './run.mjs';
 import { returningFilesToCaller } from './sudo-caller.mjs';
-import { unpackFirewalls, unpackKernel, unpackNewerDocker, unpackOldKubectl } from './unpacked-packages.mjs';
+import {
+  unpackFirewalls,
+  unpackKernel,
+  unpackNewerDocker,
+  unpackNewerNatsServer,
+  unpackOldKubectl,
+} from './unpacked-packages.mjs';
 
 exitOnOlderNode();
 
@@ -51,7 +57,8 @@ async function provideDebianPackages() {
 async function provideForTests() {
   await provideCondaPackages(root, purposes);
   await provideDebianPackages();
-  if (distribution() === 'debian') await Promise.all([unpackOldKubectl(root), unpackNewerDocker(root)]);
+  if (distribution() === 'debian')
+    await Promise.all([unpackOldKubectl(root), unpackNewerDocker(root), unpackNewerNatsServer(root)]);
   if (!purposes.long) return;
   await unpackKernel(root, distribution());
   await unpackFirewalls(root);

@@ -31,6 +31,11 @@ export function unpackNewerDocker(root) {
   return unpack(root, 'newer-docker', () => names, process.env.ORRERY_TEST_DOCKER_SUITE ?? 'trixie');
 }
 
+/** Debian 14's nats-server, which is recent enough for several servers, and runs with Debian 12's libraries. */
+export function unpackNewerNatsServer(root) {
+  return unpack(root, 'newer-nats-server', () => ['nats-server'], 'forky');
+}
+
 /** Options of apt-get for another release of Debian, from this machine's mirror, with its lists in `directory`. */
 async function optionsForSuite(suite, directory) {
   const targets = ['indextargets', '--no-release-info', '--format', '$(REPO_URI)', 'Identifier: Packages'];

@@ -175,7 +175,7 @@ describe('an advance with --wait-for-jobs', () => {
     template: { spec: machine.pod('', script, { restartPolicy: 'Never' }).spec },
   });
 
-  it('lets each Job of a CronJob finish before its deadline', async () => {
+  it('lets each Job of a CronJob finish before its deadline [long]', async () => {
     await machine.kubectl('delete', 'cronjob/hourly');
     const spec = { schedule: '*/10 * * * *', jobTemplate: { spec: job('sleep 2') } };
     await machine.apply({ apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'busy' }, spec });

@@ -50,7 +50,7 @@ describe('orrery chaos against processes', () => {
     expect(await activeFaults()).toEqual([]);
   });
 
-  it('ends a fault whose command was killed', async () => {
+  it('ends a fault whose command was killed [long]', async () => {
     const words = [
       'chaos',
       'inject',

@@ -53,7 +53,7 @@ const detours: Record<string, (cluster: TestCluster) => Promise<unknown>> = {
 export function restoresAsForks(seeds: readonly number[]): void {
   const closing = closingAfterEach();
   it.each(seeds)(
-    'a restore ends as a fork of its snapshot does, with seed %d',
+    'a restore ends as a fork of its snapshot does, with seed %d [long]',
     async (seed) => {
       const random = new SeededRandom(seed);
       const cluster = await closing(startCluster({ nodes: 2, seed, skipIdle: true }));
