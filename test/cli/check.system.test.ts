@@ -20,7 +20,7 @@ it('prints the table that the guide shows, and exits with 1', async () => {
   expect([exitCode, stdout.slice(0, head.length), stdout.slice(-tail.length)]).toEqual([1, head, tail]);
 });
 
-it('reads standard input, prints JSON, and fails on every verdict unless some are chosen', async () => {
+it('reads standard input, prints JSON, and fails on every verdict unless some are chosen [long]', async () => {
   write('old.json', { apiVersion: 'v1', kind: 'Endpoints', metadata: { name: 'old' } });
   const { exitCode, stdout, stderr } = await check('- --kubernetes-version 1.35,1.37 --json < old.json');
   const findings = [{ verdict: 'deprecated', versions: ['1.35', '1.37'] }];

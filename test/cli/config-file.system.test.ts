@@ -89,7 +89,7 @@ it('a fork keeps the configuration without being asked, also after its files are
   await orrery('down twin --remove');
 });
 
-it('a deployment takes the same file, and keeps its contents for the next run', async () => {
+it('a deployment takes the same file, and keeps its contents for the next run [long]', async () => {
   write('admission.json', admission);
   const { stderr } = await outcome(
     'deployment write inner --config orrery.json --kubernetes-version 1.35 --topology single',
@@ -127,7 +127,7 @@ function leaks(): string[] {
     .filter((path) => existsSync(path) && readFileSync(path).includes(password));
 }
 
-it('the snapshots and forks of a cluster from flags keep its encryption and admission', async () => {
+it('the snapshots and forks of a cluster from flags keep its encryption and admission [long]', async () => {
   write('keys.json', config.encryptionProviderConfig);
   await orrery(
     'up flags --bus memory --without dashboard --admission-control-config-file admission.json --encryption-provider-config keys.json',

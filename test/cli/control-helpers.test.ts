@@ -47,8 +47,8 @@ const failingPytest = (args = '') => inShell(`cd examples/kopf; ! ../../venv/bin
 const explanation = /- orrery why -[\s\S]*Pod archive .*tape/;
 
 it('a kopf operator under pytest is reset, given faults, and told why a test fails', async () => {
-  const output = await failingPytest('test_control.py test_zz_failing.py -k "not a_day and not stale"');
-  expect(output).toContain('1 failed, 3 passed');
+  const output = await failingPytest('test_control.py test_zz_failing.py -k "crashes or fails"');
+  expect(output).toContain('1 failed, 1 passed');
   expect(output).toMatch(explanation);
 });
 

@@ -23,7 +23,7 @@ const dropCapabilities = 'set -- setpriv --bounding-set=-net_admin,-sys_admin "$
 const kubectl = (...args: string[]) => user.run('kubectl', '--kubeconfig', '.orrery/kubeconfig', ...args);
 
 describe('orrery up', () => {
-  it('finds nats-server outside PATH, uses the in-memory bus without it, and keeps the objects across both', async () => {
+  it('finds nats-server outside PATH, uses the in-memory bus without it, and keeps the objects across both [long]', async () => {
     const up = async (script: string) => succeeded(await after(script, 'up', '--port=0', '--containers=simulated'));
     const userPath = `PATH=$(echo "$PATH" | tr : '\\n' | grep -v '^\\(/usr\\)\\?/sbin$' | paste -sd:)`;
     const deploy = async (name: string) => {

@@ -94,7 +94,7 @@ describe('orrery up --processes --node-processes shared [ordered]', () => {
     expect((await commandLines()).split(`run-simulated-nodes ${cluster.data}`)).toHaveLength(2);
   });
 
-  it('starts all instances again when the process is killed', async () => {
+  it('starts all instances again when the process is killed [long]', async () => {
     process.kill(processId, 'SIGKILL');
     const instances = await healthyAfter((all) => all.every((unit) => unit.processId !== processId));
     expect(new Set(instances.map((unit) => unit.processId)).size).toBe(1);

@@ -122,7 +122,7 @@ it("makes an existing directory private before it writes, and keeps the user's f
   }
 });
 
-it('rejects what it cannot start, and leaves nothing', async () => {
+it('rejects what it cannot start, and leaves nothing [long]', async () => {
   const whole = readFileSync(inHome('base.orrery'));
   writeFileSync(inHome('altered'), Buffer.from(whole).fill('x', 2000, 2010));
   writeFileSync(inHome('longer'), Buffer.concat([whole, whole]));

@@ -102,7 +102,7 @@ it('orrery why lists a service that is not healthy, and its exit code stays [lon
   expect(outcome.stdout).not.toContain('No problems found');
 });
 
-it('status and why name a dead webhook with a URL, which fails the check', async () => {
+it('status and why name a dead webhook with a URL, which fails the check [long]', async () => {
   const api = new HttpApiClient(readKubeconfigFile(join(cluster.data, 'kubeconfig')), new SystemTimers());
   const webhook = {
     name: 'gone.example.org',

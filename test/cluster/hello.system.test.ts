@@ -53,7 +53,7 @@ describe('a cluster in a test', () => {
     expect(await cluster.waitForAll(Pod, (all) => all.length === 0)).toEqual([]);
   });
 
-  it('keeps the pods of its only node while that is silent', async () => {
+  it('keeps the pods of its only node while that is silent [long]', async () => {
     await cluster.api.create(Deployment, deployment('hello', 2));
     await cluster.waitFor(Deployment, key, (object) => object?.status.readyReplicas === 2);
     await cluster.crash('kubelet-node-1');

@@ -132,7 +132,7 @@ it('keeps the rows while the API server is down, says so, and catches up [long]'
   await expectRows(page, ['outage-a', 'outage-b']);
 });
 
-it('lets a user work who may only read one namespace', async () => {
+it('lets a user work who may only read one namespace [long]', async () => {
   const rbac = 'rbac.authorization.k8s.io';
   const metadata = { name: 'reader', namespace: 'shop' };
   const rules = [{ apiGroups: ['', 'example.com'], resources: ['pods', 'planets'], verbs: ['get', 'list', 'watch'] }];

@@ -60,8 +60,8 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
     expect(await inner.chaos(await natsAddress(), 'inject', 'kill', 'service=prices')).toMatchObject({ strikes: 1 });
   });
 
-  it('the storage grows and shrinks', async () => {
-    for (const count of [2, 1]) {
+  it('the storage grows, and in the long tier shrinks again', async () => {
+    for (const count of isLong() ? [2, 1] : [2]) {
       succeeded(await machine.orrery('deployment', 'scale-storage', inner.folder, String(count)));
       expect((await outer('get', 'pvc', '-o=name')).match(/storage/g)).toHaveLength(count);
     }

@@ -40,7 +40,7 @@ describe('a cluster in one process', () => {
     expect(await status('/instances/nobody/metrics')).toBe(404);
   });
 
-  it("rejects a directory with a user's files, and a port in use", async () => {
+  it("rejects a directory with a user's files, and a port in use [long]", async () => {
     expect(await cluster.orrery('monitoring', cluster.data)).toMatchObject({
       exitCode: 2,
       stderr: expect.stringContaining('is not empty'),

@@ -44,7 +44,7 @@ afterAll(async () => {
 describe('orrery up --container-runtime-endpoint [ordered]', () => {
   const addresses = () => machine.shell('ls "$1/nodes/node-1/addresses/orrery" | grep ^10', machine.data);
 
-  it('says at once that no runtime is at a socket', async () => {
+  it('says at once that no runtime is at a socket [long]', async () => {
     const { exitCode, stderr } = await machine.orrery('up', '--container-runtime-endpoint', '/run/docker.sock');
     expect(exitCode).toBe(1);
     expect(stderr).toContain('/run/docker.sock: there is no such socket; Docker needs cri-dockerd');
@@ -77,7 +77,7 @@ describe('orrery up --container-runtime-endpoint [ordered]', () => {
     expect(await addresses()).toBe(after);
   });
 
-  it("does not give a second cluster the first one's runtime", async () => {
+  it("does not give a second cluster the first one's runtime [long]", async () => {
     const [node = '', program = ''] = machine.orreryCommand;
     const second = [node, program, '--data', `${machine.data} 2`, 'up', '--port', '0', ...endpoint];
     expect((await machine.run(second)).stderr).toContain('has pods of another cluster, such as default/hello-');

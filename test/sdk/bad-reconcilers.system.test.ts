@@ -61,7 +61,7 @@ describe('one message names controller, object and the way out for a reconciler 
     expect(runs).toBe(52);
   });
 
-  it('writes in a circle in which a built-in controller takes part', async () => {
+  it('writes in a circle in which a built-in controller takes part [long]', async () => {
     let runs = 0;
     await run(async ({ apply }) => void (await apply(Deployment, { spec: podsOf(`web:${++runs}`) })), {
       owns: [Deployment],

@@ -44,7 +44,7 @@ it('takes any name of a fault, reports its id, and warns of a replay in which it
   expect(printed).toEqual(['the faults of the replayed trial "lost-response" never struck, or were left out']);
 });
 
-it('warns of a fault in failOn that never strikes, unless the test skips it', async () => {
+it('warns of a fault in failOn that never strikes, unless the test skips it [long]', async () => {
   await testReconciler(MetadataCopier, {
     ...copying,
     mixes: 0,

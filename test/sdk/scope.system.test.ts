@@ -123,7 +123,7 @@ describe('children with a selector', () => {
     expect([await child(), bed.complaints]).toEqual([undefined, []]);
   });
 
-  it("never replace somebody else's object that the cache lacks, and come soon after it has gone", async () => {
+  it("never replace somebody else's object that the cache lacks, and come soon after it has gone [long]", async () => {
     await bed.deploy(notesOperator({ owns: [OurMaps] }, copying));
     await bed.after(bed.cluster.api.create(ConfigMap, { metadata: keyNamed('a'), data: { text: 'mine' } }));
     await bed.after(notes().create('a', { text: 'one' }));

@@ -58,7 +58,7 @@ function runPrintedTest({ message }: Error, options: ClusterSimulation): Promise
 }
 
 describe('simulateCluster', () => {
-  it('passes a correct controller, with one history for each seed [long]', async () => {
+  it('passes a correct controller, with one history for each seed', async () => {
     const [first, second] = await simulateCluster({ ...notes, seed: 1, seeds: 2 });
     const [again] = await simulateCluster({ ...notes, seed: 2 });
     expect(first?.timeline).toContain('write-note');
@@ -67,7 +67,7 @@ describe('simulateCluster', () => {
     expect(first?.digest).not.toBe(second?.digest);
   });
 
-  it("shrinks a controller's bug to its two steps, and prints a test that fails in the same way", async () => {
+  it("shrinks a controller's bug to its two steps, and prints a test that fails in the same way [long]", async () => {
     const lazy = { ...notes, controllers: [LazyReconciler] };
     const bug = await bugOf(simulateCluster({ ...lazy, seeds: 10, steps: 6, patience: '1m' }));
     expect(bug.check).toBe('the text is copied');

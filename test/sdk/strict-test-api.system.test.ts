@@ -91,7 +91,7 @@ describe('under fake timers', () => {
     expect(await cluster.waitFor(Deployment, key, (web) => web?.status.readyReplicas === 1)).toBeDefined();
   });
 
-  it('a cluster works with those of node:test, in virtual and in real time', async () => {
+  it('a cluster works with those of node:test, in virtual and in real time [long]', async () => {
     const script = `import { mock } from 'node:test';
       import { Deployment } from '@orrery/api/objects';
       import { startCluster } from '@orrery/testing';

@@ -161,7 +161,7 @@ describe('an upgrade from a reconciler of another name', () => {
     );
   });
 
-  it('passes with them, although faults strike the takeover', async () => {
+  it('passes with them, although faults strike the takeover [long]', async () => {
     const check = async (api: ApiClient) =>
       expect((await api.get(ConfigMap, keyNamed('a')))?.data).toEqual({ keep: '2' });
     const upgrade = test.upgrade && { ...test.upgrade, check };

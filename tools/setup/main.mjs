@@ -57,9 +57,9 @@ async function provideDebianPackages() {
 async function provideForTests() {
   await provideCondaPackages(root, purposes);
   await provideDebianPackages();
-  if (distribution() === 'debian')
-    await Promise.all([unpackOldKubectl(root), unpackNewerDocker(root), unpackNewerNatsServer(root)]);
+  if (distribution() === 'debian') await Promise.all([unpackOldKubectl(root), unpackNewerNatsServer(root)]);
   if (!purposes.long) return;
+  if (distribution() === 'debian') await unpackNewerDocker(root);
   await unpackKernel(root, distribution());
   await unpackFirewalls(root);
 }

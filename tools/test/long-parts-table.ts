@@ -174,7 +174,10 @@ export const subjects: Readonly<Record<string, Subject>> = {
   hosts: { files: /^test\/hosts\//, sources: hosts },
 
   'manual-hosts': { files: /^tools\/manual\/hosts-path\./, sources: [...hosts, /^docs\/paths\/(hosts|recovery)/] },
-  manual: { files: /^tools\/manual\//, sources: [deployment, goOperators, /^docs\/(getting-started|paths)\//] },
+  manual: {
+    files: /^tools\/manual\//,
+    sources: [deployment, goOperators, /^(README\.md|docs\/(getting-started|paths)\/)/],
+  },
   package: { files: /^tools\/pack\//, sources: [packaging] },
   tools: { files: /^tools\//, sources: [/^libs\/api\/facts\//] },
 };

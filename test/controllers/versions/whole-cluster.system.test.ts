@@ -72,7 +72,7 @@ it.each(kubernetesVersions)(
   },
 );
 
-it('rolls no workload on its way through all versions, also after an unrelated edit', async () => {
+it('rolls no workload on its way through all versions, also after an unrelated edit [long]', async () => {
   const uids = async () => {
     const lists = [cluster.api.list(Pod), cluster.api.list(ReplicaSet), cluster.api.list(ControllerRevision)];
     return (await cluster.settle(Promise.all(lists))).flatMap(({ items }) => items.map(({ metadata }) => metadata.uid));

@@ -118,7 +118,7 @@ describe('a snapshot with volumes', () => {
   });
 });
 
-it('an advance fires CronJobs, deadlines and tolerations, while programs and their probes keep real time', async () => {
+it('an advance fires CronJobs, deadlines and tolerations, while programs and their probes keep real time [long]', async () => {
   const minute = (new Date().getUTCMinutes() + 20) % 60;
   const template = { spec: machine.pod('', 'date +%s', { restartPolicy: 'Never' }).spec };
   await machine.apply(machine.pod('limited', 'exec sleep 600', { activeDeadlineSeconds: 1200 }), {
@@ -205,7 +205,7 @@ describe('a local binary', () => {
   const logs = (pod: string, text: string) =>
     eventually(`${pod} logs ${text}`, async () => (await machine.kubectl('logs', pod)).includes(text));
 
-  it("replaces the image's program of its name and no other, and restarts when it is rebuilt", async () => {
+  it("replaces the image's program of its name and no other, and restarts when it is rebuilt [long]", async () => {
     await build('first');
     await orrery('up', '--run', `${machine.image()}=./httpd mapped`, '--run-env', 'MODE=test');
     await machine.apply(

@@ -67,7 +67,7 @@ describe('orrery chaos against processes', () => {
     await eventually('the fault has ended', async () => (await activeFaults()).length === 0);
   });
 
-  it('says Failed of a paused API server where no write may wait, and writes the report', async () => {
+  it('says Failed of a paused API server where no write may wait, and writes the report [long]', async () => {
     const faults = [{ kind: 'pause', service: 'apiserver', duration: '6s' }];
     const spec = { question: 'Do writes go on?', faults, probes: [{ kind: 'writes', tolerate: '1s' }] };
     writeFileSync(inData('paused.json'), JSON.stringify({ metadata: { name: 'paused' }, spec }));

@@ -83,7 +83,7 @@ describe.each(['--bus=memory', '--bus=nats', '--processes'])('a cluster with %s 
     for (const verb of ['stop', 'start']) succeeded(await cluster.orrery(verb, instance));
   }
 
-  it('takes writes and restarts services without space for logs, records and history', async () => {
+  it('takes writes and restarts services without space for logs, records and history [long]', async () => {
     await whileFull(dispensable, async () => {
       // A file's last block has room for a few more lines.
       expect(() => appendFileSync(log, '\n'.repeat(100_000))).toThrow('ENOSPC');

@@ -84,7 +84,7 @@ export function restoresAsForks(seeds: readonly number[]): void {
     600_000,
   );
 
-  it('a restore and a fork have the files that execs wrote before the snapshot, and no later ones', async () => {
+  it('a restore and a fork have the files that execs wrote before the snapshot, and no later ones [long]', async () => {
     const cluster = await closing(startCluster({ https: true }));
     const waiter = sh('until test -f /data/go; do sleep 10; done; sleep 300');
     await cluster.apply(podOf('plain', {}));

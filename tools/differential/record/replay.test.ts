@@ -8,7 +8,7 @@ import { expectAgreement } from './replay.fixture.ts';
 import { replay } from './replay.ts';
 
 /** A run replays one of so many shares of each suite's scripts. */
-const sharesCount = 10;
+const sharesCount = 20;
 
 test.each([...suites])(
   "the suite $name gets kube-apiserver's recorded verdicts",

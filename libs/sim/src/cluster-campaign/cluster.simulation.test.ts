@@ -5,7 +5,7 @@ import type { ClusterCampaign } from './cluster-order.ts';
 import { findPlantedBugs } from './find-planted-bugs.ts';
 import { runClusterSeeds } from './run-cluster-seeds.ts';
 
-/** Each commit takes other seeds, unless told which: `SIM_FROM=123 SIM_SEEDS=5`. */
+/** Other seeds: `SIM_FROM=123 SIM_SEEDS=5`. */
 const from = Number(process.env.SIM_FROM ?? process.env.ORRERY_TEST_SEED);
 const count = Number(process.env.SIM_SEEDS ?? repetitions(1, 5));
 const timeoutMs = 30 * 60_000;

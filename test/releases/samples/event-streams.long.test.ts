@@ -14,7 +14,7 @@ let session: Session;
 afterEach(() => session.orrery('down port').finally(() => session.close()));
 
 it.each(releases.filter((release) => isSince(release, eventsRelease)))(
-  'has the events, dead letters, consumer position and written files of release %s [1 of releases]',
+  'has the events, dead letters, consumer position and written files of release %s',
   async (release) => {
     session = openSample(release);
     const project = new UserProject(join(session.directory, 'project'));

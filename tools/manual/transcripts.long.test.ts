@@ -21,18 +21,18 @@ it("the README prints what it shows, and the package's example runs as written [
   expect(await reader.shell('node example.mjs')).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
-it('the tutorial prints what it shows [long]', async () => {
+it('the tutorial prints what it shows', async () => {
   expect(await reader.follow('docs/getting-started/tutorial.md')).toEqual([]);
 });
 
-it('the path for a chart prints what it shows [needs helm] [long]', async () => {
+it('the path for a chart prints what it shows [needs helm]', async () => {
   expect(await reader.follow('docs/paths/chart.md')).toEqual([]);
 });
 
-it('the path for a TypeScript controller prints what it shows [long]', async () => {
+it('the path for a TypeScript controller prints what it shows', async () => {
   expect(await reader.follow('docs/paths/typescript-controller.md')).toEqual([]);
 });
 
-it('the path for a chaos test prints what it shows [needs nats-server] [long]', async () => {
+it('the path for a chaos test prints what it shows [needs nats-server]', async () => {
   expect(await reader.follow('docs/paths/chaos.md')).toEqual([]);
 });
