@@ -12,6 +12,8 @@ const SINGLE_SERVER_FACTOR = 4;
 const SILENCE_MIN_MS = 2_500;
 /** Between requests while the consumer is stalled. */
 const BYPASS_INTERVAL_MS = { all: 20, filtered: 250 };
+/** A writer that responds slowly is overloaded, and all consumers stall at once. Each then waits so many times as long as its request took. */
+const BYPASS_RESTS_PER_REQUEST = 4;
 /** A broker whose configuration is of an earlier release refuses the request, and logs each refusal. */
 const REFUSED_INTERVAL_MS = 60_000;
 const REQUEST_TIMEOUT_MS = 1_000;
@@ -114,6 +116,7 @@ export class CatchUpPoller {
     const after = this.feed.position();
     if (after === undefined) return this.interval();
     this.judgeConsumer();
+    const askedAt = this.parts.clock.monotonic();
     let batch: CatchUpBatch;
     try {
       batch = await this.request(after);
@@ -129,7 +132,9 @@ export class CatchUpPoller {
     const hasMore = after < batch.upTo && batch.upTo < batch.last;
     const isBypassed = this.state.kind === 'bypassed';
     if (hasMore && (isBypassed || owed === undefined)) return 0;
-    return isBypassed ? BYPASS_INTERVAL_MS[this.breadth] : this.interval();
+    if (!isBypassed) return this.interval();
+    const rest = BYPASS_RESTS_PER_REQUEST * (this.parts.clock.monotonic() - askedAt);
+    return Math.min(Math.max(rest, BYPASS_INTERVAL_MS[this.breadth]), this.interval());
   }
 
   private noteOwed(owed: LogPosition): void {
