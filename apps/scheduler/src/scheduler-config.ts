@@ -5,7 +5,7 @@ import type { PluginFactory } from './framework/plugin.ts';
 
 /** What stands in the settings of a scheduler. */
 export interface SchedulerSettings extends ReleaseChoice {
-  /** Pods that name another scheduler are left alone. Default `default-scheduler`; `config` may say otherwise. */
+  /** Pods that name another scheduler are left alone. With a name of its own, its Lease is `kube-scheduler-NAME`. Default `default-scheduler`; `config` replaces it. */
   readonly schedulerName?: string;
   /** Only the holder of the Lease `kube-system/kube-scheduler` schedules. Without it there must be one scheduler only. */
   readonly leaderElect: boolean;

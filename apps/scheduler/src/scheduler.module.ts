@@ -111,9 +111,10 @@ const PROFILES = token<Profile[]>('PROFILES');
 })
 export class SchedulerModule {}
 
-/** Without a file: upstream's defaults under the name of the settings. */
+/** Without a file: upstream's defaults under the name of the settings. Under the usual Lease, a second scheduler would never lead. */
 function configurationOf({ configuration, schedulerName }: SchedulerConfig): SchedulerConfiguration {
   if (configuration !== undefined) return configuration;
-  if (schedulerName === undefined) return defaultConfiguration;
-  return { ...defaultConfiguration, profiles: [{ schedulerName }] };
+  if (schedulerName === undefined || schedulerName === 'default-scheduler') return defaultConfiguration;
+  const leaderElection = { ...defaultConfiguration.leaderElection, resourceName: `kube-scheduler-${schedulerName}` };
+  return { ...defaultConfiguration, leaderElection, profiles: [{ schedulerName }] };
 }

@@ -38,7 +38,8 @@ const plugin: Plugin = {
 beforeAll(async () => {
   cluster = await startCluster({ time: 'real' });
   const context = { ...(await cluster.connect('scheduler')), instance: 'scheduler-2' };
-  const config = { leaderElect: false, schedulerName, plugins: { Steps: () => plugin } };
+  // It gets a Lease of its own, beside the cluster's scheduler.
+  const config = { leaderElect: true, schedulerName, plugins: { Steps: () => plugin } };
   scheduler = await startService(schedulerService, config, context, { processId: process.pid, version: 'test' });
 });
 afterAll(async () => {
