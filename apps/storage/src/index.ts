@@ -8,6 +8,7 @@ export { BackupFile, type BackupFileOptions } from './backup/backup-file.ts';
 export { type BackupStatus, backupStatus } from './backup/backup-status.ts';
 export { offlineBackup } from './backup/offline-backup.ts';
 export { type Restored, type RestoredCluster, type RestoreOptions, restoreBackup } from './backup/restore-backup.ts';
+export { awaitVoters, resetQuorumOf, restoreInto } from './recovery/replace-state.ts';
 export { resizeMembers } from './resizing/resize-members.ts';
 export type { StorageConfig } from './storage-config.ts';
 export { StorageMember } from './storage-member.ts';
@@ -32,6 +33,7 @@ export const storageService: BuiltInService<StorageConfig> = {
     members: true,
     join: true,
     joinsIfUnlisted: true,
+    possibleMembers: true,
     autoPromote: true,
     electionTimeoutMs: true,
     heartbeatMs: true,

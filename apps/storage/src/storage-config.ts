@@ -8,6 +8,11 @@ export interface StorageConfig {
   readonly join?: boolean;
   /** `join` for a member that `members` does not name, so that all replicas can share one file. Default false. */
   readonly joinsIfUnlisted?: boolean;
+  /**
+   * All names that members may have. With an empty data folder, the member first asks them whether the cluster exists, and takes back its place if it
+   * does. Its state can then also be replaced over the bus. Default: it does neither.
+   */
+  readonly possibleMembers?: readonly string[];
   /** As leader: make learners voters as soon as they have caught up. Default false: somebody promotes them. */
   readonly autoPromote?: boolean;
   /** Time without a leader after which a member asks for votes; randomised up to half as much again. Default 1,000. */

@@ -23,6 +23,8 @@ import { MemberFaces } from './faces/member-faces.ts';
 import { LeaderDuties } from './leader-duties/leader-duties.ts';
 import { measuredApply, measuredLog } from './metrics/measured-log.ts';
 import { PeerTraffic } from './metrics/peer-traffic.ts';
+import { MemberGate } from './recovery/member-gate.ts';
+import { standingOf } from './recovery/standing.ts';
 import { MemberRepair } from './repair/member-repair.ts';
 import { StateMachine } from './state-machine/state-machine.ts';
 import {
@@ -63,6 +65,7 @@ export interface MemberObserver {
 /** One member of the storage cluster, from disk to bus. */
 export class StorageMember implements HealthCheck, Leader, Replica, CertificateHolder<Pick<StorageConfig, 'etcd'>> {
   readonly checkName = 'storage';
+  #gate: MemberGate | undefined;
   #repair: MemberRepair | undefined;
   #running: Running | undefined;
   readonly #traffic: PeerTraffic;
@@ -89,8 +92,27 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
 
   /** Resolves when the member answers requests, or waits for its repair. Throws `DataFormatError`, `ForeignDataError` and `UnrepairableError`. */
   async start(): Promise<void> {
-    const { config, host, bus, subjects, observer } = this;
+    const { config, host, bus, subjects } = this;
     checkStorageConfig(config);
+    if (config.possibleMembers === undefined) return this.#open();
+    this.#gate = new MemberGate({
+      ...{ config, host, bus, subjects, owner: this.#owner },
+      open: () => this.#open(),
+      close: () => {
+        this.observer.serves?.(false);
+        return this.#close();
+      },
+      standing: () =>
+        standingOf(this.raftStatus, this.#serving === undefined, {
+          problem: this.health(),
+          revision: this.appliedRevision,
+        }),
+    });
+    await this.#gate.start();
+  }
+
+  async #open(): Promise<void> {
+    const { config, host, bus, subjects, observer } = this;
     const repair: MemberRepair = new MemberRepair({
       config,
       host,
@@ -164,6 +186,10 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
   /** Changes that were not acknowledged may or may not be found after the next start. With `handOver` a leader has another one lead before. */
   async stop({ handOver = false } = {}): Promise<void> {
     if (handOver) await this.#running?.node.handOver();
+    await Promise.all([this.#gate?.stop().then(() => this.#close()), this.#close()]);
+  }
+
+  async #close(): Promise<void> {
     this.#running = undefined;
     await this.#repair?.stop();
   }
@@ -179,7 +205,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
   }
 
   health(): string | undefined {
-    const damage = this.#repair?.problem(this.leader !== '');
+    const damage = this.#gate?.problem ?? this.#repair?.problem(this.leader !== '');
     if (damage !== undefined) return damage;
     if (this.#running === undefined) return 'not running';
     const { node, duties } = this.#running;

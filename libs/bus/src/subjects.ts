@@ -34,6 +34,11 @@ export class Subjects {
     return `${this.cluster}.raft.${subjectToken(member)}`;
   }
 
+  /** Requests to one storage member of a deployment, also while it serves nothing else. */
+  recovery(member: string, topic: 'standing' | 'step' | 'backup'): string {
+    return `${this.raft(member)}.${topic}`;
+  }
+
   /** Any storage member. */
   kv(): string {
     return `${this.cluster}.kv`;

@@ -10,5 +10,6 @@ export * as catchupv1 from './generated/orrery/registry/v1/catch_up.ts';
 export * as registryv1 from './generated/orrery/registry/v1/event.ts';
 export * as statev1 from './generated/orrery/state/v1/state.ts';
 export * as statusv1 from './generated/orrery/status/v1/status.ts';
+export * as recoveryv1 from './generated/orrery/storage/v1/recovery.ts';
 export * as storagev1 from './generated/orrery/storage/v1/storage.ts';
 export { decodeShared, encodeShared, sharedMessage, shareMessage } from './shared-message.ts';

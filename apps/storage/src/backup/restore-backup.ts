@@ -12,6 +12,8 @@ export interface RestoreOptions extends BackupFileOptions {
    * made since the backup. What is before then counts as compacted, and whoever followed the old store looks anew. Default 0.
    */
   readonly bumpRevision?: number;
+  /** The term in which the new log begins, the same at all members. Default 1. */
+  readonly term?: number;
 }
 
 /** A new cluster that begins with what a backup holds. */
@@ -33,9 +35,6 @@ export interface Restored {
   readonly authentication: boolean;
 }
 
-/** Where the new cluster's Raft log goes on: the same at all members, however many machines they are restored on. */
-const FIRST_POINT = { index: 1, term: 1 } as const;
-
 /**
  * Makes data folders from a backup of ours or of etcd. All that the file holds goes through memory, as it does in a member. Throws what
  * `BackupFile` throws, `DataFolderNotEmptyError` and `DiskFullError`; folders made before that are to be removed.
@@ -50,7 +49,7 @@ export async function restoreBackup(
   const head = await backup.head();
   const state = new StateMachine();
   state.store.restore(await imported(backup, head, options));
-  const point = { ...FIRST_POINT, configuration: { voters: [...members].sort(), learners: [] } };
+  const point = { index: 1, term: options.term ?? 1, configuration: { voters: [...members].sort(), learners: [] } };
   for (const { member, disk } of folders) {
     const identity = { cluster, member, salt: random.integer(2 ** 32) };
     await seedDataFolder(disk, logger, { identity, point, chunks: state.snapshot() });

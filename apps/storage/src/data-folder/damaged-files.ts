@@ -30,9 +30,14 @@ export async function setAside(disk: Disk, paths: readonly string[]): Promise<vo
 
 /** Moves the log, the snapshots and what describes them. It can be repeated after a crash. */
 export async function setAllAside(disk: Disk, folder: string): Promise<void> {
+  for (const path of await stateFiles(disk)) await disk.rename(path, `${folder}/${path}`);
+}
+
+/** The paths of the log, the snapshots and what describes them. */
+export async function stateFiles(disk: Disk): Promise<string[]> {
   const paths: string[] = (await disk.list('')).filter((name) => name === LOG_END_FILE || name === DIVERGED_FILE);
   for (const from of [WAL_FOLDER, SNAPSHOT_FOLDER]) {
     paths.push(...(await disk.list(from)).map((name) => `${from}/${name}`));
   }
-  for (const path of paths) await disk.rename(path, `${folder}/${path}`);
+  return paths;
 }

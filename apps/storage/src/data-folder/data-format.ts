@@ -8,7 +8,7 @@ const DATA_FORMAT_VERSION = 2;
 
 export const FORMAT_FILE = 'format.json';
 /** The log cannot be read without the identity, so it is stored twice. */
-const COPY_FILE = 'format.copy.json';
+export const COPY_FILE = 'format.copy.json';
 
 /** What `format.json` says. */
 export type DataFormat =

@@ -25,7 +25,14 @@ export function waitingReport(damage: Error): string {
   return `${damage.message}; it neither votes nor serves, and repairs itself from ${needsQuorum}`;
 }
 
+/** The cause of a repair that only a deployed member begins. */
+export const LOST_FOLDER = 'its data folder was lost';
+
 export function repairReport({ cause, keptIn }: Repair, hasLeader: boolean): string {
+  if (cause === LOST_FOLDER)
+    return hasLeader
+      ? `${cause}, and it is catching up from the leader`
+      : `${cause}, and it needs a quorum of the other members: start them, or if a majority has lost its data, run orrery deployment reset-quorum`;
   const state = hasLeader ? 'is catching up from the leader' : `needs ${needsQuorum}`;
   return `${cause}; the damaged files are kept in its directory ${keptIn}, and the repair ${state}`;
 }

@@ -14,6 +14,10 @@ interface Connection {
 
 class RefusedError extends Error {}
 
+class ResizeError extends Error {
+  override readonly name = 'ResizeError';
+}
+
 /**
  * Makes exactly the chosen members the voters, one change at a time, and yields each. A new member must run, and votes only once it has caught up. It can be
  * repeated after any failure.
@@ -38,7 +42,9 @@ export async function* resizeMembers(
     } catch (cause) {
       if (!(cause instanceof RefusedError) && !isUnanswered(cause)) throw cause;
       if (clock.monotonic() > deadline)
-        throw new Error(`storage did not get the members ${wanted.join(', ')}: ${(cause as Error).message}`, { cause });
+        throw new ResizeError(`storage did not get the members ${wanted.join(', ')}: ${(cause as Error).message}`, {
+          cause,
+        });
       await timers.sleep(retryDelay);
     }
   }
