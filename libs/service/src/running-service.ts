@@ -13,6 +13,8 @@ import { Symptoms } from './symptoms/symptoms.ts';
 export interface ProcessFacts {
   readonly processId: number;
   readonly version: string;
+  /** Of the image that it runs from. */
+  readonly build?: string | undefined;
   /** The process runs this service only. */
   readonly ownProcess?: boolean;
   /** The instance is one of many on simulated nodes, and gets no Nest container of its own. */

@@ -19,7 +19,7 @@ import { serviceFileOfProcess } from './service-file.driver.ts';
 import type { ServiceFile } from './service-file.ts';
 import { surplusReason, unknownSettings } from './service-file-problems.ts';
 import { onUncaughtError } from './uncaught-errors.driver.ts';
-import { ORRERY_VERSION } from './version.ts';
+import { buildVariable, ORRERY_VERSION } from './version.ts';
 
 export type { ServiceFile } from './service-file.ts';
 
@@ -51,11 +51,17 @@ export async function runService<Settings, Config>(
   });
 
   let running: RunningService | undefined;
+  let nats: NatsBus | undefined;
   const isSingle = file.replicaLimit !== undefined && file.replicaLimit.count === undefined;
   if (isSingle) logger.info(`this service does not scale beyond one replica: ${file.replicaLimit?.reason}`);
   if (file.probePort !== undefined) {
     const { serveProbes } = await import('./health/probe-port.driver.ts');
-    await serveProbes(file.probePort, () => running?.status(), isSingle ? logger : undefined);
+    await serveProbes(
+      file.probePort,
+      () => running?.status(),
+      () => nats?.isRejected === true,
+      isSingle ? logger : undefined,
+    );
   }
   if (file.metricsPort !== undefined)
     (await import('./metrics/metrics-port.driver.ts')).serveMetrics(file, (path) => running?.metricsPage(path));
@@ -74,13 +80,17 @@ export async function runService<Settings, Config>(
   const subjects = new Subjects(file.cluster);
   const access = file.bus && { ...file.bus, user: file.bus.user ?? service.name, timers, clock, ids, random, logger };
   if (access && file.accountOwner && !(await joinAccount(access, subjects, file.accountOwner))) process.exit(1);
-  const bus = access
-    ? await NatsBus.connect({ ...access, sharesConsumer })
-    : new MemoryBroker({ timers, logger }).connect();
+  nats = access && (await NatsBus.connect({ ...access, sharesConsumer }));
+  const bus = nats ?? new MemoryBroker({ timers, logger }).connect();
   await awaitStart(() => loadCodeOf(service.module));
   const config = await configured(definition, file.settings, host);
   const context = { host, bus, subjects, instance: file.instance, address: file.address };
-  const facts = { processId: process.pid, version: ORRERY_VERSION, ownProcess: true };
+  const facts = {
+    processId: process.pid,
+    version: ORRERY_VERSION,
+    build: process.env[buildVariable],
+    ownProcess: true,
+  };
   const stopping = new AbortController();
   const asked = new Promise<void>((resolve) => stopping.signal.addEventListener('abort', () => resolve()));
   for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => stopping.abort());

@@ -3,6 +3,9 @@ import type { KubernetesVersion } from '@orrery/api/objects';
 /** Version of Orrery as a whole; the same as in the root `package.json` (a test compares them). */
 export const ORRERY_VERSION = '0.6.0';
 
+/** The environment variable in which an image names its build: the tag that follows from its content. */
+export const buildVariable = 'ORRERY_BUILD';
+
 /** What `/version` answers: the API level of Kubernetes that is served, and our own version behind the plus. */
 export function versionInfo(version: KubernetesVersion) {
   const [, minor = ''] = version.split('.');

@@ -81,6 +81,11 @@ export class NatsBus extends WireBus {
     return new NatsBus({ wire, timers, logger, clock: options.clock }, wire, options);
   }
 
+  /** NATS has refused the credentials, and has not accepted them since. */
+  get isRejected(): boolean {
+    return this.natsWire.isRejected;
+  }
+
   /** Makes nothing yet: the first append makes the stream, for which only the log's writer has the permission. */
   async log(name: string, options: LogOptions): Promise<Log> {
     this.mustBeOpen();

@@ -5,6 +5,7 @@ import { ERROR_HEADER } from '../messaging/reply-headers.ts';
 import type { RefusalListener, Wire, WireHeaders, WireMessage, WireSubscription } from '../messaging/wire.ts';
 import { HEADER_BYTES_MAX } from '../payload-limit.ts';
 import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '../protocol-version.ts';
+import { isRefusal } from './nats-dial.ts';
 import { VERSION_HEADER } from './nats-log-conventions.ts';
 
 const NO_HEADERS: WireHeaders = {};
@@ -33,6 +34,8 @@ interface OutgoingMessage {
 
 /** One connection to a NATS server. */
 export class NatsWire implements Wire {
+  /** The broker has refused the credentials, and has not accepted them since. */
+  isRejected = false;
   private readonly refusalListeners = new Set<RefusalListener>();
   private readonly reconnectListeners = new Set<() => void>();
   private isConnected = true;
@@ -187,6 +190,7 @@ export class NatsWire implements Wire {
           break;
         case 'reconnect':
           this.isConnected = true;
+          this.isRejected = false;
           this.reconnects += 1;
           this.logger.info('broker found again', { server: status.server });
           for (const listener of this.reconnectListeners) listener();
@@ -208,6 +212,7 @@ export class NatsWire implements Wire {
       this.logger.warn('broker refused', { subject: error.subject, operation: error.operation });
       this.refuse(error.subject);
     } else {
+      this.isRejected ||= isRefusal(error);
       this.logger.warn('broker error', { error });
     }
   }

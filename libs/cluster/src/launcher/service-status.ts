@@ -19,8 +19,8 @@ export function healthOf(status: statusv1.StatusResponse): UnitHealth {
   const failed = status.checks.find((check) => !check.healthy);
   const message = failed?.message ?? (status.starting ? 'starting' : '');
   const reason = failed?.reason === statusv1.CheckReason.CHECK_REASON_DISK_FULL ? 'DiskFull' : undefined;
-  const { healthy, version, leader, revision = status.consumedRevision } = status;
-  return { healthy, message, reason, version, leader, revision };
+  const { healthy, version, build, leader, revision = status.consumedRevision } = status;
+  return { healthy, message, reason, version, build, leader, revision };
 }
 
 /** Resolves when the process `processId` answers there that it has started; rejects with `AbortedError` when `gone` aborts first. */

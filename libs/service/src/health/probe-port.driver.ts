@@ -10,9 +10,11 @@ import { HealthEndpoints } from './health-endpoints.ts';
 export function serveProbes(
   port: number,
   status: () => statusv1.StatusResponse | undefined,
+  isRejected: () => boolean,
   standby?: Logger,
 ): Promise<void> {
-  const endpoints = new HealthEndpoints([{ name: 'service', readinessOnly: true, problem: () => problemOf(status()) }]);
+  const problem = () => (isRejected() ? 'NATS rejects its credentials' : problemOf(status()));
+  const endpoints = new HealthEndpoints([{ name: 'service', readinessOnly: true, problem }]);
   const server = textServer((path, query) => endpoints.answer(path, query));
   server.on('error', (error: NodeJS.ErrnoException) => {
     if (!standby || error.code !== 'EADDRINUSE') throw error;

@@ -9,7 +9,7 @@ import { hasMember, isLeader } from './providers-of.ts';
 /** What an instance is, beside how it is doing. */
 export type InstanceFacts = Pick<
   statusv1.StatusResponse,
-  'service' | 'instance' | 'version' | 'processId' | 'startedAtMs' | 'ownProcess'
+  'service' | 'instance' | 'version' | 'build' | 'processId' | 'startedAtMs' | 'ownProcess'
 >;
 
 const hasMetricsPages = hasMember<MetricsPages>('readMetricsPage');

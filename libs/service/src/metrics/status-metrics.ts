@@ -4,12 +4,16 @@ import type { MetricsRegistry } from './metrics-registry.ts';
 /** What `orrery status` shows of an instance. */
 export function registerStatusMetrics(
   registry: MetricsRegistry,
-  read: () => Pick<statusv1.StatusResponse, 'version' | 'healthy' | 'checks'>,
+  read: () => Pick<statusv1.StatusResponse, 'version' | 'build' | 'healthy' | 'checks'>,
 ): void {
   registry.computed(
     'gauge',
-    { name: 'orrery_build_info', help: 'Always 1; the label is the release of Orrery.', labels: ['version'] },
-    () => [[[read().version], 1]],
+    {
+      name: 'orrery_build_info',
+      help: "Always 1; the labels are the release of Orrery and, in a deployment, the build of the instance's image.",
+      labels: ['version', 'build'],
+    },
+    () => [[[read().version, read().build ?? ''], 1]],
   );
   registry.computed(
     'gauge',

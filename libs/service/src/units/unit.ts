@@ -13,6 +13,8 @@ export interface UnitStatus {
   /** Of a NATS server that serves, although `message` names events that are gone. `orrery status` shows it as unhealthy. */
   readonly hasLostEvents?: boolean;
   readonly version: string;
+  /** In a deployment: the tag that follows from the content of its image. */
+  readonly build?: string | undefined;
   /** Starts after the first one, by this launcher. Absent where a process of an earlier launcher still runs. */
   readonly restarts?: number;
   /** Of the last process that crashed or was killed, as a shell reports it; 0 or absent after an orderly stop. */
@@ -30,7 +32,7 @@ export interface UnitStatus {
 /** What a running unit reports of itself. */
 export type UnitHealth = Pick<
   UnitStatus,
-  'healthy' | 'message' | 'reason' | 'hasLostEvents' | 'version' | 'leader' | 'revision'
+  'healthy' | 'message' | 'reason' | 'hasLostEvents' | 'version' | 'build' | 'leader' | 'revision'
 >;
 
 /**

@@ -16,7 +16,7 @@ export function statusTable(units: readonly UnitStatus[], paint: Paint): string 
     unit.state,
     unit.processId === 0 ? '-' : String(unit.processId),
     healthText(unit),
-    unit.version || '-',
+    unit.build || unit.version || '-',
     unit.leader ? 'leader' : '-',
     String(unit.lag ?? '-'),
   ]);
