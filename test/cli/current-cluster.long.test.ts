@@ -17,8 +17,11 @@ beforeAll(async () => {
 afterAll(() => user.leave());
 
 it('a running ./.orrery comes before KUBECONFIG, and a repeated down stops no second cluster', async () => {
+  const stderr = expect.stringMatching(
+    /^orrery: using the cluster in .*\.orrery, and not the one that KUBECONFIG names\n$/,
+  );
   for (const line of ['status', 'down', 'down'])
-    expect(await withKubeconfig(dev, line)).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await withKubeconfig(dev, line)).toMatchObject({ exitCode: 0, stderr });
 });
 
 it('commands use the cluster of KUBECONFIG, also through a merged context', async () => {

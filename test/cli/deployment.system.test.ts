@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { recordStorageReplicas } from '@orrery/deploy';
+import { recordImages, recordStorageReplicas } from '@orrery/deploy';
 import { parse } from 'yaml';
 import { orreryScript, User } from '../support/command-user.ts';
 
@@ -17,17 +17,28 @@ beforeAll(async () => {
 });
 afterAll(() => user.leave());
 
-it('keeps the flags, keys and storage members of a directory that is written again', async () => {
+it('keeps the flags, keys, storage members, tags and own overlays of a directory that is written again', async () => {
   const { passwordKey } = state();
-  await recordStorageReplicas(join(user.home, 'inner'), state(), 3);
+  await recordStorageReplicas(join(user.home, 'inner'), 3);
+  await recordImages(join(user.home, 'inner'), [
+    { program: 'scheduler', tag: '1e3' },
+    { program: 'kubelet', tag: 'no' },
+  ]);
+  const own = 'resources: [config]\nnamePrefix: my-\n';
+  writeFileSync(join(user.home, 'inner/scheduler/kustomization.yaml'), own);
   const output = await user.orrery('deployment', 'write', 'inner', '-n', 'lab', '--json');
   expect(JSON.parse(output)).toEqual({ directory: 'inner' });
   expect(state()).toMatchObject({ passwordKey, flags: { nodes: '2', namespace: 'lab' } });
   const read = (file: string) => parse(readFileSync(join(user.home, 'inner', file), 'utf8'));
-  expect([read('kustomization.yaml').replicas, read('values.yaml').components.storage.replicas]).toEqual([
-    [{ name: 'storage', count: 3 }],
-    3,
-  ]);
+  expect(read('storage/config/kustomization.yaml').replicas).toEqual([{ name: 'storage', count: 3 }]);
+  expect(read('scheduler/config/kustomization.yaml').images).toMatchObject([{ newTag: '1e3' }]);
+  expect(read('scheduler/kustomization.yaml')).toEqual(parse(own));
+  expect(read('values.yaml').components).toMatchObject({
+    storage: { replicas: 3, image: { tag: '0.6.0' } },
+    scheduler: { image: { tag: '1e3' } },
+    node: { images: { kubelet: { tag: 'no' }, 'container-runtime': { tag: '0.6.0' } } },
+  });
+  expect(read('compose.yaml').services['kubelet-node-2'].image).toBe('orrery.local/kubelet:no');
 });
 
 it('keeps the keys when a second run cannot write', async () => {
@@ -36,6 +47,11 @@ it('keeps the keys when a second run cannot write', async () => {
   const { stderr } = await user.start('sh', '-c', 'ulimit -f 0; exec "$@"', 'sh', ...command).ended;
   expect(stderr).toContain('EFBIG');
   expect(state()).toEqual(before);
+});
+
+it('says so when a command does not act on the deployment that KUBECONFIG names', async () => {
+  const { stderr } = await user.start('env', 'KUBECONFIG=inner/kubeconfig', orreryScript, 'backup', 'saved').ended;
+  expect(stderr).toMatch(/not the one that KUBECONFIG names; .* add --deployment inner\n/);
 });
 
 it.each([
@@ -70,7 +86,8 @@ it.each([
   ['scale-storage inner 6', 'takes 1 to 5 storage members, not "6"'],
   ['images other', 'other holds no deployment'],
   ['images inner --push', '--push needs a registry'],
-  ['images inner', 'in a checkout, use npm run images'],
+  ['images inner schedular', 'and no "schedular"'],
+  ['images inner nats --tag a:b', '--tag takes'],
 ])('rejects orrery deployment %s [2 of mistakes]', async (args, reason) => {
   const outcome = await user.start(orreryScript, 'deployment', ...args.split(' ')).ended;
   expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(reason) });

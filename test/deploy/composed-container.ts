@@ -14,6 +14,8 @@ export interface ComposeService {
   cap_add?: string[];
   cap_drop?: string[];
   restart: string;
+  ports?: string[];
+  labels: Record<string, string>;
 }
 
 /** Docker 20.10 asks for every capability for a privileged container, and fails on a machine that is itself a sandbox without this one. */
@@ -27,10 +29,16 @@ export class ComposedContainer extends GenericContainer {
   constructor(service: ComposeService, folder: string, network: StartedNetwork) {
     super(service.image);
     this.withCommand(service.command).withHostname(service.hostname).withTmpFs({ '/tmp': '' });
-    this.withNetwork(network).withNetworkAliases(...service.networks.default.aliases);
-    Object.assign(this.createOpts, { Entrypoint: service.entrypoint, User: service.user });
+    this.withLabels(service.labels)
+      .withNetwork(network)
+      .withNetworkAliases(...service.networks.default.aliases);
+    const published = (service.ports ?? []).map((port) => port.split(':'));
+    const bindings = published.map(([HostIp, HostPort, port]) => [`${port}/tcp`, [{ HostIp, HostPort }]]);
+    const ExposedPorts = Object.fromEntries(bindings.map(([port]) => [port, {}]));
+    Object.assign(this.createOpts, { Entrypoint: service.entrypoint, User: service.user, ExposedPorts });
     Object.assign(this.hostConfig, {
       Binds: service.volumes.map((volume) => volume.replace(/^\./, folder)),
+      PortBindings: Object.fromEntries(bindings),
       Privileged: service.privileged,
       ReadonlyRootfs: service.read_only,
       CapAdd: service.cap_add,

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { UserProject } from '../../tools/pack/user-project.ts';
 import { builtOnce, productInputs } from '../../tools/test/built-once.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
-import { repository, run, succeeded } from '../support/orrery-command.ts';
+import { type Outcome, repository, run, succeeded } from '../support/orrery-command.ts';
 import type { TestMachine } from '../support/test-machine.ts';
 
 /** The flags that deploy `examples/own-service`. */
@@ -84,14 +84,25 @@ export class DeployedCluster {
     return this.machine.shell(repeated, kubectlPath(), ...access, ...args);
   }
 
-  /** Runs `orrery chaos` through NATS at `address`, and returns its JSON. */
-  async chaos(address: string, ...words: string[]) {
-    const file = JSON.parse(readFileSync(join(this.folder, 'bus.json'), 'utf8'));
-    // The certificate is checked for any of the servers' names; nothing listens at the generated one.
-    const bus = { ...file.bus, servers: [`${address}:4222`, ...file.bus.servers] };
-    const path = join(this.folder, 'test-bus.json');
-    writeFileSync(path, JSON.stringify({ ...file, bus }));
-    return JSON.parse(succeeded(await this.machine.orrery('chaos', ...words, '--bus-file', path, '--json')));
+  /** Runs a command with `--deployment`. */
+  orrery(...words: string[]): Promise<Outcome> {
+    return this.command(...words, `--deployment=${this.folder}`);
+  }
+
+  /** The machine's Docker is that of a `DockerHost`, if there is one. */
+  command(...words: string[]): Promise<Outcome> {
+    const docker = `DOCKER_HOST=unix://${this.machine.folder}/docker.sock`;
+    const orrery = [process.execPath, join(repository, 'apps/orrery/bin/orrery.js')];
+    return this.machine.run(['env', docker, ...orrery, ...words], '', 330_000);
+  }
+
+  async json(...words: string[]) {
+    return JSON.parse(succeeded(await this.orrery(...words, '--json')));
+  }
+
+  /** The rows of `orrery status` for some services. */
+  async statusOf(...services: string[]): Promise<{ instance: string; healthy: boolean; build: string }[]> {
+    return (await this.json('status')).filter(({ service }: { service: string }) => services.includes(service));
   }
 
   async applyExample(): Promise<void> {

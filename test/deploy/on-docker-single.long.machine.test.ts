@@ -3,6 +3,7 @@
  * @ordered
  */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { succeeded } from '../support/orrery-command.ts';
 import { TestMachine } from '../support/test-machine.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { DockerHost } from './docker-host.ts';
@@ -36,8 +37,19 @@ it('runs the example with each service in a container of its own, also after sto
   expect(await cluster.scaleExample(4)).toBe(4);
 });
 
+it('is checked, backed up and restored by the usual commands', async () => {
+  succeeded(await cluster.orrery('status', '--check'));
+  expect(succeeded(await cluster.orrery('logs', 'storage'))).toContain('storage-1 service started');
+  const saved = `${machine.folder}/saved`;
+  succeeded(await cluster.orrery('backup', saved));
+  await cluster.kubectl('delete', 'deployment/hello');
+  succeeded(await cluster.orrery('restore', saved));
+  cluster.address = host.addressOf('apiserver-1');
+  expect(await cluster.scaleExample(2)).toBe(2);
+});
+
 it('takes faults in its containers', async () => {
-  const chaos = (...words: string[]) => cluster.chaos(host.addressOf('nats-1'), ...words);
+  const chaos = (...words: string[]) => cluster.json('chaos', ...words);
   expect(await chaos('list')).toEqual({ faults: [], silent: [] });
   const { verdict, rounds } = await chaos('run', 'api-errors');
   expect([verdict, rounds[0].strikes > 0]).toEqual(['Passed', true]);

@@ -24,8 +24,6 @@ afterAll(() => machine.remove());
 
 describe('in a namespace that allows only restricted pods [ordered]', () => {
   const outer = (...args: string[]) => machine.kubectl('--namespace=restricted', ...args);
-  const natsAddress = () =>
-    outer('get', 'pods', '-l=app.kubernetes.io/name=nats', '-o=jsonpath={.items[0].status.podIP}');
 
   beforeAll(async () => {
     await outer('create', 'namespace', 'restricted');
@@ -47,7 +45,7 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
   });
 
   it('the cluster recovers from a kill of its storage [long]', async () => {
-    const { strikes } = await inner.chaos(await natsAddress(), 'inject', 'kill', 'instance=storage-1');
+    const { strikes } = await inner.json('chaos', 'inject', 'kill', 'instance=storage-1');
     expect([strikes, await inner.scaleExample(4)]).toEqual([1, 4]);
     expect(await outer('get', 'pod/storage-1', '-o=jsonpath={..lastState.terminated.exitCode}')).toBe('137');
   });
@@ -57,15 +55,64 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
   });
 
   it('orrery chaos kills one of those services [long]', async () => {
-    expect(await inner.chaos(await natsAddress(), 'inject', 'kill', 'service=prices')).toMatchObject({ strikes: 1 });
+    expect(await inner.json('chaos', 'inject', 'kill', 'service=prices')).toMatchObject({ strikes: 1 });
   });
 
-  it('the storage grows, and in the long tier shrinks again', async () => {
-    for (const count of isLong() ? [2, 1] : [2]) {
-      succeeded(await machine.orrery('deployment', 'scale-storage', inner.folder, String(count)));
-      expect((await outer('get', 'pvc', '-o=name')).match(/storage/g)).toHaveLength(count);
-    }
+  it('status shows the build that the manifests name, and logs and events read the services', async () => {
+    const image = await outer('get', 'deployment/scheduler', '-o=jsonpath={..image}');
+    expect(image).toMatch(/:[\d.]+-[\da-f]{12}$/);
+    expect(await inner.statusOf('scheduler')).toMatchObject([{ healthy: true, build: image.split(':')[1] }]);
+    expect(succeeded(await inner.orrery('logs', 'kubelet'))).toContain('kubelet-node-1 service started');
+    expect(succeeded(await inner.orrery('events', 'registry.apps.deployments'))).toContain('hello');
+  });
+
+  const scaleStorage = async (count: number) => {
+    succeeded(await inner.command('deployment', 'scale-storage', inner.folder, String(count)));
+    expect((await outer('get', 'pvc', '-o=name')).match(/storage/g)).toHaveLength(count);
+  };
+  const loseVolume = async (member: string) => {
+    await outer('delete', `pvc/data-${member}`, `pod/${member}`, '--wait=false');
+    await outer('wait', '--for=delete', `pvc/data-${member}`);
+    // A pod that was made while the old PVC still existed would wait for it.
+    await outer('delete', `pod/${member}`, '--ignore-not-found');
+    await machine.shell(retried(`kubectl -n restricted logs ${member} | grep 'service started'`));
+  };
+
+  it('the storage grows, loses its quorum with a volume, and gets it back', async () => {
+    await scaleStorage(2);
+    await loseVolume('storage-1');
+    // Without the recorder, the services' problems are warnings.
+    const { stdout, stderr } = await inner.orrery('why');
+    expect(stdout + stderr).toMatch(/storage-1\) is unhealthy: its data folder was lost.* reset-quorum/);
+    expect(succeeded(await inner.command('deployment', 'reset-quorum', inner.folder))).toContain('data of storage-2');
+    await inner.findApiIn('restricted');
     expect(await inner.scaleExample(5)).toBe(5);
+  });
+
+  it('a member of three rejoins without its volume, and the storage shrinks again [long]', async () => {
+    await scaleStorage(3);
+    await loseVolume('storage-3');
+    await scaleStorage(3);
+    await scaleStorage(1);
+    expect(await inner.scaleExample(6)).toBe(6);
+  });
+
+  it('a backup is restored into orrery up, and in the long tier into the deployment', async () => {
+    const [saved, again] = [`${machine.folder}/saved`, `--data=${machine.folder}/again`];
+    await inner.kubectl('create', 'configmap', 'saved');
+    succeeded(await inner.orrery('backup', saved));
+    succeeded(await inner.command('restore', saved, again));
+    try {
+      succeeded(await inner.command('up', again, '--port=0', '--bus=memory', '--reset=service'));
+      await machine.kubectl(`--kubeconfig=${machine.folder}/again/kubeconfig`, 'get', 'configmap/saved');
+    } finally {
+      succeeded(await inner.command('down', again));
+    }
+    if (!isLong()) return;
+    await inner.kubectl('delete', 'configmap', 'saved');
+    succeeded(await inner.orrery('restore', saved));
+    await inner.findApiIn('restricted');
+    expect(await inner.kubectl('get', 'configmap/saved', '-o=name')).toBe('configmap/saved');
   });
 
   it('the overlay single is a whole cluster [long]', async () => {

@@ -1,6 +1,6 @@
 /** @needs kubectl */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -82,5 +82,33 @@ describe.each(chosen)('a deployment with --topology %s --containers %s', (topolo
     ];
     expect(rendered('helm', ...args)).toEqual(whole);
     expect(rendered('helm', ...args, '--set=serviceMonitors=true')).toEqual({ ...whole, ...kustomized('monitors') });
+  });
+
+  it("has a chart that takes a user's values, and rejects a misspelled one [needs helm]", () => {
+    const withValues = (values: object) => {
+      writeFileSync(join(folder, 'mine.json'), JSON.stringify(values));
+      const files = ['values.yaml', 'mine.json'].map((file) => `--values=${join(folder, file)}`);
+      return rendered('helm', 'template', 'inner', join(folder, 'chart'), ...files, '--kube-version=1.31.0');
+    };
+    const env = [{ name: 'ORRERY_SET_LOG_LEVEL', value: '{{ debug }}' }];
+    const placement = {
+      nodeSelector: { disk: 'ssd' },
+      tolerations: [{ operator: 'Exists' }],
+      priorityClassName: 'top',
+    };
+    const image = { repository: 'mine.example/store', tag: '7' };
+    const storage = { ...placement, env, image, resources: { limits: { memory: '1Gi' } }, storageSize: '9Gi' };
+    const imagePullSecrets = [{ name: 'login' }];
+    const resources = { limits: { memory: '1Gi' }, requests: { cpu: '50m', memory: '128Mi' } };
+    const containers = [{ image: 'mine.example/store:7', env, resources }];
+    expect(
+      withValues({ imagePullSecrets, storageClassName: 'fast', components: { storage } })['StatefulSet/storage'],
+    ).toMatchObject({
+      spec: {
+        template: { spec: { ...placement, imagePullSecrets, containers } },
+        volumeClaimTemplates: [{ spec: { storageClassName: 'fast', resources: { requests: { storage: '9Gi' } } } }],
+      },
+    });
+    expect(() => withValues({ components: { storage: { replica: 3 } } })).toThrow(/replica/);
   });
 });

@@ -4,18 +4,19 @@
  *
  *   node tools/bundle/bundle-programs.ts      for the checkout
  */
-import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { type BuildOptions, build, type Metafile, type Plugin } from 'esbuild';
 import { packagesIn } from '../format/workspaces.ts';
 import { asciiScripts } from './ascii-source.ts';
 import { bundleLauncher } from './bundle-launcher.ts';
 import { bundlePage } from './bundle-page.ts';
 import { commonOptions, requirePreamble } from './common-options.ts';
 import { checkout, type Destination, programsFolder } from './destination.ts';
-import { metadataBeforeDecorators, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
+import { compiledPath, metadataBeforeDecorators, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading, requiredModules } from './quick-loading.ts';
+import { filesReachedFrom } from './script-slices.ts';
 import { serviceProgram, servicePrograms } from './service-programs.ts';
 import { sourceCommit } from './source-commit.ts';
 
@@ -57,9 +58,35 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
     ],
   });
   await bundlePage(destination);
-  if (destination.isRelease) await bundleHelpers(destination, Object.keys(metafile.inputs));
+  if (destination.isRelease) await completeRelease(destination, metafile);
   else removeOldParts(outdir, Object.keys(metafile.outputs));
   await Promise.all([bundleLauncher(destination, services, metafile), bundleEtcd(destination)]);
+}
+
+/**
+ * Bundles each service by itself into a release's layout, straight from the sources and without a type check. Unlike shared parts, its file then changes
+ * only with code that it imports.
+ */
+export async function bundleSeparately(destination: Destination, services: readonly string[]): Promise<void> {
+  // `module` is esbuild's default, which naming a condition would turn off.
+  const fromSources = { conditions: ['source', 'module'], tsconfig: join(root, 'tsconfig.base.json') };
+  const { metafile } = await build({
+    ...moduleOptions(destination),
+    ...fromSources,
+    entryPoints: Object.fromEntries(services.map((service) => [service, join(root, 'apps', service, 'src/main.ts')])),
+    outdir: join(destination.folder, programsFolder),
+    plugins: [...plugins, placesOfModules(join(root, programsFolder), compiledPath), asciiScripts],
+  });
+  if (services.includes('dashboard')) await bundlePage(destination);
+  await completeRelease(destination, metafile, fromSources);
+}
+
+/** `programs.json` lists the files that each program may load, so that its image can leave out the others. */
+async function completeRelease(destination: Destination, { inputs, outputs }: Metafile, options: BuildOptions = {}) {
+  const programs = Object.keys(outputs).filter((file) => !basename(file).startsWith('part-'));
+  const listed = programs.map((file) => [basename(file, '.js'), [...filesReachedFrom(outputs, file)]]);
+  writeFileSync(join(destination.folder, 'programs.json'), JSON.stringify(Object.fromEntries(listed)));
+  await bundleHelpers(destination, Object.keys(inputs), options);
 }
 
 /** envtest's etcd shares no parts until it runs storage: they would double the time of its start. */
@@ -86,17 +113,24 @@ function moduleOptions(destination: Destination) {
 }
 
 /** The programs that modules start from beside themselves, each in one small file. A checkout has the compiler's output in those places. */
-async function bundleHelpers(destination: Destination, modules: readonly string[]): Promise<void> {
+async function bundleHelpers(
+  destination: Destination,
+  modules: readonly string[],
+  options: BuildOptions,
+): Promise<void> {
   const helpers = modules
     .filter((path) => /^(apps|libs)\//.test(path))
     .flatMap((path) =>
       [...readFileSync(join(root, path), 'utf8').matchAll(/nodeProgram\(import\.meta\.url, '([\w-]+)'\)/g)].map(
-        ([, name]) => join(dirname(path), `${name}.js`),
+        ([, name]) => join(dirname(path), name + extname(path)),
       ),
     );
   await build({
     ...moduleOptions(destination),
-    entryPoints: Object.fromEntries(helpers.map((path) => [path.replace(/\.js$/, ''), join(root, path)])),
+    ...options,
+    entryPoints: Object.fromEntries(
+      helpers.map((path) => [compiledPath(`./${path}`).slice('./'.length, -'.js'.length), join(root, path)]),
+    ),
     outdir: destination.folder,
     plugins,
   });

@@ -14,12 +14,9 @@ const serviceOptions = { service: { type: 'string', multiple: true }, reset: { t
 try {
   const command = parseCommand(process.argv.slice(2));
   const { folder } = command;
-  const choices = await writeDeployment(command, deployedServices);
+  await writeDeployment(command, deployedServices);
   process.stdout.write(`written to ${folder}; docs/guides/deploy.md says how to run it on Kubernetes or Docker\n`);
-  if (choices.services.length > 0)
-    process.stdout.write(
-      `npm run images -- --deployment ${JSON.stringify(folder)} builds the images of your services\n`,
-    );
+  process.stdout.write(`orrery deployment images ${JSON.stringify(folder)} builds its images\n`);
   // A user's module may have left a timer or a socket open.
   process.exit(0);
 } catch (error) {

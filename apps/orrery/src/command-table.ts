@@ -1,6 +1,7 @@
 import { UsageError } from '@orrery/cluster/basics';
 import {
   type Command,
+  deploymentFlag,
   internalCommand,
   onChosenCluster,
   onRunningCluster,
@@ -37,6 +38,7 @@ import { kindCommands } from './other-tools/kind/kind-commands.ts';
 const images = () => import('./commands/image/image-command.driver.ts');
 const imageList = () => import('./commands/image/image-list.driver.ts');
 const wholeCluster = () => import('./commands/backup/cluster-backup.driver.ts');
+const deployedState = () => import('./commands/deployment/deployed-state.driver.ts');
 const storage = () => import('./commands/storage/storage-command.driver.ts');
 
 /** All commands; `command-line/jobs.ts` orders them for the help. Each loads its code when it runs, so that `orrery status` answers at once. */
@@ -152,9 +154,17 @@ export const commands: readonly Command[] = [
       'orrery logs -l app=web --search timeout --since 10m',
       'orrery logs --pods -f --json',
     ],
-    flags: { ...followFlags, ...searchFlags },
-    run: async ({ values, operands: [service], terminal }) => {
+    flags: { ...followFlags, ...searchFlags, ...deploymentFlag },
+    flagGroups: { Options: ['follow', 'tail', 'deployment'], 'Searching recent logs': Object.keys(searchFlags) },
+    run: async ({ values, operands: [service], terminal, deployment }) => {
       const [cluster, lines] = [chosenCluster(values), following(values)];
+      if (deployment && !isSearch(values))
+        return (await import('./commands/deployment/deployed-logs.driver.ts')).logs(
+          deployment,
+          service,
+          lines,
+          terminal,
+        );
       if (!isSearch(values))
         return (await import('./commands/logs/logs-command.ts')).logs(cluster, service, lines, terminal);
       await (await import('./commands/logs/search-command.ts')).searchLogs(cluster, service, values, lines, terminal);
@@ -173,6 +183,7 @@ export const commands: readonly Command[] = [
     ],
     flags: {
       ...followFlags,
+      ...deploymentFlag,
       'show-secrets': { about: 'with --json, print the values of Secrets and the bodies of bus messages' },
     },
     run: async ({ values, operands, terminal }) =>
@@ -294,23 +305,37 @@ export const commands: readonly Command[] = [
     name: 'backup',
     operands: ['DIR'],
     summary: "back up a cluster's state, keys and certificates",
-    flags: { 'allow-incomplete': { about: 'keep a backup that lacks a file, or a key of its objects' } },
+    flags: {
+      'allow-incomplete': { about: 'keep a backup that lacks a file, or a key of its objects' },
+      ...deploymentFlag,
+    },
     inDocker: { outputs: [0] },
-    run: async ({ values, operands: [folder = ''], terminal }) =>
-      (await wholeCluster()).backUp(chosenCluster(values), folder, values['allow-incomplete'], terminal),
+    run: async ({ values, operands: [folder = ''], terminal, deployment }) => {
+      const { backUp, launchedSource } = await wholeCluster();
+      const source = deployment
+        ? (await deployedState()).deployedSource(deployment)
+        : await launchedSource(chosenCluster(values));
+      await backUp(source, folder, values['allow-incomplete'], terminal);
+    },
   }),
   standalone({
     name: 'restore',
     operands: ['DIR'],
-    summary: 'create a data directory from a backup',
-    examples: ['orrery restore saved --name again --topology ha'],
+    summary: "create a data directory from a backup, or replace a running deployment's objects with it",
+    examples: ['orrery restore saved --name again --topology ha', 'orrery restore saved --deployment inner'],
     flags: {
+      ...deploymentFlag,
       topology: { value: 'single|ha', about: 'topology of the restored cluster (default: unchanged)' },
       ...sameConfigFlag,
       driver: { ...driverFlags.driver, about: 'the driver of the orrery up command that this prints' },
     },
-    run: async ({ values, operands: [folder = ''], terminal }) =>
-      (await wholeCluster()).restore(chosenCluster(values), folder, values, terminal),
+    run: async ({ values, given = {}, operands: [folder = ''], terminal, deployment }) => {
+      if (!deployment) return (await wholeCluster()).restore(chosenCluster(values), folder, values, terminal);
+      const misplaced = ['topology', 'same-config', 'driver'].find((flag) => flag in given);
+      if (misplaced)
+        throw new UsageError(`a deployment keeps its configuration, so --deployment takes no --${misplaced}`);
+      await (await deployedState()).restore(deployment, folder, terminal);
+    },
   }),
   onRunningCluster({
     name: 'storage backup',

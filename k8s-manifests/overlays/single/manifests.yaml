@@ -47,6 +47,9 @@ spec:
             - --bus=memory
             - --containers=simulated
             - --port=6443
+          env:
+            - name: HOME
+              value: /var/lib/orrery
           readinessProbe:
             exec:
               command:
@@ -72,9 +75,6 @@ spec:
               mountPath: /var/lib/orrery
             - name: tmp
               mountPath: /tmp
-          env:
-            - name: HOME
-              value: /var/lib/orrery
       volumes:
         - name: tmp
           emptyDir: {}

@@ -32,7 +32,7 @@ export { apiServerAddresses, machineCount } from './cluster-plan/ha-topology.ts'
 export type { AnyService, ServicePlan, UserService } from './cluster-plan/service-plan.ts';
 export * from './events.ts';
 export { busServices, rightsInMemory } from './launcher/bus-services.ts';
-export type { BusTap, TappedMessage } from './launcher/bus-tap.ts';
+export { BusTap, busObserver, type TappedMessage } from './launcher/bus-tap.ts';
 export { ClusterLauncher, type LauncherParts } from './launcher/cluster-launcher.ts';
 export { CrashScope } from './launcher/crash-scope.ts';
 export { type ExaminedUnit, examineUnits } from './launcher/examine-units.ts';
@@ -47,6 +47,7 @@ export { hostInTime, InProcessLinks, launchInProcess, loadCodeOfPlan } from './l
 export { askStatus } from './launcher/service-status.ts';
 export { startStage } from './launcher/start-stage.ts';
 export { startWithRetries } from './launcher/start-with-retries.ts';
+export { withLag } from './launcher/unit-progress.ts';
 export { services } from './services.ts';
 export { etcdChoice } from './spec-plan/etcd-choice.driver.ts';
 export { logChoice } from './spec-plan/log-choice.ts';

@@ -1,3 +1,4 @@
+import type { DeploymentLink } from '../drivers/deployment/deployment-link.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** An option of a command. */
@@ -39,6 +40,11 @@ export const commonFlags = {
   help: { short: 'h', about: 'show the help of the command' },
 } satisfies Flags;
 
+/** For commands that also act on a deployment. */
+export const deploymentFlag = {
+  deployment: { value: 'DIR', about: "act on this directory's deployment, on Docker or in kubectl's context" },
+} satisfies Flags;
+
 /** One use of a command. */
 export interface Call<F extends Flags = Record<never, Flag>> {
   readonly values: Values<F> & Values<typeof commonFlags>;
@@ -49,6 +55,8 @@ export interface Call<F extends Flags = Record<never, Flag>> {
   /** The operands that follow `--`, if it was typed. */
   readonly afterDashes?: readonly string[] | undefined;
   readonly terminal: Terminal;
+  /** With `--deployment`. */
+  readonly deployment?: DeploymentLink;
 }
 
 /** Where a command runs whose cluster is in a container. */

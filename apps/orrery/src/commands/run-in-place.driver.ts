@@ -19,11 +19,18 @@ export function dockerPlaceOf({
   return typeof inDocker === 'function' ? inDocker(operands) : inDocker;
 }
 
-/** Runs a command here, or in its cluster's container. */
+/** Runs a command here, in its cluster's container, or on a deployment. */
 export async function runInPlace(line: CommandLine, call: Call): Promise<void> {
   const { command, given: flags = {} } = line;
   const { name } = command;
   if ('follow' in call.values && call.values.follow) exitWithReader();
+  const directory = 'deployment' in flags && flags.deployment;
+  if (typeof directory === 'string')
+    return (await import('../drivers/deployment/run-on-deployment.driver.ts')).runOnDeployment(
+      command,
+      call,
+      directory,
+    );
   const place = dockerPlaceOf(line);
   const takesCluster = command.operands?.[0] === '[CLUSTER]';
   const cluster = place !== 'host' && chosenCluster(call.values, takesCluster ? call.operands[0] : undefined);

@@ -15,7 +15,7 @@ it('transfers every file that a command in the container names', () => {
         /FILE|DIR|PATH/.test(value) ? flag : [],
       ),
     ];
-    const transferred = [...(found.inputs ?? []), ...(found.outputs ?? []), 'bus-file'];
+    const transferred = [...(found.inputs ?? []), ...(found.outputs ?? []), 'bus-file', 'deployment'];
     return files.filter((file) => !transferred.includes(file)).map((file) => `${command.name} ${file}`);
   });
   expect(overlooked).toEqual([]);

@@ -19,9 +19,13 @@ const patientTimeout: Milliseconds = 2_500;
 const troubleMemory: Milliseconds = 30_000;
 
 /** When an examination last found a unit sick. Others need time to recover from that, and are not to blame meanwhile. */
-const troubledAt = new WeakMap<Unit, Milliseconds>();
+const troubledAt = new WeakMap<KnownUnit, Milliseconds>();
 
-type Launcher = Pick<ClusterLauncher, 'status' | 'allUnits' | 'allPlans' | 'bus' | 'subjects'>;
+type KnownUnit = Pick<Unit, 'instance' | 'crashAges' | 'monitoringUrl'>;
+type Launcher = Pick<ClusterLauncher, 'status' | 'bus' | 'subjects'> & {
+  readonly allUnits: readonly KnownUnit[];
+  readonly allPlans: readonly Record<'unit' | 'service' | 'instance', string>[];
+};
 type Response = Awaited<ReturnType<typeof probe>>;
 
 export type ExaminedUnit = UnitStatus & { readonly examination?: Examination };
@@ -62,7 +66,7 @@ export async function examineUnits(launcher: Launcher, host: Pick<Host, 'clock'>
 
 function withPastTrouble(
   examined: UnitStatus & { examination: Examination },
-  unit: Unit,
+  unit: KnownUnit,
   now: Milliseconds,
 ): ExaminedUnit {
   const age = Math.round(now - (troubledAt.get(unit) ?? Number.NEGATIVE_INFINITY));

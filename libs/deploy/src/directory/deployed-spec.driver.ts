@@ -53,7 +53,7 @@ export function deployedSpec(command: Command, last: State | undefined): Deploye
     flags: { ...flags, topology: flags.topology === 'single' ? 'dev' : flags.topology },
     serviceFiles: command.serviceFiles ?? userServices ?? last?.services?.map(({ file }) => file) ?? [],
     spec: { ...specHeader, ...withoutRedundant(spec) },
-    addOns: config !== undefined || last?.addOns === true,
+    addOns: config !== undefined || (last ?? command.backup)?.addOns === true,
   };
 }
 

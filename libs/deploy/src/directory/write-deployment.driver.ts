@@ -1,20 +1,21 @@
 import { randomBytes } from 'node:crypto';
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { apiServerNames, ensureClusterCertificates, kubeconfig, UsageError } from '@orrery/cluster';
+import { apiServerNames, ensureClusterCertificates, kubeconfig, storeSharedKeys, UsageError } from '@orrery/cluster';
 import { absoluteNatsUrl } from '@orrery/cluster/basics';
 import { FileDisk, invariant } from '@orrery/runtime';
+import { ORRERY_VERSION } from '@orrery/service';
 import { chartFiles, chartValues } from '../manifests/chart.ts';
 import { composeFile } from '../manifests/compose.ts';
-import { baseFiles, overlayFiles } from '../manifests/kustomizations.ts';
+import { baseFiles, generatedOverlayOf, overlayFiles, ownOverlay } from '../manifests/kustomizations.ts';
 import { yamlOf } from '../manifests/yaml-of.ts';
 import { type Command, choicesOf, defaultFlags } from '../plan/choices.ts';
 import { brokerHostsOf, type Choices, componentsOf, nodesOf } from '../plan/components.ts';
-import { apiServiceIp, chaosFiles, partsOf, type Secrets } from '../plan/configuration.ts';
+import { apiServiceIp, chaosFiles, identityOf, partsOf, type Secrets } from '../plan/configuration.ts';
 import { deployedSpec } from './deployed-spec.driver.ts';
-import { bundleFileOf, readState, writeState } from './deployment-state.driver.ts';
+import { bundleFileOf, currentState, readState, writeState } from './deployment-state.driver.ts';
+import { applyLaterChoices } from './later-choices.driver.ts';
 import { readNatsFiles } from './nats-files.driver.ts';
-import { recordStorageReplicas } from './storage-replicas.driver.ts';
 import { writeFiles } from './write-files.driver.ts';
 
 /** Loads the files of `--service`. */
@@ -22,14 +23,13 @@ export type ServiceBundler = (files: readonly string[]) => Promise<Choices['serv
 
 /**
  * Writes a directory from which a cluster is deployed: its secrets, a Kustomize overlay for each component, a Helm chart, a Compose file and a kubeconfig.
- * A second run keeps the secrets. Throws `UsageError`.
+ * A second run keeps the secrets, and the user's own overlays. Throws `UsageError`.
  */
 export async function writeDeployment(command: Command, deployedServices: ServiceBundler): Promise<Choices> {
   const { folder } = command;
   const { choices, ...secrets } = await claimFolder(command, deployedServices);
   writeParts(folder, choices, { ...secrets, ...(await certificatesIn(folder, choices)) });
-  const state = readState(folder);
-  if (state?.storageReplicas) await recordStorageReplicas(folder, state, state.storageReplicas);
+  applyLaterChoices(folder, currentState(folder));
   return choices;
 }
 
@@ -41,6 +41,7 @@ async function claimFolder(
   const last = readState(folder);
   if (!last && (await new FileDisk(folder).list('.')).length > 0)
     throw new UsageError(`${folder} is not empty and holds no deployment`);
+  if (last && command.backup) throw new UsageError(`${folder} has its own keys: take a new folder for --from`);
   const { flags: asked, serviceFiles, ...components } = deployedSpec(command, last);
   const flags = { ...asked };
   flags['nats-url'] &&= absoluteNatsUrl(flags['nats-url'], '.');
@@ -58,6 +59,10 @@ async function claimFolder(
     throw new UsageError(
       `${folder} was written ${choices.nats ? 'without' : 'with'} --nats-url, and its events would stay behind: take a new folder`,
     );
+  if (command.backup && command.backup.hasDeployedNodes !== (choices.containers === 'runc'))
+    throw new UsageError(
+      'real nodes of a deployment have addresses of their own, so --from takes --containers runc for the backup of such a deployment, and --containers simulated for any other',
+    );
   const natsFiles = choices.nats && readNatsFiles(choices.nats);
   const passwordKey = last?.passwordKey ?? randomBytes(32).toString('hex');
   mkdirSync(folder, { recursive: true });
@@ -68,7 +73,13 @@ async function claimFolder(
     tag,
     ...(!bundle && { isUnbundled: true }),
   }));
-  await writeState(folder, { ...last, flags, ...components, passwordKey, services });
+  // Images of another release, or of a project's earlier state, do not fit the new settings.
+  const isOutdated = (name: string) =>
+    last?.version !== ORRERY_VERSION ||
+    last.services?.find((one) => one.name === name)?.tag !== services.find((one) => one.name === name)?.tag;
+  const tags = Object.fromEntries(Object.entries(last?.tags ?? {}).filter(([name]) => !isOutdated(name)));
+  await writeState(folder, { ...last, version: ORRERY_VERSION, flags, ...components, passwordKey, services, tags });
+  if (command.backup) await storeSharedKeys(new FileDisk(folder), command.backup.certificates);
   return { choices, passwordKey, natsFiles };
 }
 
@@ -89,6 +100,14 @@ async function certificatesIn(folder: string, choices: Choices): Promise<Omit<Se
 function writeParts(folder: string, choices: Choices, secrets: Secrets): void {
   const { authority, admin } = secrets.certificates;
   const parts = partsOf(choices, secrets);
+  // Release 0.5.0 generated the file that is now the user's, and not the other.
+  const withoutOwn = parts
+    .map(({ component }) => component.name)
+    .filter(
+      (name) =>
+        ![generatedOverlayOf(name), `${name}/kustomization.yaml`].every((file) => existsSync(join(folder, file))),
+    );
+  writeFiles(folder, Object.fromEntries(withoutOwn.map((name) => [`${name}/kustomization.yaml`, ownOverlay])));
   // A copy, so that the folder works without the checkout.
   writeFiles(join(folder, 'bases'), baseFiles(componentsOf(choices)));
   writeFiles(join(folder, 'chart'), chartFiles(componentsOf(choices)));
@@ -100,7 +119,7 @@ function writeParts(folder: string, choices: Choices, secrets: Secrets): void {
     ),
     ...chaosFiles(resolve(folder), choices, secrets),
     'values.yaml': yamlOf(chartValues(parts, choices)),
-    'compose.yaml': yamlOf(composeFile(parts, choices)),
+    'compose.yaml': yamlOf(composeFile(parts, choices, identityOf(secrets))),
   });
   const access = {
     cluster: 'orrery-deployed',

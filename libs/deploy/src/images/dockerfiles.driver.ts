@@ -41,5 +41,5 @@ export function writeDockerfiles(layout: string, folder: string): void {
     ];
     writeFileSync(join(folder, file), `${lines.join('\n')}\n`);
   }
-  process.stdout.write(`${images.length} Dockerfiles in ${folder}\n`);
+  process.stdout.write(`${new Set(images.map(({ Config }) => Config)).size} Dockerfiles in ${folder}\n`);
 }

@@ -1,32 +1,41 @@
-import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { heapVariables, services } from '@orrery/cluster';
 import { UsageError } from '@orrery/cluster/basics';
 import { buildImages, busyboxFiles, type ImageRecipe } from '@orrery/container-runtime';
 import { systemProcesses } from '@orrery/runtime';
-import { ORRERY_VERSION } from '@orrery/service';
-import { bundleFileOf, readState } from '../directory/deployment-state.driver.ts';
+import { buildVariable, ORRERY_VERSION } from '@orrery/service';
+import { bundleFileOf, currentState } from '../directory/deployment-state.driver.ts';
 import { projectFilesOf } from '../directory/project-files.driver.ts';
 import { components, dataFolder, imageOf, localRegistry, nodeHost, programFileOf, userId } from '../plan/components.ts';
 import { tagOf } from '../plan/deployed-service.ts';
+import { contentDigest } from './content-digest.ts';
 import { helloImages } from './hello-images.ts';
 import { machineProgramFiles } from './machine-program.driver.ts';
+import { commandFiles, home, serviceFiles } from './program-files.driver.ts';
 
 type Files = ImageRecipe['files'];
 
 /** Orrery's own files for the images. */
 export interface Distribution {
-  /** A directory with the release bundles of the programs and `sbomFile`, such as the package's `dist`. */
+  /** A directory with the release bundles of the services and `sbomFile`, such as the package's `dist`. */
   readonly programs: string;
+  /** The same for the `orrery` command. Default: `programs`. */
+  readonly command?: string;
   /** Paths. */
   readonly licenses: readonly string[];
 }
 
-export const sbomFile = 'sbom.cdx.json';
+export interface ImageChoice {
+  /** Programs. Default: all. */
+  readonly only?: readonly string[] | undefined;
+  /** The directory whose `--service` also have images. */
+  readonly deployment?: string | undefined;
+  /** Default: each image's build, which follows from its content. */
+  readonly tag?: string | undefined;
+}
 
-/** What the package has for importers, and its compile cache, which is the host's. */
-const notForServices = /^types\/|\/programs\/(compiled\/|product\.)/;
-const home = '/opt/orrery';
+export type ProgramImage = ImageRecipe & { readonly program: string; readonly tag: string };
 
 const networkPlugins = ['bridge', 'host-local', 'loopback', 'portmap', 'bandwidth'];
 
@@ -35,10 +44,11 @@ const networkPlugins = ['bridge', 'host-local', 'loopback', 'portmap', 'bandwidt
  * Throws where the machine lacks a program that goes into them.
  */
 export async function imageRecipes(
-  { programs, licenses }: Distribution,
-  only?: readonly string[],
-  deployment?: string,
-): Promise<ImageRecipe[]> {
+  { programs, command = programs, licenses }: Distribution,
+  { only, deployment, tag }: ImageChoice,
+): Promise<ProgramImage[]> {
+  if (tag !== undefined && !/^\w[\w.-]{0,127}$/.test(tag))
+    throw new UsageError(`--tag takes up to 128 letters, digits, dots, hyphens and underscores, not "${tag}"`);
   if (process.platform !== 'linux') throw new UsageError("images are made of this host's binaries: it must run Linux");
   const ofUser = userImagesIn(deployment);
   const all = [...new Set([...components.flatMap((component) => component.programs), 'orrery', ...ofUser.keys()])];
@@ -54,10 +64,9 @@ export async function imageRecipes(
   // busybox' own shell would prefer its applets to the programs on the path.
   const shell = { ...busybox, ...(await toolFiles(['sh', 'nsenter', 'stat'])), ...base, ...script('on-node') };
   const node = [base, await machineProgramFiles(process.execPath)];
-  const service = [...node, bundleFiles(programs)];
   const layersOf = async (program: string): Promise<Files[]> => {
     if (program === 'nats') return [base, await natsFiles(deployment)];
-    if (program === 'orrery') return [...service, shell];
+    if (program === 'orrery') return [...node, commandFiles(command), shell];
     const tools = await toolFiles(components.find(({ name }) => name === program)?.tools ?? []);
     if (program === nodeHost) {
       const examples = {
@@ -65,13 +74,14 @@ export async function imageRecipes(
       };
       return [base, shell, { ...tools, ...script(nodeHost), ...examples }];
     }
+    const service = [...node, serviceFiles(programs, program)];
     if (!components.some(({ name, onNode }) => name === program && onNode)) return service;
     return [...service, shell, { ...tools, ...(program === 'container-runtime' && pluginFiles()) }];
   };
-  const recipes: ImageRecipe[] = [];
+  const recipes: ProgramImage[] = [];
   for (const program of only ?? all) {
     const own = ofUser.get(program);
-    recipes.push({ ...recipeOf(program, own ? [...node, ...own.layers] : await layersOf(program)), ...own?.image });
+    recipes.push(recipeOf(program, own ? [...node, ...own.layers()] : await layersOf(program), own, tag));
   }
   return recipes;
 }
@@ -88,20 +98,22 @@ async function natsFiles(deployment: string | undefined): Promise<Files> {
   return machineProgramFiles(path);
 }
 
-/** What the images of a deployment's `--service` have of their own, by name. */
-function userImagesIn(
-  folder?: string,
-): Map<string, { layers: Files[]; image: Pick<ImageRecipe, 'reference' | 'entrypoint'> }> {
+/** What the image of a `--service` has of its own. */
+interface OwnImage {
+  readonly main: string;
+  layers(): Files[];
+}
+
+function userImagesIn(folder?: string): Map<string, OwnImage> {
   if (folder === undefined) return new Map();
-  const state = readState(folder);
-  if (state === undefined) throw new UsageError(`--deployment: ${folder} holds no deployment`);
   return new Map(
-    state.services?.map(({ name, tag, file, isUnbundled }) => {
+    currentState(folder).services?.map(({ name, tag, file, isUnbundled }) => {
       const main = `${home}/${isUnbundled ? '.start' : 'main'}.mjs`;
-      const layers = isUnbundled
-        ? projectLayers(file, tag, main)
-        : [{ [main]: { content: readFileSync(join(folder, bundleFileOf(name))) } }];
-      return [name, { layers, image: { reference: imageOf(name, localRegistry, tag), entrypoint: ['node', main] } }];
+      const layers = () =>
+        isUnbundled
+          ? projectLayers(file, tag, main)
+          : [{ [main]: { content: readFileSync(join(folder, bundleFileOf(name))) } }];
+      return [name, { main, layers }];
     }),
   );
 }
@@ -116,20 +128,28 @@ function projectLayers(file: string, tag: string | undefined, mainPath: string):
   return [atHome(packages), { ...atHome(own), [mainPath]: { content: main } }];
 }
 
-function recipeOf(program: string, layers: readonly Files[]): ImageRecipe {
+function recipeOf(
+  program: string,
+  layers: readonly Files[],
+  own: OwnImage | undefined,
+  chosenTag?: string,
+): ProgramImage {
   const entrypoints: Record<string, string[]> = { nats: ['nats-server', '--config'], [nodeHost]: [nodeHost] };
-  return {
-    reference: imageOf(program),
+  const content = {
     baseLayers: layers.slice(0, -1),
     files: layers.at(-1) ?? {},
-    entrypoint: entrypoints[program] ?? ['node', programFileOf(program)],
-    ...(Object.hasOwn(services, program) && { env: heapVariables(program) }),
+    entrypoint: entrypoints[program] ?? ['node', own?.main ?? programFileOf(program)],
+    env: Object.hasOwn(services, program) ? heapVariables(program) : {},
     user: `${userId}:${userId}`,
     labels: {
       'org.opencontainers.image.title': `Orrery ${program}`,
       'org.opencontainers.image.version': ORRERY_VERSION,
     },
   };
+  const build = tagOf(contentDigest(content));
+  const tag = chosenTag ?? build;
+  const env = { ...content.env, [buildVariable]: build };
+  return { ...content, env, program, tag, reference: imageOf(program, localRegistry, tag) };
 }
 
 function script(name: string): Files {
@@ -169,12 +189,4 @@ function find(
   if (path === undefined)
     throw new UsageError(`images are made of this host's binaries, and it lacks ${name}; install it`);
   return path;
-}
-
-/** The bundles of all services, which have most of their parts in common. */
-function bundleFiles(folder: string): Files {
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((path) => !notForServices.test(path) && statSync(join(folder, path)).isFile())
-    .sort();
-  return Object.fromEntries(paths.map((path) => [join(home, path), { content: readFileSync(join(folder, path)) }]));
 }

@@ -15,8 +15,15 @@ import {
 } from '../plan/components.ts';
 import type { Part } from '../plan/configuration.ts';
 
-/** A Compose file with a container for each program of each replica. The first API server is published on loopback. */
-export function composeFile(parts: readonly Part[], choices: Choices): object {
+/** By these, `--deployment` finds the containers. */
+export const composeLabels = {
+  deployment: 'orrery.dev/deployment',
+  component: 'orrery.dev/component',
+  program: 'orrery.dev/program',
+};
+
+/** A Compose file with a container for each program of each replica. NATS, the dashboard and the API servers are published on loopback, the first at the port of `--server`. */
+export function composeFile(parts: readonly Part[], choices: Choices, identity: string): object {
   const services: Record<string, object> = {};
   const volumes: Record<string, object> = {};
   for (const { component } of parts) {
@@ -24,7 +31,12 @@ export function composeFile(parts: readonly Part[], choices: Choices): object {
       volumes[replica] = {};
       for (const program of component.programs) {
         const name = component.programs.length === 1 ? replica : `${program}-${replica}`;
-        services[name] = containerOf(component, program, replica, choices);
+        const labels = {
+          [composeLabels.deployment]: identity,
+          [composeLabels.component]: component.name,
+          [composeLabels.program]: program,
+        };
+        services[name] = { ...containerOf(component, program, replica, choices), labels };
       }
     }
   }
@@ -49,8 +61,9 @@ function containerOf(component: Component, program: string, replica: string, cho
     read_only: true,
     ...rightsOf(onNode),
     restart: 'unless-stopped',
+    ...(program === 'apiserver' && { ports: [`127.0.0.1::${ports.api}`] }),
     ...(replica === 'apiserver-1' && { ports: [`127.0.0.1:${choices.server.port || 443}:${ports.api}`] }),
-    ...(replica === 'nats-1' && { ports: [`127.0.0.1::${ports.bus}`] }),
+    ...(program === 'nats' && { ports: [`127.0.0.1::${ports.bus}`] }),
     ...(replica === 'dashboard-1' && { ports: [`127.0.0.1::${ports.dashboard}`] }),
   };
 }

@@ -1,3 +1,4 @@
+import { ORRERY_VERSION } from '@orrery/service';
 import {
   type Choices,
   type Component,
@@ -30,26 +31,23 @@ export function baseFiles(all = components): Files {
   return Object.fromEntries(Object.entries(files).map(([path, text]) => [path, notice + text]));
 }
 
-/** By path below a deployment's folder, where `bases` holds `baseFiles`: an overlay for each part, one for all, and one for the monitors. */
+/** The start of `COMPONENT/kustomization.yaml`, which is the user's. */
+export const ownOverlay = `# Add your patches here: orrery deployment write keeps this file.\n${kustomization({ resources: ['config'] })}`;
+
+/** Beside the files of its Secret, which Kustomize reads only below it. */
+export function generatedOverlayOf(component: string): string {
+  return `${component}/config/kustomization.yaml`;
+}
+
+/** By path below a deployment's folder, where `bases` holds `baseFiles`: a generated overlay for each part, one for all, and one for the monitors. */
 export function overlayFiles(parts: readonly Part[], choices: Choices): Files {
-  const { namespace, topology, registry } = choices;
-  // The overlay of a topology contains NATS.
-  const overlays = choices.nats ? [] : [`bases/overlays/${topology}`];
-  const controlPlane = parts.filter(
-    ({ component }) => !choices.nats && controlPlaneOf(topology).some(({ name }) => name === component.name),
-  );
-  const others = parts.filter((part) => !controlPlane.includes(part)).map(({ component }) => component.name);
-  const monitors = parts
-    .map(({ component }) => component)
-    .filter(isMonitored)
-    .map(({ name }) => `../bases/monitoring/monitors/${name}`);
+  const { namespace, registry } = choices;
+  const all = parts.map(({ component }) => component);
+  const monitors = all.filter(isMonitored).map(({ name }) => `../bases/monitoring/monitors/${name}`);
   const exporterImage = { name: `${localRegistry}/${exporterProgram}`, newName: `${registry}/${exporterProgram}` };
   return {
     ...Object.assign({}, ...parts.map((part) => overlayOf(part, choices))),
-    'kustomization.yaml': kustomization({
-      resources: [...overlays, ...others],
-      ...adaptation(controlPlane, choices, ({ name }) => `${name}/config`),
-    }),
+    'kustomization.yaml': kustomization({ resources: all.map(({ name }) => name) }),
     'monitors/kustomization.yaml': kustomization({ namespace, resources: monitors, images: [exporterImage] }),
   };
 }
@@ -70,38 +68,26 @@ function topologyOverlay(topology: Choices['topology']): string {
   });
 }
 
-function overlayOf(part: Part, choices: Choices): Files {
-  const { name, onNode } = part.component;
+function overlayOf({ component, files }: Part, choices: Choices): Files {
+  const { name, onNode, programs, tag = ORRERY_VERSION } = component;
   const nodes = { name: 'nodes', hostPath: { path: choices.nodeFolder } };
-  const kind = workloadKindOf(part.component);
+  const kind = workloadKindOf(component);
   const patch = { apiVersion: 'apps/v1', kind, metadata: { name }, spec: { template: { spec: { volumes: [nodes] } } } };
   return {
-    ...Object.fromEntries(Object.entries(part.files).map(([file, text]) => [`${name}/config/${file}`, text])),
-    [`${name}/kustomization.yaml`]: kustomization({
-      resources: [`../bases/${name}`],
+    ...Object.fromEntries(Object.entries(files).map(([file, text]) => [`${name}/config/${file}`, text])),
+    [generatedOverlayOf(name)]: kustomization({
+      resources: [`../../bases/${name}`],
+      namespace: choices.namespace,
       replicas: [{ name, count: replicasOf(name, choices).length }],
+      images: programs.map((program) => ({
+        name: `${localRegistry}/${program}`,
+        newName: `${choices.registry}/${program}`,
+        newTag: tag,
+      })),
       ...(onNode && { patches: [{ patch: yamlOf(patch) }] }),
-      ...adaptation([part], choices, () => 'config'),
+      ...(name !== nodeHost && { secretGenerator: [{ name, files: Object.keys(files) }] }),
     }),
   };
-}
-
-/** The namespace, the images and the Secrets of some parts. */
-function adaptation(
-  parts: readonly Part[],
-  { namespace, registry }: Choices,
-  configOf: (component: Component) => string,
-): object {
-  const images = parts
-    .flatMap(({ component }) => component.programs)
-    .map((program) => ({ name: `${localRegistry}/${program}`, newName: `${registry}/${program}` }));
-  const secretGenerator = parts
-    .map(({ component, files }) => ({
-      name: component.name,
-      files: Object.keys(files).map((file) => `${configOf(component)}/${file}`),
-    }))
-    .filter(({ files }) => files.length > 0);
-  return { namespace, ...(registry !== localRegistry && { images }), secretGenerator };
 }
 
 function folderOf(path: string, objects: readonly object[]): Files {

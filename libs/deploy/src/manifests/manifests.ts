@@ -16,6 +16,20 @@ import {
   userId,
 } from '../plan/components.ts';
 
+/** The fields that users of the chart may set. */
+export type ChartValue =
+  | 'affinity'
+  | 'env'
+  | 'imagePullPolicy'
+  | 'imagePullSecrets'
+  | 'nodeSelector'
+  | 'priorityClassName'
+  | 'resources'
+  | 'storageClassName'
+  | 'storageSize'
+  | 'tolerations'
+  | 'topologySpreadConstraints';
+
 /** What differs between deployments. A base has the defaults, the chart has expressions. */
 export interface Variables {
   readonly replicas: number | string;
@@ -23,12 +37,20 @@ export interface Variables {
   readonly nodeFolder: string;
   /** Of the pods. */
   readonly annotations?: object;
+  image(component: Component, program: string): string;
+  /** `usual` is the field's value in a base. */
+  chosen(value: ChartValue, usual?: unknown): unknown;
 }
 
-export const baseVariables: Variables = { replicas: 1, registry: localRegistry, nodeFolder: `${nodesFolder}/orrery` };
+export const baseVariables: Variables = {
+  replicas: 1,
+  registry: localRegistry,
+  nodeFolder: `${nodesFolder}/orrery`,
+  image: ({ tag }, program) => imageOf(program, localRegistry, tag),
+  chosen: (_, usual) => usual,
+};
 
 const partOf = { 'app.kubernetes.io/part-of': 'orrery' };
-const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '4Gi' } } };
 const podIndex = 'apps.kubernetes.io/pod-index';
 
 /** All objects of a component but the Secret of its name. */
@@ -48,7 +70,7 @@ export function objectsOf(component: Component, variables: Variables): object[] 
     object('v1', 'ServiceAccount', { automountServiceAccountToken: false }),
     object('apps/v1', workloadKindOf(component), { spec: workloadOf(component, variables) }),
     ...(service ? [object('v1', 'Service', { spec: service })] : []),
-    ...(hasOwnClaim(component) ? [object('v1', 'PersistentVolumeClaim', { spec: claim })] : []),
+    ...(hasOwnClaim(component) ? [object('v1', 'PersistentVolumeClaim', { spec: claimOf(variables) })] : []),
     object('policy/v1', 'PodDisruptionBudget', { spec: { selector, maxUnavailable: 1 } }),
     object('networking.k8s.io/v1', 'NetworkPolicy', {
       spec: { podSelector: selector, policyTypes: ['Ingress'], ingress: ingressOf(component) },
@@ -58,6 +80,11 @@ export function objectsOf(component: Component, variables: Variables): object[] 
 
 export function workloadKindOf({ isNumbered }: Component): string {
   return isNumbered ? 'StatefulSet' : 'Deployment';
+}
+
+function claimOf({ chosen }: Variables): object {
+  const resources = { requests: { storage: chosen('storageSize', '4Gi') } };
+  return { accessModes: ['ReadWriteOnce'], resources, storageClassName: chosen('storageClassName') };
 }
 
 /** A Deployment has no claim templates. */
@@ -126,18 +153,25 @@ function workloadOf(component: Component, variables: Variables): object {
     // Two brokers behind one Service would be two buses, and two name servers would fight over one EndpointSlice.
     ...(!isNumbered && haReplicas === 1 && { strategy: { type: 'Recreate' } }),
     template: { metadata, spec: podOf(component, variables) },
-    ...(isDurable && isNumbered && { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }),
+    ...(isDurable &&
+      isNumbered && { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimOf(variables) }] }),
   };
 }
 
 function podOf(component: Component, variables: Variables): object {
   const { name, programs, isDurable, onNode } = component;
+  const { chosen } = variables;
   const user = onNode ? { runAsUser: 0 } : { runAsNonRoot: true, fsGroup: userId };
   return {
     serviceAccountName: name,
     enableServiceLinks: false,
     securityContext: { ...user, seccompProfile: { type: 'RuntimeDefault' } },
-    affinity: affinityOf(component),
+    imagePullSecrets: chosen('imagePullSecrets'),
+    priorityClassName: chosen('priorityClassName'),
+    nodeSelector: chosen('nodeSelector'),
+    tolerations: chosen('tolerations'),
+    topologySpreadConstraints: chosen('topologySpreadConstraints'),
+    affinity: chosen('affinity', affinityOf(component)),
     containers: programs.map((program) => containerOf(component, program, variables)),
     volumes: [
       ...(onNode ? [{ name: 'nodes', hostPath: { path: variables.nodeFolder, type: 'DirectoryOrCreate' } }] : []),
@@ -164,19 +198,20 @@ function affinityOf({ name, onNode, perNode, haReplicas = 1 }: Component): objec
   return { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, ...host }] } };
 }
 
-function containerOf(component: Component, program: string, { registry }: Variables): object {
+function containerOf(component: Component, program: string, { image, chosen }: Variables): object {
   const { perNode, onNode } = component;
+  const index = { name: 'INDEX', valueFrom: { fieldRef: { fieldPath: `metadata.labels['${podIndex}']` } } };
+  const requests = program === nodeHost ? { cpu: '10m', memory: '16Mi' } : { cpu: '50m', memory: '128Mi' };
   const node = perNode ? 'node-$(INDEX)' : 'node-1';
   const mountPropagation = onNode?.sharesMounts ? 'Bidirectional' : 'HostToContainer';
   return {
     name: program,
-    image: imageOf(program, registry, component.tag),
+    image: image(component, program),
+    imagePullPolicy: chosen('imagePullPolicy'),
     ...commandOf(component, program, node),
-    ...(perNode && {
-      env: [{ name: 'INDEX', valueFrom: { fieldRef: { fieldPath: `metadata.labels['${podIndex}']` } } }],
-    }),
+    env: chosen('env', perNode ? [index] : undefined),
     ...probesOf(component, program),
-    resources: { requests: program === nodeHost ? { cpu: '10m', memory: '16Mi' } : { cpu: '50m', memory: '128Mi' } },
+    resources: chosen('resources', { requests }),
     securityContext: { readOnlyRootFilesystem: true, ...rightsOf(onNode) },
     volumeMounts: [
       ...(program === nodeHost ? [] : [{ name: 'config', mountPath: configFolder, readOnly: true }]),

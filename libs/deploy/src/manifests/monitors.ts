@@ -30,10 +30,10 @@ interface Scraped {
 }
 
 /** What the Prometheus operator needs to scrape a component, with the labels that the rules and boards select. */
-export function monitorsOf(component: Component, { registry }: Pick<Variables, 'registry'>): object[] {
+export function monitorsOf(component: Component, variables: Variables): object[] {
   const { name, programs } = component;
   if (name === nodeHost) return [];
-  if (!runsServices(component)) return brokerMonitors(component, registry);
+  if (!runsServices(component)) return brokerMonitors(component, variables);
   return scraped({
     name,
     labels: selectorOf(name).matchLabels,
@@ -71,7 +71,7 @@ function commonRelabelings(service: string): object[] {
 }
 
 /** NATS reports JSON. One exporter converts it for all servers, and only it may reach their monitoring port. */
-function brokerMonitors({ name }: Component, registry: string): object[] {
+function brokerMonitors({ name }: Component, variables: Variables): object[] {
   const exporter = { name: `${name}-exporter`, labels: { 'app.kubernetes.io/name': `${name}-exporter` } };
   const metadata = { name: `${name}-monitoring` };
   const pods = selectorOf(name);
@@ -89,7 +89,7 @@ function brokerMonitors({ name }: Component, registry: string): object[] {
   return [
     ...(isCluster ? [] : [{ apiVersion: 'v1', kind: 'Service', metadata, spec: service }]),
     policyOf(metadata, pods.matchLabels, { podSelector: { matchLabels: exporter.labels } }, service.ports),
-    exporterDeployment(exporter, addresses, registry),
+    exporterDeployment(exporter, addresses, variables),
     ...scraped({ ...exporter, ports: [{ name: 'metrics', port: ports.busExporter }], endpoints }),
   ];
 }
@@ -97,7 +97,7 @@ function brokerMonitors({ name }: Component, registry: string): object[] {
 function exporterDeployment(
   { name, labels }: Pick<Scraped, 'name' | 'labels'>,
   addresses: readonly string[],
-  registry: string,
+  { registry, chosen }: Variables,
 ): object {
   const container = {
     name: 'exporter',
@@ -110,6 +110,7 @@ function exporterDeployment(
   const pod = {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
+    imagePullSecrets: chosen('imagePullSecrets'),
     securityContext: { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } },
     containers: [container],
   };

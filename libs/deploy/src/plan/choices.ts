@@ -40,6 +40,8 @@ export interface Command {
   readonly spec?: ClusterSpec;
   /** Fields of the last run to drop. */
   readonly reset?: readonly SpecField[];
+  /** What a new directory takes from a backup, beside its specification. */
+  readonly backup?: { readonly certificates: object; readonly addOns: boolean; readonly hasDeployedNodes: boolean };
   warn?(warning: string): void;
 }
 

@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { busUserName, servedSubjects, serviceUsers } from '@orrery/bus';
 import {
+  busObserver,
   busServices,
   type ClusterCertificates,
   clusterLayout,
@@ -48,6 +49,9 @@ export interface Part {
 
 const cluster = 'orrery';
 const tls = { caFile: `${configFolder}/bus-ca.pem`, certFile: `${configFolder}/bus.pem` };
+
+/** The names of storage's members, in the order in which they are added. */
+export const possibleMembers = [1, 2, 3, 4, 5].map((number) => `storage-${number}`);
 
 /** The API's cluster IP in `realNetwork`. */
 export const apiServiceIp = '10.112.0.1';
@@ -142,7 +146,7 @@ function brokerFile(choices: Choices, secrets: Secrets): string {
     cluster,
     nodes,
     password: (user) => passwordOf(user, secrets),
-    services: busServices(plansOf(choices, secrets)),
+    services: [...busServices(plansOf(choices, secrets)), busObserver],
   });
   const routes = brokerHostsOf(choices).map((host) => `${host}:${ports.busRoutes}`);
   const member = { name: '$HOSTNAME', routePort: ports.busRoutes, routes, password: passwordOf('routes', secrets) };
@@ -200,7 +204,7 @@ function inContainer({ service, settings, instance }: ServicePlan, choices: Choi
   const cgroup = `/orrery-in-${namespace}/${instance}`;
   switch (service) {
     case 'storage':
-      return { member: '$(HOSTNAME)', joinsIfUnlisted: true, dataFolder: `${dataFolder}/${service}` };
+      return { member: '$(HOSTNAME)', joinsIfUnlisted: true, possibleMembers, dataFolder: `${dataFolder}/${service}` };
     case 'apiserver':
       return {
         https: { ...settings.https, bindAddress: '0.0.0.0' },
@@ -239,6 +243,11 @@ function isNumbered(service: string, choices: Choices): boolean {
   return componentsOf(choices).some(({ name, isNumbered }) => name === service && isNumbered);
 }
 
-function passwordOf(user: string, { passwordKey }: Secrets): string {
+/** Tells a deployment from all others, also from one that was restored with its CA. It is no secret. */
+export function identityOf(secrets: Pick<Secrets, 'passwordKey'>): string {
+  return passwordOf('identity of the deployment', secrets).slice(0, 16);
+}
+
+export function passwordOf(user: string, { passwordKey }: Pick<Secrets, 'passwordKey'>): string {
   return createHmac('sha256', passwordKey).update(user).digest('hex');
 }

@@ -4,11 +4,11 @@ import { components, type DeployedService } from './components.ts';
 
 /** Entries of a deployment's directory, and names of its objects and passwords. */
 const reservedNames = [
-  ...['bases', 'chart', 'kubeconfig', 'monitoring', 'monitors', 'overlays', 'default', 'routes'],
+  ...['bases', 'chart', 'images', 'kubeconfig', 'monitoring', 'monitors', 'overlays', 'default', 'routes'],
   ...components.flatMap(({ name }) => [name, `${name}-metrics`]),
 ];
 
-/** New code is a new tag, which rolls the pod. */
+/** New content is a new tag, which rolls the pod. */
 export function tagOf(digest: string): string {
   return `${ORRERY_VERSION}-${digest.slice(0, 12)}`;
 }

@@ -42,5 +42,7 @@ export interface Examination {
   readonly troubleAgeMs?: number | undefined;
   /** How far its clock is ahead of its host's. */
   readonly clockOffsetMs?: number | undefined;
+  /** What `orrery logs` needs to find its cluster. */
+  readonly logFlags?: string | undefined;
   readonly symptoms: readonly { readonly kind: string; readonly detail: string; readonly ageMs: number }[];
 }

@@ -144,8 +144,8 @@ function exitText({ lastExitCode }: ExaminedInstance): string {
   return lastExitCode ? `, with exit code ${lastExitCode}` : '';
 }
 
-function logHint({ instance }: ExaminedInstance): string {
-  return `orrery logs ${instance} shows its log`;
+function logHint({ instance, examination }: ExaminedInstance): string {
+  return `orrery logs ${[instance, examination?.logFlags].filter(Boolean).join(' ')} shows its log`;
 }
 
 function secondsText(ms: number): string {

@@ -116,8 +116,9 @@ function rankOf(problem: ServiceProblem): number {
   return problem.isCause ? 0 : 1;
 }
 
+/** A deployed instance has a process of its own, whose ID is not known. */
 function processCount(all: readonly Seen[]): number {
-  return new Set(all.map(({ host, one }) => `${host.node} ${one.processId}`)).size;
+  return new Set(all.map(({ host, one }) => `${host.node} ${one.processId || one.instance}`)).size;
 }
 
 function problemOf(seen: Seen, isCause: boolean): ServiceProblem {

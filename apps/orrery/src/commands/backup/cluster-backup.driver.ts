@@ -14,10 +14,9 @@ import { withContents } from '@orrery/cluster/user-files';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import { oneOf } from '../../command-line/option-values.ts';
-import { backedUpOptions } from '../../data-directory/earlier-defaults.ts';
 import type { Cluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions, updateRecord } from '../../data-directory/record-file.driver.ts';
-import { askedSpec, migratedOptions } from '../../data-directory/released-files.driver.ts';
+import { askedSpec } from '../../data-directory/released-files.driver.ts';
 import { bumpRevision } from '../../data-directory/revision-bump.ts';
 import { lastSpec, marking, remembering, writeOwnConfig } from '../../data-directory/stored-spec.driver.ts';
 import { createCluster, vacate } from '../../drivers/create-cluster.driver.ts';
@@ -26,35 +25,42 @@ import { type ResolvedOptions, specOf } from '../../options/up-options.ts';
 import { quoted } from '../../terminal/quoted.ts';
 import { CommandError, type Terminal } from '../../terminal/terminal.ts';
 import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
+import { FORMAT, files, type Manifest, readBackup } from './backup-folder.driver.ts';
 
-const FORMAT = 1;
-const files = {
-  manifest: 'backup.json',
-  storage: 'storage.db',
-  keys: 'certificates.json',
-  encryption: 'encryption.yaml',
-};
-
-/** Written last: a folder without it is no backup. */
-interface Manifest {
-  readonly format: number;
-  /** As the cluster was started. */
-  readonly options: ResolvedOptions;
-  /** SHA-256 of each file beside the storage file, which has its own. */
-  readonly checksums: Readonly<Record<string, string>>;
+/** A running cluster, as a backup needs it. */
+export interface BackupSource {
+  /** Writes the storage file. */
+  save(path: string): Promise<unknown>;
+  /** `problems` names the files that the specification lacks. */
+  describe(): Promise<
+    Pick<Manifest, 'options' | 'hasDeployedNodes'> & { keys: Map<string, Buffer>; problems: string[] }
+  >;
 }
 
-/** Saves all that a running cluster cannot make anew into a new folder: its objects, its authorities and keys, and the keys of what it stores encrypted. */
-export async function backUp(
-  cluster: Cluster,
-  target: string,
-  allowsIncomplete: boolean,
-  terminal: Terminal,
-): Promise<void> {
+/** Throws `NotRunningError`. */
+export async function launchedSource(cluster: Cluster): Promise<BackupSource> {
   await askAdmin(cluster.adminSocket, ['status']);
   const options = lastOptions(cluster);
   if (!options?.storageReplicas || rejectionsOf('restore', options).length > 0)
     throw new CommandError('no storage service runs here; back up where the objects are kept');
+  return {
+    save: (path) => askAdmin(cluster.adminSocket, ['backup', path]),
+    describe: async () => {
+      const keys = await keysOf(cluster, options);
+      // The encryption configuration has a file of its own.
+      const { spec, problems } = await lastSpec(cluster, options, ({ flag }) => flag !== 'encryption-provider-config');
+      return { options: { ...options, owner: undefined, spec: { ...specHeader, ...spec } }, keys, problems };
+    },
+  };
+}
+
+/** Saves all that a running cluster cannot make anew into a new folder: its objects, its authorities and keys, and the keys of what it stores encrypted. */
+export async function backUp(
+  source: BackupSource,
+  target: string,
+  allowsIncomplete: boolean,
+  terminal: Terminal,
+): Promise<void> {
   const folder = resolve(target);
   if (existsSync(folder)) {
     const state = existsSync(join(folder, files.manifest)) ? '' : ', and is not a complete backup';
@@ -66,18 +72,11 @@ export async function backUp(
   mkdirSync(folder, { mode: 0o700 });
   try {
     ignoreInGit(folder, ['*']);
-    await askAdmin(cluster.adminSocket, ['backup', join(folder, files.storage)]);
+    await source.save(join(folder, files.storage));
     const { revision } = await statusOf(join(folder, files.storage), false);
-    const keys = await keysOf(cluster, options);
+    const { keys, problems, ...described } = await source.describe();
     const checksums = Object.fromEntries([...keys].map(([name, content]) => [name, hash('sha256', content)]));
-    // The encryption configuration has a file of its own.
-    const { spec, problems } = await lastSpec(cluster, options, ({ flag }) => flag !== 'encryption-provider-config');
-    const saved = { ...options, owner: undefined, spec: { ...specHeader, ...spec } };
-    const manifest: Manifest = {
-      format: FORMAT,
-      options: saved,
-      checksums,
-    };
+    const manifest: Manifest = { format: FORMAT, ...described, checksums };
     await writeAll(folder, [...keys, [files.manifest, Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)]]);
     const { keyProblem } = await import('./key-check.driver.ts');
     const encryption = keys.has(files.encryption) ? join(folder, files.encryption) : undefined;
@@ -104,12 +103,13 @@ export async function restore(
   terminal: Terminal,
 ): Promise<void> {
   const { root, name } = cluster;
-  const { options, checksums } = manifestIn(source);
+  const { options, keys, hasDeployedNodes } = readBackup(source);
+  if (hasDeployedNodes)
+    throw new CommandError(
+      `the Services of ${source} have the addresses of a deployment with real nodes; orrery deployment write --from restores it into another`,
+    );
   const sameConfig = choices['same-config'] !== false;
-  const keys = [files.keys, ...(files.encryption in checksums ? [files.encryption] : [])].map(
-    (file) => [file, checked(join(source, file), checksums[file])] as const,
-  );
-  const encryption = files.encryption in checksums ? files.encryption : undefined;
+  const encryption = keys.has(files.encryption) ? files.encryption : undefined;
   const { spec, warnings } = restoredSpec(options, choices, sameConfig);
   const { spec: contained, problems } = withContents({ ...spec, encryptionProviderConfig: undefined }, '.');
   if (sameConfig && problems.length > 0)
@@ -128,7 +128,7 @@ export async function restore(
       bumpRevision,
       skipHashCheck: false,
     }));
-    await writeAll(root, keys);
+    await writeAll(root, [...keys]);
     await updateRecord(root, { ...marking(options.kubernetesVersion), ...remembering(root, flags) });
     if (config) await writeOwnConfig(root, config);
   };
@@ -181,28 +181,4 @@ async function keysOf(cluster: Cluster, options: ResolvedOptions): Promise<Map<s
 
 async function writeAll(folder: string, contents: readonly (readonly [string, Buffer])[]): Promise<void> {
   for (const [name, content] of contents) await new FileDisk(folder).writeFile(name, content);
-}
-
-function manifestIn(folder: string): Manifest {
-  let manifest: Partial<Manifest> | null;
-  try {
-    // The decoder drops a byte order mark, which an editor may have added.
-    manifest = JSON.parse(new TextDecoder().decode(readFileSync(join(folder, files.manifest))));
-  } catch (cause) {
-    const remedy = 'for a single file of storage there is orrery storage restore';
-    throw new CommandError(`${folder} has no ${files.manifest} that is JSON in UTF-8; ${remedy}`, { cause });
-  }
-  if (manifest?.format !== FORMAT) {
-    throw new CommandError(`the backup ${folder} has format ${manifest?.format}; this version reads format ${FORMAT}`);
-  }
-  if (!manifest.options?.storageReplicas || !manifest.checksums) {
-    throw new CommandError(`${join(folder, files.manifest)} lacks the cluster's options or the checksums`);
-  }
-  return { ...(manifest as Manifest), options: backedUpOptions(migratedOptions(manifest.options)) };
-}
-
-function checked(path: string, checksum: string | undefined): Buffer {
-  const content = existsSync(path) ? readFileSync(path) : undefined;
-  if (content && hash('sha256', content) === checksum) return content;
-  throw new CommandError(`${path} is ${content ? 'not as it was saved' : 'missing'}`);
 }

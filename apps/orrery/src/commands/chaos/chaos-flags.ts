@@ -1,6 +1,7 @@
-import type { Flags } from '../../command-line/command.ts';
+import { deploymentFlag, type Flags } from '../../command-line/command.ts';
 
 export const reachFlags = {
+  ...deploymentFlag,
   'bus-file': { value: 'FILE', about: 'target deployed services, over the bus that this file describes' },
 } satisfies Flags;
 

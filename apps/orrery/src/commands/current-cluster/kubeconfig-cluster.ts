@@ -8,6 +8,7 @@ import {
   namedClusters,
   temporaryClusters,
 } from '../../data-directory/known-clusters.driver.ts';
+import { entriesOf } from '../../host/entries-of.driver.ts';
 
 interface Kubeconfig {
   readonly 'current-context'?: string;
@@ -26,6 +27,19 @@ export async function runningClusterOf(list: string): Promise<Cluster | undefine
     if (await isRunning(cluster.adminSocket).catch(() => false)) return cluster;
   }
   return undefined;
+}
+
+/** Both have a current context, and these differ in their server or CA. */
+export function namesAnother(list: string, { kubeconfig }: Cluster): boolean {
+  const [named, own] = [currentServer(list.split(delimiter).filter(Boolean)), currentServer([kubeconfig])];
+  return named !== undefined && own !== undefined && named !== own;
+}
+
+/** The deployment's directory that holds this kubeconfig. */
+export function deploymentBeside(kubeconfig: string): string | undefined {
+  return orElse(() => entriesOf(dirname(kubeconfig)), undefined)?.includes('deployment.json')
+    ? dirname(kubeconfig)
+    : undefined;
 }
 
 /** As for kubectl, the first file that defines something wins. */

@@ -1,6 +1,7 @@
-import { type Flags, onRunningCluster } from '../../command-line/command.ts';
+import { deploymentFlag, type Flags, onRunningCluster } from '../../command-line/command.ts';
 
 export const dashboardFlags = {
+  ...deploymentFlag,
   'no-open': { about: 'only print the address' },
   kubeconfig: { value: 'FILE', about: "sign in as this kubeconfig's user (default: the administrator)" },
   port: { value: 'N', about: 'serve a recording on 127.0.0.1:N (default: a free port)' },

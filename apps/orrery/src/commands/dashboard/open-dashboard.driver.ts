@@ -20,7 +20,8 @@ export async function openDashboard(call: DashboardCall): Promise<void> {
     throw new UsageError("--port is for a recording; a cluster's is set by orrery up --dashboard-port");
   const user = values.kubeconfig === undefined ? undefined : await userOf(values.kubeconfig);
   const { url } = await askAdmin(chosenCluster(values).adminSocket, ['dashboard', user], launcherTimeoutMs);
-  show(url, call, 'This address signs in one browser.');
+  if (call.deployment?.platform.name !== 'Kubernetes') return show(url, call, 'This address signs in one browser.');
+  await showUntilStopped(url, call);
 }
 
 async function openFile(file: string, call: DashboardCall): Promise<void> {
@@ -34,10 +35,15 @@ async function openFile(file: string, call: DashboardCall): Promise<void> {
   const server = await serveRecording(basename(file), history, createLogger({ level: 'error' }), wantedPort).catch(
     (cause) => Promise.reject(new UsageError(`cannot listen on port ${port}: ${errorMessage(cause)}`)),
   );
-  const stopped = new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
-  show(await server.signInUrl(undefined), call, 'This address signs in one browser. Press Ctrl-C to stop.');
-  await stopped;
+  await showUntilStopped(await server.signInUrl(undefined), call);
   await server.close();
+}
+
+/** For an address that works only while this command runs. */
+async function showUntilStopped(url: string, call: DashboardCall): Promise<void> {
+  const stopped = new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
+  show(url, call, 'This address signs in one browser. Press Ctrl-C to stop.');
+  await stopped;
 }
 
 /** A credential plugin runs here, as the caller, and never in the cluster's process. */

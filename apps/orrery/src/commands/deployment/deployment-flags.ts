@@ -13,6 +13,10 @@ export const componentFlags = flagsOfFields(
 /** Without defaults here: a directory keeps the flags of its last run. */
 export const deploymentFlags = {
   ...configFlag,
+  from: {
+    value: 'BACKUP',
+    about: "give a new directory a backup's keys and configuration, for orrery restore --deployment",
+  },
   nodes: { value: 'N', about: 'number of nodes, up to 20 (default 1)' },
   'spare-nodes': {
     value: 'N',
@@ -37,9 +41,15 @@ export const deploymentFlags = {
   ...componentFlags,
 } satisfies Flags;
 
+export const imageFlags = {
+  tag: { value: 'TAG', about: "the images' tag (default: one that follows from each image's content)" },
+  push: { about: "also push them to the deployment's --registry, with skopeo" },
+} satisfies Flags;
+
 /** The components' flags have the headings that they have for `up`. */
 export const deploymentFlagGroups = Object.fromEntries([
-  ['Common options', Object.keys(deploymentFlags).filter((flag) => !(flag in componentFlags))],
+  ['Common options', Object.keys(deploymentFlags).filter((flag) => !(flag in componentFlags) && flag !== 'from')],
+  ['Restoring', ['from']],
   ...Object.entries(upFlagGroups).map(([heading, flags]) => [
     heading.replace('Common options', 'Kubernetes'),
     flags.filter((flag) => flag in componentFlags),

@@ -1,4 +1,4 @@
-import { type Command, type Flags, onRunningCluster } from '../../command-line/command.ts';
+import { type Command, deploymentFlag, type Flags, onRunningCluster } from '../../command-line/command.ts';
 
 /** Where a command reads the past from, beside `--name` and `--data`. */
 export const sourceFlags = {
@@ -26,6 +26,7 @@ export const whyFlags = {
   suspects: { about: 'also list what may be wrong, such as a blocked port or a denied request' },
   'fail-on': { value: 'LIST', about: 'exit with 1 if there are any of these: problems, suspects' },
   at: { value: 'WHEN', default: 'now', about: 'explain the cluster as it was at this moment' },
+  ...deploymentFlag,
   ...readFlags,
 } satisfies Flags;
 

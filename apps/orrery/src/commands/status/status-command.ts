@@ -5,7 +5,7 @@ import { type ConsumerStatus, consumerStatus } from '../../channels/admin/consum
 import { isClockPaused, pausedClockNotice, responseTimeoutMs } from '../../channels/admin/wait-timeout.ts';
 import { ClusterHosts } from '../../channels/hosts/cluster-hosts.driver.ts';
 import { surveyHosts } from '../../channels/hosts/host-survey.ts';
-import { onRunningCluster } from '../../command-line/command.ts';
+import { deploymentFlag, onRunningCluster } from '../../command-line/command.ts';
 import { fullDisks } from '../../data-directory/free-space.driver.ts';
 import { chosenCluster } from '../../data-directory/known-clusters.driver.ts';
 import { lastOptions } from '../../data-directory/record-file.driver.ts';
@@ -20,6 +20,7 @@ export const statusCommand = onRunningCluster({
   operands: ['[CLUSTER]'],
   summary: "show each service's process, health, version, role and lag, on every host",
   flags: {
+    ...deploymentFlag,
     check: { about: 'exit with 1 unless every host and service is healthy, and nothing blocks writes' },
     all: {
       isOnByDefault: true,

@@ -11,14 +11,18 @@ export const queryTimeoutMs: Milliseconds = 15_000;
 
 /** The launcher's response to `/history/BASE64`: it sends the query on its bus, which may be inside its process. */
 export async function relayQuery(
-  { bus, subjects, operations }: Pick<ClusterLauncher, 'bus' | 'subjects' | 'operations'>,
+  {
+    bus,
+    subjects,
+    operations,
+  }: Pick<ClusterLauncher, 'bus' | 'subjects'> & Partial<Pick<ClusterLauncher, 'operations'>>,
   base64: string,
 ): Promise<RelayedResponse> {
   try {
     const query = Buffer.from(base64, 'base64url');
-    await operations.flush();
+    await operations?.flush();
     const data =
-      (await respondToReport(query, operations)) ??
+      (operations && (await respondToReport(query, operations))) ??
       (await bus.request(subjects.history(), query, { timeoutMs: queryTimeoutMs }).catch(async (error: unknown) => {
         const response = isUnanswered(error) && (await respondWithoutRecorder(query, bus, subjects));
         if (!response) throw error;

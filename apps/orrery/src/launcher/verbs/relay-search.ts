@@ -22,7 +22,7 @@ export type RelayedPage = (LogPage & { readonly nodes: number }) | { readonly in
 
 /** The launcher's response to `/logs/SEARCH`: it searches on its bus, which may be inside its process. */
 export function relaySearch(
-  launcher: ClusterLauncher,
+  launcher: Pick<ClusterLauncher, 'bus' | 'subjects'> & { readonly allUnits: readonly { instance: string }[] },
   host: Host,
   hosts: ClusterHosts,
   { query, follow }: RelayedSearch,

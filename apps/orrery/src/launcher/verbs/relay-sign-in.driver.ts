@@ -8,7 +8,7 @@ export interface SignIn extends Partial<dashboardv1.SignInRequest> {}
 
 /** The launcher's response to `/dashboard/USER`: a one-time address. Without `user`, it is for that of `kubeconfig`. */
 export async function relaySignIn(
-  { bus, subjects, allPlans }: ClusterLauncher,
+  { bus, subjects, allPlans }: Pick<ClusterLauncher, 'bus' | 'subjects' | 'allPlans'>,
   kubeconfig: string,
   user: SignIn | undefined,
 ): Promise<{ url: string }> {

@@ -14,7 +14,7 @@ const retryTimeout: Milliseconds = 30_000;
 
 /** The launcher's response to `orrery events events`. It has loaded the users' services, and so their messages. */
 export function streamFeed(
-  { bus, subjects: { cluster }, streams }: ClusterLauncher,
+  { bus, subjects: { cluster }, streams }: Pick<ClusterLauncher, 'bus' | 'subjects' | 'streams'>,
   host: Host,
   { pattern, tail, follow }: EventQuery,
 ): AdminStream<StreamLine> {

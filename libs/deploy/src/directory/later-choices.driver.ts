@@ -1,0 +1,75 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { imagePathOf } from '../manifests/chart.ts';
+import { generatedOverlayOf } from '../manifests/kustomizations.ts';
+import { yamlOf } from '../manifests/yaml-of.ts';
+import { currentState, type State, writeState } from './deployment-state.driver.ts';
+
+interface Values {
+  readonly components: Record<string, { replicas: number; [field: string]: unknown }>;
+}
+
+interface Overlay {
+  readonly images: { name: string; newTag?: string }[];
+  readonly replicas: { count: number }[];
+}
+
+/** So that the next `kubectl apply` or `helm upgrade` does not stop voters. */
+export function recordStorageReplicas(folder: string, count: number): Promise<void> {
+  return record(folder, { ...currentState(folder), storageReplicas: count });
+}
+
+/** So that the next `kubectl apply`, `helm upgrade` or `docker compose up` rolls the services whose images have changed. */
+export function recordImages(folder: string, images: readonly { program: string; tag: string }[]): Promise<void> {
+  const state = currentState(folder);
+  const tags = Object.fromEntries(images.map(({ program, tag }) => [program, tag]));
+  return record(folder, { ...state, tags: { ...state.tags, ...tags } });
+}
+
+/** The components of a directory, with the replicas that its manifests name. */
+export function writtenReplicas(folder: string): Map<string, number> {
+  const { components } = read<Values>(folder, 'values.yaml');
+  return new Map(Object.entries(components).map(([name, { replicas }]) => [name, replicas]));
+}
+
+/** Puts into the manifests what other commands than `write` have chosen. Settings stay as they are. */
+export function applyLaterChoices(folder: string, { tags = {}, storageReplicas }: State): void {
+  const tagOf = (image: string) => new Map(Object.entries(tags)).get(programOf(image));
+  change<Values>(folder, 'values.yaml', ({ components }) => {
+    for (const [name, values] of Object.entries(components)) {
+      if (name === 'storage') values.replicas = storageReplicas ?? values.replicas;
+      change<Overlay>(folder, generatedOverlayOf(name), ({ images, replicas }) => {
+        for (const entry of replicas) entry.count = values.replicas;
+        for (const image of images) {
+          image.newTag = tagOf(image.name) ?? image.newTag;
+          const path = imagePathOf(images.length, programOf(image.name));
+          path.reduce((above, field) => Object(above[field]), values).tag = image.newTag;
+        }
+      });
+    }
+  });
+  change<{ services: Record<string, { image: string }> }>(folder, 'compose.yaml', ({ services }) => {
+    for (const service of Object.values(services))
+      service.image = service.image.replace(/[^:]+$/, (tag) => tagOf(service.image) ?? tag);
+  });
+}
+
+async function record(folder: string, state: State): Promise<void> {
+  await writeState(folder, state);
+  applyLaterChoices(folder, state);
+}
+
+function programOf(image: string): string {
+  return image.replace(/^.*\/|:[^/]*$/g, '');
+}
+
+function read<Content>(folder: string, file: string): Content {
+  return parse(readFileSync(join(folder, file), 'utf8'), { version: '1.1' });
+}
+
+function change<Content extends object>(folder: string, file: string, edit: (content: Content) => void): void {
+  const content = read<Content>(folder, file);
+  edit(content);
+  writeFileSync(join(folder, file), yamlOf(content));
+}
