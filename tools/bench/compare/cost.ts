@@ -15,9 +15,9 @@ const idleWindowsMax = 20;
 
 /** With that of their children that have exited. */
 export const cpuSecondsOf = (processIds: readonly number[]): number =>
-  sum(processIds.map((processId) => processorSeconds(processId) + endedChildrenSeconds(processId)));
+  total(processIds, (processId) => processorSeconds(processId) + endedChildrenSeconds(processId));
 
-export const megabytesOf = (processIds: readonly number[]): number => sum(processIds.map(proportionalMegabytes));
+export const megabytesOf = (processIds: readonly number[]): number => total(processIds, proportionalMegabytes);
 
 /** From idle to idle, so that CPU time includes what `work` has left to do, such as writing Events. */
 export async function costIn(processIds: readonly number[], work: () => Promise<unknown>): Promise<Cost> {
@@ -37,6 +37,15 @@ export async function untilIdle(processIds: readonly number[]): Promise<void> {
   }
 }
 
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
+/** A process that has exited counts as 0: it has no memory, and its CPU time has gone to its parent. */
+function total(processIds: readonly number[], measure: (processId: number) => number): number {
+  let sum = 0;
+  for (const processId of processIds) {
+    try {
+      sum += measure(processId);
+    } catch (error) {
+      if (!['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    }
+  }
+  return sum;
 }
