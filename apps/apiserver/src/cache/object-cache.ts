@@ -149,7 +149,7 @@ export class ObjectCache {
    * One question to storage at a time, for all who come before it is sent. It is sent when the last one has been answered and all requests that have
    * arrived have been read.
    */
-  private sharedCurrentRevision(): Promise<number> {
+  sharedCurrentRevision(): Promise<number> {
     this.nextRevision ??= this.askSoon();
     return this.nextRevision;
   }

@@ -19,6 +19,7 @@ export interface CheckedParts {
     readonly filled: boolean;
     readonly problem: string | undefined;
     waitUntilFresh(): Promise<boolean>;
+    sharedCurrentRevision(): Promise<number>;
   };
   readonly rbac: Part;
   readonly nodeReferences: Part;
@@ -74,7 +75,9 @@ const startSteps: Readonly<Record<string, IsDone>> = {
 
 /** What the server's health consists of, under upstream's names. */
 export function serverChecks({ store, encryption, parts, timers }: ServerCheckOptions): NamedCheck[] {
-  const storage = () => storageProblem(store.currentRevision(), timers);
+  // Both checks of one probe then cost one read of storage's quorum.
+  const revision = () => (parts().cache.filled ? parts().cache.sharedCurrentRevision() : store.currentRevision());
+  const storage = () => storageProblem(revision(), timers);
   // The way that reads take, so that the server is not ready while they would hang.
   const reads = () => (parts().cache.filled ? storageProblem(parts().cache.waitUntilFresh(), timers) : storage());
   const hasStarted = (part: Part | undefined): boolean => part === undefined || parts().phase.started.has(part);

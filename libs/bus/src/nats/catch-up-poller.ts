@@ -10,6 +10,8 @@ const INTERVAL_MS = { all: 500, filtered: 2_000 };
 const SINGLE_SERVER_FACTOR = 4;
 /** Longer than the time between two renewals of a leader's Lease, which are all that an idle cluster writes. */
 const SILENCE_MIN_MS = 2_500;
+/** Among several servers, a consumer that keeps delivering is still compared this often, because its replica may be behind. */
+const UNCOMPARED_MAX_MS = 2_000;
 /** Between requests while the consumer is stalled. */
 const BYPASS_INTERVAL_MS = { all: 20, filtered: 250 };
 /** A writer that responds slowly is overloaded, and all consumers stall at once. Each then waits so many times as long as its request took. */
@@ -48,6 +50,8 @@ export class CatchUpPoller {
   private delivered: LogPosition = 0;
   /** When JetStream last delivered an entry. */
   private deliveredAt = Number.NEGATIVE_INFINITY;
+  /** When the last poll was sent. */
+  private askedAt = Number.NEGATIVE_INFINITY;
   /** When the writer last responded or JetStream last delivered; `undefined` while no writer has ever responded. */
   private reachedAt: Milliseconds | undefined;
   private readonly breadth: 'all' | 'filtered';
@@ -101,14 +105,19 @@ export class CatchUpPoller {
     this.timer = this.parts.pollRounds.within(delay, () => this.pollUnlessDelivering());
   }
 
-  /** A single server that keeps delivering is not stuck, and has no replica that could be behind. */
+  /** A consumer that keeps delivering is not stuck. */
   private pollUnlessDelivering(): void {
-    const { clock, timers, wire, closed } = this.parts;
+    const { clock, timers, closed } = this.parts;
     if (closed.aborted) return;
-    const isTrusted = this.state.kind === 'in-step' && this.breadth === 'all' && !wire.isClustered;
-    const waitMs = isTrusted ? this.deliveredAt + SILENCE_MIN_MS - clock.monotonic() : 0;
+    const isTrusted = this.state.kind === 'in-step' && this.breadth === 'all';
+    const waitMs = isTrusted ? this.trustedUntil() - clock.monotonic() : 0;
     if (waitMs > 0) this.timer = timers.after(waitMs, () => this.pollUnlessDelivering());
     else void this.poll().then((next) => this.pollAfter(next));
+  }
+
+  private trustedUntil(): Milliseconds {
+    if (!this.parts.wire.isClustered) return this.deliveredAt + SILENCE_MIN_MS;
+    return Math.min(this.deliveredAt + INTERVAL_MS.all, this.askedAt + UNCOMPARED_MAX_MS);
   }
 
   /** Resolves to the delay before the next poll. */
@@ -116,7 +125,7 @@ export class CatchUpPoller {
     const after = this.feed.position();
     if (after === undefined) return this.interval();
     this.judgeConsumer();
-    const askedAt = this.parts.clock.monotonic();
+    this.askedAt = this.parts.clock.monotonic();
     let batch: CatchUpBatch;
     try {
       batch = await this.request(after);
@@ -133,7 +142,7 @@ export class CatchUpPoller {
     const isBypassed = this.state.kind === 'bypassed';
     if (hasMore && (isBypassed || owed === undefined)) return 0;
     if (!isBypassed) return this.interval();
-    const rest = BYPASS_RESTS_PER_REQUEST * (this.parts.clock.monotonic() - askedAt);
+    const rest = BYPASS_RESTS_PER_REQUEST * (this.parts.clock.monotonic() - this.askedAt);
     return Math.min(Math.max(rest, BYPASS_INTERVAL_MS[this.breadth]), this.interval());
   }
 

@@ -9,8 +9,8 @@ import { natsTlsOptions } from './nats-tls.driver.ts';
 const CONNECT_TIMEOUT_MS = 30_000;
 const BACKOFF = { initialMs: 40, maxMs: 500 };
 
-/** With several servers, one that is silent is left soon: after three pings, or one attempt to connect. */
-const AMONG_SEVERAL = { noRandomize: true, pingInterval: 500, maxPingOut: 3, timeout: 5_000 };
+/** With several servers, one that is silent is left soon: after two pings in a second and a half, or one attempt to connect. */
+const AMONG_SEVERAL = { noRandomize: true, pingInterval: 750, maxPingOut: 2, timeout: 5_000 };
 
 /** A frozen server accepts the connection and then says nothing, while the client's requests wait. */
 const RECONNECT_TIMEOUT_MS = 2_000;
