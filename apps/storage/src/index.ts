@@ -34,6 +34,7 @@ export const storageService: BuiltInService<StorageConfig> = {
     join: true,
     joinsIfUnlisted: true,
     possibleMembers: true,
+    addedMembers: true,
     autoPromote: true,
     electionTimeoutMs: true,
     heartbeatMs: true,

@@ -13,6 +13,8 @@ export interface StorageConfig {
    * does. Its state can then also be replaced over the bus. Default: it does neither.
    */
   readonly possibleMembers?: readonly string[];
+  /** With `possibleMembers`: members that may have been added. It founds no cluster until they have said that they are empty too. Default: none. */
+  readonly addedMembers?: readonly string[];
   /** As leader: make learners voters as soon as they have caught up. Default false: somebody promotes them. */
   readonly autoPromote?: boolean;
   /** Time without a leader after which a member asks for votes; randomised up to half as much again. Default 1,000. */

@@ -28,7 +28,13 @@ async function fileOf(chunks: AsyncIterable<Uint8Array>) {
 
 /** Three members with one key. Those beyond `first` have joined. */
 async function deploy(first = three): Promise<void> {
-  cluster = new StorageCluster(three, 1, { members: first, joinsIfUnlisted: true, possibleMembers: three });
+  const addedMembers = three.slice(first.length);
+  cluster = new StorageCluster(three, 1, {
+    members: first,
+    joinsIfUnlisted: true,
+    possibleMembers: three,
+    addedMembers,
+  });
   await cluster.start();
   await cluster.settled(Array.fromAsync(resizeMembers(running(), three, 20_000)));
   await allVote();
@@ -72,6 +78,15 @@ describe('a deployed member that has lost its volume', () => {
     await cluster.kill(three.find((name) => name !== member) ?? '');
     await cluster.time.advance('10s');
     expect(await cluster.put('/later', 'yes')).toMatchObject({ $case: 'txn' });
+  });
+
+  it('founds no empty cluster as the only first member, while those that were added are down', async () => {
+    await deploy(['storage-1']);
+    for (const member of ['storage-2', 'storage-3']) await cluster.kill(member);
+    await loseVolumes('storage-1');
+    expect(cluster.health('storage-1')).toContain('waits for storage-2, storage-3');
+    await cluster.start('storage-2', 'storage-3');
+    await expectEverywhere({ '/kept': 'yes' });
   });
 
   it('founds no empty cluster with another such member, also while the third is down', async () => {

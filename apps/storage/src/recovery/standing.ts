@@ -44,7 +44,7 @@ export async function askStandings(
 
 /** The first members found a cluster only if all of them are empty: two that have lost their volumes would otherwise outvote the third. */
 export function admissionOf(config: StorageConfig, peers: Standings): Admission {
-  const { member, members } = config;
+  const { member, members, addedMembers = [] } = config;
   const witnesses = [...peers.values()].filter(({ history }) => history === History.HISTORY_EXISTS);
   const others = members.filter((name) => name !== member);
   if (joins(config)) {
@@ -52,8 +52,8 @@ export function admissionOf(config: StorageConfig, peers: Standings): Admission 
     return witnesses.some(({ knownMembers }) => knownMembers.includes(member)) ? 'repair' : 'start';
   }
   if (witnesses.length > 0) return 'repair';
-  const awaits = [...new Set([...others, ...peers.keys()])].filter(
-    (name) => peers.get(name)?.history !== History.HISTORY_NONE,
+  const awaits = [...new Set([...others, ...addedMembers, ...peers.keys()])].filter(
+    (name) => name !== member && peers.get(name)?.history !== History.HISTORY_NONE,
   );
   return awaits.length > 0 ? { awaits } : 'start';
 }

@@ -32,7 +32,7 @@ export function repairReport({ cause, keptIn }: Repair, hasLeader: boolean): str
   if (cause === LOST_FOLDER)
     return hasLeader
       ? `${cause}, and it is catching up from the leader`
-      : `${cause}, and it needs a quorum of the other members: start them, or if a majority has lost its data, run orrery deployment reset-quorum`;
+      : `${cause}, and it needs a quorum of the other members: start them, or if a majority has lost its data, run orrery deployment reset-quorum with the deployment's directory`;
   const state = hasLeader ? 'is catching up from the leader' : `needs ${needsQuorum}`;
   return `${cause}; the damaged files are kept in its directory ${keptIn}, and the repair ${state}`;
 }
