@@ -20,8 +20,9 @@ export class ApiServer
     return this.parts.cache.problem ?? this.parts.etcd?.feed.problem();
   }
 
-  renewCertificates({ https, kubelet, proxyClient }: ApiServerConfig): void {
+  renewCertificates({ https, kubelet, proxyClient, componentRights }: ApiServerConfig): void {
     const { parts } = this;
+    if (componentRights) parts.components.replace(componentRights);
     if (https) {
       parts.https?.useCertificates(https);
       parts.authentication.clientAuthorities?.replace(https.clientCertificateAuthority);

@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { HOST, type Part, provide, provideClass } from '@orrery/service';
 import { ApiAggregation } from './aggregation/api-aggregation.ts';
 import { ApiServer } from './api-server.ts';
+import { ComponentAuthorization } from './authorization/component-authorization.ts';
 import { NodeReferences } from './authorization/node/node-references.ts';
 import { PolicyKeeper } from './authorization/rbac/policy-keeper.ts';
 import { RbacPolicy } from './authorization/rbac/rbac-policy.ts';
@@ -49,6 +50,7 @@ import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
         requestLog: RequestLogKeeper,
         webhooks: HttpsWebhookClient,
         authorization: CONFIGURED_AUTHORIZATION,
+        components: ComponentAuthorization,
         staticManifests: STATIC_MANIFESTS,
         rbac: RbacPolicy,
         nodeReferences: NodeReferences,

@@ -3,6 +3,7 @@ import type { StaticManifests } from './admission/static-manifests/static-manife
 import type { ApiAggregation } from './aggregation/api-aggregation.ts';
 import type { AuditBackends } from './audit/audit-backends.ts';
 import type { Authentication } from './authentication/create-authentication.ts';
+import type { ComponentAuthorization } from './authorization/component-authorization.ts';
 import type { ConfiguredAuthorization } from './authorization/configuration/configured-authorization.ts';
 import type { NodeReferences } from './authorization/node/node-references.ts';
 import type { PolicyKeeper } from './authorization/rbac/policy-keeper.ts';
@@ -31,6 +32,8 @@ export interface ApiServerParts {
   readonly authentication: Authentication;
   /** Reads the file that says who decides. */
   readonly authorization: ConfiguredAuthorization | undefined;
+  /** The permissions of services that upstream does not have. */
+  readonly components: ComponentAuthorization;
   readonly staticManifests: StaticManifests | undefined;
   readonly encryption: Encryption | undefined;
   readonly cache: ObjectCache;

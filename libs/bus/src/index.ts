@@ -12,6 +12,7 @@ export { WireBus, type WireBusParts } from './messaging/wire-bus.ts';
 export { isTransient } from './nats/jet-stream-api.ts';
 export type { NatsAuth } from './nats/nats-auth.ts';
 export { NatsBus, type NatsBusOptions } from './nats/nats-bus.ts';
+export { isRefusal } from './nats/nats-dial.ts';
 export { NatsSetupError } from './nats/nats-setup-error.ts';
 export type { NatsTls } from './nats/nats-tls.driver.ts';
 export type { AccountOwner } from './nats-account/account-claim.ts';

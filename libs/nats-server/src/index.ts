@@ -6,6 +6,10 @@ export { type FormerBroker, NatsBroker } from './broker/nats-broker.ts';
 export type { BrokerCertificates } from './server/broker-certificates.ts';
 export { hasRoutes } from './server/broker-probe.driver.ts';
 export { NatsServer } from './server/nats-server.ts';
-export { natsServerConfiguration, usersInConfiguration } from './server/nats-server-configuration.ts';
+export {
+  natsServerConfiguration,
+  natsUsersConfiguration,
+  usersInConfiguration,
+} from './server/nats-server-configuration.ts';
 export { PortTakenError } from './server/nats-server-errors.ts';
 export { type SequenceRanges, unionOf } from './stream-files/sequence-ranges.ts';

@@ -23,6 +23,7 @@ export { selectsRequest } from './faults/request-filter.ts';
 export * from './health/health-endpoints.ts';
 export { healthMetrics } from './health/health-metrics.ts';
 export { importService } from './import-service.ts';
+export { isLiveFile, liveFileOf, liveReference } from './live-values.ts';
 export * from './manager/leadership.ts';
 export * from './manager/manager.ts';
 export * from './manager/provide-manager.ts';

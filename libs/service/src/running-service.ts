@@ -30,6 +30,8 @@ export interface RunningService {
   metrics(): string;
   /** What a scrape of `path` returns, such as a kubelet's `/metrics/cadvisor`; `undefined` if there is no such page. */
   metricsPage(path: string): Promise<string | undefined>;
+  /** Has it take the certificates and permissions of these settings. */
+  renew(settings: unknown): void;
   /** Ends what the service does, in the reverse order of its start. May be called twice. */
   stop(): Promise<void>;
 }
@@ -88,6 +90,7 @@ export async function startService<Config>(
     status: () => status.read(),
     metrics: () => status.metrics(),
     metricsPage: (path) => status.metricsPage(path),
+    renew: (settings) => app.orders.passOnCertificates(settings),
     stop: once(async () => {
       await stop();
       logger.info('service stopped');

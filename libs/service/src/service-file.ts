@@ -7,11 +7,11 @@ export interface ServiceFile<Settings> {
   /** A name that no other replica has. */
   readonly instance: string;
   /**
-   * `servers`, `user`, `password`, and `tls` with `caFile`, `certFile` and `keyFile`. `auth` replaces the password with `credsFile`, `nkeyFile`, `tokenFile`, or
+   * `servers`, `user`, `password`, `login` where NATS knows the user by another name, and `tls` with `caFile`, `certFile` and `keyFile`. `auth` replaces the password with `credsFile`, `nkeyFile`, `tokenFile`, or
    * `user` and `passwordFile`. Left out: a bus inside the process, for a service that works on
    * another cluster's API and is asked by nobody.
    */
-  readonly bus?: Pick<NatsBusOptions, 'servers' | 'user' | 'password' | 'auth' | 'tls' | 'requestsSyncs'>;
+  readonly bus?: Pick<NatsBusOptions, 'servers' | 'user' | 'login' | 'password' | 'auth' | 'tls' | 'requestsSyncs'>;
   /** The cluster's `id` and `place`. The service starts only if its NATS account is fully configured, and is no other cluster's. Left out: no such check. */
   readonly accountOwner?: AccountOwner;
   /** The service's own folder, absolute. */
@@ -55,7 +55,7 @@ export interface Override {
 type Fields = Record<string, unknown>;
 
 const variablePrefix = 'ORRERY_SET_';
-const textFields = ['cluster', 'instance', 'folder', 'bus.user', 'bus.password', 'bus.auth.user'];
+const textFields = ['cluster', 'instance', 'folder', 'bus.user', 'bus.login', 'bus.password', 'bus.auth.user'];
 const logLevels: readonly unknown[] = ['debug', 'info', 'warn', 'error'];
 
 /** For each field, whether it takes a value, and the words for what it takes. */

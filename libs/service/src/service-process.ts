@@ -12,6 +12,7 @@ import {
 import { awaitStart, reportToParent } from './await-start.driver.ts';
 import { passToImporter } from './import-service.ts';
 import { joinAccount } from './join-account.ts';
+import { LiveFile } from './live-file.driver.ts';
 import { answerRollCalls } from './roll-call.ts';
 import { loadCodeOf, type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
@@ -42,7 +43,8 @@ export async function runService<Settings, Config>(
 ): Promise<void> {
   // `--service` is loading the calling module, and runs the service itself.
   if (passToImporter(definition)) return new Promise(() => undefined);
-  const file = serviceFileOfProcess(given);
+  const source = serviceFileOfProcess(given);
+  const { file } = source;
   const logger = createLogger({ level: file.logLevel ?? 'info' });
   const host = systemHost({ dataFolder: file.folder, logger, processes: new Reaper().watching(systemProcesses) });
   onUncaughtError(logger, (error) => {
@@ -80,7 +82,8 @@ export async function runService<Settings, Config>(
   const subjects = new Subjects(file.cluster);
   const access = file.bus && { ...file.bus, user: file.bus.user ?? service.name, timers, clock, ids, random, logger };
   if (access && file.accountOwner && !(await joinAccount(access, subjects, file.accountOwner))) process.exit(1);
-  nats = access && (await NatsBus.connect({ ...access, sharesConsumer }));
+  const live = new LiveFile(source, logger);
+  nats = access && (await NatsBus.connect({ ...access, sharesConsumer, currentLogin: () => live.read().bus }));
   const bus = nats ?? new MemoryBroker({ timers, logger }).connect();
   await awaitStart(() => loadCodeOf(service.module));
   const config = await configured(definition, file.settings, host);
@@ -100,6 +103,7 @@ export async function runService<Settings, Config>(
     return undefined;
   });
   if (running) reportToParent('ready');
+  live.watch((settings) => running?.renew(settings));
   // Now, because a killed process does not leave the next one what it has compiled.
   flushCompileCache();
   useCompilerTiers();

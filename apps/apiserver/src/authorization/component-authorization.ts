@@ -10,9 +10,13 @@ const noOpinion: Decision = { verdict: 'noOpinion', reason: '' };
 /** Lets services that upstream does not have, and so no default role, do what their descriptions say. */
 export class ComponentAuthorization implements AuthorizationMode {
   readonly name = 'Component';
-  private readonly rights: ReadonlyMap<string, ApiRights>;
+  private rights: ReadonlyMap<string, ApiRights> = new Map();
 
   constructor(rights: Readonly<Record<string, ApiRights>> = {}) {
+    this.replace(rights);
+  }
+
+  replace(rights: Readonly<Record<string, ApiRights>>): void {
     this.rights = new Map(Object.entries(rights));
   }
 

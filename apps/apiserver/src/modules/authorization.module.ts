@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { CSINode, ResourceTable } from '@orrery/api';
 import { HOST, MetricsRegistry, provide, token } from '@orrery/service';
 import { Authorizer } from '../authorization/authorizer.ts';
+import { ComponentAuthorization } from '../authorization/component-authorization.ts';
 import type { ConfiguredAuthorization } from '../authorization/configuration/configured-authorization.ts';
 import { NodeAuthorization } from '../authorization/node/node-authorization.ts';
 import { NodeReferences } from '../authorization/node/node-references.ts';
@@ -41,9 +42,10 @@ export const CONFIGURED_AUTHORIZATION = token<ConfiguredAuthorization | undefine
         }),
     ),
     provide(Authorizer, [CHAIN], ({ authorizer }) => authorizer),
+    provide(ComponentAuthorization, [CHAIN], ({ components }) => components),
     provide(CONFIGURED_AUTHORIZATION, [CHAIN], ({ configured }) => configured),
   ],
-  exports: [RbacPolicy, NodeReferences, Authorizer, CONFIGURED_AUTHORIZATION],
+  exports: [RbacPolicy, NodeReferences, Authorizer, ComponentAuthorization, CONFIGURED_AUTHORIZATION],
 })
 export class AuthorizationModule {}
 

@@ -34,6 +34,7 @@ export interface AuthorizationInputs {
 
 export interface Authorization {
   readonly authorizer: Authorizer;
+  readonly components: ComponentAuthorization;
   /** Follows the configuration file, where there is one. */
   readonly configured: ConfiguredAuthorization | undefined;
 }
@@ -64,12 +65,13 @@ export function authorizerChain(inputs: AuthorizationInputs): Authorization {
   ];
   const inline =
     configuration && readAuthorizationConfiguration(Buffer.from(JSON.stringify(configuration)), machineFiles);
+  const components = new ComponentAuthorization(config.componentRights);
   const authorizer = new Authorizer([
     new MastersAuthorization(),
-    new ComponentAuthorization(config.componentRights),
+    components,
     configured ?? chain(inline?.authorizers ?? usual),
   ]);
-  return { authorizer, configured };
+  return { authorizer, components, configured };
 }
 
 /** Throws `AuthorizationConfigurationError`. */

@@ -20,8 +20,12 @@ export interface NatsBusOptions {
   readonly servers: readonly string[];
   /** The NATS user. */
   readonly user: string;
+  /** The name under which it logs in. Default: `user`. */
+  readonly login?: string;
   /** That user's password. */
   readonly password: string;
+  /** Replaces `login` and `password` at each connection, so that they can be rotated. */
+  currentLogin?(): { readonly login?: string; readonly password: string } | undefined;
   /** Credentials in files. With them, `user` only names the connection, and `password` is ignored. */
   readonly auth?: NatsAuth;
   /** Only by TLS, and how. Left out: as `servers` says, with the authorities that Node knows. */

@@ -19,11 +19,15 @@ export type DialOptions = Omit<NatsBusOptions, 'ids' | 'sharesConsumer' | 'reque
 
 /** Connects to the first server that answers. From then on the connection renews itself, with any of them, for ever, with backoff. */
 export async function dial(options: DialOptions): Promise<NatsConnection> {
-  const { servers, user, password, timers, clock, random } = options;
+  const { servers, user, timers, clock, random } = options;
   // The library itself does not look at schemes.
   const isTlsWanted = options.tls !== undefined || servers.some((server) => server.startsWith('tls://'));
   const tls = isTlsWanted && { tls: natsTlsOptions(options.tls ?? {}, servers) };
-  const login = options.auth ? { authenticator: natsAuthenticator(options.auth) } : { user, pass: password };
+  const withPassword = () => {
+    const { login = user, password } = options.currentLogin?.() ?? options;
+    return { user: login, pass: password };
+  };
+  const authenticator = options.auth ? natsAuthenticator(options.auth) : withPassword;
   const waitMax = options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
   const start = clock.monotonic();
   const backoff = new Backoff(BACKOFF, random);
@@ -38,7 +42,7 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
     try {
       const connection = await connect({
         servers: [...servers],
-        ...login,
+        authenticator,
         name: user,
         maxReconnectAttempts: -1,
         reconnectDelayHandler: reconnectDelays(clock, random),

@@ -40,7 +40,8 @@ export interface NatsServerConfigurationOptions {
   readonly storeBytesMax?: number;
   /** It syncs every write of every stream before it acknowledges it, as it does with `member.ofHost`. Needs nats-server 2.10. */
   readonly syncsWrites?: boolean;
-  readonly users: readonly BusUser[];
+  /** Or the file that has their `natsUsersConfiguration`. */
+  readonly users: readonly BusUser[] | string;
   /** Paths of its authority, and of a file with its certificate and key. Left out: it speaks without TLS. */
   readonly tls?: { readonly caFile: string; readonly certFile: string };
   /** Bytes of data in one message. Default `PAYLOAD_BYTES_MAX`. */
@@ -71,13 +72,12 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     '}',
     ...(tls ? tlsBlock(tls) : []),
     ...(member ? clusterBlock(member, host, tls) : []),
-    'authorization {',
-    '  users = [',
-    ...users.map(userBlock),
-    '  ]',
-    '}',
-    '',
+    typeof users === 'string' ? `include ${quoted(users)}\n` : natsUsersConfiguration(users),
   ].join('\n');
+}
+
+export function natsUsersConfiguration(users: readonly BusUser[]): string {
+  return ['authorization {', '  users = [', ...users.map(userBlock), '  ]', '}', ''].join('\n');
 }
 
 function httpLines({ httpPort, monitoringSecret }: NatsServerConfigurationOptions, host: string): string[] {

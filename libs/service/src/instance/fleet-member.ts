@@ -41,6 +41,7 @@ export async function fleetMember({ module, seams, facts }: ApplicationParts): P
 
 class FleetMember implements Application {
   readonly status: InstanceStatus;
+  readonly orders: InstanceOrders;
   private readonly controller: InstanceController;
   private readonly subscriptions: Promise<Subscription>[] = [];
   private isClosed = false;
@@ -52,7 +53,8 @@ class FleetMember implements Application {
   ) {
     const all = () => providers;
     this.status = new InstanceStatus(facts, all, seams);
-    this.controller = new InstanceController(this.status, new InstanceOrders(seams.context.host.logger, all), seams);
+    this.orders = new InstanceOrders(seams.context.host.logger, all);
+    this.controller = new InstanceController(this.status, this.orders, seams);
   }
 
   async listen(): Promise<void> {

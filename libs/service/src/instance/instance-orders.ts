@@ -51,7 +51,7 @@ export class InstanceOrders {
   }
 
   /** A service without certificates has nothing to do. */
-  private passOnCertificates(settings: unknown): void {
+  passOnCertificates(settings: unknown): void {
     for (const holder of this.providers().filter(isCertificateHolder)) holder.renewCertificates(settings);
   }
 

@@ -26,11 +26,12 @@ export async function nestApplication(parts: ApplicationParts): Promise<Applicat
   const streamNames = streams?.map(({ name }) => name);
   if (streamNames) strategy.inspect([...app.get(container).values()], streamNames, host.logger);
   const status = app.get(InstanceStatus);
+  const orders = app.get(InstanceOrders);
   const listen = () => {
-    strategy.addUnenhanced(new InstanceController(status, app.get(InstanceOrders), seams));
+    strategy.addUnenhanced(new InstanceController(status, orders, seams));
     return app.listen();
   };
-  return { status, listen, close: () => app.close() };
+  return { status, orders, listen, close: () => app.close() };
 }
 
 /** Nest reports its own start step by step; only its troubles concern an operator. */
