@@ -88,8 +88,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: apiserver
+          projected:
+            sources:
+              - secret:
+                  name: apiserver
+              - secret:
+                  name: apiserver-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

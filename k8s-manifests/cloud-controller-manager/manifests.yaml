@@ -80,8 +80,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: cloud-controller-manager
+          projected:
+            sources:
+              - secret:
+                  name: cloud-controller-manager
+              - secret:
+                  name: cloud-controller-manager-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

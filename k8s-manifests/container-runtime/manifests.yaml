@@ -107,8 +107,13 @@ spec:
             path: /var/lib/orrery-nodes/orrery
             type: DirectoryOrCreate
         - name: config
-          secret:
-            secretName: container-runtime
+          projected:
+            sources:
+              - secret:
+                  name: container-runtime
+              - secret:
+                  name: container-runtime-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -88,8 +88,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: controller-manager
+          projected:
+            sources:
+              - secret:
+                  name: controller-manager
+              - secret:
+                  name: controller-manager-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -80,8 +80,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: dashboard
+          projected:
+            sources:
+              - secret:
+                  name: dashboard
+              - secret:
+                  name: dashboard-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -80,8 +80,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: dns
+          projected:
+            sources:
+              - secret:
+                  name: dns
+              - secret:
+                  name: dns-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

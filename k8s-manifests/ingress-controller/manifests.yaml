@@ -106,8 +106,13 @@ spec:
             path: /var/lib/orrery-nodes/orrery
             type: DirectoryOrCreate
         - name: config
-          secret:
-            secretName: ingress-controller
+          projected:
+            sources:
+              - secret:
+                  name: ingress-controller
+              - secret:
+                  name: ingress-controller-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -113,8 +113,13 @@ spec:
             path: /var/lib/orrery-nodes/orrery
             type: DirectoryOrCreate
         - name: config
-          secret:
-            secretName: kube-proxy
+          projected:
+            sources:
+              - secret:
+                  name: kube-proxy
+              - secret:
+                  name: kube-proxy-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -107,8 +107,13 @@ spec:
             path: /var/lib/orrery-nodes/orrery
             type: DirectoryOrCreate
         - name: config
-          secret:
-            secretName: kubelet
+          projected:
+            sources:
+              - secret:
+                  name: kubelet
+              - secret:
+                  name: kubelet-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -111,8 +111,13 @@ spec:
             path: /var/lib/orrery-nodes/orrery
             type: DirectoryOrCreate
         - name: config
-          secret:
-            secretName: log-collector
+          projected:
+            sources:
+              - secret:
+                  name: log-collector
+              - secret:
+                  name: log-collector-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -80,8 +80,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: metrics-server
+          projected:
+            sources:
+              - secret:
+                  name: metrics-server
+              - secret:
+                  name: metrics-server-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -54,19 +54,22 @@ spec:
           args:
             - /etc/orrery/nats.conf
           startupProbe:
-            tcpSocket:
-              port: 4222
+            httpGet:
+              path: /varz
+              port: 8222
             timeoutSeconds: 5
             periodSeconds: 2
             failureThreshold: 150
           readinessProbe:
-            tcpSocket:
-              port: 4222
+            httpGet:
+              path: /healthz
+              port: 8222
             timeoutSeconds: 5
             periodSeconds: 2
           livenessProbe:
-            tcpSocket:
-              port: 4222
+            httpGet:
+              path: /varz
+              port: 8222
             timeoutSeconds: 5
             failureThreshold: 6
           resources:
@@ -89,8 +92,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: nats-cluster
+          projected:
+            sources:
+              - secret:
+                  name: nats-cluster
+              - secret:
+                  name: nats-cluster-live
+                  optional: true
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

@@ -42,19 +42,22 @@ spec:
           args:
             - /etc/orrery/nats.conf
           startupProbe:
-            tcpSocket:
-              port: 4222
+            httpGet:
+              path: /varz
+              port: 8222
             timeoutSeconds: 5
             periodSeconds: 2
             failureThreshold: 150
           readinessProbe:
-            tcpSocket:
-              port: 4222
+            httpGet:
+              path: /varz
+              port: 8222
             timeoutSeconds: 5
             periodSeconds: 2
           livenessProbe:
-            tcpSocket:
-              port: 4222
+            httpGet:
+              path: /varz
+              port: 8222
             timeoutSeconds: 5
             failureThreshold: 6
           resources:
@@ -77,8 +80,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: nats
+          projected:
+            sources:
+              - secret:
+                  name: nats
+              - secret:
+                  name: nats-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -179,8 +179,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: node
+          projected:
+            sources:
+              - secret:
+                  name: node
+              - secret:
+                  name: node-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

@@ -107,8 +107,13 @@ spec:
             path: /var/lib/orrery-nodes/orrery
             type: DirectoryOrCreate
         - name: config
-          secret:
-            secretName: pod-network
+          projected:
+            sources:
+              - secret:
+                  name: pod-network
+              - secret:
+                  name: pod-network-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

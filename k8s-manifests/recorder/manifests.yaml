@@ -82,8 +82,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: recorder
+          projected:
+            sources:
+              - secret:
+                  name: recorder
+              - secret:
+                  name: recorder-live
+                  optional: true
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

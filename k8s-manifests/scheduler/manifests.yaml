@@ -88,8 +88,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: scheduler
+          projected:
+            sources:
+              - secret:
+                  name: scheduler
+              - secret:
+                  name: scheduler-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

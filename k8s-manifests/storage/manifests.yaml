@@ -92,8 +92,13 @@ spec:
               mountPath: /tmp
       volumes:
         - name: config
-          secret:
-            secretName: storage
+          projected:
+            sources:
+              - secret:
+                  name: storage
+              - secret:
+                  name: storage-live
+                  optional: true
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

@@ -107,8 +107,13 @@ spec:
             path: /var/lib/orrery-nodes/orrery
             type: DirectoryOrCreate
         - name: config
-          secret:
-            secretName: volume-provisioner
+          projected:
+            sources:
+              - secret:
+                  name: volume-provisioner
+              - secret:
+                  name: volume-provisioner-live
+                  optional: true
         - name: tmp
           emptyDir: {}
         - name: data

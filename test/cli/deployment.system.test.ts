@@ -63,7 +63,7 @@ it.each([
     /did you mean .*bytesMax.*\n.*recorder-2 stays idle/,
   ],
 ])('a %s that was scaled too far says so, and waits [long]', async (program, file, fields, expected) => {
-  expect(readFileSync(join(user.home, 'inner/nats/config/nats.conf'), 'utf8')).toContain('kubelet-node-3');
+  expect(readFileSync(join(user.home, 'inner/nats/config/access.conf'), 'utf8')).toContain('kubelet-node-3');
   const flags = [...fields, 'probePort=0', 'metricsPort=null', `folder=${user.home}`].map((field) => `--set=${field}`);
   const child = spawn(process.execPath, [
     join(orreryScript, `../../dist/programs/${program}.js`),

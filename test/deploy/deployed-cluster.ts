@@ -17,6 +17,7 @@ export class DeployedCluster {
   /** Where the machine reaches the API. */
   address = '';
 
+  private namespace = 'orrery';
   private rounds = 0;
 
   constructor(
@@ -48,6 +49,7 @@ export class DeployedCluster {
   }
 
   async prepare(...flags: string[]): Promise<void> {
+    this.namespace = /--namespace=(\S+)/.exec(flags.join(' '))?.[1] ?? this.namespace;
     const nodes = `--node-folder=${this.folder} nodes`;
     // As systemd has it on a machine: real nodes share their mounts.
     await this.machine.shell('mount --make-rshared /');
@@ -90,10 +92,28 @@ export class DeployedCluster {
   }
 
   /** The machine's Docker is that of a `DockerHost`, if there is one. */
-  command(...words: string[]): Promise<Outcome> {
+  commandLine(...words: string[]): string[] {
     const docker = `DOCKER_HOST=unix://${this.machine.folder}/docker.sock`;
     const orrery = [process.execPath, join(repository, 'apps/orrery/bin/orrery.js')];
-    return this.machine.run(['env', docker, ...orrery, ...words], '', 330_000);
+    return ['env', docker, ...orrery, ...words];
+  }
+
+  command(...words: string[]): Promise<Outcome> {
+    return this.machine.run(this.commandLine(...words), '', 330_000);
+  }
+
+  /** kubectl on the machine's own cluster, in the deployment's namespace. */
+  outer(...args: string[]): Promise<string> {
+    return this.machine.kubectl(`--namespace=${this.namespace}`, ...args);
+  }
+
+  async loseVolume(pod: string): Promise<void> {
+    const claim = `pvc/data-${pod}`;
+    await this.outer('delete', claim, `pod/${pod}`, '--wait=false');
+    await this.outer('wait', '--for=delete', claim);
+    // A pod that was made while the old PVC still existed would wait for it.
+    await this.outer('delete', `pod/${pod}`, '--ignore-not-found');
+    await this.outer('wait', '--for=create', `pod/${pod}`);
   }
 
   async json(...words: string[]) {
@@ -120,6 +140,7 @@ export class DeployedCluster {
   async scaleExample(replicas: number): Promise<number> {
     await this.kubectl('scale', 'deployment/hello', `--replicas=${replicas}`);
     await this.kubectl('rollout', 'status', 'deployment/hello');
+    await this.kubectl('wait', `--for=jsonpath={.status.replicas}=${replicas}`, 'deployment/hello');
     return Number(await this.kubectl('get', 'deployment/hello', '-o=jsonpath={.status.readyReplicas}'));
   }
 

@@ -1,7 +1,12 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { delimiter } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { isLong } from '../../tools/test/variations.ts';
+import { recentNatsServer } from '../hosts/harness/nats-server.ts';
 import { repository, succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
+import { Campaign } from './campaign/campaign.ts';
+import { DeploymentLoad, loadServices } from './campaign/deployment-load.ts';
 import { DeployedCluster, ownServices } from './deployed-cluster.ts';
 
 jest.setTimeout(600_000);
@@ -12,18 +17,39 @@ const unusedAddOns =
 
 const machine = new TestMachine();
 const inner = new DeployedCluster(machine);
+const load = new DeploymentLoad(machine, inner);
+
+/** Writes the deployment. In the long tier, it has a service that logs each object of this kind. */
+function prepare(kind: string): Promise<void> {
+  const file = `${machine.folder}/watcher.mjs`;
+  writeFileSync(
+    file,
+    `import { ${kind} } from 'orrery/api';
+    import { defineOperator, Reconciler } from 'orrery/controller';
+    import { operatorService } from 'orrery/nest';
+    class Watcher { async sync({ metadata }) { console.log('found ${kind}', metadata.name); } }
+    Reconciler({ for: ${kind} })(Watcher);
+    export default operatorService(defineOperator({ name: 'watcher', reconcilers: [Watcher] }));`,
+  );
+  const more = isLong() ? [...ownServices, `--service=${file}`] : [];
+  return inner.prepare('--namespace=restricted', ...loadServices, ...more);
+}
 
 beforeAll(async () => {
+  process.env.PATH = [await recentNatsServer(), process.env.PATH].join(delimiter);
   await machine.start();
-  await inner.prepare('--namespace=restricted', ...ownServices);
+  await prepare('ConfigMap');
   const images = await inner.buildOwnImages();
   await machine.up('--without=dashboard,recorder,log-collector,ingress-controller,metrics-server');
   succeeded(await machine.orrery('image', 'load', images));
 });
-afterAll(() => machine.remove());
+afterAll(() => {
+  load.stop();
+  return machine.remove();
+});
 
 describe('in a namespace that allows only restricted pods [ordered]', () => {
-  const outer = (...args: string[]) => machine.kubectl('--namespace=restricted', ...args);
+  const outer = (...args: string[]) => inner.outer(...args);
 
   beforeAll(async () => {
     await outer('create', 'namespace', 'restricted');
@@ -50,7 +76,7 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
     expect(await outer('get', 'pod/storage-1', '-o=jsonpath={..lastState.terminated.exitCode}')).toBe('137');
   });
 
-  it('the cluster runs the services of --service', async () => {
+  it('the cluster runs the services of the example [long]', async () => {
     expect(await inner.priceTicket()).toBe('24 EUR');
   });
 
@@ -58,12 +84,60 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
     expect(await inner.json('chaos', 'inject', 'kill', 'service=prices')).toMatchObject({ strikes: 1 });
   });
 
-  it('status shows the build that the manifests name, and logs and events read the services', async () => {
+  it('status shows the build that the manifests name, and chaos, logs and events read the services', async () => {
     const image = await outer('get', 'deployment/scheduler', '-o=jsonpath={..image}');
     expect(image).toMatch(/:[\d.]+-[\da-f]{12}$/);
     expect(await inner.statusOf('scheduler')).toMatchObject([{ healthy: true, build: image.split(':')[1] }]);
+    expect(await inner.json('chaos', 'list')).toMatchObject({ faults: [] });
     expect(succeeded(await inner.orrery('logs', 'kubelet'))).toContain('kubelet-node-1 service started');
     expect(succeeded(await inner.orrery('events', 'registry.apps.deployments'))).toContain('hello');
+  });
+
+  const podsBeside = (name: string) =>
+    outer('get', 'pods', `-l=app.kubernetes.io/name!=${name}`, '-o=jsonpath={..uid} {..restartCount}');
+
+  it('a new permission of one service restarts no other [long]', async () => {
+    const before = await podsBeside('watcher');
+    await prepare('ServiceAccount');
+    succeeded(await inner.command('deployment', 'images', inner.folder, 'watcher'));
+    succeeded(await machine.orrery('image', 'load', `${inner.folder}/watcher.tar`));
+    await outer('apply', '-k', inner.folder);
+    await machine.shell(retried("kubectl -n restricted logs watcher-1 | grep 'found ServiceAccount default'"));
+    expect(await podsBeside('watcher')).toBe(before);
+  });
+
+  it('status --check fails for a replica that does not start [long]', async () => {
+    const check = async () => (await inner.orrery('status', '--check')).stderr;
+    await outer('create', 'quota', 'full', '--hard=pods=1');
+    await outer('wait', '--for=jsonpath={.status.used.pods}', 'quota/full');
+    await outer('scale', 'deployment/scheduler', '--replicas=2');
+    expect(await check()).toContain('not healthy: scheduler');
+    await outer('scale', 'deployment/scheduler', '--replicas=1');
+    await outer('delete', 'quota/full');
+    succeeded(await inner.orrery('status', '--check'));
+  });
+
+  it('an interrupted rotation and a scaled webhook lose no write and no event, and restart nothing', async () => {
+    const servedCertificate = () =>
+      machine.shell(
+        `node -e 'const s = tls.connect(6443, process.argv[1], { rejectUnauthorized: false }, () => console.log(s.getPeerX509Certificate().toString()) || s.destroy())' "$1"`,
+        inner.address,
+      );
+    const [before, certificate] = [await podsBeside('till'), await servedCertificate()];
+    const oldFile = readFileSync(`${inner.folder}/bus.json`, 'utf8');
+    await load.start(500);
+    const targets = { kinds: ['rotate', 'scale'], scaled: ['statefulset/till'], rolled: [], withVolume: [] } as const;
+    const reports = await new Campaign(machine, inner, load, targets).run(1, 2);
+    expect(reports.map(({ step }) => step)).toContain('rotate (interrupted)');
+    await outer('scale', 'statefulset/till', '--replicas=1');
+    await outer('wait', '--for=delete', 'pod/till-2');
+    await load.untilServed();
+    load.stop();
+    expect((await load.verify()).events).toBeGreaterThan(0);
+    expect(await podsBeside('till')).toBe(before);
+    expect(await servedCertificate()).not.toBe(certificate);
+    const accepted = readFileSync(`${inner.folder}/nats/config/access.conf`, 'utf8');
+    expect(accepted).not.toContain(JSON.parse(oldFile).bus.password);
   });
 
   const scaleStorage = async (count: number) => {
@@ -71,10 +145,7 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
     expect((await outer('get', 'pvc', '-o=name')).match(/storage/g)).toHaveLength(count);
   };
   const loseVolume = async (member: string) => {
-    await outer('delete', `pvc/data-${member}`, `pod/${member}`, '--wait=false');
-    await outer('wait', '--for=delete', `pvc/data-${member}`);
-    // A pod that was made while the old PVC still existed would wait for it.
-    await outer('delete', `pod/${member}`, '--ignore-not-found');
+    await inner.loseVolume(member);
     await machine.shell(retried(`kubectl -n restricted logs ${member} | grep 'service started'`));
   };
 
@@ -113,6 +184,25 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
     succeeded(await inner.orrery('restore', saved));
     await inner.findApiIn('restricted');
     expect(await inner.kubectl('get', 'configmap/saved', '-o=name')).toBe('configmap/saved');
+  });
+
+  it('that backup makes a directory with its CA, and in the long tier is restored into a new namespace', async () => {
+    const [copy, saved] = [new DeployedCluster(machine, 'copy'), `${machine.folder}/saved`];
+    succeeded(await copy.command('deployment', 'write', copy.folder, `--from=${saved}`, '--reset=service'));
+    const caOf = ({ folder }: DeployedCluster) =>
+      /authority-data: .*/.exec(readFileSync(`${folder}/kubeconfig`, 'utf8'));
+    expect(caOf(copy)?.[0]).toBe(String(caOf(inner)));
+    if (!isLong()) return;
+    await outer('delete', '-k', inner.folder, '--wait=false');
+    succeeded(await copy.command('deployment', 'images', copy.folder));
+    succeeded(await machine.orrery('image', 'load', `${copy.folder}/images.tar`));
+    await copy.outer('create', 'namespace', 'orrery');
+    await copy.outer('apply', '-k', copy.folder);
+    await copy.findApiIn('orrery');
+    succeeded(await copy.orrery('restore', saved));
+    await copy.findApiIn('orrery');
+    expect(await copy.kubectl('get', 'configmap/saved', '-o=name')).toBe('configmap/saved');
+    expect(await copy.scaleExample(7)).toBe(7);
   });
 
   it('the overlay single is a whole cluster [long]', async () => {

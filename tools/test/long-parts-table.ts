@@ -77,6 +77,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
 
   'deploy-on-docker': { files: /^test\/deploy\/on-docker/, sources: [deployment] },
   'deploy-upgrade': { files: /^test\/deploy\/upgrade\//, sources: [bus, deployment, launcher] },
+  'deploy-campaign': { files: /^test\/deploy\/campaign\//, sources: [deployment] },
   deploy: { files: /^test\/deploy\//, sources: [deployment] },
 
   'docker-cgroup-v2': { files: /^test\/docker\/cgroup-v2\./, sources: [docker, qemu] },

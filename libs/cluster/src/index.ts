@@ -47,7 +47,7 @@ export { hostInTime, InProcessLinks, launchInProcess, loadCodeOfPlan } from './l
 export { askStatus } from './launcher/service-status.ts';
 export { startStage } from './launcher/start-stage.ts';
 export { startWithRetries } from './launcher/start-with-retries.ts';
-export { withLag } from './launcher/unit-progress.ts';
+export { laggingAfter, withLag } from './launcher/unit-progress.ts';
 export { services } from './services.ts';
 export { etcdChoice } from './spec-plan/etcd-choice.driver.ts';
 export { logChoice } from './spec-plan/log-choice.ts';

@@ -1,6 +1,13 @@
 /** Manifests, keys and images for a cluster whose services are deployed separately. */
 export { currentState, existingState, type State } from './directory/deployment-state.driver.ts';
-export { recordImages, recordStorageReplicas, writtenReplicas } from './directory/later-choices.driver.ts';
+export {
+  dropLeafCertificates,
+  type LiveFiles,
+  recordImages,
+  recordLogins,
+  recordStorageReplicas,
+  writtenReplicas,
+} from './directory/later-choices.driver.ts';
 export { projectFilesOf } from './directory/project-files.driver.ts';
 export { writeDeployment } from './directory/write-deployment.driver.ts';
 export { writeFiles } from './directory/write-files.driver.ts';
@@ -15,10 +22,22 @@ export { type Command, choicesOf, defaultFlags, registryOf } from './plan/choice
 export {
   chosenComponents,
   components,
+  configFolder,
   type DeployedService,
   imageOf,
+  liveLabel,
   localRegistry,
   ports,
+  possibleMembers,
 } from './plan/components.ts';
-export { identityOf, partsOf, passwordOf, possibleMembers } from './plan/configuration.ts';
+export { partsOf } from './plan/configuration.ts';
 export { deployedService } from './plan/deployed-service.ts';
+export {
+  accountOwnerOf,
+  firstPasswords,
+  identityOf,
+  type Logins,
+  loginOf,
+  loginsOf,
+  type Passwords,
+} from './plan/logins.ts';

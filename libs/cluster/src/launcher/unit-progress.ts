@@ -2,7 +2,7 @@ import type { Milliseconds } from '@orrery/runtime';
 import type { RevisionHistory, UnitStatus } from '@orrery/service';
 
 /** A consumer with a filter may need two idle heartbeats to learn that it has missed nothing. */
-const laggingAfter: Milliseconds = 20_000;
+export const laggingAfter: Milliseconds = 20_000;
 
 /** Adds its lag to each unit that reports a revision. One that stays behind is not healthy, whatever it says itself. */
 export function withLag(units: readonly UnitStatus[], revisions: RevisionHistory): UnitStatus[] {

@@ -4,13 +4,13 @@ import { type ClusterSpec, UsageError } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service/version';
 import type { Flags } from '../plan/choices.ts';
+import type { Keys } from '../plan/logins.ts';
 
 /** What a deployment's folder keeps for the next run and for `npm run images`, beside its certificates. */
-export interface State {
+export interface State extends Keys {
   /** The release that wrote the directory. Absent before 0.6.0. */
   readonly version?: string;
   readonly flags: Flags;
-  readonly passwordKey: string;
   /** The components' configuration, with the contents of its files. */
   readonly spec?: ClusterSpec;
   /** It was written with `--config`, and has the add-ons that `orrery up` gives the same file. */

@@ -1,13 +1,20 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { sharedKeysOf, storeSharedKeys } from '@orrery/cluster';
+import { FileDisk } from '@orrery/runtime';
 import { parse } from 'yaml';
 import { imagePathOf } from '../manifests/chart.ts';
-import { generatedOverlayOf } from '../manifests/kustomizations.ts';
+import { generatedOverlayOf, inConfigFolder } from '../manifests/kustomizations.ts';
 import { yamlOf } from '../manifests/yaml-of.ts';
+import { choicesOf, defaultFlags } from '../plan/choices.ts';
+import { busKeyFile, type Files, jsonText, pemOf, refreshed } from '../plan/live-files.ts';
+import { type Logins, loginOf, loginsOf } from '../plan/logins.ts';
+import { ensureSecrets } from './deployment-keys.driver.ts';
 import { currentState, type State, writeState } from './deployment-state.driver.ts';
+import { writeFiles } from './write-files.driver.ts';
 
 interface Values {
-  readonly components: Record<string, { replicas: number; [field: string]: unknown }>;
+  readonly components: Record<string, { replicas: number; liveFiles: Files; [field: string]: unknown }>;
 }
 
 interface Overlay {
@@ -15,9 +22,25 @@ interface Overlay {
   readonly replicas: { count: number }[];
 }
 
-/** So that the next `kubectl apply` or `helm upgrade` does not stop voters. */
-export function recordStorageReplicas(folder: string, count: number): Promise<void> {
-  return record(folder, { ...currentState(folder), storageReplicas: count });
+/** By component. */
+export type LiveFiles = ReadonlyMap<string, Files>;
+
+/** So that the next `kubectl apply` or `helm upgrade` does not stop voters, and no member founds a cluster without asking the others. */
+export async function recordStorageReplicas(folder: string, count: number): Promise<LiveFiles> {
+  await record(folder, { ...currentState(folder), storageReplicas: count });
+  return refreshLiveFiles(folder);
+}
+
+/** One step of a rotation. */
+export async function recordLogins(folder: string, logins: Logins): Promise<LiveFiles> {
+  await writeState(folder, { ...currentState(folder), logins });
+  return refreshLiveFiles(folder);
+}
+
+/** The next change of the directory issues new ones, from the same CAs. */
+export function dropLeafCertificates(folder: string): Promise<void> {
+  const certificates = JSON.parse(readFileSync(join(folder, 'certificates.json'), 'utf8'));
+  return storeSharedKeys(new FileDisk(folder), sharedKeysOf(certificates));
 }
 
 /** So that the next `kubectl apply`, `helm upgrade` or `docker compose up` rolls the services whose images have changed. */
@@ -55,6 +78,25 @@ export function applyLaterChoices(folder: string, { tags = {}, storageReplicas }
   });
 }
 
+async function refreshLiveFiles(folder: string): Promise<LiveFiles> {
+  const state = currentState(folder);
+  const choices = choicesOf({ ...defaultFlags, ...state.flags }, [], state);
+  const secrets = await ensureSecrets(folder, choices, state);
+  const all = new Map<string, Files>();
+  change<Values>(folder, 'values.yaml', ({ components }) => {
+    for (const [name, values] of Object.entries(components)) {
+      values.liveFiles = refreshed(values.liveFiles, secrets);
+      writeFiles(folder, inConfigFolder(name, values.liveFiles));
+      all.set(name, values.liveFiles);
+    }
+  });
+  if (choices.nats) return all;
+  const file = JSON.parse(readFileSync(join(folder, 'bus.json'), 'utf8'));
+  const bus = { ...file.bus, ...loginOf(file.bus.user, loginsOf(state).inUse) };
+  writeFiles(folder, { 'bus.json': jsonText({ ...file, bus }), [busKeyFile]: pemOf(secrets.broker.client) });
+  return all;
+}
+
 async function record(folder: string, state: State): Promise<void> {
   await writeState(folder, state);
   applyLaterChoices(folder, state);
@@ -71,5 +113,5 @@ function read<Content>(folder: string, file: string): Content {
 function change<Content extends object>(folder: string, file: string, edit: (content: Content) => void): void {
   const content = read<Content>(folder, file);
   edit(content);
-  writeFileSync(join(folder, file), yamlOf(content));
+  writeFiles(folder, { [file]: yamlOf(content) });
 }

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { decodeText } from '@orrery/runtime';
+import { unneededFiles } from './unneeded-files.ts';
 
 /** What a service's image takes from its npm project, by path in that project. */
 export interface ProjectFiles {
@@ -17,11 +18,14 @@ export interface ProjectFiles {
 type Files = Record<string, { readonly content: Uint8Array; readonly mode: number }>;
 type Manifest = Partial<Record<'dependencies' | 'optionalDependencies' | 'peerDependencies', object>>;
 
-/** Orrery's manual, types and commands, and the compile cache that each run may change. */
-const notAtRunTime = /^node_modules\/orrery\/(docs\/|clients\/|dist\/types\/|.*\/compiled\/)/;
+/** Orrery's manual, types and commands, and the caches that each run or build may change. */
+const notAtRunTime = /^node_modules\/orrery\/(docs\/|clients\/|dist\/types\/|.*\/compiled\/)|\.tsbuildinfo$/;
 
-/** The top-level directory of `file`, or else the scripts beside it, and the installed dependencies. Throws `UsageError`. */
-export function projectFilesOf(file: string): ProjectFiles {
+/**
+ * The top-level directory of `file`, or else the scripts beside it, and the installed dependencies; without what only the other `services` import.
+ * Throws `UsageError`.
+ */
+export function projectFilesOf(file: string, services: readonly string[]): ProjectFiles {
   const root = ancestorsOf(dirname(file)).find((folder) => existsSync(join(folder, 'node_modules/orrery')));
   if (root === undefined)
     throw new UsageError(`--service ${file}: its project has no node_modules/orrery; run npm install`);
@@ -34,6 +38,12 @@ export function projectFilesOf(file: string): ProjectFiles {
           .map((name) => join(root, name));
   const manifests = ancestorsOf(dirname(file), root).filter((folder) => existsSync(join(folder, 'package.json')));
   const own = read(root, [...sources, ...manifests.map((folder) => join(folder, 'package.json'))]);
+  const pathOf = (one: string) => relative(root, one).replaceAll(sep, '/');
+  const texts = new Map(Object.entries(own).map(([path, { content }]) => [path, Buffer.from(content).toString()]));
+  // With these fields, any bare specifier may name one of the project's files.
+  const hasAliases = [...texts].some(([path, text]) => path.endsWith('package.json') && /"(im|ex)ports"/.test(text));
+  const others = hasAliases ? [] : services.filter((one) => one !== file).map(pathOf);
+  for (const path of unneededFiles(texts, pathOf(file), others)) delete own[path];
   const packages = read(root, packagesOf(root, manifests).flatMap(filesIn));
   const main = `import { runService } from 'orrery/nest';
 const { default: exported } = await import(${JSON.stringify(['.', top, ...below].map(encodeURIComponent).join('/'))});

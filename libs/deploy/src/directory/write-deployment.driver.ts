@@ -1,18 +1,21 @@
 import { randomBytes } from 'node:crypto';
-import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { apiServerNames, ensureClusterCertificates, kubeconfig, storeSharedKeys, UsageError } from '@orrery/cluster';
+import { storeSharedKeys, UsageError } from '@orrery/cluster';
 import { absoluteNatsUrl } from '@orrery/cluster/basics';
-import { FileDisk, invariant } from '@orrery/runtime';
+import { FileDisk } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
 import { chartFiles, chartValues } from '../manifests/chart.ts';
 import { composeFile } from '../manifests/compose.ts';
 import { baseFiles, generatedOverlayOf, overlayFiles, ownOverlay } from '../manifests/kustomizations.ts';
 import { yamlOf } from '../manifests/yaml-of.ts';
 import { type Command, choicesOf, defaultFlags } from '../plan/choices.ts';
-import { brokerHostsOf, type Choices, componentsOf, nodesOf } from '../plan/components.ts';
-import { apiServiceIp, chaosFiles, identityOf, partsOf, type Secrets } from '../plan/configuration.ts';
+import { type Choices, componentsOf } from '../plan/components.ts';
+import { chaosFiles, partsOf } from '../plan/configuration.ts';
+import type { Secrets } from '../plan/live-files.ts';
+import { identityOf } from '../plan/logins.ts';
 import { deployedSpec } from './deployed-spec.driver.ts';
+import { ensureSecrets } from './deployment-keys.driver.ts';
 import { bundleFileOf, currentState, readState, writeState } from './deployment-state.driver.ts';
 import { applyLaterChoices } from './later-choices.driver.ts';
 import { readNatsFiles } from './nats-files.driver.ts';
@@ -27,16 +30,17 @@ export type ServiceBundler = (files: readonly string[]) => Promise<Choices['serv
  */
 export async function writeDeployment(command: Command, deployedServices: ServiceBundler): Promise<Choices> {
   const { folder } = command;
-  const { choices, ...secrets } = await claimFolder(command, deployedServices);
-  writeParts(folder, choices, { ...secrets, ...(await certificatesIn(folder, choices)) });
-  applyLaterChoices(folder, currentState(folder));
+  const { choices, natsFiles } = await claimFolder(command, deployedServices);
+  const state = currentState(folder);
+  writeParts(folder, choices, { ...(await ensureSecrets(folder, choices, state)), natsFiles });
+  applyLaterChoices(folder, state);
   return choices;
 }
 
 async function claimFolder(
   command: Command,
   deployedServices: ServiceBundler,
-): Promise<{ choices: Choices } & Pick<Secrets, 'passwordKey' | 'natsFiles'>> {
+): Promise<{ choices: Choices } & Pick<Secrets, 'natsFiles'>> {
   const { folder } = command;
   const last = readState(folder);
   if (!last && (await new FileDisk(folder).list('.')).length > 0)
@@ -80,25 +84,10 @@ async function claimFolder(
   const tags = Object.fromEntries(Object.entries(last?.tags ?? {}).filter(([name]) => !isOutdated(name)));
   await writeState(folder, { ...last, version: ORRERY_VERSION, flags, ...components, passwordKey, services, tags });
   if (command.backup) await storeSharedKeys(new FileDisk(folder), command.backup.certificates);
-  return { choices, passwordKey, natsFiles };
-}
-
-async function certificatesIn(folder: string, choices: Choices): Promise<Omit<Secrets, 'passwordKey'>> {
-  const host = choices.server.hostname.replace(/^\[|\]$/g, '');
-  const isReal = choices.containers === 'runc';
-  const names = ['apiserver', `apiserver.${choices.namespace}.svc`, host, ...(isReal ? [apiServiceIp] : [])];
-  const certificates = await ensureClusterCertificates(new FileDisk(folder), {
-    apiserver: [...new Set([...apiServerNames(), ...names])],
-    hasMetricsServer: isReal,
-    nodes: Object.fromEntries(nodesOf(choices).map((node) => [node, []])),
-    broker: [...brokerHostsOf(choices), '127.0.0.1'],
-  });
-  invariant(certificates.broker, 'a broker with a name has certificates');
-  return { certificates, broker: certificates.broker };
+  return { choices, natsFiles };
 }
 
 function writeParts(folder: string, choices: Choices, secrets: Secrets): void {
-  const { authority, admin } = secrets.certificates;
   const parts = partsOf(choices, secrets);
   // Release 0.5.0 generated the file that is now the user's, and not the other.
   const withoutOwn = parts
@@ -120,13 +109,5 @@ function writeParts(folder: string, choices: Choices, secrets: Secrets): void {
     ...chaosFiles(resolve(folder), choices, secrets),
     'values.yaml': yamlOf(chartValues(parts, choices)),
     'compose.yaml': yamlOf(composeFile(parts, choices, identityOf(secrets))),
-  });
-  const access = {
-    cluster: 'orrery-deployed',
-    server: choices.server.origin,
-    certificateAuthority: authority.certificate,
-  };
-  writeFileSync(join(folder, 'kubeconfig'), kubeconfig({ ...access, user: 'kubernetes-admin', ...admin }), {
-    mode: 0o600,
   });
 }

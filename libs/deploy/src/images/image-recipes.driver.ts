@@ -37,6 +37,7 @@ export interface ImageChoice {
 
 export type ProgramImage = ImageRecipe & { readonly program: string; readonly tag: string };
 
+const natsScript = 'reloading-nats';
 const networkPlugins = ['bridge', 'host-local', 'loopback', 'portmap', 'bandwidth'];
 
 /**
@@ -65,7 +66,11 @@ export async function imageRecipes(
   const shell = { ...busybox, ...(await toolFiles(['sh', 'nsenter', 'stat'])), ...base, ...script('on-node') };
   const node = [base, await machineProgramFiles(process.execPath)];
   const layersOf = async (program: string): Promise<Files[]> => {
-    if (program === 'nats') return [base, await natsFiles(deployment)];
+    if (program === 'nats')
+      return [
+        { ...busybox, ...base },
+        { ...(await natsFiles(deployment)), ...script(natsScript) },
+      ];
     if (program === 'orrery') return [...node, commandFiles(command), shell];
     const tools = await toolFiles(components.find(({ name }) => name === program)?.tools ?? []);
     if (program === nodeHost) {
@@ -106,12 +111,14 @@ interface OwnImage {
 
 function userImagesIn(folder?: string): Map<string, OwnImage> {
   if (folder === undefined) return new Map();
+  const { services = [] } = currentState(folder);
+  const files = services.map(({ file }) => file);
   return new Map(
-    currentState(folder).services?.map(({ name, tag, file, isUnbundled }) => {
+    services.map(({ name, tag, file, isUnbundled }) => {
       const main = `${home}/${isUnbundled ? '.start' : 'main'}.mjs`;
       const layers = () =>
         isUnbundled
-          ? projectLayers(file, tag, main)
+          ? projectLayers(file, files, tag, main)
           : [{ [main]: { content: readFileSync(join(folder, bundleFileOf(name))) } }];
       return [name, { main, layers }];
     }),
@@ -119,8 +126,8 @@ function userImagesIn(folder?: string): Map<string, OwnImage> {
 }
 
 /** The packages are a layer of their own, which a project's services and builds share. */
-function projectLayers(file: string, tag: string | undefined, mainPath: string): Files[] {
-  const { own, packages, main, digest } = projectFilesOf(file);
+function projectLayers(file: string, all: readonly string[], tag: string | undefined, mainPath: string): Files[] {
+  const { own, packages, main, digest } = projectFilesOf(file, all);
   if (tagOf(digest) !== tag)
     throw new UsageError(`the project of ${file} has changed: run orrery deployment write again`);
   const atHome = (files: Files) =>
@@ -134,7 +141,7 @@ function recipeOf(
   own: OwnImage | undefined,
   chosenTag?: string,
 ): ProgramImage {
-  const entrypoints: Record<string, string[]> = { nats: ['nats-server', '--config'], [nodeHost]: [nodeHost] };
+  const entrypoints: Record<string, string[]> = { nats: [natsScript], [nodeHost]: [nodeHost] };
   const content = {
     baseLayers: layers.slice(0, -1),
     files: layers.at(-1) ?? {},

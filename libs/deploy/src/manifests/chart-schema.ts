@@ -13,6 +13,10 @@ const fields = {
   enabled: typed('boolean', 'Whether the component is installed.'),
   replicas: { ...typed('integer', 'For storage, use orrery deployment scale-storage.'), minimum: 0 },
   files: { ...typed('object', 'The files of its Secret, by name.'), additionalProperties: { type: 'string' } },
+  liveFiles: {
+    ...typed('object', 'The files that it takes without a restart, by name.'),
+    additionalProperties: { type: 'string' },
+  },
   resources: typed('object', 'Of each container, merged with the default requests.'),
   env: { ...typed('array', 'Added to each container. ORRERY_SET_* variables change settings.'), items: named },
   nodeSelector: typed('object', 'Of its pods.'),

@@ -1,17 +1,21 @@
 import { ORRERY_VERSION } from '@orrery/service';
-import { type Choices, type Component, nodeHost, replicasOf } from '../plan/components.ts';
+import { type Choices, type Component, liveLabel, liveSecretOf, nodeHost, replicasOf } from '../plan/components.ts';
 import type { Part } from '../plan/configuration.ts';
 import { valuesSchema } from './chart-schema.ts';
 import { baseVariables, type ChartValue, objectsOf, type Variables } from './manifests.ts';
 import { monitorsOf } from './monitors.ts';
 import { yamlOf } from './yaml-of.ts';
 
+const dataOf = (field: string) =>
+  `{{ range $name, $text := .${field} }}\n  {{ $name | quote }}: {{ $text | b64enc | quote }}\n  {{- end }}`;
+
 /** Words that stand in the objects for Helm's expressions, which are no YAML values. */
 const expressions = {
   REPLICAS: '{{ .replicas | int }}',
   NODE_FOLDER: '{{ $.Values.nodeFolder | quote }}',
   CHECKSUM: '{{ .files | toJson | sha256sum | quote }}',
-  FILES: '{{ range $name, $text := .files }}\n  {{ $name | quote }}: {{ $text | b64enc | quote }}\n  {{- end }}',
+  LIVE_FILES: dataOf('liveFiles'),
+  FILES: dataOf('files'),
 };
 
 const literal = (value: unknown) => JSON.stringify(JSON.stringify(value));
@@ -60,10 +64,10 @@ export function chartFiles(components: readonly Component[]): Record<string, str
 }
 
 export function chartValues(parts: readonly Part[], choices: Choices): object {
-  const entries = parts.map(({ component: { name, programs, tag = ORRERY_VERSION }, files }) => {
+  const entries = parts.map(({ component: { name, programs, tag = ORRERY_VERSION }, files, liveFiles }) => {
     const images = { images: Object.fromEntries(programs.map((program) => [program, { tag }])) };
     const image = programs.length === 1 ? { image: { tag } } : images;
-    return [name, { enabled: true, replicas: replicasOf(name, choices).length, ...image, files }];
+    return [name, { enabled: true, replicas: replicasOf(name, choices).length, ...image, files, liveFiles }];
   });
   return { registry: choices.registry, nodeFolder: choices.nodeFolder, components: Object.fromEntries(entries) };
 }
@@ -76,6 +80,7 @@ export function imagePathOf(programCount: number, program: string): string[] {
 function templateOf(component: Component): string {
   const { name } = component;
   const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name }, type: 'Opaque', data: 'FILES' };
+  const live = { ...secret, metadata: { name: liveSecretOf(name), labels: { [liveLabel]: name } }, data: 'LIVE_FILES' };
   const used: string[] = [];
   const standIn = (pipeline: string) => `PIPELINE_${used.push(pipeline) - 1}`;
   const variables: Variables = {
@@ -87,7 +92,10 @@ function templateOf(component: Component): string {
     image: (_, program) => standIn(imagePipeline(component, program)),
     chosen: (value, usual) => standIn(pipelines[value]?.(usual) ?? `.${value}`),
   };
-  const objects = withExpressions([...(name === nodeHost ? [] : [secret]), ...objectsOf(component, variables)], used);
+  const objects = withExpressions(
+    [...(name === nodeHost ? [] : [secret, live]), ...objectsOf(component, variables)],
+    used,
+  );
   const monitoring = withExpressions(monitorsOf(component, variables), used);
   const monitors = monitoring && `{{- if $.Values.serviceMonitors }}\n---\n${monitoring}{{- end }}\n`;
   return `{{- with index .Values.components "${name}" }}{{- if .enabled }}\n${objects}${monitors}{{- end }}{{- end }}\n`;

@@ -4,6 +4,8 @@ import {
   type Component,
   components,
   controlPlaneOf,
+  liveLabel,
+  liveSecretOf,
   localRegistry,
   nodeHost,
   replicasOf,
@@ -39,6 +41,11 @@ export function generatedOverlayOf(component: string): string {
   return `${component}/config/kustomization.yaml`;
 }
 
+/** A component's files, by path below a deployment's folder. */
+export function inConfigFolder(component: string, files: Files): Files {
+  return Object.fromEntries(Object.entries(files).map(([file, text]) => [`${component}/config/${file}`, text]));
+}
+
 /** By path below a deployment's folder, where `bases` holds `baseFiles`: a generated overlay for each part, one for all, and one for the monitors. */
 export function overlayFiles(parts: readonly Part[], choices: Choices): Files {
   const { namespace, registry } = choices;
@@ -68,13 +75,18 @@ function topologyOverlay(topology: Choices['topology']): string {
   });
 }
 
-function overlayOf({ component, files }: Part, choices: Choices): Files {
+function overlayOf({ component, files, liveFiles }: Part, choices: Choices): Files {
   const { name, onNode, programs, tag = ORRERY_VERSION } = component;
   const nodes = { name: 'nodes', hostPath: { path: choices.nodeFolder } };
   const kind = workloadKindOf(component);
   const patch = { apiVersion: 'apps/v1', kind, metadata: { name }, spec: { template: { spec: { volumes: [nodes] } } } };
+  const options = { disableNameSuffixHash: true, labels: { [liveLabel]: name } };
+  const secrets = [
+    { name, files: Object.keys(files) },
+    { name: liveSecretOf(name), files: Object.keys(liveFiles), options },
+  ];
   return {
-    ...Object.fromEntries(Object.entries(files).map(([file, text]) => [`${name}/config/${file}`, text])),
+    ...inConfigFolder(name, { ...files, ...liveFiles }),
     [generatedOverlayOf(name)]: kustomization({
       resources: [`../../bases/${name}`],
       namespace: choices.namespace,
@@ -85,7 +97,7 @@ function overlayOf({ component, files }: Part, choices: Choices): Files {
         newTag: tag,
       })),
       ...(onNode && { patches: [{ patch: yamlOf(patch) }] }),
-      ...(name !== nodeHost && { secretGenerator: [{ name, files: Object.keys(files) }] }),
+      ...(name !== nodeHost && { secretGenerator: secrets }),
     }),
   };
 }

@@ -7,6 +7,7 @@ import {
   configFolder,
   dataFolder,
   imageOf,
+  liveSecretOf,
   localRegistry,
   nodeHost,
   nodesFolder,
@@ -53,9 +54,9 @@ export const baseVariables: Variables = {
 const partOf = { 'app.kubernetes.io/part-of': 'orrery' };
 const podIndex = 'apps.kubernetes.io/pod-index';
 
-/** All objects of a component but the Secret of its name. */
+/** All objects of a component but its two Secrets. */
 export function objectsOf(component: Component, variables: Variables): object[] {
-  const { name, serves } = component;
+  const { name, serves, webhookPort } = component;
   const selector = selectorOf(name);
   const object = (apiVersion: string, kind: string, fields: object) => ({
     apiVersion,
@@ -65,7 +66,8 @@ export function objectsOf(component: Component, variables: Variables): object[] 
   });
   // The servers of a broker find each other by name before they are ready.
   const headless = name === brokerCluster && { clusterIP: 'None', publishNotReadyAddresses: true };
-  const service = serves?.port && { ...headless, selector: selector.matchLabels, ports: [{ port: serves.port }] };
+  const port = serves?.port ?? webhookPort;
+  const service = port && { ...headless, selector: selector.matchLabels, ports: [{ port }] };
   return [
     object('v1', 'ServiceAccount', { automountServiceAccountToken: false }),
     object('apps/v1', workloadKindOf(component), { spec: workloadOf(component, variables) }),
@@ -161,6 +163,7 @@ function workloadOf(component: Component, variables: Variables): object {
 function podOf(component: Component, variables: Variables): object {
   const { name, programs, isDurable, onNode } = component;
   const { chosen } = variables;
+  const sources = [{ secret: { name } }, { secret: { name: liveSecretOf(name), optional: true } }];
   const user = onNode ? { runAsUser: 0 } : { runAsNonRoot: true, fsGroup: userId };
   return {
     serviceAccountName: name,
@@ -175,7 +178,7 @@ function podOf(component: Component, variables: Variables): object {
     containers: programs.map((program) => containerOf(component, program, variables)),
     volumes: [
       ...(onNode ? [{ name: 'nodes', hostPath: { path: variables.nodeFolder, type: 'DirectoryOrCreate' } }] : []),
-      ...(name === nodeHost ? [] : [{ name: 'config', secret: { secretName: name } }]),
+      ...(name === nodeHost ? [] : [{ name: 'config', projected: { sources } }]),
       { name: 'tmp', emptyDir: {} },
       ...(hasOwnClaim(component) ? [{ name: 'data', persistentVolumeClaim: { claimName: name } }] : []),
       ...(isDurable ? [] : [{ name: 'data', emptyDir: {} }]),
@@ -211,6 +214,8 @@ function containerOf(component: Component, program: string, { image, chosen }: V
     ...commandOf(component, program, node),
     env: chosen('env', perNode ? [index] : undefined),
     ...probesOf(component, program),
+    // A replica leaves its Service first.
+    ...(component.webhookPort && { lifecycle: { preStop: { sleep: { seconds: 2 } } } }),
     resources: chosen('resources', { requests }),
     securityContext: { readOnlyRootFilesystem: true, ...rightsOf(onNode) },
     volumeMounts: [
@@ -231,8 +236,11 @@ function rightsOf(access: NodeAccess | undefined): object {
 function probesOf(component: Component, program: string): object {
   if (program === nodeHost) return {};
   const { probePort: port } = portsOf(component, program);
-  const probe = (path: string) =>
-    program === 'nats' ? { tcpSocket: { port: ports.bus } } : { httpGet: { path, port } };
+  // A member of a NATS cluster is ready once it has caught up, so that a rollout keeps its streams' quorum.
+  const ofNats = (path: string) => (path === '/readyz' && component.name === brokerCluster ? '/healthz' : '/varz');
+  const probe = (path: string) => ({
+    httpGet: program === 'nats' ? { path: ofNats(path), port: ports.busMonitoring } : { path, port },
+  });
   return {
     // On a busy machine a start takes longer than a liveness probe waits.
     startupProbe: { ...probe('/livez'), timeoutSeconds: 5, periodSeconds: 2, failureThreshold: 150 },

@@ -9,6 +9,8 @@ export interface Component extends ServiceDeployment {
   readonly programs: readonly string[];
   /** Of its images. Left out: Orrery's version. */
   readonly tag?: string;
+  /** A Service leads to this port of all replicas. */
+  readonly webhookPort?: number;
   /** Runs only in clusters with such containers. Left out: wherever its service has settings. */
   readonly containers?: Choices['containers'];
   /** Runs only in this topology. Left out: in each. */
@@ -25,6 +27,7 @@ export const ports = {
   busMonitoring: 8222,
   busExporter: 7777,
   kubelet: 10_250,
+  webhooks: 9443,
   ...deployedPorts,
 };
 export const configFolder = '/etc/orrery';
@@ -37,6 +40,11 @@ export const localRegistry = 'orrery.local';
 export const nodeHost = 'node-host';
 /** Its servers have names of their own: `nats-cluster-1.nats-cluster`. */
 export const brokerCluster = 'nats-cluster';
+
+/** The names of storage's members, in the order in which they are added. */
+export const possibleMembers = [1, 2, 3, 4, 5].map((number) => `storage-${number}`);
+/** On the Secret with a component's live files; its value is the component's name. */
+export const liveLabel = 'orrery.dev/live';
 
 const broker = { programs: ['nats'], serves: { port: ports.bus, to: 'components' } } as const;
 const eachNode = { perNode: true, isNumbered: true };
@@ -183,6 +191,10 @@ export function runsServices({ programs }: Component): boolean {
 export function configFileOf({ perNode }: Component, program: string, node: string): string {
   if (program === 'nats') return 'nats.conf';
   return perNode ? `${program}-${node}.json` : `${program}.json`;
+}
+
+export function liveSecretOf(component: string): string {
+  return `${component}-live`;
 }
 
 export function programFileOf(program: string): string {

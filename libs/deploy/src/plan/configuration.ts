@@ -1,17 +1,8 @@
-import { createHmac } from 'node:crypto';
 import { busUserName, servedSubjects, serviceUsers } from '@orrery/bus';
-import {
-  busObserver,
-  busServices,
-  type ClusterCertificates,
-  clusterLayout,
-  planCluster,
-  type ServicePlan,
-  shapeOf,
-} from '@orrery/cluster';
+import { busObserver, busServices, clusterLayout, planCluster, type ServicePlan, shapeOf } from '@orrery/cluster';
 import { natsAccessOf, withNatsFiles } from '@orrery/cluster/basics';
-import { type BrokerCertificates, natsServerConfiguration } from '@orrery/nats-server';
-import type { ClusterNetwork, ServiceFile } from '@orrery/service';
+import { natsServerConfiguration } from '@orrery/nats-server';
+import { type ClusterNetwork, type KeyPair, liveFileOf, liveReference, type ServiceFile } from '@orrery/service';
 import {
   brokerHostsOf,
   type Choices,
@@ -27,31 +18,32 @@ import {
   nodesOf,
   ports,
   portsOf,
+  possibleMembers,
   replicasOf,
   runsServices,
 } from './components.ts';
-
-/** All that is secret in a deployment. */
-export interface Secrets {
-  readonly certificates: ClusterCertificates;
-  readonly broker: BrokerCertificates;
-  /** The passwords of the bus are derived from it, so that a second run gives the same ones. */
-  readonly passwordKey: string;
-  /** The files of `--nats-url`, by name. All services share them. */
-  readonly natsFiles?: Readonly<Record<string, string>> | undefined;
-}
+import {
+  accessFile,
+  accessText,
+  busKeyFile,
+  type Files,
+  jsonText,
+  pemOf,
+  type Secrets,
+  splitOffLive,
+} from './live-files.ts';
+import { accountOwnerOf, firstPasswords, identityOf, loginOf, loginsOf } from './logins.ts';
 
 /** A component that the cluster needs, with the files that it finds in `configFolder`, by name. They hold no other component's password or key. */
 export interface Part {
   readonly component: Component;
-  readonly files: Readonly<Record<string, string>>;
+  /** A change of these restarts it. */
+  readonly files: Files;
+  readonly liveFiles: Files;
 }
 
 const cluster = 'orrery';
-const tls = { caFile: `${configFolder}/bus-ca.pem`, certFile: `${configFolder}/bus.pem` };
-
-/** The names of storage's members, in the order in which they are added. */
-export const possibleMembers = [1, 2, 3, 4, 5].map((number) => `storage-${number}`);
+const tls = { caFile: `${configFolder}/bus-ca.pem`, certFile: `${configFolder}/${busKeyFile}` };
 
 /** The API's cluster IP in `realNetwork`. */
 export const apiServiceIp = '10.112.0.1';
@@ -71,18 +63,20 @@ const realNetwork: ClusterNetwork = {
 export function partsOf(choices: Choices, secrets: Secrets): Part[] {
   const plans = plansOf(choices, secrets);
   return chosenComponents(choices).flatMap((component) => {
-    if (component.name === nodeHost) return [{ component, files: {} }];
-    if (!runsServices(component)) {
-      const files = { ...busFiles(secrets.broker.server, secrets), 'nats.conf': brokerFile(choices, secrets) };
-      return [{ component, files }];
-    }
+    if (component.name === nodeHost) return [{ component, files: {}, liveFiles: {} }];
+    if (!runsServices(component)) return [brokerPart(component, plans, choices, secrets)];
     const own = plans.filter(({ service }) => component.programs.includes(service));
     if (own.length === 0 && !component.perNode) return [];
-    const files = own.map((plan) => [
-      configFileOf(component, plan.service, plan.instance),
-      `${JSON.stringify(serviceFile(component, plan, choices, secrets), undefined, 2)}\n`,
-    ]);
-    return [{ component, files: { ...busFiles(secrets.broker.client, secrets), ...Object.fromEntries(files) } }];
+    const [files, liveFiles] = [trustFiles(secrets), keyFiles(secrets.broker.client, secrets)];
+    if (component.name === 'storage') files.identity = identityOf(secrets);
+    for (const plan of own) {
+      const name = configFileOf(component, plan.service, plan.instance);
+      const file = serviceFile(component, plan, choices, secrets);
+      const { text, liveText } = splitOffLive(file, busUserName(plan.role), secrets);
+      files[name] = text;
+      liveFiles[liveFileOf(name)] = liveText;
+    }
+    return [{ component, files, liveFiles }];
   });
 }
 
@@ -102,12 +96,12 @@ export function chaosFiles(folder: string, choices: Choices, secrets: Secrets): 
   const bus = externalBus(choices, folder, 'orrery') ?? {
     servers: ['127.0.0.1:14222'],
     user: 'orrery',
-    password: passwordOf('orrery', secrets),
+    ...loginOf('orrery', loginsOf(secrets).inUse),
     tls: own,
   };
   const serves = choices.services.map(({ definition }) => [definition.name, servedSubjects(definition)]);
   const file = { cluster, bus, instances: Object.fromEntries(instances), serves: Object.fromEntries(serves) };
-  return { ...busFiles(secrets.broker.client, secrets), 'bus.json': `${JSON.stringify(file, undefined, 2)}\n` };
+  return { ...trustFiles(secrets), ...keyFiles(secrets.broker.client, secrets), 'bus.json': jsonText(file) };
 }
 
 function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
@@ -124,11 +118,12 @@ function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
   return planCluster(shape, clusterLayout(isReal ? nodesFolder : dataFolder), certificates, userServices);
 }
 
-function busFiles(
-  { certificate, key }: BrokerCertificates['client'],
-  { broker, natsFiles }: Secrets,
-): Record<string, string> {
-  return natsFiles ?? { 'bus-ca.pem': broker.authority.certificate, 'bus.pem': `${certificate}\n${key}` };
+function trustFiles({ broker, natsFiles }: Secrets): Record<string, string> {
+  return { ...(natsFiles ?? { 'bus-ca.pem': broker.authority.certificate }) };
+}
+
+function keyFiles(pair: KeyPair, { natsFiles }: Secrets): Record<string, string> {
+  return natsFiles ? {} : { [busKeyFile]: pemOf(pair) };
 }
 
 /** The copy of the file that a parameter of `--nats-url` names. */
@@ -140,27 +135,28 @@ function externalBus({ nats }: Choices, folder: string, user: string): ServiceFi
   return nats && { ...natsAccessOf(withNatsFiles(nats, (parameter) => `${folder}/${natsFileOf(parameter)}`)), user };
 }
 
-function brokerFile(choices: Choices, secrets: Secrets): string {
-  const nodes = nodesOf(choices);
-  const users = serviceUsers({
-    cluster,
-    nodes,
-    password: (user) => passwordOf(user, secrets),
-    services: [...busServices(plansOf(choices, secrets)), busObserver],
-  });
+function brokerPart(component: Component, plans: readonly ServicePlan[], choices: Choices, secrets: Secrets): Part {
+  const services = [...busServices(plans), busObserver];
+  const users = serviceUsers({ cluster, nodes: nodesOf(choices), password: () => '', services });
   const routes = brokerHostsOf(choices).map((host) => `${host}:${ports.busRoutes}`);
-  const member = { name: '$HOSTNAME', routePort: ports.busRoutes, routes, password: passwordOf('routes', secrets) };
-  const server = {
+  // It is never rotated: a server has only one, and does not dial again when a reload closes its routes.
+  const { password } = loginOf('routes', firstPasswords(secrets));
+  const configuration = natsServerConfiguration({
     host: '0.0.0.0',
     port: ports.bus,
     httpPort: ports.busMonitoring,
     storeFolder: dataFolder,
     // No launcher syncs the events here.
     syncsWrites: hasEvents(choices),
-    users,
     tls,
+    users: accessFile,
+    ...(routes.length > 1 && { member: { name: '$HOSTNAME', routePort: ports.busRoutes, routes, password } }),
+  });
+  return {
+    component,
+    files: { ...trustFiles(secrets), 'nats.conf': configuration },
+    liveFiles: { ...keyFiles(secrets.broker.server, secrets), [accessFile]: accessText(users, secrets) },
   };
-  return natsServerConfiguration({ ...server, ...(routes.length > 1 && { member }) });
 }
 
 function serviceFile(component: Component, plan: ServicePlan, choices: Choices, secrets: Secrets): ServiceFile<object> {
@@ -170,12 +166,13 @@ function serviceFile(component: Component, plan: ServicePlan, choices: Choices, 
     cluster,
     instance: '$(HOSTNAME)',
     ...(choices.nats && {
-      accountOwner: { id: passwordOf('account owner', secrets), place: `namespace ${choices.namespace}` },
+      accountOwner: { id: accountOwnerOf(secrets), place: `namespace ${choices.namespace}` },
     }),
     bus: externalBus(choices, configFolder, user) ?? {
       servers: brokerHostsOf(choices).map((host) => `${host}:${ports.bus}`),
       user,
-      password: passwordOf(user, secrets),
+      login: liveReference('login'),
+      password: liveReference('password'),
       tls: { ...tls, keyFile: tls.certFile },
     },
     folder: livesOnNode ? clusterLayout(nodesFolder).service(plan.unit) : `${dataFolder}/${plan.service}`,
@@ -184,8 +181,14 @@ function serviceFile(component: Component, plan: ServicePlan, choices: Choices, 
     ...(component.onNode && { metricsAddress: '127.0.0.1' }),
     ...(plan.definition?.servesWebhooks && { address: '$(ADDRESS)' }),
     replicaLimit: replicaLimitOf(component, choices),
-    settings: { ...plan.settings, ...inContainer(plan, choices) },
+    settings: { ...plan.settings, ...inContainer(plan, choices), ...sharedWebhooks(component, secrets) },
   };
+}
+
+/** An operator's `SharedWebhooks`. */
+function sharedWebhooks({ name, webhookPort }: Component, { certificates }: Secrets): object | undefined {
+  if (webhookPort === undefined) return undefined;
+  return { orreryWebhooks: { host: name, port: webhookPort, authority: certificates.webhookAuthority } };
 }
 
 function replicaLimitOf({ perNode, replicaLimit }: Component, choices: Choices): ServiceFile<object>['replicaLimit'] {
@@ -204,7 +207,13 @@ function inContainer({ service, settings, instance }: ServicePlan, choices: Choi
   const cgroup = `/orrery-in-${namespace}/${instance}`;
   switch (service) {
     case 'storage':
-      return { member: '$(HOSTNAME)', joinsIfUnlisted: true, possibleMembers, dataFolder: `${dataFolder}/${service}` };
+      return {
+        member: '$(HOSTNAME)',
+        joinsIfUnlisted: true,
+        possibleMembers,
+        addedMembers: liveReference('addedMembers'),
+        dataFolder: `${dataFolder}/${service}`,
+      };
     case 'apiserver':
       return {
         https: { ...settings.https, bindAddress: '0.0.0.0' },
@@ -241,13 +250,4 @@ function inContainer({ service, settings, instance }: ServicePlan, choices: Choi
 
 function isNumbered(service: string, choices: Choices): boolean {
   return componentsOf(choices).some(({ name, isNumbered }) => name === service && isNumbered);
-}
-
-/** Tells a deployment from all others, also from one that was restored with its CA. It is no secret. */
-export function identityOf(secrets: Pick<Secrets, 'passwordKey'>): string {
-  return passwordOf('identity of the deployment', secrets).slice(0, 16);
-}
-
-export function passwordOf(user: string, { passwordKey }: Pick<Secrets, 'passwordKey'>): string {
-  return createHmac('sha256', passwordKey).update(user).digest('hex');
 }

@@ -23,16 +23,17 @@ export async function serveOwnWebhooks(
   const authority = shared
     ? CertificateAuthority.load(shared.authority, new SystemClock())
     : await holdTime(host.timers, CertificateAuthority.create(operator.name, new SystemClock()));
+  const name = shared?.host ?? address;
   let pair: KeyPair | undefined;
   const certificate = async () => {
-    pair = await holdTime(host.timers, authority.ensure(pair, { commonName: 'webhooks', names: [address] }));
+    pair = await holdTime(host.timers, authority.ensure(pair, { commonName: 'webhooks', names: [name] }));
     return pair;
   };
   const { server } = await holdTime(
     host.timers,
     serveReviews(startup, operator, cluster, { address, port: shared?.port ?? 0, certificate }),
   );
-  const url = `https://${address}:${(server.address() as AddressInfo).port}`;
+  const url = `https://${name}:${(server.address() as AddressInfo).port}`;
   const caBundle = btoa(authority.keyPair.certificate);
   // Before the kinds, so that no object of theirs escapes admission.
   for (const configuration of configurationsOf(operator)) {

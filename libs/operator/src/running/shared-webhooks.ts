@@ -3,10 +3,12 @@ import type { PlannedCluster } from '@orrery/service';
 
 const ports = { first: 16_000, count: 1_000 };
 
-/** With several servers, all instances register the same URL on loopback and the same CA, so each API server calls the instance on its own host. */
+/** All instances register the same URL and the same CA. With several servers it is on loopback, so each API server calls the instance on its own host. */
 export interface SharedWebhooks {
   readonly port: number;
   readonly authority: KeyPair;
+  /** In a deployment, the name of the Service in front of all replicas. Default: the instance's address. */
+  readonly host?: string;
 }
 
 /** A service's settings, with its `SharedWebhooks` where it needs them. The port follows from its name. */

@@ -1,4 +1,4 @@
-/** A client that shares no code with Orrery: `outside-client.mjs writes|ingress URL`. */
+/** A client that shares no code with Orrery: `outside-client.mjs writes|events|ingress URL`. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
@@ -32,4 +32,4 @@ function writer() {
 
 const visit = () => expectStatus(200, http.get(url, { agent: false, signal: AbortSignal.timeout(2_000) }));
 
-await repeat(kind, 150, kind === 'writes' ? writer() : visit);
+await repeat(kind, 150, kind === 'ingress' ? visit : writer());

@@ -29,6 +29,13 @@ export const deploymentCommands: readonly Command[] = [
       (await import('./scale-storage.driver.ts')).scaleStorage(directory, count, terminal),
   }),
   standalone({
+    name: 'deployment rotate',
+    operands: ['DIR'],
+    summary: "replace a running deployment's NATS passwords and leaf certificates, without a restart",
+    run: async ({ operands: [directory = ''], terminal }) =>
+      (await import('./rotate.driver.ts')).rotate(directory, terminal),
+  }),
+  standalone({
     name: 'deployment reset-quorum',
     operands: ['DIR'],
     summary: 'after storage has lost its quorum, start all its members from the most complete one',

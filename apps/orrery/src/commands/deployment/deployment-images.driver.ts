@@ -38,7 +38,11 @@ export async function images({ operands: [directory = '', service], values, term
   const recipes = await imageRecipes(distribution, { only, deployment: directory, tag: values.tag });
   const target = join(directory, `${service ?? 'images'}.tar`);
   const lines: string[] = [];
-  writeImages(recipes, { target, registry: values.push ? choices.registry : undefined }, (text) => lines.push(text));
+  // Compressing Node takes longer than all the rest, and skopeo compresses what it pushes.
+  const uncompressed = recipes.map((recipe) => ({ ...recipe, isCompressed: false }));
+  writeImages(uncompressed, { target, registry: values.push ? choices.registry : undefined }, (text) =>
+    lines.push(text),
+  );
   await recordImages(directory, recipes);
   terminal.result({ archive: target, images: recipes.map(({ reference }) => reference) }, lines.join('\n'));
 }

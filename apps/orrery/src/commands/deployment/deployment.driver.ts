@@ -35,7 +35,7 @@ export async function write({ operands: [folder = ''], given = {}, values, termi
   };
   await writeDeployment(command, async (files) =>
     (await importUserServices(files).catch((cause: unknown) => suggestBundling(cause, files))).map((one) =>
-      deployedService(one, projectFilesOf(one.file).digest),
+      deployedService(one, projectFilesOf(one.file, files).digest),
     ),
   );
   terminal.result({ directory: folder }, `written to ${folder}, with the cluster's keys`);

@@ -3,7 +3,7 @@ import { currentState, possibleMembers, recordStorageReplicas } from '@orrery/de
 import type { Milliseconds } from '@orrery/runtime';
 import { awaitVoters, resizeMembers } from '@orrery/storage';
 import { DeploymentLink } from '../../drivers/deployment/deployment-link.driver.ts';
-import { kubectl } from '../../drivers/deployment/on-kubernetes.driver.ts';
+import { kubectl } from '../../drivers/deployment/kubectl.driver.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 const timeout: Milliseconds = 300_000;
@@ -21,17 +21,18 @@ export async function scaleStorage(directory: string, text: string, terminal: Te
     throw new UsageError('with Compose, storage has the members of its topology');
   const members = possibleMembers.slice(0, count);
   const scale = async () => {
-    await recordStorageReplicas(directory, count);
-    await kubectl(namespace, 'scale', 'statefulset/storage', `--replicas=${count}`);
+    const files = await recordStorageReplicas(directory, count);
+    await link.platform.live?.deliver(new Map([...files].filter(([component]) => component === 'storage')));
+    await kubectl(namespace, ['scale', 'statefulset/storage', `--replicas=${count}`]);
   };
-  const running = Number(await kubectl(namespace, 'get', 'statefulset/storage', '-o=jsonpath={.spec.replicas}'));
+  const running = Number(await kubectl(namespace, ['get', 'statefulset/storage', '-o=jsonpath={.spec.replicas}']));
   const connection = { bus: await link.bus('storage'), subjects, host };
   if (count > running) await scale();
   for await (const step of resizeMembers({ ...connection, bus: await link.bus('apiserver') }, members, timeout))
     terminal.note(step);
   await scale();
   const claims = possibleMembers.slice(count).map((name) => `pvc/data-${name}`);
-  if (claims.length > 0) await kubectl(namespace, 'delete', '--ignore-not-found', '--timeout=5m', ...claims);
+  if (claims.length > 0) await kubectl(namespace, ['delete', '--ignore-not-found', '--timeout=5m', ...claims]);
   await awaitVoters({ ...connection, members }, timeout);
   terminal.result({ members }, `storage has the members ${members.join(', ')}`);
 }

@@ -1,18 +1,36 @@
 import { BrokerUnreachableError, type Bus } from '@orrery/bus';
-import { askStatus, type ExaminedUnit, examineUnits, withLag } from '@orrery/cluster';
+import { askStatus, type ExaminedUnit, examineUnits, laggingAfter, withLag } from '@orrery/cluster';
 import { type UnitStatus, withLeaderCheck } from '@orrery/cluster/basics';
 import { possibleMembers, writtenReplicas } from '@orrery/deploy';
-import { RevisionHistory } from '@orrery/service';
 import { type DeployedInstance, type DeploymentLink, NoNatsError } from './deployment-link.driver.ts';
 
 const crashMemoryMs = 60_000;
+const askingIntervalMs = 500;
 const silent = { healthy: false, message: 'does not answer', reason: 'Unresponsive' } as const;
 
 /** The rows of `orrery status`: each container as its platform and its service see it, and what the directory has beside them. */
 export async function deployedUnits(link: DeploymentLink): Promise<UnitStatus[]> {
+  const [units, wanted] = await Promise.all([reportedUnits(link), link.platform.wantedReplicas?.()]);
+  // A canary has a Lease of its own.
+  const byComponent = Map.groupBy(withLag(units, link.revisions), (_, at) => link.instances[at]?.component);
+  return [...[...byComponent.values()].flatMap((own) => withLeaderCheck(own)), ...missingUnits(link, wanted)];
+}
+
+/** A command has no history to judge lag by. This waits until each service has storage's revision of now, or has lagged for too long. */
+export async function observeLag(link: DeploymentLink): Promise<void> {
+  const { clock, timers } = link.host;
+  let units = await reportedUnits(link);
+  link.revisions.record(Math.max(0, ...units.map(({ revision = 0 }) => revision)));
+  const [due, deadline] = [link.revisions.latest, clock.monotonic() + laggingAfter];
+  while (units.some(({ healthy, revision = due }) => healthy && revision < due) && clock.monotonic() <= deadline) {
+    await timers.sleep(askingIntervalMs);
+    units = await reportedUnits(link);
+  }
+}
+
+async function reportedUnits(link: DeploymentLink): Promise<UnitStatus[]> {
   const bus = await reachableBus(link);
-  const units = await Promise.all(link.instances.map((one) => unitOf(one, link, bus)));
-  return [...withLeaderCheck(withLag(units, new RevisionHistory(link.host.clock))), ...missingUnits(link)];
+  return Promise.all(link.instances.map((one) => unitOf(one, link, bus)));
 }
 
 export async function examinedUnits(link: DeploymentLink): Promise<ExaminedUnit[]> {
@@ -38,7 +56,7 @@ export function servicesOf({ instances }: DeploymentLink): { unit: string; servi
   return instances.filter(isService).map(({ unit, program, instance }) => ({ unit, service: program, instance }));
 }
 
-function isService({ program }: DeployedInstance): boolean {
+export function isService({ program }: DeployedInstance): boolean {
   return program !== 'nats' && program !== 'node-host';
 }
 
@@ -62,13 +80,17 @@ async function unitOf(one: DeployedInstance, { subjects }: DeploymentLink, bus: 
   return { ...row, ...health, build: health.build ?? tag };
 }
 
-/** Replicas may have been scaled since the directory was written, except for those of storage. */
-function missingUnits({ directory, instances }: DeploymentLink): UnitStatus[] {
-  const missing = [...writtenReplicas(directory)].flatMap(([component, replicas]) => {
-    const present = instances.filter((one) => one.component === component).map(({ unit }) => unit);
-    const wanted = component === 'storage' ? possibleMembers.slice(0, replicas) : [];
-    const names = present.length === 0 && replicas > 0 && wanted.length === 0 ? [component] : wanted;
-    return names.filter((name) => !present.includes(name)).map((instance) => ({ component, instance }));
+/** A workload may have been scaled since the directory was written, but not to zero, and not that of storage. */
+function missingUnits({ directory, instances }: DeploymentLink, scaled?: ReadonlyMap<string, number>): UnitStatus[] {
+  const written = writtenReplicas(directory);
+  const missing = [...new Map([...written, ...(scaled ?? [])])].flatMap(([component, replicas]) => {
+    const present = new Set(instances.filter((one) => one.component === component).map(({ replica }) => replica));
+    const least = Math.max(replicas, Math.min(written.get(component) ?? 0, 1));
+    const names =
+      component === 'storage'
+        ? possibleMembers.slice(0, written.get(component)).filter((name) => !present.has(name))
+        : Array.from({ length: least - present.size }, () => component);
+    return names.map((instance) => ({ component, instance }));
   });
   return missing.map(({ component, instance }) => ({
     ...{ service: component.replace('nats-cluster', 'nats'), instance, state: 'stopped', processId: 0, version: '' },

@@ -1,18 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Bus, NatsBus, Subjects } from '@orrery/bus';
+import { type Bus, isRefusal, NatsBus, Subjects } from '@orrery/bus';
 import {
   choicesOf,
   chosenComponents,
   defaultFlags,
   existingState,
   identityOf,
-  passwordOf,
+  loginOf,
+  loginsOf,
+  type Passwords,
   ports,
   type State,
 } from '@orrery/deploy';
 import { type Host, MemoryLogger, systemHost } from '@orrery/runtime';
-import type { ServiceFile } from '@orrery/service';
+import { RevisionHistory, type ServiceFile } from '@orrery/service';
 import { quoted } from '../../terminal/quoted.ts';
 import { CommandError } from '../../terminal/terminal.ts';
 import { onCompose } from './on-compose.driver.ts';
@@ -28,7 +30,7 @@ export interface DeployedInstance extends DeployedContainer {
   readonly instance: string;
 }
 
-/** The deployment has NATS servers of its own, and none is ready. */
+/** The deployment has NATS servers of its own, and none runs. */
 export class NoNatsError extends CommandError {}
 
 const loggedMax = 100;
@@ -40,6 +42,8 @@ export class DeploymentLink {
   /** The directory's `bus.json`. */
   readonly busFile: { readonly cluster: string; readonly bus: BusAccess; readonly instances: object };
   readonly subjects: Subjects;
+  /** What this command has seen of storage. */
+  readonly revisions = new RevisionHistory(this.host.clock);
   private readonly buses = new Map<string, Promise<Bus>>();
   private servers: Promise<string[]> | undefined;
 
@@ -57,7 +61,7 @@ export class DeploymentLink {
   /** Throws `UsageError`. */
   static async open(directory: string): Promise<DeploymentLink> {
     const state = existingState(directory);
-    const platform = (await onCompose(identityOf(state))) ?? (await onKubernetes(directory, state.flags.namespace));
+    const platform = (await onCompose(identityOf(state))) ?? (await onKubernetes(directory, state));
     const known = chosenComponents(choicesOf({ ...defaultFlags, ...state.flags }, [], state));
     const instances = (await platform.containers()).map((container) => {
       const { replica, component, program } = container;
@@ -82,12 +86,30 @@ export class DeploymentLink {
   /** Throws `NoNatsError`. */
   async accessOf(user: string): Promise<BusAccess> {
     if (this.state.flags['nats-url']) return { ...this.busFile.bus, user };
-    const ready = this.running('nats').filter(({ isReady }) => isReady);
-    if (ready.length === 0) throw new NoNatsError(`no NATS server is ready; see orrery status ${this.flag}`);
+    const running = this.running('nats');
+    // Without a quorum of JetStream none is ready, but they still carry requests.
+    const ready = running.some(({ isReady }) => isReady) ? running.filter(({ isReady }) => isReady) : running;
+    if (ready.length === 0) throw new NoNatsError(`no NATS server runs; see orrery status ${this.flag}`);
     this.servers ??= Promise.all(ready.map((server) => this.platform.reach(server, ports.bus)));
+    return this.accessTo(await this.servers, user, loginsOf(this.state).inUse);
+  }
+
+  /** Whether this NATS server lets in a client with these passwords. Throws what `NatsBus.connect` throws for other reasons. */
+  async accepts(server: DeployedInstance, passwords: Passwords): Promise<boolean> {
+    const access = this.accessTo([await this.platform.reach(server, ports.bus)], 'orrery', passwords);
+    try {
+      await (await NatsBus.connect({ ...this.host, ...access, connectTimeoutMs })).close();
+      return true;
+    } catch (error) {
+      if (isRefusal(error)) return false;
+      throw error;
+    }
+  }
+
+  private accessTo(servers: readonly string[], user: string, passwords: Passwords): BusAccess {
     const certFile = join(this.directory, 'bus.pem');
     const tls = { caFile: join(this.directory, 'bus-ca.pem'), certFile, keyFile: certFile };
-    return { servers: await this.servers, user, password: passwordOf(user, this.state), tls };
+    return { servers, user, ...loginOf(user, passwords), tls };
   }
 
   /** Throws `NoNatsError`, and what `NatsBus.connect` throws. */

@@ -1,43 +1,25 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { ApiObject, Pod } from '@orrery/api/objects';
+import type { ApiObject, Deployment, Pod } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
-import { CommandNotFoundError, systemProcesses } from '@orrery/runtime';
-import type { ServiceFile } from '@orrery/service';
+import { accountOwnerOf, firstPasswords, identityOf, loginOf, type State } from '@orrery/deploy';
 import { CommandError } from '../../terminal/terminal.ts';
+import { kubectl, listed, requestTimeout } from './kubectl.driver.ts';
+import { liveSecrets } from './live-secrets.driver.ts';
 import type { DeployedContainer, Platform } from './platform.ts';
 import { PortForwards } from './port-forwards.driver.ts';
 
-const ownPods = '--selector=app.kubernetes.io/part-of=orrery';
-const requestTimeout = '--request-timeout=20s';
-
-/** Returns the standard output. Throws `UsageError` and `CommandError`. */
-export async function kubectl(namespace: string, ...args: string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await systemProcesses
-    .run('kubectl', [`--namespace=${namespace}`, ...args])
-    .catch((error: unknown) => {
-      if (!(error instanceof CommandNotFoundError)) throw error;
-      throw new UsageError(
-        'the deployment has no containers on Docker, and to look on Kubernetes takes kubectl on PATH',
-      );
-    });
-  if (exitCode !== 0) throw new CommandError(`kubectl ${args[0]}: ${stderr.trim().split('\n').at(-1)}`);
-  return stdout;
-}
-
-/** The settings with which a directory starts a service. */
-function serviceFileIn(directory: string, service: string): ServiceFile<unknown> {
-  return JSON.parse(readFileSync(join(directory, service, 'config', `${service}.json`), 'utf8'));
-}
-
-/** The deployment in that namespace of kubectl's context. Throws `UsageError` if it has none, or another one. */
-export async function onKubernetes(directory: string, namespace: string): Promise<Platform> {
+/** The deployment in its namespace of kubectl's context. Throws `UsageError` if that has none, or another one. */
+export async function onKubernetes(directory: string, state: State): Promise<Platform> {
+  const { namespace } = state.flags;
   const forwarders = new PortForwards(namespace);
-  const list = async () => JSON.parse(await kubectl(namespace, 'get', 'pods', ownPods, '-o=json', requestTimeout));
-  await mustBeIn(directory, namespace);
+  await mustBeIn(directory, state);
   return {
     name: 'Kubernetes',
-    containers: async () => ((await list()).items as Pod[]).filter(isStaying).flatMap(containersOf),
+    containers: async () => (await listed<Pod>(namespace, 'pods')).filter(isStaying).flatMap(containersOf),
+    wantedReplicas: async () => {
+      const workloads = await listed<Deployment>(namespace, 'deployments,statefulsets');
+      return new Map(workloads.map(({ metadata, spec }) => [componentOf(metadata), spec.replicas ?? 1]));
+    },
+    live: liveSecrets(namespace),
     reach: ({ id }, port) => forwarders.open(id, port),
     close: () => forwarders.close(),
     logCommand: ({ id, program }, { follow, tail }) => [
@@ -45,31 +27,38 @@ export async function onKubernetes(directory: string, namespace: string): Promis
       ...[`--tail=${tail}`, `--follow=${follow}`],
     ],
     restart: async (containers) =>
-      void (await kubectl(
-        namespace,
+      void (await kubectl(namespace, [
         'delete',
         'pods',
         '--ignore-not-found',
         ...new Set(containers.map(({ id }) => id)),
-      )),
+      ])),
   };
 }
 
-/** Storage's Secret proves it. */
-async function mustBeIn(directory: string, namespace: string): Promise<void> {
-  const get = (object: string, path: string) =>
-    kubectl(namespace, 'get', object, '--ignore-not-found', `-o=jsonpath={${path}}`, requestTimeout);
+/** Storage's Secret proves it: by the identity, or as 0.5.0 wrote it, by the first password or the account's owner. */
+async function mustBeIn(directory: string, state: State): Promise<void> {
+  const { namespace } = state.flags;
+  const get = (object: string, template: string) =>
+    kubectl(namespace, ['get', object, '--ignore-not-found', `-o=jsonpath=${template}`, requestTimeout]);
   const place = `the namespace ${namespace} of kubectl's context`;
   const advice = 'KUBECONFIG must name the outer cluster';
-  const secret = await get('statefulset/storage', '.spec..secretName').catch((cause: unknown) => {
+  const config = ".spec.template.spec.volumes[?(@.name=='config')]";
+  const template = `{${config}.projected.sources[0].secret.name}{${config}.secret.secretName}`;
+  const secret = await get('statefulset/storage', template).catch((cause: unknown) => {
     throw cause instanceof CommandError ? new CommandError(`${cause.message}\n${advice}`, { cause }) : cause;
   });
   if (secret === '')
     throw new UsageError(`${place} has no statefulset/storage, and Docker no container of ${directory}; ${advice}`);
-  const { accountOwner, bus } = serviceFileIn(directory, 'storage');
-  const deployed = Buffer.from(await get(`secret/${secret}`, '.data.storage\\.json'), 'base64');
-  if (!deployed.includes(accountOwner?.id ?? String(bus?.password)))
+  const files = (await get(`secret/${secret}`, '{.data.*}')).split(' ').map((text) => Buffer.from(text, 'base64'));
+  const first = loginOf('storage', firstPasswords(state));
+  const proofs = [identityOf(state), first.password, accountOwnerOf(state)];
+  if (!proofs.some((proof) => files.some((file) => file.includes(proof))))
     throw new UsageError(`${place} has another deployment than ${directory}`);
+}
+
+function componentOf({ labels }: ApiObject['metadata']): string {
+  return labels?.['app.kubernetes.io/name'] ?? '';
 }
 
 function isStaying({ metadata }: ApiObject): boolean {
@@ -85,7 +74,7 @@ function containersOf({ metadata, spec, status }: Pod): DeployedContainer[] {
     return {
       id: metadata.name,
       replica: metadata.name,
-      component: metadata.labels?.['app.kubernetes.io/name'] ?? '',
+      component: componentOf(metadata),
       program: name,
       tag: image.replace(/^.*:/, ''),
       state: state.running ? 'running' : crash ? 'restarting' : 'stopped',

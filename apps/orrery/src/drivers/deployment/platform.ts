@@ -1,4 +1,5 @@
 import type { UnitStatus } from '@orrery/cluster/basics';
+import type { LiveFiles } from '@orrery/deploy';
 import type { Following } from '../../command-line/follow-flags.ts';
 
 /** One program of one replica, as Kubernetes or Docker sees it. */
@@ -26,6 +27,16 @@ export interface Platform {
   /** The command that prints a container's log. */
   logCommand(container: DeployedContainer, following: Following): readonly [string, ...string[]];
   restart(containers: readonly DeployedContainer[]): Promise<void>;
+  /** By component, the replicas that its workload should have. Left out: those of the directory. */
+  wantedReplicas?(): Promise<Map<string, number>>;
+  /** Left out where the containers read the directory itself. */
+  readonly live?: {
+    /** Throws `UsageError` unless each of these components takes live files. */
+    mustBeTakenBy(components: readonly string[]): Promise<void>;
+    deliver(files: LiveFiles): Promise<void>;
+    /** Resolves when each live file of the container has this text. */
+    untilAllHave(container: DeployedContainer, text: string): Promise<void>;
+  };
   /** Ends what `reach` has started. */
   close?(): void;
 }

@@ -6,7 +6,7 @@ import { ports } from '@orrery/deploy';
 import { Reaper } from '@orrery/runtime';
 import { serveAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import type { Call, Command } from '../../command-line/command.ts';
-import { servicesOf } from './deployed-units.ts';
+import { observeLag, servicesOf } from './deployed-units.ts';
 import { DeploymentLink } from './deployment-link.driver.ts';
 import { deploymentVerbs } from './deployment-verbs.ts';
 
@@ -39,6 +39,7 @@ export async function runOnDeployment(command: Command, call: Call, directory: s
     // These give a launcher only seconds, and report a failed connection themselves.
     if (command.name === 'why' || command.name === 'status')
       await Promise.allSettled([link.bus(), writeKubeconfig(link, layout.kubeconfig)]);
+    if (command.name === 'status' && 'check' in given) await observeLag(link);
     await command.run({ ...call, values: { ...call.values, ...choice }, deployment: link });
   } finally {
     await server.stop();

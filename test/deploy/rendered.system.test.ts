@@ -41,7 +41,7 @@ describe.each(chosen)('a deployment with --topology %s --containers %s', (topolo
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('is the sum of its parts', () => {
+  it('is the sum of its parts [long]', () => {
     const parts = Object.keys(parse(readFileSync(join(folder, 'values.yaml'), 'utf8')).components);
     expect(Object.assign({}, ...parts.map(kustomized))).toEqual(whole);
     const containers = [{ image: expect.stringMatching(/^registry\.example:5000\/team\/storage:/) }];
@@ -56,13 +56,13 @@ describe.each(chosen)('a deployment with --topology %s --containers %s', (topolo
     const { image } = parse(read('compose.yaml')).services['tickets-1'];
     expect(image).toMatch(/^registry\.example:5000\/team\/tickets:[\d.]+-[\da-f]{12}$/);
     expect(whole['StatefulSet/tickets']).toMatchObject({ spec: { template: { spec: { containers: [{ image }] } } } });
-    const { password } = JSON.parse(read('tickets/config/tickets.json')).bus;
-    expect(read(`${topology === 'ha' ? 'nats-cluster' : 'nats'}/config/nats.conf`)).toContain(password);
-    expect(read('apiserver/config/apiserver.json')).toContain('"operator:tickets"');
+    const { password } = JSON.parse(read('tickets/config/tickets.live.json'));
+    expect(read(`${topology === 'ha' ? 'nats-cluster' : 'nats'}/config/access.conf`)).toContain(password);
+    expect(read('apiserver/config/apiserver.live.json')).toContain('"operator:tickets"');
     expect(read('dashboard/config/dashboard.json')).toContain('"tickets-1"');
   });
 
-  it('has a monitor for NATS and for each service', () => {
+  it('has a monitor for NATS and for each service [long]', () => {
     const programsIn = (objects: object, pattern: RegExp) =>
       new Set([...JSON.stringify(objects).matchAll(pattern)].map(([, program]) => program));
     const deployed = programsIn(whole, /"image":"registry\.example:5000\/team\/(?!node-host)([a-z-]+):/g);
