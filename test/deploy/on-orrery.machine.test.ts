@@ -94,7 +94,12 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
   });
 
   const podsBeside = (name: string) =>
-    outer('get', 'pods', `-l=app.kubernetes.io/name!=${name}`, '-o=jsonpath={..uid} {..restartCount}');
+    outer(
+      'get',
+      'pods',
+      `-l=app.kubernetes.io/name!=${name}`,
+      '-o=jsonpath={.items[*].metadata.uid} {.items[*].status.containerStatuses[*].restartCount}',
+    );
 
   it('a new permission of one service restarts no other [long]', async () => {
     const before = await podsBeside('watcher');
