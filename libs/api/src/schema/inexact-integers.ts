@@ -13,8 +13,11 @@ Object.defineProperty(BigInt.prototype, 'toJSON', {
   },
 });
 
-/** A number stands behind these; in most long rows of digits that are part of a text, such as a hash, something else does. */
-const longNumber = /(?:^|[\s:,[-])\d{16}/;
+/**
+ * Sixteen digits after a character that can precede a number, which excludes most hashes. The first digits are spelled out, because V8 then
+ * skips through the text several characters at a time.
+ */
+const longNumber = /\d\d\d\d\d\d\d\d\d{8}(?<=(?:^|[\s:,[-])\d{16})/;
 const int64Max = 2n ** 63n - 1n;
 
 /** Only a text with so many digits in a row can hold such a number: looking is cheap. */
