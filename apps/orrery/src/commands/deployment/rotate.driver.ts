@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import {
   currentState,
   dropLeafCertificates,
+  type LiveFiles,
   type Logins,
   loginsOf,
   type Passwords,
@@ -32,10 +33,11 @@ export async function rotate(directory: string, terminal: Terminal): Promise<voi
   const step = async (logins: Logins) => {
     const files = await recordLogins(directory, logins);
     await link.platform.live?.deliver(files);
+    return files;
   };
   const hasOwnNats = Boolean(state.flags['nats-url']);
   try {
-    if (hasOwnNats) await step({ inUse });
+    if (hasOwnNats) await untilServicesHave(directory, await step({ inUse }));
     else await replacePasswords(directory, inUse, alsoAccepted, step, terminal);
   } catch (cause) {
     throw new CommandError(`${errorMessage(cause)}\nthe rotation is not complete: repeat this command`, { cause });
@@ -48,7 +50,7 @@ async function replacePasswords(
   directory: string,
   inUse: Passwords,
   other: Passwords = { generation: inUse.generation + 1, key: randomBytes(32).toString('hex') },
-  step: (logins: Logins) => Promise<void>,
+  step: (logins: Logins) => Promise<LiveFiles>,
   terminal: Terminal,
 ): Promise<void> {
   const [old, next] = other.generation > inUse.generation ? [inUse, other] : [other, inUse];
@@ -57,8 +59,7 @@ async function replacePasswords(
     await untilNats(directory, 'accepts', next);
     terminal.note('NATS accepts the new passwords');
   }
-  await step({ inUse: next, alsoAccepted: old });
-  await untilServicesHave(directory, next);
+  await untilServicesHave(directory, await step({ inUse: next, alsoAccepted: old }));
   terminal.note('the services have the new passwords');
   await step({ inUse: next });
   await untilNats(directory, 'rejects', old);
@@ -77,12 +78,12 @@ async function untilNats(directory: string, verb: 'accepts' | 'rejects', passwor
     }
 }
 
-async function untilServicesHave(directory: string, { generation }: Passwords): Promise<void> {
+async function untilServicesHave(directory: string, files: LiveFiles): Promise<void> {
   await using link = await DeploymentLink.open(directory);
   const running = link.instances.filter((one) => isService(one) && one.state === 'running');
   const wait = async (one: DeployedInstance) => {
-    await link.platform.live?.untilAllHave(one, `@${generation}"`).catch((cause: unknown) => {
-      throw new CommandError(`${one.replica} lacks the new password: ${errorMessage(cause)}`, { cause });
+    await link.platform.live?.untilDelivered(one, files).catch((cause: unknown) => {
+      throw new CommandError(`${one.replica} lacks its new credentials: ${errorMessage(cause)}`, { cause });
     });
   };
   // The containers of a pod share their files. One at a time, because each starts Node.

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import type { Secret } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
 import { configFolder, type LiveFiles, liveLabel } from '@orrery/deploy';
@@ -6,12 +7,14 @@ import type { Platform } from './platform.ts';
 
 /** Runs in a container. A kubelet may take more than a minute to update a volume. */
 const waitingScript = `
-const [, folder, text] = process.argv;
+const [, folder, json] = process.argv;
+const digests = JSON.parse(json);
 const fail = (message) => { console.error(message); process.exit(1); };
-const names = fs.readdirSync(folder).filter((name) => name.endsWith('.live.json'));
-if (names.length === 0) fail('it runs with the settings of an earlier release: apply the directory first');
+const names = fs.readdirSync(folder).filter((name) => Object.hasOwn(digests, name));
+if (!names.some((name) => name.endsWith('.live.json'))) fail('it runs with the settings of an earlier release: apply the directory first');
 setTimeout(fail, 180_000, 'its kubelet has not updated its Secret in three minutes');
-const look = () => names.every((name) => fs.readFileSync(folder + '/' + name, 'utf8').includes(text)) && process.exit();
+const isNew = (name) => digests[name] === require('crypto').hash('sha256', fs.readFileSync(folder + '/' + name));
+const look = () => names.every(isNew) && process.exit();
 look();
 setInterval(look, 200);`;
 
@@ -40,8 +43,11 @@ export function liveSecrets(namespace: string): NonNullable<Platform['live']> {
       // A change of the pod has its kubelet update the volume now.
       await kubectl(namespace, ['annotate', 'pods', ownObjects, '--overwrite', `${liveLabel}=${Date.now()}`]);
     },
-    async untilAllHave({ id, program }, text) {
-      const script = ['node', '--eval', waitingScript, configFolder, text];
+    async untilDelivered({ id, component, program }, files) {
+      // A canary has the files of its program.
+      const own = Object.entries(files.get(component) ?? files.get(program) ?? {});
+      const digests = Object.fromEntries(own.map(([name, text]) => [name, hash('sha256', text)]));
+      const script = ['node', '--eval', waitingScript, configFolder, JSON.stringify(digests)];
       await kubectl(namespace, ['exec', id, `--container=${program}`, '--quiet', '--', ...script]);
     },
   };

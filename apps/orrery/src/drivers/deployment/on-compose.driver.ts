@@ -20,11 +20,18 @@ export async function onCompose(identity: string): Promise<Platform | undefined>
   if (found.length === 0) return undefined;
   return {
     name: 'Compose',
-    containers: async () => JSON.parse(await docker(['inspect', ...(await list())], timeoutMs)).map(containerOf),
+    async containers() {
+      const inspected: Inspected[] = JSON.parse(await docker(['inspect', ...(await list())], timeoutMs));
+      return inspected.map(containerOf).sort((one, other) => nameOf(one).localeCompare(nameOf(other), 'en'));
+    },
     reach: ({ id }, port) => docker(['port', id, `${port}/tcp`], timeoutMs),
     logCommand: ({ id }, { follow, tail }) => ['docker', 'logs', `--tail=${tail}`, `--follow=${follow}`, id],
     restart: async (containers) => void (await docker(['restart', ...containers.map(({ id }) => id)])),
   };
+}
+
+function nameOf({ replica, program }: DeployedContainer): string {
+  return `${replica}/${program}`;
 }
 
 function containerOf({ Id, RestartCount, Config, State }: Inspected): DeployedContainer {

@@ -34,8 +34,8 @@ export interface Platform {
     /** Throws `UsageError` unless each of these components takes live files. */
     mustBeTakenBy(components: readonly string[]): Promise<void>;
     deliver(files: LiveFiles): Promise<void>;
-    /** Resolves when each live file of the container has this text. */
-    untilAllHave(container: DeployedContainer, text: string): Promise<void>;
+    /** Resolves when the container sees its share of these files. */
+    untilDelivered(container: DeployedContainer, files: LiveFiles): Promise<void>;
   };
   /** Ends what `reach` has started. */
   close?(): void;
