@@ -15,6 +15,7 @@ export * from './cluster/planned-listeners.ts';
 export * from './cluster/service-deployment.ts';
 export * from './exec-writes.ts';
 export { type ActiveFault, ActiveFaults } from './faults/active-faults.ts';
+export { probeUserAgent } from './faults/api-faults.ts';
 export { type DataCopy, DiskCorruption } from './faults/disk-corruption.ts';
 export { FaultEffects, type Injector, type Revert } from './faults/fault-effects.ts';
 export { faultLimits } from './faults/fault-limits.ts';

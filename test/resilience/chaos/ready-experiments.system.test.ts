@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { readyExperiments } from '@orrery/chaos';
+import { readyExperiment, readyExperiments } from '@orrery/chaos';
 import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
 import {
   cannotSetAside,
@@ -91,6 +91,14 @@ describe('the ready experiments', () => {
     const first = await run(1);
     expect(await run(1)).toEqual(first);
     expect(await run(2)).not.toEqual(first);
+  });
+
+  it("can still read while the API server fails the services' requests", async () => {
+    cluster = await startCluster();
+    const { metadata, spec } = readyExperiment('api-errors');
+    const faults = [{ kind: 'api-error', service: 'apiserver', rate: 0.8, duration: '10s' } as const];
+    const { reason } = await cluster.chaos.run({ metadata, spec: { ...spec, faults } });
+    expect(reason).toBe('all probes held, within what they tolerate');
   });
 
   describe.each(Object.entries(cases))('%s [1 of experiments]', (name, { cluster: options, defect, broken, told }) => {

@@ -11,6 +11,7 @@ import { type ApiWatcher, BusApiClient, type DynamicClient } from '@orrery/clien
 import type { ProblemReport, ServiceProblem } from '@orrery/diagnosis';
 import type { OperationLog } from '@orrery/history';
 import type { Host, Milliseconds } from '@orrery/runtime';
+import { probeUserAgent } from '@orrery/service';
 
 /** One instance of a service. */
 export interface ServiceInstance {
@@ -87,7 +88,7 @@ export function clusterOnBus(
   { host, bus, subjects }: { readonly host: Host; readonly bus: Bus; readonly subjects: Subjects },
   instances: readonly ServiceInstance[],
 ): ChaosCluster {
-  const options = { timers: host.timers, attemptsMax: 1, timeoutMs: answerTimeout };
+  const options = { timers: host.timers, attemptsMax: 1, timeoutMs: answerTimeout, userAgent: probeUserAgent };
   const planned = instances.map(({ service, instance }) => ({ service: service.name, instance }));
   const events = () => surveyEvents({ bus, subjects, timers: host.timers, instances: planned, identifies: true });
   return {

@@ -42,13 +42,18 @@ export interface BusApiClientOptions extends RestApiClientOptions {
   readonly timers: Timers;
   /** How long an API server may be silent. Default 10,000. */
   readonly timeoutMs?: Milliseconds;
+  /** As the HTTP header. Default none. */
+  readonly userAgent?: string;
 }
 
 /** The API for our own services: requests travel over the bus, in the name of `user` (`system:kube-scheduler`). */
 export class BusApiClient extends RestApiClient {
   constructor(bus: Bus, subjects: Subjects, user: string, options: BusApiClientOptions) {
-    const { timers, timeoutMs = 10_000, attemptsMax = backoffAttemptsMax } = options;
-    super(new BusApiTransport(bus, subjects.api(user), timers, timeoutMs), timers, { ...options, attemptsMax });
+    const { timers, timeoutMs = 10_000, attemptsMax = backoffAttemptsMax, userAgent } = options;
+    super(new BusApiTransport(bus, subjects.api(user), timers, timeoutMs, userAgent), timers, {
+      ...options,
+      attemptsMax,
+    });
   }
 
   /**

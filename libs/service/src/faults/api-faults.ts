@@ -7,6 +7,9 @@ import { type FaultedRequest, selectsRequest } from './request-filter.ts';
 const resourcePath =
   /^\/(?:api|apis\/([^/]+))\/[^/]+(?:\/namespaces\/([^/]+)(?=\/(?!status$|finalize$)))?\/([^/]+)(?:\/([^/]+))?(?:\/([^/]+))?/;
 
+/** The user agent of an experiment's probes on the bus. Their reads are spared, as those over HTTPS are: a blind experiment has no verdict. */
+export const probeUserAgent = 'orrery-chaos';
+
 /** Without its batch, so that a fault can strike each Event in a request of its own. */
 export function withoutBatch(data: Uint8Array): Uint8Array {
   const request = apiv1.Request.decode(data);
@@ -19,7 +22,8 @@ export async function* withApiFaults(
   data: Uint8Array,
   send: () => AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
-  const { method, path } = apiv1.Request.decode(data);
+  const { method, path, userAgent } = apiv1.Request.decode(data);
+  if (method === 'GET' && userAgent === probeUserAgent) return yield* send();
   const request = requestOf(method, path);
   const { resource } = request;
   const meant = (fault: ActiveFault): boolean => selectsRequest(fault, request);
