@@ -1,5 +1,5 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { delimiter } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, delimiter } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { isLong } from '../../tools/test/variations.ts';
 import { recentNatsServer } from '../hosts/harness/nats-server.ts';
@@ -120,6 +120,34 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
     await outer('scale', 'deployment/scheduler', '--replicas=1');
     await outer('delete', 'quota/full');
     succeeded(await inner.orrery('status', '--check'));
+  });
+
+  it('status --check fails for a service that lags behind storage [long]', async () => {
+    const lagging = inner.json('chaos', 'inject', 'watch-lag', 'service=scheduler', 'delay=1m', 'duration=45s');
+    await machine.shell(
+      retried('"$@" | grep watch-lag'),
+      ...inner.commandLine('chaos', 'list', `--deployment=${inner.folder}`),
+    );
+    await inner.kubectl('label', 'node/node-1', 'changed=yes');
+    expect((await inner.orrery('status', '--check')).stdout).toMatch(/scheduler-.* revisions behind storage/);
+    await lagging;
+    succeeded(await inner.orrery('status', '--check'));
+  });
+
+  it("the guide's canary schedules the pods that name it, and both schedulers lead [long]", async () => {
+    const canary = `${machine.folder}/canary`;
+    const guide = readFileSync(`${repository}/docs/guides/deploy.md`, 'utf8');
+    const [, overlay = ''] = /```yaml\n(.*?)```/s.exec(guide) ?? [];
+    mkdirSync(canary);
+    writeFileSync(`${canary}/kustomization.yaml`, overlay.replace('../inner', `../${basename(inner.folder)}`));
+    await outer('apply', '-k', canary);
+    await inner.kubectl('run', 'tried', '--image=nginx', '--overrides={"spec": {"schedulerName": "canary"}}');
+    await inner.kubectl('wait', '--for=condition=Ready', 'pod/tried');
+    await outer('rollout', 'status', 'deployment/scheduler-canary');
+    succeeded(await inner.orrery('status', '--check'));
+    expect(await inner.statusOf('scheduler')).toMatchObject([{ leader: true }, { leader: true }]);
+    succeeded(await inner.command('deployment', 'rotate', inner.folder));
+    await outer('delete', '-k', canary, '--cascade=foreground');
   });
 
   it('an interrupted rotation and a scaled webhook lose no write and no event, and restart nothing', async () => {
