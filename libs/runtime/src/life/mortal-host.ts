@@ -11,8 +11,21 @@ export function mortalHost(host: Host, life: Life): Host {
 
 /** A disk that a dead process neither changes nor hears of. */
 function mortalDisk(disk: Disk, life: Life): Disk {
+  const files = new Set<DiskFile>();
+  // As the kernel does for a process. Nobody is left to hear of a failure.
+  const closeAll = () => {
+    for (const file of files) file.close().catch(() => undefined);
+    files.clear();
+  };
+  life.onEnd(closeAll);
+  const open = async (path: string) => {
+    const file = await disk.open(path);
+    files.add(file);
+    if (life.isOver) closeAll();
+    return mortalFile(file, life, () => files.delete(file));
+  };
   return {
-    open: async (path) => mortalFile(await life.ask(() => disk.open(path)), life),
+    open: (path) => life.ask(() => open(path)),
     readFile: (path) => life.ask(() => disk.readFile(path)),
     writeFile: (path, data) => life.ask(() => disk.writeFile(path, data)),
     rename: (from, to) => life.ask(() => disk.rename(from, to)),
@@ -21,7 +34,7 @@ function mortalDisk(disk: Disk, life: Life): Disk {
   };
 }
 
-function mortalFile(file: DiskFile, life: Life): DiskFile {
+function mortalFile(file: DiskFile, life: Life, forget: () => void): DiskFile {
   return {
     get size() {
       return file.size;
@@ -35,6 +48,10 @@ function mortalFile(file: DiskFile, life: Life): DiskFile {
     read: (offset, length) => life.ask(() => file.read(offset, length)),
     truncate: (size) => life.ask(() => file.truncate(size)),
     sync: () => life.ask(() => file.sync()),
-    close: () => life.ask(() => file.close()),
+    close: () =>
+      life.ask(() => {
+        forget();
+        return file.close();
+      }),
   };
 }
