@@ -1,6 +1,7 @@
 export * from './http/bounded-request.ts';
 export { ConnectionLimit } from './http/connection-limit.ts';
-export * from './http/header-limits.ts';
+export * from './http/go-limits.ts';
+export { createHealthServer } from './http/health-server.ts';
 export * from './http/http-connections.ts';
 export * from './http/new-connection.ts';
 export * from './http/proxy-rules.ts';

@@ -16,7 +16,7 @@ export interface ApiResponse {
   /** Of a list, for metrics: its body is printed only when it is read. */
   readonly listBytes?: number;
   readonly batch?: apiv1.BatchResult;
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: Readonly<Record<string, string | string[]>>;
   /** Texts of `Warning: 299` headers. */
   readonly warnings?: readonly string[];
   /** Set where the encoding has been chosen by `Accept`. With `protobuf`, that is what the client gets, and `body` is the same in JSON. */

@@ -10,7 +10,15 @@ import type { Duplex, Readable, Writable } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { badRequest, tooLarge } from '@orrery/api';
 import { type Logger, listenAt, type Timers } from '@orrery/runtime';
-import { serverCloser, UpgradeAwareMessage } from '@orrery/runtime/http';
+import {
+  goHttp2Options,
+  goHttp2Settings,
+  goServerOptions,
+  requestHeaderBytesMax,
+  serverCloser,
+  UpgradeAwareMessage,
+  withAllHeaders,
+} from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import { presentedCertificate } from '../authentication/certificates/presented-certificate.driver.ts';
 import { encodeHeader } from '../authentication/request/header-text.ts';
@@ -32,12 +40,7 @@ import { isForWebSocket, serveOverWebSocket, webSocketToken } from './web-socket
 /** Answers a request; never throws. */
 export type RequestHandler = (request: ApiRequest) => Promise<ApiResponse>;
 
-/** How long a client may take for its headers, for its body, and between two requests on one connection. */
-const headersTimeoutMs = 32_000;
 const bodyTimeoutMs = 60_000;
-const idleTimeoutMs = 90_000;
-/** Bytes of all headers of a request: upstream's limit. */
-const headerBytesMax = 1024 * 1024;
 const streamsMax = 250;
 /** Megabytes that one connection may hold: each of its answers has a few pieces of 256 KiB under way. Node's own limit of 10 cuts off clients that read many large answers at once. */
 const sessionMegabytesMax = streamsMax;
@@ -80,13 +83,12 @@ export class HttpsServer {
       ...secureContext(this.config),
       requestCert: true,
       rejectUnauthorized: false,
-      settings: { maxConcurrentStreams: streamsMax, maxHeaderListSize: headerBytesMax },
+      settings: { ...goHttp2Settings, maxConcurrentStreams: streamsMax },
       maxSessionMemory: sessionMegabytesMax,
-      headersTimeout: headersTimeoutMs,
-      keepAliveTimeout: idleTimeoutMs,
+      ...goHttp2Options,
     } as SecureServerOptions);
-    // For HTTP/1.1, which exec uses. An HTTP/2 server ignores the option of this name.
-    Object.assign(server, { maxHeaderSize: headerBytesMax });
+    // For HTTP/1.1, which exec uses. An HTTP/2 server ignores the options of these names.
+    Object.assign(withAllHeaders(server), goServerOptions);
     this.close = serverCloser(server);
     server.on('secureConnection', (socket: TLSSocket) => socket.setNoDelay(true));
     server.on('request', (request: object, response: object) =>
@@ -101,7 +103,7 @@ export class HttpsServer {
       if (exchange) void this.serve(exchange);
     });
     server.on('clientError', (error: Error, socket: Duplex) =>
-      refuseUnparsed(error, socket, headerBytesMax, this.timers),
+      refuseUnparsed(error, socket, requestHeaderBytesMax, this.timers),
     );
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.upgrade(request, socket, head).catch(() => socket.destroy());
@@ -177,8 +179,8 @@ export class HttpsServer {
       await send(compressed(response, incoming.headers['accept-encoding']?.toString()), exchange, gone.signal);
       isSent = true;
     } catch {
-      // The client left while its body was read or its answer was written.
-      output.destroy();
+      // The client has left, or a proxied response broke off. Without an error, HTTP/2 would end the stream in order.
+      output.destroy(new Error('the response broke off'));
     }
   }
 

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { protobufWatchMediaType } from '@orrery/api';
+import { streamedBytesMax } from '@orrery/runtime/http';
 import type { WebSocket } from 'ws';
 import { type ApiResponse, bodyChunks, jsonMediaType } from './api-response.ts';
 
@@ -50,7 +51,7 @@ export async function serveOverWebSocket(
   response.cutOff?.addEventListener('abort', () => client.terminate());
   try {
     if (!isWatch) await send(client, new Uint8Array(0));
-    const chunks = bodyChunks(response.body);
+    const chunks = bodyChunks(response.body, isWatch ? undefined : streamedBytesMax);
     for await (const message of isJson ? linesOf(chunks) : isWatch ? framesOf(chunks) : chunks) {
       await send(client, isJson ? Buffer.from(message).toString('utf8') : message);
     }

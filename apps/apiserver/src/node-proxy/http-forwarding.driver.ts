@@ -130,17 +130,27 @@ function withoutToken(protocols: string): string {
 }
 
 function answerOf(response: IncomingMessage, signal: AbortSignal, ended: () => void): ApiResponse {
-  const headers: Record<string, string> = {};
-  for (const [name, value] of Object.entries(response.headers)) {
-    if (value === undefined || ownHeaders.has(name) || name === 'content-type') continue;
-    headers[name] = Array.isArray(value) ? value.join(', ') : value;
+  const headers: Record<string, string | string[]> = {};
+  for (const [name, values] of Object.entries(response.headersDistinct)) {
+    if (values === undefined || ownHeaders.has(name) || name === 'content-type') continue;
+    headers[name] = values.length > 1 ? values : String(values);
   }
   return {
     status: response.statusCode ?? 502,
     contentType: response.headers['content-type'] ?? 'application/octet-stream',
     headers,
-    body: untilGone(response, signal, ended),
+    body: wholeOrBroken(response, signal, ended),
   };
+}
+
+/** The client must not take half a response for the whole. */
+async function* wholeOrBroken(
+  response: IncomingMessage,
+  signal: AbortSignal,
+  ended: () => void,
+): AsyncIterable<Uint8Array> {
+  yield* untilGone(response, signal, ended);
+  if (!response.complete && !signal.aborted) throw new Error('unexpected EOF');
 }
 
 export async function* untilGone(

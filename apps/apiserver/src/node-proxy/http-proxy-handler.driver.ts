@@ -113,7 +113,7 @@ async function passOn(
 
 /** A redirect within the proxied server has to lead through the proxy again. */
 function withOwnLocation(response: ApiResponse, prefix: string, authority: string): ApiResponse {
-  const location = response.headers?.location;
+  const location = response.headers?.location?.toString();
   if (location === undefined) return response;
   const target = URL.parse(location, `http://${authority}`);
   if (target === null || target.host !== authority) return response;

@@ -36,7 +36,10 @@ describe('an OpenAPI document', () => {
     '%s is not sent again to a client that has it',
     async (path) => {
       const { etag = '' } = (await get(path))?.headers ?? {};
-      expect(await get(path, { 'if-none-match': etag })).toMatchObject({ status: 304, body: new Uint8Array(0) });
+      expect(await get(path, { 'if-none-match': String(etag) })).toMatchObject({
+        status: 304,
+        body: new Uint8Array(0),
+      });
       expect(await get(path, { 'if-none-match': '"other"' })).toMatchObject({ status: 200 });
     },
   );

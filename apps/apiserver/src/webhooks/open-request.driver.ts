@@ -2,7 +2,7 @@ import { type ClientRequest, request as httpRequest } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Milliseconds } from '@orrery/runtime';
-import { HttpConnections, responseHeaderBytesMax } from '@orrery/runtime/http';
+import { goClientOptions, HttpConnections } from '@orrery/runtime/http';
 import type { Authority } from './service-resolver.ts';
 
 const dialTimeout: Milliseconds = 10_000;
@@ -32,7 +32,7 @@ export function openRequest(
   const { secure, ...rest } = options;
   const local = connect && dialedBy(connect, options);
   return (secure ? httpsRequest : httpRequest)({
-    maxHeaderSize: responseHeaderBytesMax,
+    ...goClientOptions,
     ...rest,
     ...local,
     host,

@@ -3,6 +3,7 @@ import http2 from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
 import type { Milliseconds, Timers } from '@orrery/runtime';
+import { goClientOptions, goHttp2Options, withAllHeaders } from '@orrery/runtime/http';
 import type { Endpoint } from '../references/endpoint-pools.ts';
 import { type Headers, withLengthLast, withRepeated } from '../routing/headers.ts';
 import { BackendSocket } from './backend-socket.driver.ts';
@@ -33,16 +34,12 @@ export interface Answer {
 
 /** Of all headers of a request or a response, as HTTP/2 has it by default. Cookies and tokens outgrow Node's 16 KiB. */
 export const headerBytesMax = 64 * 1024;
-/** Of one HTTP/2 message. Browsers send each cookie as a header of its own, and Node would reset the stream at 129. */
-export const headersMax = 2048;
 /** The address of a pod that is gone may not answer at all. */
 const connectTime: Milliseconds = 3_000;
 /** Under the five seconds after which many servers close an idle connection, perhaps just as a request is sent. */
 const sharedIdleTime: Milliseconds = 4_000;
 /** An endpoint that ignores `Expect` gets the body after this time, as from Go's client. */
 const continueTime: Milliseconds = 1_000;
-/** HTTP/1.1 allows any header to repeat, and Node's HTTP/2 would reject some. */
-export const anyRepeats = { strictSingleValueFields: false };
 
 /** Connections to endpoints, kept for further requests. Calls answer a function that gives them up. */
 export class BackendConnections {
@@ -70,12 +67,11 @@ export class BackendConnections {
       method,
       path,
       headers: withLengthLast(headers),
+      // Clients never see the endpoint's framing: it is made anew.
+      ...goClientOptions,
       maxHeaderSize: headerBytesMax,
-      // Takes lines that end with LF alone. Clients never see the endpoint's framing: it is made anew.
-      insecureHTTPParser: true,
     });
-    // Node would silently drop those past its own count.
-    request.maxHeadersCount = 0;
+    withAllHeaders(request);
     let isSent = false;
     const send = () => {
       isSent = true;
@@ -173,8 +169,7 @@ export class BackendConnections {
     const session = http2.connect('http://endpoint', {
       createConnection: () => this.connect(endpoint),
       settings: { enablePush: false },
-      maxHeaderListPairs: headersMax,
-      ...anyRepeats,
+      ...goHttp2Options,
     });
     const forget = () => this.sessions.get(key) === session && this.sessions.delete(key);
     // Streams get the session's error too, and open ones outlast its `close()`.

@@ -6,7 +6,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Host, Milliseconds } from '@orrery/runtime';
-import { UpgradeAwareMessage } from '@orrery/runtime/http';
+import { goHttp2Options, UpgradeAwareMessage, withAllHeaders } from '@orrery/runtime/http';
 import { modernCiphers, onFreePort, type PortRange } from '@orrery/service';
 import { secureContextOf } from '../references/certificates.driver.ts';
 import type { EndpointPools } from '../references/endpoint-pools.ts';
@@ -14,7 +14,7 @@ import { type Arrival, decide } from '../routing/decide.ts';
 import { requestHead } from '../routing/request-head.ts';
 import type { Listener } from '../routing/route.ts';
 import { RouteTable } from '../routing/route-table.ts';
-import { anyRepeats, type BackendConnections, headerBytesMax, headersMax } from './backend-connections.driver.ts';
+import { type BackendConnections, headerBytesMax } from './backend-connections.driver.ts';
 import { answer, closeAfterWrites, Exchange, type Request, type Response } from './exchange.driver.ts';
 import { restored, serveNormalized } from './lenient-requests.driver.ts';
 import type { Outliers } from './outliers.ts';
@@ -56,8 +56,7 @@ export class ProxyPort {
   private readonly server: http.Server | https.Server;
   private readonly http2Server = http2.createServer({
     settings: { maxConcurrentStreams: streamsMax },
-    maxHeaderListPairs: headersMax,
-    ...anyRepeats,
+    ...goHttp2Options,
   });
   private readonly sockets = new Set<Socket>();
   private readonly privateConnections: PrivateConnections;
@@ -70,7 +69,7 @@ export class ProxyPort {
     const options = { ...limits, IncomingMessage: UpgradeAwareMessage };
     this.server = place.scheme === 'https' ? this.secureServer(options) : this.plainServer(options);
     this.server.maxConnections = connectionsMax;
-    this.server.maxHeadersCount = 0;
+    withAllHeaders(this.server);
     this.server.on('error', (error) => {
       if (this.server.listening) context.host.logger.warn('a port of the proxy has failed', { error });
     });

@@ -1,6 +1,6 @@
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
 import { type Logger, listenAt } from '@orrery/runtime';
-import { ConnectionLimit } from '@orrery/runtime/http';
+import { ConnectionLimit, createHealthServer } from '@orrery/runtime/http';
 import type { HttpPort } from './http-port.ts';
 
 /** Of each port. Its clients are anonymous. */
@@ -37,7 +37,7 @@ export class HttpPorts {
   }
 
   private async open({ purpose, bindAddress, port }: HttpPort): Promise<void> {
-    const server = createServer(({ url = '' }, response) => {
+    const server = createHealthServer(({ url = '' }, response) => {
       const {
         status = 404,
         headers = {},

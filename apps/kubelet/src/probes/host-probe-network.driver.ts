@@ -1,16 +1,14 @@
 import { once } from 'node:events';
-import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
-import { request as httpsRequest } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { connectIn } from '@orrery/runtime';
-import { asNewConnection, portOf, responseHeaderBytesMax } from '@orrery/runtime/http';
+import { portOf } from '@orrery/runtime/http';
 import { decodeHealthResponse, encodeHealthRequest } from './grpc-health.ts';
+import { type ProbeResponse, probeGet } from './probe-get.driver.ts';
 import type { GrpcProbe, HttpProbe, ProbeNetwork, TcpProbe } from './probe-network.ts';
 
-const bodyBytesMax = 10 * 1024;
 const redirectsMax = 10;
 
 /** Resolves with `undefined` where the machine can connect itself. */
@@ -109,59 +107,20 @@ export function probeDialer(open: (port: number, signal: AbortSignal) => Promise
   };
 }
 
-function get(
-  url: URL,
-  probe: HttpProbe,
-  socket: Socket | undefined,
-): Promise<{ status: number; body: string; location?: string }> {
-  return new Promise((resolve, reject) => {
-    const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
-    const headers = Object.fromEntries(probe.headers.map(({ name, value }) => [name, value]));
-    const signal = AbortSignal.timeout(probe.timeoutMs);
-    const port = portOf(url);
-    const place = `Get "${withPort(url)}"`;
-    const late = `${place}: context deadline exceeded (Client.Timeout exceeded while awaiting headers)`;
-    const fail = (error: Error) =>
-      reject(new Error(signal.aborted ? late : `${place}: ${dialText(error, url.hostname, port)}`));
-    const createConnection = () =>
-      url.protocol === 'https:' ? asNewConnection(connectTls({ socket, rejectUnauthorized: false })) : socket;
-    const options = {
-      method: 'GET',
-      headers,
-      maxHeaderSize: responseHeaderBytesMax,
-      ...(socket ? { createConnection } : { agent: false }),
-      signal,
-      rejectUnauthorized: false,
-    };
-    const request = send(url, options, (response) => {
-      bodyOf(response).then((body) => {
-        const status = response.statusCode ?? 0;
-        const location = status >= 300 && status < 400 ? response.headers.location : undefined;
-        resolve({ status, body, ...(location === undefined ? {} : { location }) });
-      }, fail);
-    });
-    request.once('error', fail);
-    request.end();
-  });
+async function get(url: URL, probe: HttpProbe, socket: Socket | undefined): Promise<ProbeResponse> {
+  const signal = AbortSignal.timeout(probe.timeoutMs);
+  try {
+    return await probeGet(probe, { url, socket, signal });
+  } catch (cause) {
+    const late = 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)';
+    const problem = signal.aborted ? late : dialText(cause as Error, url.hostname, portOf(url));
+    throw new Error(`Get "${withPort(url)}": ${problem}`, { cause });
+  }
 }
 
 /** `URL` leaves out a port that the protocol has by default; Go's client is given it, and shows it. */
 export function withPort(url: URL): string {
   return `${url.protocol}//${url.hostname}:${portOf(url)}${url.pathname}${url.search}`;
-}
-
-async function bodyOf(response: IncomingMessage): Promise<string> {
-  const parts: Buffer[] = [];
-  let size = 0;
-  for await (const part of response as AsyncIterable<Buffer>) {
-    parts.push(part);
-    size += part.length;
-    if (size >= bodyBytesMax) {
-      response.destroy();
-      break;
-    }
-  }
-  return Buffer.concat(parts).subarray(0, bodyBytesMax).toString('utf8');
 }
 
 function dialText(error: Error, host: string, port: number): string {

@@ -12,6 +12,8 @@ export interface ProbeTarget {
 export interface HttpProbe {
   readonly target: ProbeTarget;
   readonly scheme: 'HTTP' | 'HTTPS';
+  /** Only with the scheme HTTP. */
+  readonly usesHttp2?: boolean;
   readonly host: string;
   readonly port: number;
   /** With query. */

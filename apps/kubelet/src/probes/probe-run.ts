@@ -58,7 +58,9 @@ async function getProbe(
   action: NonNullable<Probe['httpGet']>,
   target: RequestTarget,
 ): Promise<ProbeResult> {
-  const { status, body } = await probeNetwork.http(httpProbe(action, target, `kube-probe/${release.version}`));
+  const request = httpProbe(action, target, `kube-probe/${release.version}`);
+  const usesHttp2 = action.protocol === 'HTTP2' && release.has('H2CContainerProbe');
+  const { status, body } = await probeNetwork.http({ ...request, usesHttp2 });
   if (status >= 300 && status < 400)
     return { kind: 'success', output: body, warning: `Probe terminated redirects, Response body: ${body}` };
   if (status >= 200 && status < 300) return { kind: 'success', output: body };

@@ -9,7 +9,7 @@ import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificateUser } from '@orrery/client';
 import { CriError } from '@orrery/cri';
 import { errorMessage, type Host, listenAt, type Milliseconds } from '@orrery/runtime';
-import { proxiedHeaderBytesMax, serverCloser, UpgradeAwareMessage } from '@orrery/runtime/http';
+import { goServerOptions, proxiedHeaderBytesMax, serverCloser, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers, type ZPages } from '@orrery/service';
 import type { KubeletHttpsConfig } from '../kubelet-config.ts';
 import type { NodeLogFolder } from '../volumes/node-log-folder.ts';
@@ -51,7 +51,7 @@ export class KubeletServer {
     const { bindAddress, port } = this.config;
     const tls = { ...secureContext(this.config), requestCert: true, rejectUnauthorized: false };
     const server = createServer(
-      { ...tls, IncomingMessage: UpgradeAwareMessage, maxHeaderSize: proxiedHeaderBytesMax },
+      { ...goServerOptions, ...tls, IncomingMessage: UpgradeAwareMessage, maxHeaderSize: proxiedHeaderBytesMax },
       (request, response) => void this.answer(request, response),
     );
     server.on(

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { MetricsApi } from '@orrery/api/metrics';
 import { toApiError } from '@orrery/api/objects';
 import { listenAt } from '@orrery/runtime';
-import { proxiedHeaderBytesMax, serverCloser } from '@orrery/runtime/http';
+import { goServerOptions, proxiedHeaderBytesMax, serverCloser } from '@orrery/runtime/http';
 import { modernCiphers, onFreePort } from '@orrery/service';
 import type { MetricsServerConfig } from '../metrics-server-config.ts';
 
@@ -19,7 +19,7 @@ export class MetricsListener {
   ) {
     const tls = { ...secureContext(config), requestCert: true, rejectUnauthorized: true };
     this.server = createServer(
-      { ...tls, maxHeaderSize: proxiedHeaderBytesMax },
+      { ...goServerOptions, ...tls, maxHeaderSize: proxiedHeaderBytesMax },
       (request, response) => void this.answer(request, response),
     );
     this.stop = serverCloser(this.server);

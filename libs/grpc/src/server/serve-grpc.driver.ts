@@ -1,7 +1,8 @@
 import { once } from 'node:events';
-import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createPlainServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type SecureContextOptions, Server as TlsServer } from 'node:tls';
+import { createHealthServer } from '@orrery/runtime/http';
 import type { Headers } from '../hpack/header-decoder.ts';
 import { encodeHeaders } from '../hpack/header-encoder.ts';
 import { PREFACE } from '../http2/frame.ts';
@@ -37,7 +38,7 @@ export async function serveGrpc(options: GrpcServerOptions): Promise<GrpcServer>
 
 class Listener {
   readonly #server: Server;
-  readonly #http1 = createHttpServer((request, response) => void this.#answerHttp1(request, response));
+  readonly #http1 = createHealthServer((request, response) => void this.#answerHttp1(request, response));
   /** A connection is `undefined` as long as it speaks no HTTP/2. */
   readonly #connections = new Map<Socket, ServerConnection | undefined>();
   readonly #streamCalls = new Set<StreamCall>();

@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { KeyPair } from '@orrery/certificates';
 import { type Milliseconds, WorkLoop } from '@orrery/runtime';
+import { goServerOptions } from '@orrery/runtime/http';
 import { modernCiphers, type Startup } from '@orrery/service';
 import { ports } from '../manifests/deployment-manifest.ts';
 import type { Operator } from '../operator/operator.ts';
@@ -48,7 +49,7 @@ export async function serveReviews(
     const { certificate, key } = await endpoint.certificate();
     return { cert: certificate, key, ciphers: modernCiphers };
   };
-  const server = createServer(await tls(), async (request, response) => {
+  const server = createServer({ ...goServerOptions, ...(await tls()) }, async (request, response) => {
     try {
       const [path = ''] = (request.url ?? '').split('?');
       const answer = JSON.stringify(await reviews.answer(path, await reviewOf(request)));

@@ -6,6 +6,7 @@ import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
 import type { Milliseconds } from '../time/clock.ts';
+import { goClientOptions } from './go-limits.ts';
 import { loopbackDial } from './host-loopback.ts';
 import { asNewConnection } from './new-connection.ts';
 import { ProxyError, type ProxyRules, proxyFromEnvironment } from './proxy-rules.ts';
@@ -68,7 +69,7 @@ export class HttpConnections {
     const agent = isPlain ? this.plainAgent : this.secureAgent;
     const loopback = loopbackDial(url, false);
     const viaHost = loopback && { dial: async () => (await options.dial?.()) ?? loopback() };
-    return (isPlain ? http : https).request(url, { ...options, ...viaHost, ...tunnel, agent });
+    return (isPlain ? http : https).request(url, { ...goClientOptions, ...options, ...viaHost, ...tunnel, agent });
   }
 
   /** Ends all connections, also those in use. */

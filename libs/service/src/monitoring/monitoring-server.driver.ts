@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { AccessReviews, type ClientUser, certificateUser } from '@orrery/client';
 import { type Host, listenAt } from '@orrery/runtime';
-import { serverCloser } from '@orrery/runtime/http';
+import { goServerOptions, serverCloser } from '@orrery/runtime/http';
 import { HealthEndpoints } from '../health/health-endpoints.ts';
 import { healthMetrics } from '../health/health-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
@@ -50,7 +50,10 @@ export class MonitoringServer {
   async start(): Promise<void> {
     const { bindAddress, port } = this.config;
     const tls = { ...secureContext(this.config), requestCert: true, rejectUnauthorized: false };
-    const server = createServer(tls, (request, response) => void this.answer(request, response));
+    const server = createServer(
+      { ...goServerOptions, ...tls },
+      (request, response) => void this.answer(request, response),
+    );
     this.close = serverCloser(server);
     await listenAt(server, { bindAddress, port });
     this.server = server;

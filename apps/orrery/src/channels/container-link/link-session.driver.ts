@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { connectToSocket, dial, errorMessage, replaceFile, splice } from '@orrery/runtime';
+import { goHttp2Options } from '@orrery/runtime/http';
 import { entriesOf } from '../../host/entries-of.driver.ts';
 import { ownProgram } from '../../host/own-package.ts';
 import { volumePath } from './container-layout.ts';
@@ -31,9 +32,6 @@ export interface SessionHooks {
   started(): void;
 }
 
-/** Clients abort connections at any rate, which HTTP/2 servers otherwise take for an attack. */
-const anyResets = { streamResetBurst: 2 ** 31, streamResetRate: 2 ** 31 };
-
 /** The container's end of one session: see `LinkRequest`. */
 export class LinkSession {
   private directory: string | undefined;
@@ -43,7 +41,7 @@ export class LinkSession {
 
   /** Resolves when the host has ended the session, and its command has exited. */
   async serve(connection: Duplex): Promise<void> {
-    const session = performServerHandshake(connection, { ...sessionOptions, ...anyResets });
+    const session = performServerHandshake(connection, { ...sessionOptions, ...goHttp2Options });
     session.on('error', () => session.destroy()).setLocalWindowSize(sessionWindowBytes);
     connection.once('end', () => session.destroy());
     session.on('stream', (stream, headers) => {
