@@ -24,7 +24,10 @@ export class HttpStreamingServer implements StreamingSessions {
   private readonly tokens = new Map<string, { request: StreamingRequest; timer: Timer }>();
   private readonly sockets = new Set<Duplex>();
   private server: Server | undefined;
-  private readonly webSockets = new WebSocketServer(webSocketOptions);
+  private readonly tunnels = new WeakSet<IncomingMessage>();
+  private readonly webSockets = new WebSocketServer(webSocketOptions).on('headers', (headers, request) => {
+    if (this.tunnels.has(request)) headers.push(`Sec-WebSocket-Protocol: ${tunnelProtocol}`);
+  });
 
   constructor(
     private readonly config: { readonly bindAddress: string; readonly port: number },
@@ -109,8 +112,11 @@ export class HttpStreamingServer implements StreamingSessions {
       socket.end('HTTP/1.1 403 Forbidden\r\nConnection: close\r\nContent-Length: 0\r\n\r\n');
       return;
     }
-    // The handshake agrees on what it finds there.
-    if (protocol !== '') http.headers['sec-websocket-protocol'] = protocol;
+    // The handshake agrees on what it finds there. It would reject the tunnel's name, which is no HTTP token.
+    if (protocol === tunnelProtocol) {
+      delete http.headers['sec-websocket-protocol'];
+      this.tunnels.add(http);
+    } else if (protocol !== '') http.headers['sec-websocket-protocol'] = protocol;
     const webSocket = await new Promise<WebSocket>((resolve) => {
       this.webSockets.handleUpgrade(http, socket, head, resolve);
     });

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -213,6 +214,23 @@ describe('the streaming server', () => {
     const { messages } = await messagesOf(url, ['v4.base64.channel.k8s.io']);
     const why = `error forwarding port 80 to pod ${ids.podSandboxId}, uid : dial tcp 127.0.0.1:80: connect: connection refused`;
     expect(messages).toEqual([`text 0${base64('P\0')}`, `text 1${base64('P\0')}`, `text 1${base64(why)}`]);
+  });
+
+  it('agrees to tunnel SPDY through a WebSocket, although its name is no HTTP token', async () => {
+    const protocol = 'SPDY/3.1+portforward.k8s.io';
+    const handshake = { 'sec-websocket-version': '13', 'sec-websocket-key': 'AAAAAAAAAAAAAAAAAAAAAA==' };
+    const headers = { connection: 'Upgrade', upgrade: 'websocket', ...handshake, 'sec-websocket-protocol': protocol };
+    const { url } = await runtime.portForward({ podSandboxId: ids.podSandboxId, port: [] });
+    const request = httpRequest(url, { headers }).end();
+    const [response] = await Promise.race([once(request, 'upgrade'), once(request, 'response')]);
+    expect([response.statusCode, response.headers['sec-websocket-protocol']]).toEqual([101, protocol]);
+  });
+
+  it('sends no message of more than 32 KiB and its channel, as Go does', async () => {
+    const word = 'x'.repeat(70_000);
+    const { messages } = await messagesOf(await exec(['echo', word]), ['channel.k8s.io']);
+    expect(Math.max(...messages.map(({ length }) => length))).toBe(32 * 1024 + 1);
+    expect(messages.map((message) => message.slice(1)).join('')).toBe(`${word}\n`);
   });
 
   it('takes a URL once', async () => {

@@ -1,4 +1,5 @@
 import type { Timers } from '@orrery/runtime';
+import { streamedBytesMax } from '@orrery/runtime/http';
 import type { WebSocket } from 'ws';
 import { Backlog, ByteQueue } from './byte-queue.ts';
 import { heartbeatInterval } from './heartbeat.ts';
@@ -56,6 +57,13 @@ export class WebSocketChannels {
 
   /** Resolves when the message is on its way, or can no longer be. */
   write(channel: number, bytes: Uint8Array): Promise<void> {
+    let sent = this.send(channel, bytes.subarray(0, streamedBytesMax));
+    for (let from = streamedBytesMax; from < bytes.length; from += streamedBytesMax)
+      sent = this.send(channel, bytes.subarray(from, from + streamedBytesMax));
+    return sent;
+  }
+
+  private send(channel: number, bytes: Uint8Array): Promise<void> {
     const message = this.base64
       ? `${String.fromCharCode(digitZero + channel)}${Buffer.from(bytes).toString('base64')}`
       : Buffer.concat([Buffer.from([channel]), bytes]);
