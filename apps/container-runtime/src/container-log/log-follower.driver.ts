@@ -4,9 +4,10 @@ import type { Clock, Logger, Processes } from '@orrery/runtime';
 import type { ProcessIo } from '../cri-service/runtime-driver.ts';
 import { AttachedReader, type StreamName } from './attached-reader.driver.ts';
 import { formatLogLines, logLineBytesMax } from './log-line.ts';
+import type { WriterBrake } from './writer-brake.ts';
 
 /** Consumed output beyond this is given back to the file system. */
-const keptBytesMax = 16 * 1024 * 1024;
+const keptBytesMax = 8 * 1024 * 1024;
 const readBytesMax = 256 * 1024;
 
 /**
@@ -20,6 +21,7 @@ export class LogFollower {
   private readonly offsets: Record<StreamName, number> = { stdout: 0, stderr: 0 };
   private readonly punched: Record<StreamName, number> = { stdout: 0, stderr: 0 };
   private readonly seen: Record<StreamName, number> = { stdout: 0, stderr: 0 };
+  private readonly sizes: Record<StreamName, number> = { stdout: 0, stderr: 0 };
   private log: FileHandle | undefined;
   private working: Promise<void> = Promise.resolve();
   private loaded = false;
@@ -32,12 +34,17 @@ export class LogFollower {
     private readonly clock: Clock,
     private readonly logger: Logger,
     private readonly processes: Processes,
+    private readonly brake?: WriterBrake,
   ) {}
 
   /** Call whenever a raw file may have grown. Resolves when what was there has been written. `final`: nothing follows. */
   async follow(final = false): Promise<void> {
     // In turns, so that a container that never pauses holds up neither its other stream nor a rotation.
-    while (await this.copyOnce(final));
+    const { sizes, offsets } = this;
+    while (await this.copyOnce(final))
+      await this.brake?.adjust(sizes.stdout - offsets.stdout + sizes.stderr - offsets.stderr);
+    // Also where the log cannot be written: a held container cannot be seen to exit.
+    await this.brake?.adjust(0);
   }
 
   /** One turn of `follow`. Resolves with whether it has written anything. */
@@ -109,6 +116,7 @@ export class LogFollower {
     const path = join(this.folder, stream);
     // Most looks find nothing or a line: a buffer of the full size for each would keep the garbage collector busy.
     const { size } = await stat(path).catch(() => ({ size: 0 }));
+    this.sizes[stream] = size;
     const length = Math.min(size - this.offsets[stream], readBytesMax);
     const file = length > 0 && (await open(path).catch(() => undefined));
     if (!file) return new Uint8Array();

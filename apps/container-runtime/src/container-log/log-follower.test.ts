@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CommandNotFoundError, type Processes, systemProcesses, virtualHost } from '@orrery/runtime';
 import { LogFollower } from './log-follower.driver.ts';
+import { WriterBrake } from './writer-brake.ts';
 
 describe('a log follower', () => {
   let folder: string;
@@ -24,6 +25,19 @@ describe('a log follower', () => {
     await follower.follow(true);
     await follower.close();
     expect((await readFile(join(folder, 'log'), 'utf8')).slice(-14)).toBe('out F the end\n');
+  });
+
+  it('holds the writer back while megabytes wait, and releases one that an earlier service has held', async () => {
+    const { clock, logger } = virtualHost({ seed: 1 });
+    const holds: boolean[] = [];
+    const brake = new WriterBrake(async (isHeld) => void holds.push(isHeld));
+    const follower = new LogFollower(folder, join(folder, 'log'), clock, logger, systemProcesses, brake);
+    await follower.follow();
+    expect(holds).toEqual([false]);
+    await writeFile(join(folder, 'stdout'), `${'x'.repeat(9999)}\n`.repeat(500));
+    await follower.follow();
+    await follower.close();
+    expect(holds).toEqual([false, true, false]);
   });
 
   it('keeps the output for an attached client that pauses, and writes the log meanwhile', async () => {

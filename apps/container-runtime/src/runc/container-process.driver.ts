@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { CriError } from '@orrery/cri';
 import type { Host, Milliseconds, Processes, Timer } from '@orrery/runtime';
 import { LogFollower } from '../container-log/log-follower.driver.ts';
+import { WriterBrake } from '../container-log/writer-brake.ts';
 import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
@@ -62,7 +63,8 @@ export class ContainerProcess {
     private readonly host: Host,
     private readonly processes: Processes,
   ) {
-    this.follower = new LogFollower(options.folder, options.logPath, host.clock, host.logger, processes);
+    const brake = new WriterBrake((isHeld) => this.signalShim(isHeld ? 'SIGSTOP' : 'SIGCONT'));
+    this.follower = new LogFollower(options.folder, options.logPath, host.clock, host.logger, processes, brake);
   }
 
   /** Resolves when the process runs; throws what kept it from running. */
@@ -187,6 +189,11 @@ export class ContainerProcess {
     if (pid && !(await exists(`/proc/${pid}`)))
       await this.signal('SIGKILL').catch((error: unknown) => this.host.logger.warn('orphans not killed', { error }));
     return false;
+  }
+
+  /** The shim's process group copies the output from the container's pipes. The container has a session of its own, and runs until those are full. */
+  private async signalShim(signal: NodeJS.Signals): Promise<void> {
+    if (await this.shimLives()) signalEach([-Number(await this.read('shim'))], signal);
   }
 
   private async feed(stdin: AsyncIterable<Uint8Array>): Promise<void> {
