@@ -33,7 +33,7 @@ export class CachedSource implements ImageSource {
       found && {
         ...found,
         manifest: (digest) => buffer(this.read(digest, async () => [await found.manifest(digest)])),
-        blob: (digest, size) => this.read(digest, async () => found.blob(digest, size)),
+        blob: (digest, ...described) => this.read(digest, async () => found.blob(digest, ...described)),
       }
     );
   }

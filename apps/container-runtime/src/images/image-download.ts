@@ -18,8 +18,8 @@ export class ImageDownload {
     return (this.found.fromRegistry ? findManifest : findLoadedManifest)(digest, (of) => this.document(of));
   }
 
-  async blob({ digest, size }: Descriptor): Promise<void> {
-    if (!(await this.blobs.has(digest))) await this.blobs.put(this.found.blob(digest, size), digest);
+  async blob({ digest, size, urls }: Descriptor): Promise<void> {
+    if (!(await this.blobs.has(digest))) await this.blobs.put(this.found.blob(digest, size, urls), digest);
   }
 
   /** Where a layer is when `unpack` is called for it. */

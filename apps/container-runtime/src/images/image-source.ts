@@ -21,8 +21,8 @@ export interface FoundImage {
   readonly document?: Uint8Array;
   /** That of `digest`, or one that the index names. */
   manifest(digest: string): Promise<Uint8Array>;
-  /** `size`: in bytes, as its descriptor says. */
-  blob(digest: string, size?: number): AsyncIterable<Uint8Array>;
+  /** `size` and `urls` are those of its descriptor. */
+  blob(digest: string, size?: number, urls?: readonly string[]): AsyncIterable<Uint8Array>;
   /** Where blobs are files of this host, which need no copy. */
   readonly fileOf?: (digest: string) => string;
   /** Whether the digest is a registry's, good for `repoDigests`. */

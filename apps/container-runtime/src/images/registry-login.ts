@@ -29,7 +29,7 @@ export async function authorizationFor(http: RegistryHttp, login: Login): Promis
     const response = await http.send(url, { ...request, trustsLoopback, signal });
     if (response.statusCode !== 200) throw new Error(`unexpected status: ${await statusText(response)}`);
     const { token, access_token: accessToken } = JSON.parse((await readDocument(response)).toString());
-    return `Bearer ${token ?? accessToken ?? ''}`;
+    return `Bearer ${accessToken || token || ''}`;
   } catch (cause) {
     throw new Error(`failed to authorize: failed to fetch oauth token: ${causeOf(cause)}`, { cause });
   }

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { parseImageReference } from '@orrery/cri';
 import type { FoundImage } from './image-source.ts';
-import { recordedBackoff } from './mock-registry.fixture.driver.ts';
+import { MockRegistry, recordedBackoff } from './mock-registry.fixture.driver.ts';
 import { RegistrySource } from './registry-source.driver.ts';
 
 const noBackoff = recordedBackoff([]);
@@ -68,6 +68,35 @@ describe('a registry', () => {
     expect(await blobText(found, digest)).toBe('a blob');
     expect(await blobText(found, 'moved')).toBe('a blob');
     expect(last).toEqual({ url: '/blobs/here', authorization: undefined });
+  });
+
+  it('takes the access_token beside an empty token', async () => {
+    const registry = await new MockRegistry().start();
+    registry.addImage('1');
+    registry.intercept = ({ url, headers }, response) => {
+      if (url?.startsWith('/token')) return response.end('{"token": "", "access_token": "good"}');
+      const challenge = { 'www-authenticate': `Bearer realm="http://${registry.host}/token"` };
+      return headers.authorization !== 'Bearer good' && response.writeHead(401, challenge).end();
+    };
+    const found = new RegistrySource({}, {}).find(parseImageReference(`${registry.host}/app:1`), undefined);
+    expect(await found.finally(() => registry.close())).toMatchObject({ fromRegistry: true });
+  });
+
+  it("gives the layer that its mirror lacks, and a foreign layer's URL gets no credentials", async () => {
+    const mirror = await new MockRegistry().start();
+    try {
+      mirror.addImage('1');
+      const source = new RegistrySource({ mirrors: { [host]: [`http://${mirror.host}`] } }, {}, undefined, noBackoff);
+      const credentials = { kind: 'basic', username: 'me', password: 'secret' } as const;
+      const found = (await source.find(parseImageReference(`${host}/private/app:1`), credentials)) as FoundImage;
+      expect(await blobText(found, digest)).toBe('a blob');
+      expect(mirror.requests).toEqual(['HEAD manifests/1', `GET blobs/${digest}`]);
+      const urls = ['ftp://elsewhere', `http://${host}/missing`, `http://${host}/blobs/foreign`];
+      expect(await text(found.blob(digest, undefined, urls))).toBe('a blob');
+      expect(last).toEqual({ url: '/blobs/foreign', authorization: undefined });
+    } finally {
+      mirror.close();
+    }
   });
 
   it('fails a pull when it stops halfway', async () => {

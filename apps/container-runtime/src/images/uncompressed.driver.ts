@@ -1,7 +1,10 @@
 import { open } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import { createGunzip, createZstdDecompress } from 'node:zlib';
+import { constants, createGunzip, createZstdDecompress } from 'node:zlib';
 import { ByteReader } from '@orrery/runtime/tar';
+
+/** containerd takes windows of up to 512 MiB. */
+const zstdOptions = { rejectGarbageAfterEnd: true, params: { [constants.ZSTD_d_windowLogMax]: 29 } };
 
 /** A file's content from `offset` on, unpacked where its first bytes say that it is compressed (gzip, zstd). The file is closed however the reading ends. */
 export async function* uncompressed(path: string, offset = 0): AsyncGenerator<Uint8Array> {
@@ -38,11 +41,13 @@ export async function* uncompressedExtent(path: string, offset: number, size: nu
 
 function compressionOf(start: Buffer): 'gzip' | 'zstd' | undefined {
   if (start[0] === 0x1f && start[1] === 0x8b) return 'gzip';
-  return start.readUInt32LE(0) === 0xfd2fb528 ? 'zstd' : undefined;
+  const magic = start.readUInt32LE(0);
+  const isSkippableFrame = magic >>> 4 === 0x184d2a5;
+  return magic === 0xfd2fb528 || isSkippableFrame ? 'zstd' : undefined;
 }
 
 async function* unpacked(source: Readable, compression: 'gzip' | 'zstd'): AsyncGenerator<Uint8Array> {
-  const unpacker = compression === 'gzip' ? createGunzip() : createZstdDecompress({ rejectGarbageAfterEnd: true });
+  const unpacker = compression === 'gzip' ? createGunzip() : createZstdDecompress(zstdOptions);
   source.on('error', (error) => unpacker.destroy(error));
   try {
     yield* source.pipe(unpacker);

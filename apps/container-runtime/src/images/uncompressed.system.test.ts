@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { gzipSync, constants as zlib, zstdCompressSync } from 'node:zlib';
+import { buffer, text } from 'node:stream/consumers';
+import { createZstdCompress, gzipSync, constants as zlib, zstdCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { uncompressed } from './uncompressed.driver.ts';
 
@@ -32,8 +32,16 @@ describe('the content of a compressed file', () => {
   it('goes on behind the first zstd frame, with and without checksums, past notes for others', async () => {
     const note = Buffer.from([0x5a, 0x2a, 0x4d, 0x18, 3, 0, 0, 0, 1, 2, 3]);
     expect(await read(frame(whole))).toBe(whole);
+    expect(await read(note, frame(whole))).toBe(whole);
     const frames = words.map((word, at) => frame(word, at % 2));
     expect(await read(...frames.flatMap((one) => [one, note]))).toBe(whole);
+  });
+
+  it('may have a zstd window of 256 MiB', async () => {
+    const packer = createZstdCompress({ params: { [zlib.ZSTD_c_windowLog]: 28 } });
+    packer.write('wide');
+    packer.flush(() => packer.end());
+    expect(await read(await buffer(packer))).toBe('wide');
   });
 
   it('is refused where it is cut off or followed by something else', async () => {
