@@ -48,6 +48,13 @@ export const containers: Cases = {
     ]);
   },
 
+  async 'a long termination message keeps its end'(namespace) {
+    const container = shell(`echo ${'x'.repeat(9_000)} the cause > /dev/termination-log; exit 1`);
+    await namespace.create(pod('wordy', container, { restartPolicy: 'Never' }));
+    const { status } = await namespace.until(Pod, 'wordy', ({ status }) => status.phase === 'Failed');
+    expect(status.containerStatuses?.[0]?.state?.terminated?.message).toBe(' the cause\n'.padStart(4096, 'x'));
+  },
+
   async 'a followed log ends with its container'(namespace) {
     await namespace.create(pod('slow', shell('echo start; sleep 2; echo end'), { restartPolicy: 'Never' }));
     await namespace.until(Pod, 'slow', ({ status }) => status.phase !== 'Pending');

@@ -10,6 +10,7 @@ export interface EnvironmentInput extends FieldContext {
   readonly container: Container;
   readonly services: readonly Service[];
   readonly objects: ObjectSource;
+  readonly hasStrictEnvFiles?: boolean;
   /** The text of a file in one of the pod's volumes; undefined where there is none. */
   readonly volumeFile?: (volume: string, path: string) => Promise<string | undefined>;
 }
@@ -106,10 +107,10 @@ async function fileValue(
   input: EnvironmentInput,
   { volumeName, path, key, optional }: FileKeySelector,
 ): Promise<string | undefined> {
-  const value = envFileValue((await input.volumeFile?.(volumeName, path)) ?? '', key);
-  if (value === '' && !optional)
+  const value = envFileValue((await input.volumeFile?.(volumeName, path)) ?? '', key, input.hasStrictEnvFiles === true);
+  if (value === undefined && !optional)
     throw new ContainerConfigError(`environment variable key "${key}" not found in file "${path}"`);
-  return value || undefined;
+  return value;
 }
 
 function decodeText(base64: string): string {

@@ -29,6 +29,11 @@ describe('readLog', () => {
   const cases: [string, Partial<LogOptions>, string][] = [
     ['everything, partial lines put together', {}, 'one\ntwo\nthree\n'],
     ['with times', { timestamps: true, tailLines: 1 }, '2026-01-01T00:00:03.000000002Z ee\n'],
+    [
+      'one time for a line of several records',
+      { timestamps: true, tailLines: 2 },
+      '2026-01-01T00:00:03.000000001Z three\n',
+    ],
     ['the last lines', { tailLines: 3 }, 'two\nthree\n'],
     ['no lines', { tailLines: 0 }, ''],
     ['more lines than there are', { tailLines: 100 }, 'one\ntwo\nthree\n'],

@@ -39,10 +39,10 @@ export async function* readLog(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   let left = options.limitBytes ?? Number.POSITIVE_INFINITY;
-  let rest = new Uint8Array(0);
+  let carried: Carried = { rest: new Uint8Array(0), isWithinLine: false };
   for await (const chunk of rawLog(disk, path, options, watch, signal)) {
-    const { output, rest: remaining } = formatLines(joined(rest, chunk), options);
-    rest = remaining;
+    const { output, ...next } = formatLines(chunk, carried, options);
+    carried = next;
     if (output.length === 0) continue;
     yield output.length > left ? output.subarray(0, left) : output;
     left -= output.length;
@@ -108,22 +108,30 @@ async function* chunksFrom(file: DiskFile, start: number): AsyncGenerator<Uint8A
   }
 }
 
-/** The lines in `data` as they are served, and what follows the last line feed. */
-export function formatLines(
-  data: Uint8Array,
-  options: LogOptions,
-): { output: Uint8Array; rest: Uint8Array<ArrayBuffer> } {
+/** What one chunk of the file leaves for the next. */
+interface Carried {
+  /** What follows the last line feed. */
+  readonly rest: Uint8Array;
+  /** The last record that was served is partial, so the next gets no timestamp. */
+  readonly isWithinLine: boolean;
+}
+
+/** The records that end in `chunk`, as they are served. */
+function formatLines(chunk: Uint8Array, carried: Carried, options: LogOptions): Carried & { output: Uint8Array } {
+  const data = joined(carried.rest, chunk);
   const parts: Uint8Array[] = [];
+  let { isWithinLine } = carried;
   let start = 0;
   for (let end = data.indexOf(lineFeed); end >= 0; end = data.indexOf(lineFeed, start)) {
     const line = (options.parse ?? parseLogLine)(data.subarray(start, end));
     start = end + 1;
     if (!line || !isWanted(line, options)) continue;
-    if (options.timestamps) parts.push(Buffer.from(`${line.time} `, 'latin1'));
+    if (options.timestamps && !isWithinLine) parts.push(Buffer.from(`${line.time} `, 'latin1'));
+    isWithinLine = line.partial;
     parts.push(line.text);
     if (!line.partial) parts.push(Uint8Array.of(lineFeed));
   }
-  return { output: Buffer.concat(parts), rest: Uint8Array.from(data.subarray(start)) };
+  return { output: Buffer.concat(parts), rest: Uint8Array.from(data.subarray(start)), isWithinLine };
 }
 
 function isWanted(line: LogLine, { stream, since }: LogOptions): boolean {

@@ -13,6 +13,8 @@ import { type ProbeVerdicts, runsLost } from './plan-pod.ts';
 import { ephemeralContainersOf, findStatus, initContainersOf, shouldRestart } from './pod-shape.ts';
 import { isSuperseded, newestContainer, type RuntimeContainer, type RuntimePod } from './runtime-pod.ts';
 
+const podMessageBytesMax = 12 * 1024;
+
 /** Why a container does not run yet, in the words of `state.waiting`. */
 export interface WaitingReason {
   readonly reason: string;
@@ -232,7 +234,7 @@ function stateOf(input: ContainerStatusInput, container: RuntimeContainer): Cont
 function terminatedState(input: ContainerStatusInput, container: RuntimeContainer): ContainerState['terminated'] {
   // A mere warning stays out of the status, whose reason and message controllers parse.
   const exit = isRunCheckReason(container.reason) && container.exitCode === 0 ? undefined : container;
-  const message = input.terminationMessages.get(container.id) || exit?.message;
+  const message = shareOf(input.pod, input.terminationMessages.get(container.id) || exit?.message);
   return {
     exitCode: container.exitCode,
     reason: exit?.reason || (container.exitCode === 0 ? 'Completed' : 'Error'),
@@ -241,6 +243,13 @@ function terminatedState(input: ContainerStatusInput, container: RuntimeContaine
     finishedAt: formatTime(container.finishedAt),
     containerID: containerIdText(input, container),
   };
+}
+
+/** A pod's containers share the bytes for their messages equally, and each keeps the start of its own. */
+function shareOf({ spec }: Pod, message: string | undefined): string | undefined {
+  if (!message) return message;
+  const count = spec.containers.length + (spec.initContainers?.length ?? 0) + (spec.ephemeralContainers?.length ?? 0);
+  return Buffer.from(message).toString('utf8', 0, Math.floor(podMessageBytesMax / count));
 }
 
 function exitCodeOf(container: RuntimeContainer): number | undefined {

@@ -206,3 +206,13 @@ describe('podStatus', () => {
     );
   });
 });
+
+it('shares 12 KiB among the termination messages of a pod', () => {
+  const pod = testPod({ ...never, containers: ['web', 'b', 'c', 'd', 'e', 'f'].map((name) => testContainer(name)) });
+  const run = endedRun('web', 1);
+  const terminationMessages = new Map([[run.id, 'start'.padEnd(4096, '.')]]);
+  const { containerStatuses = [] } = status(pod, testRuntime(run), { terminationMessages });
+  expect(containerStatuses.find(({ name }) => name === 'web')?.state?.terminated?.message).toBe(
+    'start'.padEnd(2048, '.'),
+  );
+});

@@ -179,6 +179,7 @@ export class ContainerStarter {
         nodeIp,
         nodeIpv6,
         volumeFile,
+        hasStrictEnvFiles: this.context.release.has('envFilesAreStrict'),
         allocatable,
         services,
         objects,

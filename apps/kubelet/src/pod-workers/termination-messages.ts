@@ -25,7 +25,7 @@ export class TerminationMessages {
     for (const container of containers) {
       if (container.state !== 'exited' || this.byContainer.has(container.id)) continue;
       const file = folders.terminationMessage(uid, container.name, container.restartCount);
-      const bytes = yield* awaited(volumeDriver.readFile(file, messageBytesMax));
+      const bytes = yield* awaited(volumeDriver.readFile(file, messageBytesMax, 'end'));
       let text = Buffer.from(bytes ?? []).toString('utf8');
       const policy = findContainer(pod, container.name)?.terminationMessagePolicy;
       if (text === '' && policy === 'FallbackToLogsOnError' && container.exitCode !== 0) {

@@ -102,9 +102,10 @@ export class HostVolumes implements VolumeDriver {
     await chmod(path, mode);
   }
 
-  async readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined> {
+  async readFile(path: string, bytesMax: number, side?: 'end'): Promise<Uint8Array | undefined> {
     await using file = await unlessMissing(open(path));
-    const read = await file?.read(new Uint8Array(bytesMax), 0, bytesMax, 0);
+    const from = side && file ? Math.max(0, (await file.stat()).size - bytesMax) : 0;
+    const read = await file?.read(new Uint8Array(bytesMax), 0, bytesMax, from);
     return read?.buffer.subarray(0, read.bytesRead);
   }
 

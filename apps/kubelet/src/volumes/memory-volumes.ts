@@ -29,9 +29,10 @@ export class MemoryVolumes implements VolumeDriver {
     if (this.isOurs(path)) await this.disk.writeFile(this.onDisk(path), data);
   }
 
-  async readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined> {
+  async readFile(path: string, bytesMax: number, side?: 'end'): Promise<Uint8Array | undefined> {
     if (!this.isOurs(path)) return undefined;
-    return (await this.disk.readFile(this.onDisk(path)))?.subarray(0, bytesMax);
+    const bytes = await this.disk.readFile(this.onDisk(path));
+    return side ? bytes?.subarray(-bytesMax) : bytes?.subarray(0, bytesMax);
   }
 
   readInside(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined> {

@@ -38,8 +38,8 @@ export class SimulatedHostVolumes extends HostVolumes {
     if (this.isOurs(path)) await super.writeFile(path, data, mode);
   }
 
-  override async readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined> {
-    return this.isOurs(path) ? super.readFile(path, bytesMax) : undefined;
+  override async readFile(path: string, bytesMax: number, side?: 'end'): Promise<Uint8Array | undefined> {
+    return this.isOurs(path) ? super.readFile(path, bytesMax, side) : undefined;
   }
 
   override readInside(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined> {

@@ -52,8 +52,8 @@ export interface VolumeDriver {
   setFill?(folder: string, fill: Fill | undefined): void;
   /** Writes one file in place, so that a bind mount of it sees the change. */
   writeFile(path: string, data: Uint8Array, mode: number): Promise<void>;
-  /** Up to `bytesMax` bytes from the start; undefined where there is no such file. */
-  readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined>;
+  /** Up to `bytesMax` bytes from that side, by default the start; undefined where there is no such file. */
+  readFile(path: string, bytesMax: number, side?: 'end'): Promise<Uint8Array | undefined>;
   /** The same for a file that a container has written: undefined for all but a plain file within `folder`. Left out: no file is found. */
   readInside?(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined>;
   kindOf(path: string): Promise<PathKind>;
