@@ -166,13 +166,12 @@ describe('tokens of identity providers', () => {
     await corporate.rotateKeys();
     const fresh = await corporate.login('jane');
     corporate.asked.length = 0;
-    await expect(whoIs(authentication, fresh)).rejects.toThrow('Unauthorized');
-    expect(corporate.asked).toEqual([]);
-    await time.advance('10s');
     expect(await whoIs(authentication, fresh)).toMatchObject({ name: 'corp:jane@example.com' });
     expect(corporate.asked).toEqual(['/jwks']);
     await time.advance('11s');
-    await expect(whoIs(authentication, old)).rejects.toThrow('Unauthorized');
+    corporate.asked.length = 0;
+    for (let count = 0; count < 20; count++) await expect(whoIs(authentication, old)).rejects.toThrow('Unauthorized');
+    expect(corporate.asked).toHaveLength(10);
   });
 
   it('hold as soon as a provider comes that was down at the start', async () => {

@@ -1,5 +1,5 @@
 import { Event, fieldErrorsText, tooManyRequests } from '@orrery/api';
-import { BoundedMap, type Clock } from '@orrery/runtime';
+import { BoundedMap, type Clock, TokenBucket } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { isAbout } from '../admission-subject.ts';
@@ -9,7 +9,6 @@ import {
   type PluginConfigurations,
 } from '../plugin-configurations.ts';
 import { type EventLimit, type EventLimitType, eventLimitFindings } from './event-rate-limit-configuration.ts';
-import { TokenBucket } from './token-bucket.ts';
 
 const cacheSizeDefault = 4_096;
 

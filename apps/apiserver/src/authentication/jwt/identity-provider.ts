@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api';
-import { errorMessage, type Host, type Milliseconds, type Timer, tryParseJson } from '@orrery/runtime';
+import { errorMessage, type Host, type Milliseconds, type Timer, TokenBucket, tryParseJson } from '@orrery/runtime';
 import type { HttpExchange } from '../../remote-servers/http-exchange.ts';
 import type { IssuerConfig } from './authentication-configuration.ts';
 import { KeySet } from './key-set.ts';
@@ -9,8 +9,9 @@ export const retryMs: Milliseconds = 10_000;
 const timeoutMs: Milliseconds = 30_000;
 /** Bytes of a provider's configuration or key set. */
 const documentBytesMax = 1024 * 1024;
-/** Keys are asked for no more often than this, whatever tokens come: a token that no key fits is free to make. */
-const refreshPauseMs: Milliseconds = 5_000;
+/** Anyone can make tokens that no key fits. During a flood of them, the keys are still at most half a second old. */
+const refreshesPerSecondMax = 2;
+const refreshBurstMax = 10;
 /** After so long keys are asked for again, so that one that the provider has withdrawn does not count for ever. */
 const keysAgeMax: Milliseconds = 3_600_000;
 
@@ -22,10 +23,10 @@ export class ProviderError extends Error {
 /** The public keys of one issuer: found through its configuration, asked for again when it rotates them. */
 export class IdentityProvider {
   private keySetUrl: string | undefined;
-  /** `fetchedAt` and `lastRefreshAt` are of `Clock.monotonic`. */
+  /** `fetchedAt` is of `Clock.monotonic`. */
   private keys: { readonly set: KeySet; readonly fetchedAt: Milliseconds } | undefined;
   private refreshing: Promise<boolean> | undefined;
-  private lastRefreshAt = Number.NEGATIVE_INFINITY;
+  private readonly refreshes: TokenBucket;
   private retry: Timer | undefined;
   private isStopped = false;
   /** Why the provider cannot be used yet. */
@@ -36,6 +37,7 @@ export class IdentityProvider {
     private readonly exchange: HttpExchange,
     private readonly host: Pick<Host, 'clock' | 'timers' | 'logger'>,
   ) {
+    this.refreshes = new TokenBucket(refreshesPerSecondMax, refreshBurstMax, host.clock.monotonic());
     this.problem = `oidc: authenticator for issuer ${JSON.stringify(issuer.url)} is not initialized`;
   }
 
@@ -68,12 +70,11 @@ export class IdentityProvider {
     return this.keys?.set.verify(token, algorithms);
   }
 
-  /** Asks for the keys; all who wait share one question. `false`: there is nothing new, because it was done a moment ago or failed. */
+  /** Asks for the keys; all who wait share one question. `false`: there is nothing new, because it was done too often or failed. */
   private refresh(): Promise<boolean> {
     if (this.refreshing !== undefined) return this.refreshing;
     const now = this.host.clock.monotonic();
-    if (this.keySetUrl === undefined || now - this.lastRefreshAt < refreshPauseMs) return Promise.resolve(false);
-    this.lastRefreshAt = now;
+    if (this.keySetUrl === undefined || !this.refreshes.tryTake(now)) return Promise.resolve(false);
     this.refreshing = this.replaceKeys(this.keySetUrl, now).finally(() => {
       this.refreshing = undefined;
     });

@@ -1,5 +1,5 @@
 import { errorMessage } from '@orrery/runtime';
-import type { CompactVerifyResult, JSONWebKeySet, LocalJWKSet } from 'jose';
+import type { CompactVerifyResult, JSONWebKeySet, JWK, LocalJWKSet } from 'jose';
 
 type Jose = typeof import('jose');
 
@@ -18,7 +18,8 @@ export class KeySet {
   /** Rejects where the document is no JSON Web Key Set. Few clusters have identity providers: the library is loaded when it is needed. */
   static async read(document: Readonly<Record<string, unknown>>): Promise<KeySet> {
     const jose = await import('jose');
-    return new KeySet(jose, jose.createLocalJWKSet(document as unknown as JSONWebKeySet));
+    const keys = Array.isArray(document.keys) ? document.keys.map(withoutHints) : undefined;
+    return new KeySet(jose, jose.createLocalJWKSet({ keys } as JSONWebKeySet));
   }
 
   /** What was signed; `undefined` where none of the keys has signed it. Rejects with `TokenFormError`. */
@@ -43,4 +44,10 @@ export class KeySet {
       return undefined;
     }
   }
+}
+
+/** Upstream chooses a key by its ID and type alone. The issuer's configuration limits the algorithms. */
+function withoutHints(key: JWK | null): JWK {
+  const { alg: _alg, key_ops: _operations, ...kept } = key ?? {};
+  return kept;
 }

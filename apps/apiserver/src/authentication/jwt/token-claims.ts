@@ -26,7 +26,8 @@ export function claimsOf(payload: Uint8Array): Claims | undefined {
 
 /** Why a token whose signature holds is not for the API, or not now, in upstream's words. */
 export function claimsProblem(claims: Claims, audiences: readonly string[], nowMs: Milliseconds): string | undefined {
-  const { aud = [], exp, nbf } = claims;
+  const { aud = [] } = claims;
+  const [exp, nbf] = [claims.exp, claims.nbf].map(numberOf);
   const offered = [aud].flat();
   if (!offered.some((audience) => typeof audience === 'string' && audiences.includes(audience))) {
     return `oidc: expected audience in ${quotedList(audiences.toSorted())} got ${quotedList(offered)}`;
@@ -35,6 +36,11 @@ export function claimsProblem(claims: Claims, audiences: readonly string[], nowM
   if (nbf === undefined || nbf === null) return undefined;
   if (typeof nbf === 'number' && nbf * 1000 <= nowMs + notBeforeLeewayMs) return undefined;
   return `oidc: current time ${timeText(nowMs / 1000)} before the nbf (not before) time: ${timeText(nbf)}`;
+}
+
+/** Go reads a JSON number also from a string. */
+function numberOf(claim: unknown): unknown {
+  return typeof claim === 'string' && /^-?\d+(\.\d+)?(e[+-]?\d+)?$/i.test(claim) ? Number(claim) : claim;
 }
 
 /** Seconds since the epoch; what is no time stays as it is. */

@@ -1,4 +1,4 @@
-import type { Milliseconds } from '@orrery/runtime';
+import type { Milliseconds } from './clock.ts';
 
 /** Lets `burst` things pass at once, and `perSecond` a second after that. Full at first. Pure: told the time, on any clock that never runs backwards. */
 export class TokenBucket {
