@@ -105,6 +105,16 @@ describe('the check', () => {
     await expect((await accountOn(guideConfiguration.replace(removed, ''))).check(true)).rejects.toThrow(advice);
   });
 
+  it('asks for consumers by the number of nodes', async () => {
+    const account = await accountOn(
+      guideConfiguration.replace('jetstream: enabled', 'jetstream { max_consumers: 500 }'),
+    );
+    expect([await account.check(true, 3), await account.check(true, 200)]).toEqual([
+      [],
+      [expect.stringContaining('max_consumers: 3200')],
+    ]);
+  });
+
   it("warns of an account's limits, within which the registry log still gets past a gap", async () => {
     const limits = 'jetstream { max_file: 16MB, max_streams: 1 }, limits { max_payload: 1MB }';
     const account = await accountOn(guideConfiguration.replace('jetstream: enabled', limits));

@@ -137,12 +137,12 @@ async function dashboardPortOf(options: ResolvedOptions): Promise<number> {
 /** The broker of `--nats-url`, checked and claimed. Throws `NatsSetupError`. */
 async function externalBrokerOf(
   root: string,
-  { natsUrl, storageReplicas }: ResolvedOptions,
+  { natsUrl, storageReplicas, nodes, processes }: ResolvedOptions,
   takesOver: boolean,
   host: Host,
 ) {
   if (natsUrl === undefined) return undefined;
-  const use = { natsUrl, isReplicated: storageReplicas > 1, takesOver };
+  const use = { natsUrl, isReplicated: storageReplicas > 1, nodes: processes ? nodes : 0, takesOver };
   const { account, warnings } = await occupyAccount(root, use, host);
   for (const warning of warnings) tellParent({ warning: `NATS: ${warning}` });
   return new ExternalBroker(natsAccessOf(parseNatsUrl(natsUrl)), account);

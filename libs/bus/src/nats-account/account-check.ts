@@ -11,6 +11,12 @@ const payloadBytesMin = 2 ** 20;
 /** The registry log reserves half of it, and leaves the rest to users' events. */
 const storageBytesPerReplica = 2 ** 30;
 
+/** Of the registry log: for the control plane, and for the services of one node in processes of their own. */
+const sharedConsumers = 200;
+const consumersPerNode = 15;
+/** Of each stream from nats-server 2.15, unless the account has a limit. Clients cannot see whether the server has another. */
+const defaultConsumersMax = 1_000;
+
 /** Sentences with the configuration to add. A cluster cannot run with `problems`. */
 export interface AccountFindings {
   readonly problems: readonly string[];
@@ -25,6 +31,8 @@ export interface CheckedAccount {
   readonly token: string;
   /** Raft's messages cross the bus, and cannot be split. */
   readonly isReplicated: boolean;
+  /** The nodes whose services have their own connections. */
+  readonly nodes: number;
 }
 
 /** A limit of -1 is none. An account with tiers has zeros here. */
@@ -50,7 +58,7 @@ export async function checkAccount(account: CheckedAccount): Promise<AccountFind
   if (!jetstream && !cluster) problems.push(jetStreamAdvice);
   else if (getsResponses) {
     try {
-      warnings.push(...limitWarnings(await api.call<AccountInfo>('$JS.API.INFO'), wire.isClustered));
+      warnings.push(...limitWarnings(await api.call<AccountInfo>('$JS.API.INFO'), account));
       const { foreign } = await accountStreams(api, subjects);
       const overlap = `the stream ${foreign[0]} takes subjects of ${subjects.cluster}.>; give the cluster an account of its own`;
       // It would store the probes.
@@ -71,17 +79,22 @@ function jetStreamProblem(error: unknown, runsOnServer: boolean): string {
   throw error;
 }
 
-function limitWarnings({ limits }: AccountInfo, isClustered: boolean): string[] {
-  const replicas = isClustered ? 3 : 1;
+function limitWarnings({ limits }: AccountInfo, { wire, nodes }: CheckedAccount): string[] {
+  const replicas = wire.isClustered ? 3 : 1;
+  const consumers = sharedConsumers + nodes * consumersPerNode;
   const wanted = [
     ['max_file', limits.max_storage, replicas * storageBytesPerReplica, `${replicas}GB`],
     ['max_streams', limits.max_streams, 10, '10'],
-    ['max_consumers', limits.max_consumers, 200, '200'],
+    ['max_consumers', limits.max_consumers, consumers, String(consumers)],
   ] as const;
-  return wanted
+  const warnings = wanted
     .filter(([, limit, least]) => limit > 0 && limit < least)
     .map(
       ([name, limit, , text]) =>
         `the account's ${name} of ${limit} may be too low; set: jetstream { ${name}: ${text} }`,
     );
+  const hasDefault = limits.max_consumers <= 0 && !/^2\.(\d|1[0-4])\./.test(wire.connection.info?.version ?? '');
+  if (!hasDefault || consumers <= defaultConsumersMax) return warnings;
+  const advice = `set in the account: jetstream { max_consumers: ${consumers} }`;
+  return [...warnings, `${nodes} nodes may need more than the server's default of 1,000 consumers; ${advice}`];
 }

@@ -54,11 +54,11 @@ export class NatsAccount {
   }
 
   /** Throws with all that a cluster cannot run without, and otherwise resolves with warnings. `isReplicated`: storage may have several members. */
-  async check(isReplicated: boolean): Promise<readonly string[]> {
+  async check(isReplicated: boolean, nodes = 0): Promise<readonly string[]> {
     const { wire, api, subjects, options } = this;
     const token = `probe-${options.ids.suffix(12)}`;
     const { problems, warnings } = await this.retrying(() =>
-      checkAccount({ wire, api, subjects, token, isReplicated }),
+      checkAccount({ wire, api, subjects, token, isReplicated, nodes }),
     );
     if (problems.length === 0) return warnings;
     const heading = `NATS at ${options.servers.join(', ')} cannot hold this cluster:`;

@@ -13,6 +13,8 @@ const connectTimeoutMs = 5_000;
 interface AccountUse {
   readonly natsUrl: string;
   readonly isReplicated: boolean;
+  /** The nodes whose services have their own connections. */
+  readonly nodes: number;
   /** The cluster runs already, under the launcher that this one replaces. */
   readonly takesOver: boolean;
 }
@@ -20,12 +22,12 @@ interface AccountUse {
 /** Checks the account of `--nats-url`, and claims it for the cluster in `root`. Throws `NatsSetupError`. */
 export async function occupyAccount(
   root: string,
-  { natsUrl, isReplicated, takesOver }: AccountUse,
+  { natsUrl, isReplicated, nodes, takesOver }: AccountUse,
   host: Host,
 ): Promise<{ account: NatsAccount; warnings: string[] }> {
   const account = await connect(natsUrl, host);
   try {
-    const warnings = [...(await account.check(isReplicated))];
+    const warnings = [...(await account.check(isReplicated, nodes))];
     if (!takesOver) await account.mustBeIdle();
     if (!existsSync(join(root, ownerFile)))
       await new FileDisk(root).writeFile(ownerFile, Buffer.from(host.ids.suffix(20)));
