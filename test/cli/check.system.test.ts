@@ -1,5 +1,5 @@
 /** @needs linux */
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { User } from '../support/command-user.ts';
@@ -18,6 +18,19 @@ it('prints the table that the guide shows, and exits with 1', async () => {
   const [head = '', tail = ''] = shown.split('…\n');
   const { exitCode, stdout } = await check('app.yaml');
   expect([exitCode, stdout.slice(0, head.length), stdout.slice(-tail.length)]).toEqual([1, head, tail]);
+});
+
+it("judges a directory's manifests and names its other files, but not a manifest with a mistake", async () => {
+  mkdirSync(join(user.home, 'repository'));
+  write('repository/app.json', { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'Wrong' } });
+  write('repository/values.yaml', { image: { kind: 'slim' } });
+  writeFileSync(join(user.home, 'repository/tsconfig.json'), '{\n  // a comment: [\n}');
+  const line = 'repository --kubernetes-version 1.35';
+  const { exitCode, stdout, stderr } = await check(line);
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('Wrong')]);
+  expect(stderr.match(/\w+\.\w+(?= is no manifest)/g)).toEqual(['tsconfig.json', 'values.yaml']);
+  writeFileSync(join(user.home, 'repository/more.yaml'), 'apiVersion: v1\nkind: [');
+  expect(await check(line)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('more.yaml') });
 });
 
 it('reads standard input, prints JSON, and fails on every verdict unless some are chosen [long]', async () => {

@@ -2,7 +2,7 @@
 
 export { readDumps, readUnpackedDump } from './dump/read-dump.driver.ts';
 export { scanWithTemplates } from './manifests/helm-output.ts';
-export { readManifestPath, scanManifestPath } from './manifests/manifest-files.driver.ts';
+export { type OtherFile, readManifestPath, scanManifestPath } from './manifests/manifest-files.driver.ts';
 export {
   type ManifestDocument,
   ManifestError,

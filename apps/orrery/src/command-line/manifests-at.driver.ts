@@ -1,6 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import {
   type ManifestDocument,
+  type OtherFile,
   type ScannedDocument,
   scanManifestPath,
   scanWithTemplates,
@@ -13,8 +14,10 @@ export async function manifestsAt(paths: readonly string[]): Promise<ManifestDoc
 }
 
 /** As `manifestsAt`, with the objects that have a defect. */
-export async function scanManifestsAt(paths: readonly string[]): Promise<ScannedDocument[]> {
+export async function scanManifestsAt(paths: readonly string[], onOtherFile?: OtherFile): Promise<ScannedDocument[]> {
   const read = async (path: string) =>
-    path === '-' ? scanWithTemplates(await buffer(process.stdin), 'standard input') : scanManifestPath(path);
+    path === '-'
+      ? scanWithTemplates(await buffer(process.stdin), 'standard input')
+      : scanManifestPath(path, onOtherFile);
   return (await Promise.all(paths.map(read))).flat();
 }

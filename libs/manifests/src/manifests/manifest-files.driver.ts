@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { isRecord } from '@orrery/api/objects';
+import { decodeText } from '@orrery/runtime';
 import { scanWithTemplates } from './helm-output.ts';
 import {
   type ManifestDocument,
@@ -12,6 +13,7 @@ import {
 
 const fileBytesMax = 64 * 1024 * 1024;
 const manifestName = /\.(ya?ml|json)$/i;
+const typeFields = ['apiVersion', 'kind'];
 export const kustomizationNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 /** Fields of a kustomization that change no object. */
 const plainKustomizationFields = ['apiVersion', 'kind', 'metadata', 'resources', 'configurations'];
@@ -24,22 +26,47 @@ export function readManifestPath(path: string): ManifestDocument[] {
   return withoutDefects(scanManifestPath(path));
 }
 
+/** Is told of a file in a directory that is no manifest, such as a chart's values. Without it, such a file is an error. */
+export type OtherFile = (path: string) => void;
+
 /** As `readManifestPath`, with the objects that have a defect. */
-export function scanManifestPath(path: string): ScannedDocument[] {
-  return readPath(path, []);
+export function scanManifestPath(path: string, onOtherFile?: OtherFile): ScannedDocument[] {
+  return readPath(path, [], onOtherFile);
 }
 
 /** `ancestors`: real paths of the directories that have led here. */
-function readPath(path: string, ancestors: readonly string[]): ScannedDocument[] {
-  if (isDirectory(path)) return readDirectory(path, ancestors);
-  if (kustomizationNames.includes(basename(path))) return readDirectory(dirname(path), ancestors);
-  return scanWithTemplates(readFile(path), path);
+function readPath(path: string, ancestors: readonly string[], onOtherFile?: OtherFile): ScannedDocument[] {
+  if (isDirectory(path)) return readDirectory(path, ancestors, onOtherFile);
+  if (kustomizationNames.includes(basename(path))) return readDirectory(dirname(path), ancestors, onOtherFile);
+  const bytes = readFile(path);
+  if (onOtherFile === undefined || ancestors.length === 0) return scanWithTemplates(bytes, path);
+  try {
+    return scanWithTemplates(bytes, path);
+  } catch (error) {
+    if (!(error instanceof ManifestError) || mayBeManifest(bytes, path)) throw error;
+    onOtherFile(path);
+    return [];
+  }
 }
 
-function readDirectory(path: string, ancestors: readonly string[]): ScannedDocument[] {
+/** A manifest with a mistake must not pass for another file. */
+function mayBeManifest(bytes: Uint8Array, path: string): boolean {
+  try {
+    const documents = parseDocuments(bytes, path, { isGenerated: true });
+    return documents.some(({ value }) =>
+      [value].flat().some((one) => isRecord(one) && typeFields.some((field) => field in one)),
+    );
+  } catch {
+    return /apiVersion/.test(decodeText(bytes));
+  }
+}
+
+function readDirectory(path: string, ancestors: readonly string[], onOtherFile?: OtherFile): ScannedDocument[] {
   const real = attempt(path, () => realpathSync(path));
   if (ancestors.includes(real)) throw new ManifestError(path, 'the directory includes itself');
-  return entriesOf(path).flatMap((entry) => readPath(entry, [...ancestors, real]));
+  // What a kustomization lists is meant to be a manifest.
+  const isListed = kustomizationNames.some((name) => existsSync(join(path, name)));
+  return entriesOf(path).flatMap((entry) => readPath(entry, [...ancestors, real], isListed ? undefined : onOtherFile));
 }
 
 function entriesOf(directory: string): string[] {

@@ -33,7 +33,8 @@ export async function check({ values, operands, terminal }: Call<typeof checkFla
     set: values.set ?? [],
     apiVersions: listed(values['api-versions'] ?? ''),
   };
-  const inputs = await readInputs(paths, apis, chartFlags).catch((cause: unknown) => {
+  const onOtherFile = (path: string) => terminal.warn(`${path} is no manifest, and was not checked`);
+  const inputs = await readInputs(paths, apis, chartFlags, onOtherFile).catch((cause: unknown) => {
     throw cause instanceof ManifestError ? new UsageError(cause.message, { cause }) : cause;
   });
 

@@ -7,6 +7,7 @@ import {
   isChart,
   isKustomization,
   ManifestError,
+  type OtherFile,
   type ScannedDocument,
   scanChart,
   scanKustomization,
@@ -31,6 +32,7 @@ export async function readInputs(
   paths: readonly string[],
   apis: readonly ApiOptions[],
   flags: ChartFlags,
+  onOtherFile: OtherFile,
 ): Promise<VersionInput[]> {
   const charts = paths.filter(isChart);
   if (charts.length === 0 && [flags.values, flags.set, flags.apiVersions].flat().length > 0)
@@ -38,7 +40,10 @@ export async function readInputs(
   if (flags.withCiValues && charts.flatMap(ciValuesOf).length === 0)
     throw new UsageError('--ci-values needs a chart directory with files named ci/*-values.yaml');
   const others = paths.filter((path) => !charts.includes(path));
-  const files = await scanManifestsAt(others.filter((path) => !isKustomization(path))).catch(explainNested);
+  const files = await scanManifestsAt(
+    others.filter((path) => !isKustomization(path)),
+    onOtherFile,
+  ).catch(explainNested);
   const documents = [files, ...others.filter(isKustomization).map(scanKustomization)].flatMap(withDuplicates);
   const inputs = apis.map((api): VersionInput => ({ api, documents, failedCharts: [] }));
   for (const chart of charts) {
