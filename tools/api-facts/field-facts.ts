@@ -7,6 +7,7 @@ export interface FieldFact {
   readonly req?: 1;
   readonly zero?: string;
   readonly def?: unknown;
+  readonly enum?: readonly string[];
   readonly list?: string;
   readonly keys?: readonly string[];
   readonly map?: string;
@@ -47,6 +48,7 @@ export function fieldFact(api: GoApi, field: GoField): FieldFact {
     req: isOptional ? undefined : 1,
     zero: zeroFormOf(api, field, omitsEmpty),
     def: defaultOf(api, field) || undefined,
+    enum: enumOf(api, field.type),
     list: marker('listType'),
     keys: keys.length > 0 ? keys : undefined,
     map: marker('mapType') ?? marker('structType'),
@@ -76,6 +78,16 @@ function definedTypeOf(api: GoApi, type: string): string | undefined {
   if (declared === undefined || structOf(api, goName)) return undefined;
   if (declared.isAlias) return definedTypeOf(api, type.replace(goName, declared.type));
   return type.replace(/\*|k8s\.io.*\/|>/g, '').replace('map<', 'map[string]');
+}
+
+/** The constants of a type that is marked as an enum, also for a list or map of it. */
+function enumOf(api: GoApi, type: string): readonly string[] | undefined {
+  const [goName = ''] = /k8s\.io[^>]*/.exec(type) ?? [];
+  const declared = api.types[goName];
+  if (declared === undefined) return undefined;
+  if (declared.isAlias) return enumOf(api, declared.type);
+  const isEnum = declared.markers.includes('enum') || declared.markers.includes('k8s:enum');
+  return isEnum ? [...new Set(api.values[goName])].sort() : undefined;
 }
 
 function structOf(api: GoApi, goName: string): GoType | undefined {

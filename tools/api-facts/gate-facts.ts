@@ -7,7 +7,7 @@ import { kubernetesVersions } from '../../libs/api/src/version/versioned-fact.ts
 /** A release emulates the three versions before it, and so knows their gates. */
 const sources = [
   { upTo: 35, kubernetes: 'v1.35.12', libraries: 'v0.35.12' },
-  { upTo: 38, kubernetes: 'v1.38.0-rc.0', libraries: 'v0.38.0' },
+  { upTo: 38, kubernetes: 'v1.38.0', libraries: 'v0.38.0' },
 ];
 
 type Lives = Record<string, { minor: number; isOn: boolean; isLocked: boolean }[]>;

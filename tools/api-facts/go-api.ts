@@ -26,6 +26,8 @@ export interface GoType {
 export interface GoApi {
   readonly types: Readonly<Record<string, GoType>>;
   readonly constants: Readonly<Record<string, string>>;
+  /** The values of the string constants of each type. */
+  readonly values: Readonly<Record<string, readonly string[]>>;
   /** The text of each package's `generated.proto`. */
   readonly protos: readonly string[];
 }

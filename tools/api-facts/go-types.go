@@ -36,11 +36,13 @@ type declaration struct {
 type output struct {
 	Types     map[string]declaration `json:"types"`
 	Constants map[string]string      `json:"constants"`
+	// The values of the string constants of each type.
+	Values map[string][]string `json:"values"`
 }
 
 // Arguments are IMPORT_PATH=DIRECTORY.
 func main() {
-	out := output{map[string]declaration{}, map[string]string{}}
+	out := output{map[string]declaration{}, map[string]string{}, map[string][]string{}}
 	for _, argument := range os.Args[1:] {
 		importPath, directory, _ := strings.Cut(argument, "=")
 		entries, err := os.ReadDir(directory)
@@ -83,13 +85,27 @@ func (s source) addTo(out output) {
 			out.Types[s.importPath+"."+node.Name.Name] = declaration{s.typeName(node.Type), node.Assign.IsValid(), s.fields(node.Type), s.typeMarkers(node)}
 		case *ast.ValueSpec:
 			for i, value := range node.Values {
-				if literal, ok := value.(*ast.BasicLit); ok && literal.Kind == token.STRING {
-					out.Constants[s.importPath+"."+node.Names[i].Name], _ = strconv.Unquote(literal.Value)
-				}
+				s.addConstant(out, node.Names[i].Name, node.Type, value)
 			}
 		}
 		return true
 	})
+}
+
+// A constant has its type from its declaration, or from a conversion.
+func (s source) addConstant(out output, name string, valueType, value ast.Expr) {
+	if conversion, ok := value.(*ast.CallExpr); ok && len(conversion.Args) == 1 {
+		valueType, value = conversion.Fun, conversion.Args[0]
+	}
+	literal, ok := value.(*ast.BasicLit)
+	if !ok || literal.Kind != token.STRING {
+		return
+	}
+	text, _ := strconv.Unquote(literal.Value)
+	out.Constants[s.importPath+"."+name] = text
+	if _, isNamed := valueType.(*ast.Ident); isNamed {
+		out.Values[s.typeName(valueType)] = append(out.Values[s.typeName(valueType)], text)
+	}
 }
 
 func (s source) fields(expression ast.Expr) []field {

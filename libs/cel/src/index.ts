@@ -37,6 +37,8 @@ export { schemaDurationNanos } from './schema/schema-duration.ts';
 export { type SchemaTypeOptions, typeOfSchema, valueCountMax } from './schema/schema-type.ts';
 export { goTypeName, valueOfSchema } from './schema/schema-value.ts';
 export { CelCompileError, type CelIssue, CelProgramError } from './syntax/cel-issue.ts';
+export type { Expression } from './syntax/expression.ts';
+export { parse as parseExpression } from './syntax/parser.ts';
 export { type CelType, type ObjectType, objectType, types, typeText } from './types/cel-type.ts';
 export { type CelValue, OpaqueValue, OptionalValue, typeNameOf, UintValue } from './values/cel-value.ts';
 export { DurationValue } from './values/duration-value.ts';

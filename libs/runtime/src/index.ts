@@ -15,6 +15,7 @@ export {
 export * from './async/turns.ts';
 export * from './async/work-loop.ts';
 export * from './collections/bounded-map.ts';
+export * from './collections/fnv64a.ts';
 export * from './collections/packed-bytes.ts';
 export * from './collections/small-map.ts';
 export * from './disk/damage-file.ts';
@@ -95,6 +96,7 @@ export * from './time/system-clock.ts';
 export * from './time/system-timers.ts';
 export * from './time/timers.ts';
 export * from './time/timestamp.ts';
+export * from './time/token-bucket.ts';
 export * from './time/virtual-time.ts';
 export * from './trace/span-recorder.ts';
 export * from './virtual-host.ts';

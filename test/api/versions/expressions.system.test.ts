@@ -99,6 +99,7 @@ describe.each([...kubernetesVersions])('Kubernetes %s [1 of versions]', (version
       name: { type: 'string', format: 'k8s-short-name' },
       count: { type: 'integer', format: 'int32' },
       list: { type: 'array', minItems: 1, items: { type: 'string' } },
+      word: { type: 'string', minLength: 2 },
       never: { type: 'string', ...ruled('false') },
     };
     const thing = (fields: object) =>
@@ -118,6 +119,9 @@ describe.each([...kubernetesVersions])('Kubernetes %s [1 of versions]', (version
     expect(await thing({ count: 'x' })).toMatch(changes('1.34', /"null": some validation/, /null: some validation/));
     expect(await thing({ list: [] })).toMatch(
       changes('1.38', /should have at least 1 items/, /Too few: 0: must have at least 1 item$/),
+    );
+    expect(await thing({ word: 'a' })).toMatch(
+      changes('1.38', /should be at least 2 chars long/, /word: Too short: must be at least 2 characters$/),
     );
     expect((await thing({ count: 1.5 })).includes('Checked value')).toBe(!isBefore(version, '1.36'));
     expect(await thing({ never: 'x' })).toMatch(changes('1.35', /Invalid value: "string"/, /Invalid value: "x"/));

@@ -68,3 +68,16 @@ it('a controller with the gate off leaves the pods alone', async () => {
   await restartWith(cluster, 'controller-manager-1', { featureGates: { StatefulSetRecreateStrategy: false } });
   expect(await rollOut('gated', 'web:2')).toMatchObject({ images: Array(3).fill('web:1'), isCurrent: false });
 });
+
+it('a set with OnDelete takes its new revision as current once all its pods are replaced', async () => {
+  const onDelete = { updateStrategy: { type: 'OnDelete' } };
+  const isComplete = async () => {
+    await rollOut('manual', 'web:2', onDelete);
+    const status = (await cluster.settle(cluster.api.get(StatefulSet, named('manual'))))?.status;
+    return status?.currentRevision === status?.updateRevision;
+  };
+  await rollOut('manual', 'web:1', onDelete);
+  expect(await isComplete()).toBe(false);
+  for (const at of [0, 1, 2]) await cluster.settle(cluster.api.delete(Pod, named(`manual-${at}`)));
+  expect(await isComplete()).toBe(true);
+});

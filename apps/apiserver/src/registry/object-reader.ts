@@ -26,6 +26,7 @@ import { ObjectFilter } from './object-filter.ts';
 import { type ObjectPage, PastObjects } from './past-objects.ts';
 import type { ResourceContext } from './resource-context.ts';
 import { getStateOf, type ReadState, readStateOf, tooLargeResourceVersion } from './resource-version.ts';
+import { ShardSelector } from './shard-selector.ts';
 
 const listExpired = 'The resourceVersion for the provided list is too old.';
 const continueExpired =
@@ -136,24 +137,25 @@ function pageOf(objects: readonly CachedObject[], filter: ObjectFilter, limit: n
 function metadataOf({ objects, more, remaining }: ObjectPage, filter: ObjectFilter, revision: number): ListMetadata {
   const resourceVersion = String(revision);
   const last = objects[objects.length - 1];
-  if (!more || last === undefined) return { resourceVersion };
+  const sharded = filter.shard && { shardInfo: { selector: String(filter.shard) } };
+  if (!more || last === undefined) return { resourceVersion, ...sharded };
   const next = encodeContinue({ revision, from: `${last.key}\0` }, filter.prefix);
   // How many of the objects behind match a selector is not known without reading them all: upstream never tells.
   const counted = filter.everything && remaining !== undefined;
-  return { resourceVersion, continue: next, ...(counted && { remainingItemCount: remaining }) };
+  return { resourceVersion, continue: next, ...(counted && { remainingItemCount: remaining }), ...sharded };
 }
 
 /** The objects that the path and the selectors of a request speak of. Throws `BadRequest` for a selector that is none. */
-export function filterOf({ stored, info, target, request, notes }: ResourceContext): ObjectFilter {
-  if (request.query.has('shardSelector'))
-    notes.warn('shardSelector has no effect: Orrery lacks the feature gate ShardedListAndWatch');
+export function filterOf({ stored, info, target, request }: ResourceContext): ObjectFilter {
+  const shardText = request.query.get('shardSelector');
+  const shard = shardText && releaseOf(info).has('ShardedListAndWatch') ? ShardSelector.parse(shardText) : undefined;
   return readingSelectors(releaseOf(info), () => {
     const labels = parseLabelSelector(request.query.get('labelSelector') ?? '');
     const fields = parseFieldSelector(fieldSelectorOf(request.query, target.name));
     requireSupportedFields(info, fields);
     // The stored object has the fields of both groups of events, each under its own names.
     const named = info.custom ? stored : info;
-    return new ObjectFilter(named, storagePrefix(stored, target.namespace), labels, fields);
+    return new ObjectFilter(named, storagePrefix(stored, target.namespace), labels, fields, shard);
   });
 }
 

@@ -1,4 +1,4 @@
-import type { Pod, StatefulSet, StatefulSetStatus } from '@orrery/api/objects';
+import type { KubernetesRelease, Pod, StatefulSet, StatefulSetStatus } from '@orrery/api/objects';
 import { isPodReady } from '@orrery/controller';
 import type { Milliseconds } from '@orrery/runtime';
 import { isAvailable, type SetRevisions } from './plan-stateful-set.ts';
@@ -11,6 +11,7 @@ export function statefulSetStatus(
   { current, update }: SetRevisions,
   collisionCount: number,
   now: Milliseconds,
+  release: KubernetesRelease,
 ): StatefulSetStatus {
   const running = pods.filter((pod) => pod.status.phase === 'Running' && isPodReady(pod));
   const ofRevision = ({ metadata: { name } }: SetRevisions['current']) =>
@@ -18,7 +19,7 @@ export function statefulSetStatus(
   const updated = ofRevision(update);
   const replicas = set.spec.replicas ?? 1;
   const isUpdated =
-    ['RollingUpdate', 'Recreate'].includes(set.spec.updateStrategy?.type ?? '') &&
+    (set.spec.updateStrategy?.type !== 'OnDelete' || release.has('onDeleteStatefulSetsComplete')) &&
     [updated, running.length, pods.length].every((number) => number === replicas);
   return {
     ...set.status,

@@ -74,7 +74,7 @@ export class StatefulSetReconciler {
     if (context.signal.aborted) return done();
 
     const now = this.clock.now();
-    const status = statefulSetStatus(set, pods, revisions, collisionCount, now);
+    const status = statefulSetStatus(set, pods, revisions, collisionCount, now, this.release);
     const plan = planStatefulSet(set, pods, revisions, now, (ordinal) => this.claims.isFree(set, ordinal));
     const { due, waits } = this.duePods(set, plan.delete);
     try {

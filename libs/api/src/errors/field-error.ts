@@ -11,6 +11,7 @@ export type FieldErrorType =
   | 'notSupported'
   | 'forbidden'
   | 'tooLong'
+  | 'tooShort'
   | 'tooMany'
   | 'tooFew'
   | 'notFound'
@@ -48,6 +49,7 @@ const typeTexts: Record<FieldErrorType, TypeText> = {
   notSupported: { text: 'Unsupported value', reason: 'FieldValueNotSupported', showsValue: true },
   forbidden: { text: 'Forbidden', reason: 'FieldValueForbidden', showsValue: false },
   tooLong: { text: 'Too long', reason: 'FieldValueTooLong', showsValue: false },
+  tooShort: { text: 'Too short', reason: 'FieldValueTooShort', showsValue: false },
   tooMany: { text: 'Too many', reason: 'FieldValueTooMany', showsValue: true },
   tooFew: { text: 'Too few', reason: 'FieldValueTooFew', showsValue: true },
   notFound: { text: 'Not found', reason: 'FieldValueNotFound', showsValue: true },

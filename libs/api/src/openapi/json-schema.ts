@@ -8,6 +8,7 @@ export interface JsonSchema {
   readonly type?: string;
   readonly format?: string;
   readonly default?: unknown;
+  readonly enum?: readonly unknown[];
   readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, JsonSchema>>;
   readonly items?: JsonSchema;
@@ -103,7 +104,7 @@ export class SchemaWriter {
     const { defaultValue } = field;
     return {
       ...(description ? { description } : {}),
-      ...this.fieldSchema(field.type),
+      ...this.fieldSchema(field.type, field.enum),
       ...(defaultValue === undefined ? {} : { default: defaultValue }),
       ...(field.listType ? { 'x-kubernetes-list-type': field.listType } : {}),
       ...(field.listMapKeys.length > 0 ? { 'x-kubernetes-list-map-keys': field.listMapKeys } : {}),
@@ -113,14 +114,14 @@ export class SchemaWriter {
     };
   }
 
-  private fieldSchema(type: FieldType): JsonSchema {
+  private fieldSchema(type: FieldType, values?: readonly string[]): JsonSchema {
     switch (type.kind) {
       case 'list':
-        return { type: 'array', items: this.fieldSchema(type.items) };
+        return { type: 'array', items: this.fieldSchema(type.items, values) };
       case 'map':
-        return { type: 'object', additionalProperties: this.fieldSchema(type.values) };
+        return { type: 'object', additionalProperties: this.fieldSchema(type.values, values) };
       case 'scalar':
-        return scalarSchemas[type.scalar];
+        return { ...scalarSchemas[type.scalar], ...(values && { enum: values }) };
       default:
         return this.reference(type);
     }

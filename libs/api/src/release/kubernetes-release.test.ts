@@ -54,7 +54,7 @@ describe('feature gates', () => {
       ImageVolume: false,
       CgroupOptions: true,
       constructor: true,
-      H2CContainerProbe: true,
+      VolumeBindMountOptions: true,
       EnvFiles: false,
     };
     const choice = { kubernetesVersion: '1.37', featureGates: gates };
@@ -62,11 +62,11 @@ describe('feature gates', () => {
       'feature gate ImageVolume=false is ignored: it is always on in Kubernetes 1.37',
       'feature gate CgroupOptions=true is ignored: Kubernetes 1.37 has no such gate',
       'feature gate constructor=true is ignored: Orrery has no such gate',
-      'feature gate H2CContainerProbe=true: its fields are stored, but nothing acts on them',
+      'feature gate VolumeBindMountOptions=true: its fields are stored, but nothing acts on them',
     ]);
     const release = KubernetesRelease.of(choice);
-    const names = ['ImageVolume', 'CgroupOptions', 'H2CContainerProbe', 'EnvFiles'] as const;
-    expect(names.filter((name) => release.has(name))).toEqual(['ImageVolume', 'H2CContainerProbe']);
+    const names = ['ImageVolume', 'CgroupOptions', 'VolumeBindMountOptions', 'EnvFiles'] as const;
+    expect(names.filter((name) => release.has(name))).toEqual(['ImageVolume', 'VolumeBindMountOptions']);
   });
 
   it('that the facts name are all in the table', () => {

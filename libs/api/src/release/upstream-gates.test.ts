@@ -22,7 +22,7 @@ const alwaysOn = `
   StorageVersionHash StructuredAuthenticationConfiguration StructuredAuthorizationConfiguration TopologyAwareHints
   TranslateStreamCloseWebsocketRequests UnauthenticatedHTTP2DOSMitigation WebhookRoundTripLoadBalancing
   ExternalServiceAccountTokenSigner KubeletServiceAccountTokenForCredentialProviders ReloadKubeletClientCAFile
-  ReloadKubeletServerCertificateFile`;
+  ReloadKubeletServerCertificateFile OpenAPIEnums`;
 /** They choose between two ways in which upstream's own code gets the same result. */
 const internal = `
   AllocatorPoolBufferCap AtomicFIFO BtreeWatchCache ClientsAllowCARotation ClientsAllowConnectionPool

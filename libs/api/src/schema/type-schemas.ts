@@ -53,6 +53,8 @@ export interface FieldSchema {
   readonly alwaysPresent: boolean;
   /** As OpenAPI shows it; `undefined` where there is none. Defaulting itself is `applyDefaults`. */
   readonly defaultValue: unknown;
+  /** The values that OpenAPI lists for a string, or for the strings of a list or map. */
+  readonly enum?: readonly string[] | undefined;
   /** How server-side apply merges the list. */
   readonly listType: ListType | undefined;
   readonly listMapKeys: readonly string[];
@@ -89,6 +91,7 @@ interface FieldFact {
   req?: 1;
   zero?: Exclude<ZeroForm, 'omitted'>;
   def?: unknown;
+  enum?: string[];
   list?: ListType;
   keys?: string[];
   map?: 'granular' | 'atomic';
@@ -243,6 +246,7 @@ function fieldSchema(
     zero,
     alwaysPresent: isAlwaysPresent(type, required, zero) || validWhenNull.has(`${typeName}.${name}`),
     defaultValue: fact.def,
+    enum: fact.enum,
     listType: fact.list,
     listMapKeys: fact.keys ?? [],
     mapType: fact.map,

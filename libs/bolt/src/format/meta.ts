@@ -1,4 +1,4 @@
-import { fnv64a } from './fnv64a.ts';
+import { fnv64a } from '@orrery/runtime';
 import { PAGE_HEADER_BYTES, PageFlag, viewOf, writePageHeader } from './page.ts';
 
 const MAGIC = 0xed0cdaed;

@@ -37,6 +37,7 @@ import {
   moreThan,
   notInEnum,
   outOfBounds,
+  shorterThan,
   wrongType,
 } from './value-errors.ts';
 
@@ -117,7 +118,7 @@ class ValueValidation {
 
   private *text(text: string, schema: Schema, path: string, verdict: Verdict): Sliced<void> {
     const { pattern, format } = schema;
-    const errors = lengthErrors(text, schema, path);
+    const errors = lengthErrors(text, schema, path, this.release);
     if (errors.length === 0 && pattern && !(yield* matchesPattern(text, pattern))) {
       errors.push(outOfBounds(path, text, `should match '${pattern}'`));
     }
@@ -262,14 +263,17 @@ function typeErrors(value: unknown, schema: Schema, path: string, knowsIntOrStri
 const numericTypes: ReadonlySet<string> = new Set(['integer', 'number']);
 const formatsOfNumbers: Readonly<Record<string, string>> = { integer: 'int64', number: 'float64' };
 
-function lengthErrors(text: string, { minLength, maxLength }: Schema, path: string): FieldError[] {
+function lengthErrors(
+  text: string,
+  { minLength, maxLength }: Schema,
+  path: string,
+  release: KubernetesRelease,
+): FieldError[] {
   if (minLength === undefined && maxLength === undefined) return [];
   let length = 0;
   for (const _ of text) length += 1;
   if (maxLength !== undefined && length > maxLength) return [longerThan(path, maxLength)];
-  if (minLength !== undefined && length < minLength) {
-    return [outOfBounds(path, text, `should be at least ${minLength} chars long`)];
-  }
+  if (minLength !== undefined && length < minLength) return [shorterThan(path, text, minLength, release)];
   return [];
 }
 

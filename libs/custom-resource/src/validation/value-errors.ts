@@ -39,6 +39,13 @@ export function moreThan(path: string, actual: number, countMax: number): FieldE
   return tooMany(fieldOf(path), actual, countMax);
 }
 
+export function shorterThan(path: string, text: string, lengthMin: number, release: KubernetesRelease): FieldError {
+  if (!release.has('crdErrorsSayTooShort'))
+    return outOfBounds(path, text, `should be at least ${lengthMin} chars long`);
+  const detail = `must be at least ${lengthMin} ${lengthMin === 1 ? 'character' : 'characters'}`;
+  return { type: 'tooShort', field: fieldOf(path), detail };
+}
+
 export function fewerThan(
   path: string,
   actual: number,

@@ -11,6 +11,7 @@ const bundleSizeMaxBytes = 1024 * 1024;
 const omitted = '<value omitted>';
 
 export const clusterTrustBundleRules: KindRules<ClusterTrustBundle> = {
+  countsGenerations: 'certificateObjectsCountGenerations',
   nameErrors: () => [],
   validate: ({ metadata, spec }, old) => {
     const { signerName = '', trustBundle = '' } = spec;

@@ -29,6 +29,7 @@ const oneOutcomeText = 'There may be at most one condition with type "Issued", "
 
 /** A kubelet asks for a certificate for a pod. Everything but the status is written once. */
 export const podCertificateRequestRules: KindRules<PodCertificateRequest> = {
+  countsGenerations: 'certificateObjectsCountGenerations',
   prepareForUpdate: ({ spec }, { spec: { pkixPublicKey, proofOfPossession } }) => {
     // A v1 client cannot send back what v1beta1 wrote.
     if (isStable() && pkixPublicKey && !spec.pkixPublicKey) Object.assign(spec, { pkixPublicKey, proofOfPossession });
