@@ -4,7 +4,7 @@ import type { RunningServer } from './servers.ts';
 import type { Session } from './session.ts';
 
 /** The Kubernetes version of the binaries that the record is made with. */
-export const comparedVersion = '1.34';
+export const comparedVersion = process.env.ORRERY_COMPARED_VERSION ?? '1.34';
 
 /** Requests in a fixed order. A script runs once on each server, and must not depend on other scripts. */
 export interface Script {
