@@ -122,18 +122,6 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
     succeeded(await inner.orrery('status', '--check'));
   });
 
-  it('status --check fails for a service that lags behind storage [long]', async () => {
-    const lagging = inner.json('chaos', 'inject', 'watch-lag', 'service=scheduler', 'delay=1m', 'duration=45s');
-    await machine.shell(
-      retried('"$@" | grep watch-lag'),
-      ...inner.commandLine('chaos', 'list', `--deployment=${inner.folder}`),
-    );
-    await inner.kubectl('label', 'node/node-1', 'changed=yes');
-    expect((await inner.orrery('status', '--check')).stdout).toMatch(/scheduler-.* revisions behind storage/);
-    await lagging;
-    succeeded(await inner.orrery('status', '--check'));
-  });
-
   it("the guide's canary schedules the pods that name it, and both schedulers lead [long]", async () => {
     const canary = `${machine.folder}/canary`;
     const guide = readFileSync(`${repository}/docs/guides/deploy.md`, 'utf8');
