@@ -38,11 +38,13 @@ type output struct {
 	Constants map[string]string      `json:"constants"`
 	// The values of the string constants of each type.
 	Values map[string][]string `json:"values"`
+	// The constants of other packages that each type takes over.
+	borrowed map[string][]string
 }
 
 // Arguments are IMPORT_PATH=DIRECTORY.
 func main() {
-	out := output{map[string]declaration{}, map[string]string{}, map[string][]string{}}
+	out := output{map[string]declaration{}, map[string]string{}, map[string][]string{}, map[string][]string{}}
 	for _, argument := range os.Args[1:] {
 		importPath, directory, _ := strings.Cut(argument, "=")
 		entries, err := os.ReadDir(directory)
@@ -53,6 +55,13 @@ func main() {
 			name := entry.Name()
 			if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !strings.Contains(name, "generated") {
 				parse(importPath, filepath.Join(directory, name)).addTo(out)
+			}
+		}
+	}
+	for valueType, names := range out.borrowed {
+		for _, name := range names {
+			if text, ok := out.Constants[name]; ok {
+				out.Values[valueType] = append(out.Values[valueType], text)
 			}
 		}
 	}
@@ -97,13 +106,17 @@ func (s source) addConstant(out output, name string, valueType, value ast.Expr) 
 	if conversion, ok := value.(*ast.CallExpr); ok && len(conversion.Args) == 1 {
 		valueType, value = conversion.Fun, conversion.Args[0]
 	}
+	_, isNamed := valueType.(*ast.Ident)
+	if other, ok := value.(*ast.SelectorExpr); ok && isNamed {
+		out.borrowed[s.typeName(valueType)] = append(out.borrowed[s.typeName(valueType)], s.typeName(other))
+	}
 	literal, ok := value.(*ast.BasicLit)
 	if !ok || literal.Kind != token.STRING {
 		return
 	}
 	text, _ := strconv.Unquote(literal.Value)
 	out.Constants[s.importPath+"."+name] = text
-	if _, isNamed := valueType.(*ast.Ident); isNamed {
+	if isNamed {
 		out.Values[s.typeName(valueType)] = append(out.Values[s.typeName(valueType)], text)
 	}
 }

@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { createGunzip } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { TestCluster } from '@orrery/testing';
+import { restartWith } from '../../controllers/versions/restart-with.ts';
 import { plainPod } from '../../support/admission-cluster.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import { mergePatch } from '../../support/test-namespace.ts';
@@ -126,6 +127,45 @@ describe.each([undefined, '1.33', '1.37', '1.38'])('the API server of version %s
     }
   });
 
+  it('responds with 400 to options of a deletion that it cannot decode, from 1.35', async () => {
+    const { status } = await cluster.raw.request('DELETE', `${inDefault}/configmaps/none`, { dryRun: 'All' });
+    expect(status).toBe(version === '1.33' ? 500 : 400);
+  });
+
+  it('from 1.38, has a Status for an unknown path, and 422 for a get with a malformed resourceVersion', async () => {
+    const unknown = await cluster.raw.get('/apis/nothing.example/v1/things');
+    const malformed = await cluster.raw.get(`${inDefault}?resourceVersion=abc`);
+    expect([unknown.status, unknown.body?.reason, malformed.status]).toEqual(
+      version === '1.38' ? [404, 'NotFound', 422] : [404, undefined, 500],
+    );
+  });
+
+  it("lists the values of enums in OpenAPI, also those that a type takes from another's", async () => {
+    const { schemas } = (await cluster.raw.get('/openapi/v3/apis/discovery.k8s.io/v1')).body.components;
+    expect(schemas['io.k8s.api.discovery.v1.EndpointSlice'].properties.addressType.enum).toEqual([
+      'FQDN',
+      'IPv4',
+      'IPv6',
+    ]);
+  });
+
+  it('binds no pod to a name that no node can have, from 1.37', async () => {
+    const { metadata } = await createPod('misbound');
+    const binding = { metadata: { name: metadata.name }, target: { name: 'Node 3' } };
+    expect((await cluster.raw.post(`${inDefault}/bindings`, binding)).status).toBe(isNew ? 500 : 201);
+  });
+
+  it('takes an empty overhead for none from 1.38', async () => {
+    const pod = { metadata: { name: 'light' }, spec: { ...plainPod, overhead: {} } };
+    expect((await cluster.raw.post(`${inDefault}/pods`, pod)).status).toBe(version === '1.38' ? 201 : 403);
+  });
+
+  it('counts the generations of a ClusterTrustBundle from 1.38', async () => {
+    const bundle = { metadata: { name: 'ca' }, spec: { trustBundle: cluster.certificates.authority.certificate } };
+    const { status, body } = await cluster.raw.post('/apis/certificates.k8s.io/v1/clustertrustbundles', bundle);
+    expect([status, body?.metadata?.generation]).toEqual([isNew ? 201 : 404, version === '1.38' ? 1 : undefined]);
+  });
+
   it('warns of a DeviceTaintRule for all devices from 1.38', async () => {
     const rule = { metadata: { name: 'all' }, spec: { deviceSelector: {}, taint: { key: 'a', effect: 'NoSchedule' } } };
     const { warnings } = await cluster.raw.post('/apis/resource.k8s.io/v1/devicetaintrules', rule);
@@ -155,4 +195,15 @@ it.each([
   } finally {
     await cluster.close();
   }
+});
+
+it('a pod from before the default protocol of probes can still be updated', async () => {
+  await using cluster = await startApiServer('1.37');
+  await cluster.raw.post(`${inDefault}/serviceaccounts`, { metadata: { name: 'default' } });
+  const pods = new ResourceRequests(cluster, `${inDefault}/pods`);
+  const containers = [{ name: 'a', image: 'a', livenessProbe: { httpGet: { port: 80 } } }];
+  await pods.create({ metadata: { name: 'old' }, spec: { containers } });
+  await restartWith(cluster, 'apiserver-1', { kubernetesVersion: '1.38' });
+  const { spec } = await pods.patch('old', { metadata: { labels: { a: 'b' } } });
+  expect(spec.containers[0].livenessProbe.httpGet.protocol).toBe('HTTP1');
 });

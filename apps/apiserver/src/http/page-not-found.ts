@@ -1,4 +1,4 @@
-import { ApiError, ResourceTable, unknownResource } from '@orrery/api';
+import { ApiError, type KubernetesRelease, ResourceTable, unknownResource } from '@orrery/api';
 
 /** A 404 in plain text, from Go's HTTP server: no API group of upstream's claims the path. */
 export class PageNotFound extends ApiError {
@@ -7,8 +7,14 @@ export class PageNotFound extends ApiError {
   }
 }
 
+export function pageNotFound(release: KubernetesRelease): ApiError {
+  if (!release.has('unknownPathsGetAStatus')) return new PageNotFound();
+  const { details: _, ...status } = unknownResource().status;
+  return new ApiError({ ...status, message: '404 page not found' });
+}
+
 /** The 404 for a path at which nothing is served. */
-export function unknownPath(path: string): ApiError {
+export function unknownPath(path: string, release: KubernetesRelease): ApiError {
   const [, root, group] = path.split('/');
   const isBuiltIn =
     root === 'api' ||
@@ -16,5 +22,5 @@ export function unknownPath(path: string): ApiError {
       ResourceTable.builtIn()
         .groupVersions()
         .some((served) => served.group === group));
-  return isBuiltIn ? unknownResource() : new PageNotFound();
+  return isBuiltIn ? unknownResource() : pageNotFound(release);
 }

@@ -223,7 +223,7 @@ export class RequestPipeline {
     if (remote !== undefined) return yield* awaited(remote);
     if (target.kind === 'path') return yield* awaited(this.routes.path(request, target, user));
     const info = yield* this.resources.findNewest(target.group, target.version, target.resource);
-    if (info === undefined) throw unknownPath(request.path);
+    if (info === undefined) throw unknownPath(request.path, this.resources.table.release);
     checkRoute(info, target, request);
     if (info.deprecationWarning !== undefined) notes.warn(info.deprecationWarning);
     for (const warning of info.custom?.warnings ?? []) notes.warn(warning);

@@ -5,10 +5,11 @@ import {
   notFound,
   protobufMediaType,
   type ResourceInfo,
+  releaseOf,
   unknownResource,
 } from '@orrery/api';
 import type { ApiRequest } from '../http/api-request.ts';
-import { PageNotFound } from '../http/page-not-found.ts';
+import { pageNotFound } from '../http/page-not-found.ts';
 import { passedThrough } from '../negotiation/protobuf-responder.ts';
 import { checkNameParameter } from '../registry/name-parameter.ts';
 import type { ResourceRequest } from '../request-info/request-info.ts';
@@ -30,7 +31,7 @@ export function checkRoute(info: ResourceInfo, target: ResourceRequest, request:
 
 function checkCustomRoute(info: ResourceInfo, target: ResourceRequest): void {
   const { verb, name } = target;
-  if (!isInScope(info, target) && !(info.namespaced && isListing(target))) throw new PageNotFound();
+  if (!isInScope(info, target) && !(info.namespaced && isListing(target))) throw pageNotFound(releaseOf(info));
   const verbs = verbsOf(info, target);
   if (verbs === undefined) throw notFound(info, name);
   if (!verbs.includes(verb)) throw methodNotAllowed(info, verb === 'options' ? '' : verb);

@@ -1,12 +1,14 @@
 import {
   type ApiError,
   apiVersionOf,
+  badRequest,
   booleanParameter,
   checkShape,
   type FieldError,
   invalid,
   invalidValue,
   notSupported,
+  releaseOf,
   unknownFailure,
 } from '@orrery/api';
 import { integerParameter } from '../http/query-parameters.ts';
@@ -51,25 +53,20 @@ export function deletionOptionsError({
   return errors.length > 0 ? invalid(optionsKind, '', errors) : undefined;
 }
 
-/** Upstream responds with 500 to a body that it cannot decode. */
-function fromBody({ request, notes }: ResourceContext): DeletionOptions {
-  const { value, floatLiterals } = decodeBody(
-    request.body,
-    request.header('content-type'),
-    optionsKind.kind,
-    unknownFailure,
-  );
+function fromBody({ request, notes, info }: ResourceContext): DeletionOptions {
+  const failure = releaseOf(info).has('undecodableDeleteOptionsAreBadRequests') ? badRequest : unknownFailure;
+  const { value, floatLiterals } = decodeBody(request.body, request.header('content-type'), optionsKind.kind, failure);
   const claimed = claimedKind(value, optionsKind);
-  if (typeof claimed === 'string') throw unknownFailure(claimed);
+  if (typeof claimed === 'string') throw failure(claimed);
   if (claimed.kind !== optionsKind.kind) {
     const scheme = 'pkg/apis/meta/internalversion/scheme/register.go:27';
-    throw unknownFailure(unregisteredKind(apiVersionOf(claimed), claimed.kind, scheme));
+    throw failure(unregisteredKind(apiVersionOf(claimed), claimed.kind, scheme));
   }
   const {
     pruned,
     typeErrors: [typeError],
   } = checkShape('apimachinery.pkg.apis.meta.v1.DeleteOptions', value, '', undefined, { floatLiterals });
-  if (typeError !== undefined) throw unknownFailure(typeError);
+  if (typeError !== undefined) throw failure(typeError);
   notes.sent(pruned as object);
   return pruned as DeletionOptions;
 }

@@ -49,7 +49,7 @@ export class ObjectReader {
 
   async get(context: ResourceContext): Promise<CachedObject> {
     const { stored, target } = context;
-    const state = getStateOf(context.request.query.get('resourceVersion') ?? '');
+    const state = getStateOf(context);
     await this.reach(state);
     const found = this.cache.of(stored).get(storageKey(stored, target.namespace, target.name));
     if (found === undefined) throw notFound(context.info, target.name);

@@ -1,5 +1,16 @@
-import { ApiError, badRequest, timeout, unknownFailure } from '@orrery/api';
+import {
+  ApiError,
+  badRequest,
+  type FieldError,
+  fieldErrorsText,
+  invalid,
+  invalidValue,
+  releaseOf,
+  timeout,
+  unknownFailure,
+} from '@orrery/api';
 import type { ListOptions } from './list-options.ts';
+import type { ResourceContext } from './resource-context.ts';
 
 /** Which state a read may see. */
 export type ReadState =
@@ -12,20 +23,23 @@ export type ReadState =
 const revisionMax = 2n ** 64n - 1n;
 const retryAfterSeconds = 1;
 
-/** `undefined` for the empty text. Upstream reports a malformed one with 500, except for a list. */
-export function parseResourceVersion(text: string, failure = unknownFailure): number | undefined {
+/** `undefined` for the empty text. By default, upstream reports a malformed one with 500. */
+export function parseResourceVersion(
+  text: string,
+  failure = (error: FieldError) => unknownFailure(fieldErrorsText([error])),
+): number | undefined {
   if (text === '') return undefined;
   const isNumber = /^\d+$/.test(text);
   if (isNumber && BigInt(text) <= revisionMax) return Number(text);
   const quoted = JSON.stringify(text);
   const problem = isNumber ? 'value out of range' : 'invalid syntax';
-  throw failure(`resourceVersion: Invalid value: ${quoted}: strconv.ParseUint: parsing ${quoted}: ${problem}`);
+  throw failure(invalidValue('resourceVersion', text, `strconv.ParseUint: parsing ${quoted}: ${problem}`));
 }
 
 /** What `resourceVersion` and `resourceVersionMatch` of a list that is not continued ask for. */
 export function readStateOf(options: ListOptions): ReadState {
-  const revision = parseResourceVersion(options.resourceVersion, (text) =>
-    badRequest(`invalid resource version: ${text}`),
+  const revision = parseResourceVersion(options.resourceVersion, (error) =>
+    badRequest(`invalid resource version: ${fieldErrorsText([error])}`),
   );
   if (revision === undefined) return { kind: 'newest' };
   if (options.resourceVersionMatch === 'Exact') return { kind: 'exactly', revision };
@@ -36,8 +50,12 @@ export function readStateOf(options: ListOptions): ReadState {
 }
 
 /** The state that a get may see. */
-export function getStateOf(resourceVersion: string): ReadState {
-  const revision = parseResourceVersion(resourceVersion);
+export function getStateOf({ request, info, target }: ResourceContext): ReadState {
+  const kind = { group: info.group, kind: info.resource };
+  const revision = parseResourceVersion(
+    request.query.get('resourceVersion') ?? '',
+    releaseOf(info).has('malformedGetVersionsAreInvalid') ? (error) => invalid(kind, target.name, [error]) : undefined,
+  );
   if (revision === undefined) return { kind: 'newest' };
   return revision === 0 ? { kind: 'any' } : { kind: 'notOlderThan', revision };
 }

@@ -4,6 +4,7 @@ import {
   badRequest,
   conflict,
   fieldErrorsText,
+  inRelease,
   type Pod,
   type ResourceInfo,
   releaseOf,
@@ -52,7 +53,7 @@ export class BindingHandler {
     // Only the subresource keeps the UID as a precondition.
     if (target.subresource === '') dropSystemFields(binding as unknown as ApiObject);
     yield* this.admit(context, binding);
-    const findings = validateBindingTarget(binding);
+    const findings = inRelease(releaseOf(this.pods), () => validateBindingTarget(binding));
     // Upstream does not make a proper status of these.
     if (findings.length > 0) throw unknownFailure(fieldErrorsText(findings));
     checkNameParameter(name);

@@ -28,6 +28,7 @@ function readStatus(code: number, text: string): Status {
   if (code === 404 && text === '404 page not found\n') return unknownResource().status;
   try {
     const parsed = JSON.parse(text) as Partial<Status>;
+    if (code === 404 && parsed.message === '404 page not found') return unknownResource().status;
     if (parsed.kind === 'Status') return { ...parsed, code: parsed.code ?? code } as Status;
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;

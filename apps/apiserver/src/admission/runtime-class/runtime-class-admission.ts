@@ -1,4 +1,4 @@
-import { asSent, Pod, parseAmounts, RuntimeClass, sameAmounts, unknownFailure } from '@orrery/api';
+import { asSent, Pod, parseAmounts, RuntimeClass, releaseOf, sameAmounts, unknownFailure } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -49,7 +49,8 @@ export class RuntimeClassAdmission implements AdmissionPlugin {
   private checkOverhead(attributes: AdmissionAttributes, { spec }: Pod, runtimeClass: RuntimeClass | undefined): void {
     const { overhead } = runtimeClass ?? {};
     if (overhead === undefined) {
-      if (asSent(spec).overhead === undefined) return;
+      const { overhead: sent } = skipsEmpty(attributes) ? spec : asSent(spec);
+      if (sent === undefined) return;
       const detail = 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead';
       throw admissionForbidden(attributes, detail);
     }
@@ -59,7 +60,8 @@ export class RuntimeClassAdmission implements AdmissionPlugin {
   }
 
   private *classOf(attributes: AdmissionAttributes, { spec }: Pod): Task<RuntimeClass | undefined> {
-    if (spec.runtimeClassName === undefined) return undefined;
+    if (spec.runtimeClassName === undefined || (spec.runtimeClassName === '' && skipsEmpty(attributes)))
+      return undefined;
     const problem = unusableName(spec.runtimeClassName);
     if (problem) throw unknownFailure(problem);
     const found = yield* awaited(this.reader.find(RuntimeClass, '', spec.runtimeClassName));
@@ -67,4 +69,9 @@ export class RuntimeClassAdmission implements AdmissionPlugin {
     const detail = `pod rejected: RuntimeClass ${JSON.stringify(spec.runtimeClassName)} not found`;
     throw admissionForbidden(attributes, detail);
   }
+}
+
+/** An empty overhead counts as none, and an empty class name is left to validation. */
+function skipsEmpty({ info }: AdmissionAttributes): boolean {
+  return releaseOf(info).has('emptyRuntimeClassesAreSkipped');
 }

@@ -37,10 +37,15 @@ export const nodeRules: KindRules<Node> = {
     ...validateTaints(node.spec.taints ?? [], 'metadata.taints'),
     ...validateAmounts(node),
     ...validateSwap(node),
+    ...validateDeclaredFeatures(node),
     ...validatePodCidrs(node.spec.podCIDRs ?? []),
   ],
   validateUpdate: validateNodeUpdate,
-  validateStatusUpdate: (node, old) => [...validateAmounts(node), ...validateNodeUpdate(node, old)],
+  validateStatusUpdate: (node, old) => [
+    ...validateAmounts(node),
+    ...validateDeclaredFeatures(node),
+    ...validateNodeUpdate(node, old),
+  ],
   warnings: ({ spec }) => [
     ...(spec.configSource ? ['spec.configSource: the feature is removed'] : []),
     ...(spec.externalID ? ['spec.externalID: this field is deprecated, and is unused by Kubernetes'] : []),
@@ -75,6 +80,23 @@ function validateNodeUpdate({ spec, status }: Node, { spec: old }: Node): FieldE
     findings.push(forbiddenField('spec.externalID', 'may not be updated'));
   }
   return findings;
+}
+
+function validateDeclaredFeatures({ status }: Node): FieldError[] {
+  const features = status?.declaredFeatures ?? [];
+  const form =
+    "must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes";
+  const findings = checkEach(features, 'status.declaredFeatures', (name, at, i) => {
+    const before = features[i - 1] ?? '';
+    const isWellFormed = /^[A-Z][a-zA-Z\d]*(\/[a-zA-Z][a-zA-Z\d]*)*$/.test(name);
+    const problem = name.length > 253 ? 'must be no more than 253 characters' : !isWellFormed && form;
+    return [
+      ...(i > 0 && name === before ? [duplicateValue(at, name)] : []),
+      ...(name < before ? [invalidValue(at, name, 'list must be sorted alphabetically')] : []),
+      ...(problem ? [invalidValue(at, name, `invalid feature name ${JSON.stringify(name)}: ${problem}`)] : []),
+    ];
+  });
+  return ratcheting(findings);
 }
 
 function changeError(field: string, name: string): FieldError {

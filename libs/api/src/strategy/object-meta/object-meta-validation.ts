@@ -9,6 +9,7 @@ import {
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { ObjectMeta, OwnerReference } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { parseApiVersion } from '../../resource/group-version.ts';
 import { dnsLabelErrors, labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { ratcheting } from '../ratcheting.ts';
@@ -129,7 +130,7 @@ function validateOwnerReferences(owners: readonly OwnerReference[], path: string
   const first = owners.findIndex((owner) => owner.controller);
   let all: OwnerReference[] | undefined;
   return findingsOfEach(owners, (owner, index) => {
-    const findings = validateOwnerReference(owner, path);
+    const findings = validateOwnerReference(owner, isEnabled('ownerErrorsNameTheirItem') ? `${path}[${index}]` : path);
     if (!owner.controller || index === first) return findings;
     all ??= owners.map(inGoOrder);
     const names = [owners[first], owner].map((one) => `${one?.kind}/${one?.name}`).join(' and ');
@@ -144,14 +145,17 @@ function inGoOrder({ apiVersion, kind, name, uid, controller, blockOwnerDeletion
 
 function validateOwnerReference(owner: OwnerReference, path: string): FieldError[] {
   const findings: FieldError[] = [];
+  const saysRequired = isEnabled('ownerErrorsNameTheirItem');
+  const missing = (field: string, detail: string) =>
+    saysRequired ? required(`${path}.${field}`) : invalidValue(`${path}.${field}`, '', detail);
   if (!parseApiVersion(owner.apiVersion ?? '')?.version) {
-    findings.push(
-      ...ratcheting([invalidValue(`${path}.apiVersion`, owner.apiVersion ?? '', 'version must not be empty')]),
-    );
+    const detail = saysRequired ? 'must be <group>/<version> or <version>' : 'version must not be empty';
+    const { apiVersion } = owner;
+    const error = apiVersion ? invalidValue(`${path}.apiVersion`, apiVersion, detail) : missing('apiVersion', detail);
+    findings.push(...ratcheting([error]));
   }
-  for (const field of ['kind', 'name', 'uid'] as const) {
-    if (!owner[field]) findings.push(invalidValue(`${path}.${field}`, owner[field] ?? '', 'must not be empty'));
-  }
+  for (const field of ['kind', 'name', 'uid'] as const)
+    if (!owner[field]) findings.push(missing(field, 'must not be empty'));
   if (owner.apiVersion === 'v1' && owner.kind === 'Event') {
     findings.push(invalidValue(path, inGoOrder(owner), '/v1, Kind=Event is disallowed from being an owner'));
   }

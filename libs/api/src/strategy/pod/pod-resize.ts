@@ -58,7 +58,7 @@ function validateResize(pod: Pod, old: Pod): FieldError[] {
     findings.push(invalidValue('spec', qosClass, 'Pod QOS Class may not change as a result of resizing'));
   }
   const running = old.status.containerStatuses?.find(({ state }) => state?.running);
-  if (running && !running.resources) {
+  if (running && !running.resources && !isEnabled('resizesIgnoreReportedResources')) {
     findings.push(forbiddenField('spec', 'Pod running on node without support for resize'));
   }
   const misplaced = validateContainerNames(pod.spec, old.spec);
@@ -174,6 +174,6 @@ function differsInSizeOnly(now: Sized, before: Sized): boolean {
       requests: rest(container.resources?.requests),
     },
   });
-  // Upstream's comparison loses the new claims, so a container with claims prevents every resize.
-  return !before.resources?.claims && semanticEqual(part(now), part(before));
+  // In earlier versions, upstream's comparison loses the new claims, so a container with claims prevents every resize.
+  return (!before.resources?.claims || isEnabled('resizesKeepClaims')) && semanticEqual(part(now), part(before));
 }

@@ -1,8 +1,10 @@
+import { defaultHttpProtocols } from '../../defaulting/pod-defaults.ts';
 import { type FieldError, forbiddenField, invalidValue } from '../../errors/field-error.ts';
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec, Toleration } from '../../generated/kinds.ts';
 import { canonicalJson } from '../../object/canonical-json.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { differenceText } from '../difference-text.ts';
 import { internalValue, sortedMap } from '../internal-value/internal-value.ts';
 import { validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
@@ -10,6 +12,8 @@ import { deadlineSecondsMax } from './pod-spec-validation.ts';
 
 const otherFieldsText =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
+const gatedFieldsText =
+  ',`spec.schedulingGates` (only deletions of existing scheduling gates),`spec.nodeSelector` (only additions, and only while the pod has scheduling gates),`spec.affinity.nodeAffinity` (only while the pod has scheduling gates)';
 const termType = 'core.v1.NodeSelectorTerm';
 const termsPath = 'spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms';
 
@@ -26,8 +30,13 @@ export function validatePodUpdate(pod: Pod, old: Pod): FieldError[] {
   if (isGated(old.spec)) findings.push(...validateGatedChange(pod.spec, old.spec));
   const rest = withChangesAllowed(pod.spec, old.spec);
   if (semanticEqual(rest, old.spec)) return findings;
-  const difference = differenceText(internalValue('core.v1.PodSpec', old.spec), internalValue('core.v1.PodSpec', rest));
-  return [...findings, forbiddenField('spec', `${otherFieldsText}\n${difference}`)];
+  // The pod may be older than its cluster's version.
+  const before = structuredClone(old.spec);
+  defaultHttpProtocols(before);
+  if (semanticEqual(rest, before)) return findings;
+  const difference = differenceText(internalValue('core.v1.PodSpec', before), internalValue('core.v1.PodSpec', rest));
+  const gated = isEnabled('podUpdateErrorsNameGatedFields') ? gatedFieldsText : '';
+  return [...findings, forbiddenField('spec', `${otherFieldsText}${gated}\n${difference}`)];
 }
 
 /** As long as it is gated, a pod may be told more about the nodes that it may run on. */

@@ -2,6 +2,16 @@
 - kind: v1/Pod
   base: {metadata: {labels: {app: a}}, spec: {containers: [{name: c, image: i}]}}
   cases:
+    - name: the protocol of a probe has a default
+      spec: {containers: [{name: c, image: i, livenessProbe: {httpGet: {port: 1}}}]}
+      since: '1.38'
+      before: {stored: {spec.containers.0.livenessProbe.httpGet.protocol: null}}
+      after: {stored: {spec.containers.0.livenessProbe.httpGet.protocol: HTTP1}}
+    - name: an owner without a UID
+      metadata: {ownerReferences: [{apiVersion: v1, kind: Service, name: a}]}
+      since: '1.37'
+      before: {errors: ['ownerReferences.uid: Invalid value']}
+      after: {errors: ['ownerReferences[0].uid: Required value']}
     - {name: nominating a bound pod, spec: {nodeName: a}, report: {nominatedNodeName: b}, since: '1.35', after: {errors: [already bound]}}
     - {name: a stored negative generation, status: {observedGeneration: -1}, report: {phase: Running}, since: '1.33'}
     - name: a claim for an extended resource that is not requested
@@ -170,6 +180,11 @@
 - kind: apps/v1/StatefulSet
   base: {spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}
   cases:
+    - name: another service name
+      update: {serviceName: other}
+      since: '1.37'
+      before: {errors: ['spec: Forbidden: updates to statefulset spec']}
+      after: {errors: ['spec.serviceName: Invalid value: null: field is immutable']}
     - name: default maxUnavailable
       since: '1.37'
       before: {stored: {spec.updateStrategy.rollingUpdate.maxUnavailable: null}}
@@ -244,6 +259,10 @@
     - {name: a static name, metadata: {name: a.static.k8s.io}, from: '1.36', since: '1.37', before: {warnings: [reserved]}, after: {errors: [reserved]}}
 - kind: v1/Node
   cases:
+    - name: declared features out of order
+      report: {declaredFeatures: [B, A, A, lower]}
+      since: '1.36'
+      after: {errors: ['[1]: Invalid value: "A": list must be sorted', '[2]: Duplicate value', '[3]: Invalid value: "lower": invalid feature name']}
     - name: clearing podCIDRs
       spec: {podCIDR: 10.1.0.0/24}
       update: {podCIDR: null, podCIDRs: null}

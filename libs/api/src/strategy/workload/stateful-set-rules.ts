@@ -26,6 +26,7 @@ import {
 
 const updateText =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
+const immutable = ['selector', 'volumeClaimTemplates', 'serviceName', 'podManagementPolicy'] as const;
 const changeable = [
   'replicas',
   'ordinals',
@@ -60,6 +61,10 @@ export const statefulSetRules: KindRules<StatefulSet> = {
     ),
   ],
   validateUpdate: ({ spec }, old) => {
+    if (isEnabled('statefulSetErrorsNameTheirField'))
+      return immutable
+        .filter((name) => !semanticEqual(spec[name], old.spec[name]))
+        .map((name) => invalidValue(`spec.${name}`, null, 'field is immutable'));
     const same = { ...spec, ...Object.fromEntries(changeable.map((name) => [name, old.spec[name]])) };
     return semanticEqual(same, old.spec) ? [] : [forbiddenField('spec', updateText)];
   },
