@@ -44,7 +44,7 @@ describe('kubectl', () => {
   );
 
   it(
-    'version reports the server as 1.36',
+    'version reports the server as 1.38',
     withKubectl('version', async (kubectl) => {
       const output = await kubectl.ok(['version']);
       expect(output).toContain('Client Version: ');

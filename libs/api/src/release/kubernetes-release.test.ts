@@ -74,7 +74,7 @@ describe('feature gates', () => {
   });
 
   it('are those of 1.36 in a cluster that names no version', () => {
-    expect(defaultRelease).toBe(KubernetesRelease.of({ kubernetesVersion: '1.36' }));
+    expect(defaultRelease).toBe(KubernetesRelease.of({ kubernetesVersion: '1.38' }));
   });
 });
 

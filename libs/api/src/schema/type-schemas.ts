@@ -6,6 +6,7 @@ import {
   factIn,
   type KubernetesVersion,
   nearestIn,
+  typedVersion,
   type Versioned,
 } from '../version/versioned-fact.ts';
 
@@ -42,7 +43,7 @@ export interface FieldSchema {
   readonly type: FieldType;
   /** Where upstream's type is a named string, list or map, or holds one: `[]v1.Capability`. */
   readonly goType?: string | undefined;
-  /** As in the default version: upstream often corrects the marker without changing what it accepts. */
+  /** As in `typedVersion`: upstream often corrects the marker without changing what it accepts. */
   readonly required: boolean;
   /** As the OpenAPI document of this version says. */
   readonly listedAsRequired?: boolean;
@@ -234,7 +235,7 @@ function fieldSchema(
 ): FieldSchema {
   const fact = factIn(history, version);
   const type = parseType(fact.t);
-  const required = factIn(history, defaultKubernetesVersion).req === 1;
+  const required = factIn(history, typedVersion).req === 1;
   const zero = fact.zero ?? 'omitted';
   return {
     name,
