@@ -5,7 +5,7 @@ import { HttpsCluster } from '../../support/https-cluster.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 
-describe.each([undefined, '1.35', '1.38'])('with the version %s', (version) => {
+describe.each(['1.35', '1.36', '1.38'])('with the version %s', (version) => {
   let https: HttpsCluster;
   let token: string;
   const isNew = version !== '1.35';
@@ -77,7 +77,7 @@ describe.each([undefined, '1.35', '1.38'])('with the version %s', (version) => {
   });
 
   it.each([
-    ['/statusz', 'application/json;g=config.k8s.io;v=v1beta1;as=Statusz', `"emulationVersion":"${version ?? '1.36'}"`],
+    ['/statusz', 'application/json;g=config.k8s.io;v=v1beta1;as=Statusz', `"emulationVersion":"${version}"`],
     ['/flagz', 'application/json, */*', 'service-node-port-range: 30000-32767'],
   ])('%s is served from 1.36', async (path, accept, expected) => {
     expect(await get(path, { accept })).toMatchObject(
@@ -93,16 +93,12 @@ describe.each([undefined, '1.35', '1.38'])('with the version %s', (version) => {
 
   it('a field without effect gets a warning, and a source range must be a network', async () => {
     const { raw } = https.cluster;
-    const readinessProbe = version === '1.38' ? { httpGet: { port: 80, protocol: 'HTTP2' } } : undefined;
-    const containers = [{ name: 'a', image: 'a', lifecycle: { stopSignal: 'SIGINT' }, readinessProbe }];
     const metadata = { name: 'a' };
-    const pod = await raw.post('/api/v1/namespaces/default/pods', {
-      metadata,
-      spec: { os: { name: 'linux' }, containers },
-    });
-    expect([pod.status, pod.warnings.join()]).toEqual([
+    const podPreemptionPolicy = version === '1.38' ? { disableResizePreemption: ['example.com/a'] } : undefined;
+    const node = await raw.post('/api/v1/nodes', { metadata, spec: { podPreemptionPolicy } });
+    expect([node.status, node.warnings.join()]).toEqual([
       201,
-      expect.stringMatching(version === '1.38' ? /protocol is stored, but has no effect/ : /^$/),
+      expect.stringMatching(version === '1.38' ? /podPreemptionPolicy is stored, but has no effect/ : /^$/),
     ]);
     const spec = { type: 'LoadBalancer', ports: [{ port: 1 }], loadBalancerSourceRanges: ['198.51.100.9/24'] };
     const service = await raw.post('/api/v1/namespaces/default/services', { metadata, spec });

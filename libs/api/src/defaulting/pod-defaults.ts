@@ -1,5 +1,6 @@
-import type { Container, Pod, PodSpec } from '../generated/kinds.ts';
+import type { Container, Pod } from '../generated/kinds.ts';
 import { isEnabled } from '../release/current-release.ts';
+import { defaultHttpProtocols } from '../strategy/pod/http-protocol-defaults.ts';
 import { defaultPodResources } from '../strategy/pod/pod-resources-defaults.ts';
 import { defaultPodSpec } from './pod-spec-defaults.ts';
 
@@ -16,14 +17,6 @@ export function defaultPod(pod: Pod): void {
   spec.enableServiceLinks ??= true;
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (pod.status) mirrorPodIp(pod.status);
-}
-
-/** Changes `spec` in place. */
-export function defaultHttpProtocols({ containers = [], initContainers = [] }: PodSpec): void {
-  if (!isEnabled('H2CContainerProbe')) return;
-  for (const { livenessProbe, readinessProbe, startupProbe, lifecycle } of [...containers, ...initContainers])
-    for (const handler of [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop])
-      if (handler?.httpGet) handler.httpGet.protocol ??= 'HTTP1';
 }
 
 /** `podIP` is the first of `podIPs`. It decides where they differ, because older writers know no list. */

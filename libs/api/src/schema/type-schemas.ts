@@ -1,7 +1,6 @@
 import { invariant } from '@orrery/runtime';
 import { typeNamesByKind, typeTexts } from '../generated/types-table.ts';
 import {
-  defaultKubernetesVersion,
   existsIn,
   factIn,
   type KubernetesVersion,
@@ -153,12 +152,12 @@ export class TypeSchemas {
     /** The JSON of each `TypeFact`. */
     private readonly texts: Readonly<Record<string, string>>,
     private readonly kinds: Readonly<Record<string, string>> = {},
-    private readonly version = defaultKubernetesVersion,
+    private readonly version = typedVersion,
   ) {}
 
-  /** The types of the default Kubernetes version. */
+  /** The types of `typedVersion`. */
   static builtIn(): TypeSchemas {
-    return TypeSchemas.ofVersion(defaultKubernetesVersion);
+    return TypeSchemas.ofVersion(typedVersion);
   }
 
   /** A type that `version` lacks is not among the `names`, but can be read, as in the closest version that has it: objects may be stored as one. */

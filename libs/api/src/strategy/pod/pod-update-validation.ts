@@ -1,4 +1,3 @@
-import { defaultHttpProtocols } from '../../defaulting/pod-defaults.ts';
 import { type FieldError, forbiddenField, invalidValue } from '../../errors/field-error.ts';
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec, Toleration } from '../../generated/kinds.ts';
 import { canonicalJson } from '../../object/canonical-json.ts';
@@ -7,6 +6,7 @@ import { semanticEqual } from '../../object/semantic-equal.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { differenceText } from '../difference-text.ts';
 import { internalValue, sortedMap } from '../internal-value/internal-value.ts';
+import { defaultHttpProtocols } from './http-protocol-defaults.ts';
 import { validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
 import { deadlineSecondsMax } from './pod-spec-validation.ts';
 

@@ -6,11 +6,11 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { virtualHost } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
-import { BackendConnections } from '../../apps/ingress-controller/src/proxy/backend-connections.driver.ts';
-import { ProxyMetrics } from '../../apps/ingress-controller/src/proxy/proxy-metrics.ts';
-import { ProxyPort } from '../../apps/ingress-controller/src/proxy/proxy-port.driver.ts';
-import { textServer } from '../../libs/service/src/text-server/text-server.driver.ts';
-import { HttpsCluster } from '../support/https-cluster.ts';
+import { BackendConnections } from '../../../apps/ingress-controller/src/proxy/backend-connections.driver.ts';
+import { ProxyMetrics } from '../../../apps/ingress-controller/src/proxy/proxy-metrics.ts';
+import { ProxyPort } from '../../../apps/ingress-controller/src/proxy/proxy-port.driver.ts';
+import { textServer } from '../../../libs/service/src/text-server/text-server.driver.ts';
+import { HttpsCluster } from '../../support/https-cluster.ts';
 import { goClient, goServer, portOf } from './go-peer.ts';
 
 jest.setTimeout(120_000);

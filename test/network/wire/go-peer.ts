@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import { join } from 'node:path';
-import { goProgram } from '../support/go-program.ts';
-import { run, succeeded } from '../support/orrery-command.ts';
+import { goProgram } from '../../support/go-program.ts';
+import { run, succeeded } from '../../support/orrery-command.ts';
 
 const directory = join(import.meta.dirname, 'go-peer');
 const program = () => goProgram(directory, 'build', join(directory, 'main.go'));

@@ -3,8 +3,8 @@ import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { HttpConnections, sendRequest } from '@orrery/runtime/http';
-import { openRequest } from '../../apps/apiserver/src/webhooks/open-request.driver.ts';
-import { HostProbeNetwork } from '../../apps/kubelet/src/probes/host-probe-network.driver.ts';
+import { openRequest } from '../../../apps/apiserver/src/webhooks/open-request.driver.ts';
+import { HostProbeNetwork } from '../../../apps/kubelet/src/probes/host-probe-network.driver.ts';
 import { goClient, goServer, portOf } from './go-peer.ts';
 
 jest.setTimeout(120_000);
