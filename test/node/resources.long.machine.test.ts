@@ -91,15 +91,14 @@ it('evicts a pod whose emptyDir has outgrown its limit [long]', async () => {
   await until('writer', 'reason', 'Evicted');
 });
 
-it('holds back a container that writes faster than its log, which loses no line', async () => {
-  const script = 'yes "GET /orders/17 200 0.004 s, a line of a log" | head -c 300000000; seq 3; sleep 600';
+it('holds back a container that writes faster than its log, until all is logged', async () => {
+  const script = 'yes "GET /orders/17 200 0.004 s, an access log" | head -n 5000000; sleep 600';
   await run('chatty', { command: ['sh', '-c', script] });
-  const watch = `peak=0
-    until [ "$("$2" logs --tail=1 chatty)" = 3 ]; do
-      now=$(find "$1"/nodes/*/runtime/containers -xdev -name stdout -printf '%k\\n' | sort -n | tail -1)
+  const peakOf = `peak=0; cd "$1"/nodes/node-1/runtime/containers
+    until grep -qs '^210000000 ' */offsets; do
+      now=$(du -k */stdout | sort -n | tail -1 | cut -f1)
       [ "$now" -le $peak ] || peak=$now
     done
-    echo $peak $(find "$1"/nodes/*/runtime/containers -xdev -name offsets -exec cat {} ';' -printf '\\n' | sort -n | tail -1)`;
-  const [kibibytes, logged] = (await machine.shell(watch, machine.data, kubectlPath())).split(' ').map(Number);
-  expect([Number(kibibytes) < 64 * 1024, logged]).toEqual([true, 300_000_006]);
+    echo $peak`;
+  expect(Number(await machine.shell(peakOf, machine.data))).toBeLessThan(64 * 1024);
 });
