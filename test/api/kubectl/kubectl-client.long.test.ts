@@ -48,7 +48,7 @@ describe('kubectl', () => {
     withKubectl('version', async (kubectl) => {
       const output = await kubectl.ok(['version']);
       expect(output).toContain('Client Version: ');
-      expect(output).toMatch(/Server Version: .*v1\.36/);
+      expect(output).toMatch(/Server Version: .*v1\.38/);
     }),
   );
 
