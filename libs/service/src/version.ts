@@ -1,5 +1,4 @@
 import type { KubernetesVersion } from '@orrery/api/objects';
-import { defaultKubernetesVersion } from '@orrery/runtime';
 
 /** Version of Orrery as a whole; the same as in the root `package.json` (a test compares them). */
 export const ORRERY_VERSION = '0.6.0';
@@ -28,4 +27,4 @@ export function versionInfo(version: KubernetesVersion) {
 }
 
 /** That of the default version. */
-export const kubernetesVersion = versionInfo(defaultKubernetesVersion);
+export const kubernetesVersion = versionInfo('1.36');

@@ -1,5 +1,4 @@
 import { lookup } from 'node:dns/promises';
-import { storedVersion } from '@orrery/api/basics';
 import { PROTOCOL_VERSION } from '@orrery/bus';
 import {
   type ClusterSpec,
@@ -78,7 +77,7 @@ export async function enrollServer(
   await storeSharedKeys(new FileDisk(root), keys);
   const copied = await withReloadedFiles(root, { spec: joinedSpec(spec, nodeIps), paths }, terminal);
   await writeOwnConfig(root, { ...copied, ...withAbsolutePaths(own, '.'), nodeIps, nodeNames: [node] });
-  await updateRecord(root, { ...marking(storedVersion(spec)), server: note });
+  await updateRecord(root, { ...marking(spec.kubernetesVersion), server: note });
 }
 
 /** A server is started as any cluster is. The launcher of an interrupted join may still be running. */
