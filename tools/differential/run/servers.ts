@@ -35,6 +35,8 @@ export async function startUpstream({ upstreamFlags }: Suite): Promise<RunningSe
     'allow-privileged': 'true',
     'authorization-mode': 'Node,RBAC',
     'enable-admission-plugins': 'NodeRestriction',
+    // It rejects the usual gate, which is locked on from 1.38.
+    ...(comparedVersion >= '1.38' && { 'feature-gates': '' }),
     ...upstreamFlags,
   });
   return {
