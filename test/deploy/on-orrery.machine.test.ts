@@ -87,7 +87,9 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
   it('status shows the build that the manifests name, and chaos, logs and events read the services', async () => {
     const image = await outer('get', 'deployment/scheduler', '-o=jsonpath={..image}');
     expect(image).toMatch(/:[\d.]+-[\da-f]{12}$/);
-    expect(await inner.statusOf('scheduler')).toMatchObject([{ healthy: true, build: image.split(':')[1] }]);
+    // On a busy host, one status request can time out.
+    await machine.shell(retried('"$@"'), ...inner.commandLine('status', '--check', `--deployment=${inner.folder}`));
+    expect(await inner.statusOf('scheduler')).toMatchObject([{ build: image.split(':')[1] }]);
     expect(await inner.json('chaos', 'list')).toMatchObject({ faults: [] });
     expect(succeeded(await inner.orrery('logs', 'kubelet'))).toContain('kubelet-node-1 service started');
     expect(succeeded(await inner.orrery('events', 'registry.apps.deployments'))).toContain('hello');

@@ -29,7 +29,7 @@ max_payload: 5096
 max_pending: 81536
 jetstream {
   store_dir: "/data/nats"
-  limits { default_max_consumers: -1, max_ha_assets: $default_max_consumers }
+  limits { default_max_consumers: 1000000, max_ha_assets: $default_max_consumers }
 }
 authorization {
   users = [

@@ -70,7 +70,7 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     // A host that loses power must not forget its votes, or what it has acknowledged.
     ...(member?.ofHost || options.syncsWrites ? ['  sync_interval: always'] : []),
     // Each node's services have consumers of the registry log, and 2.15 would allow 1,000. Older servers take the field for a variable, since it is used.
-    '  limits { default_max_consumers: -1, max_ha_assets: $default_max_consumers }',
+    '  limits { default_max_consumers: 1000000, max_ha_assets: $default_max_consumers }',
     '}',
     ...(tls ? tlsBlock(tls) : []),
     ...(member ? clusterBlock(member, host, tls) : []),

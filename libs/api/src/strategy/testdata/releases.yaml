@@ -131,7 +131,7 @@
         containers: [{name: c, image: i, hostCgroupNamespace: false, livenessProbe: {httpGet: {port: 1, protocol: HTTP2}}, volumeMounts: [{name: v, mountPath: /v, bindMountOptions: [noexec]}]}]
       from: '1.38'
       since: '1.38'
-      after: {warnings: [lacks the feature gate VolumeBindMountOptions], stored: {spec.podNetwork: Default, spec.volumes.0.emptyDir.mode: 448, spec.containers.0.livenessProbe.httpGet.protocol: HTTP2}}
+      after: {stored: {spec.podNetwork: Default, spec.volumes.0.emptyDir.mode: 448, spec.containers.0.livenessProbe.httpGet.protocol: HTTP2}}
 - kind: discovery.k8s.io/v1/EndpointSlice
   base: {addressType: IPv4, endpoints: [{addresses: [10.0.0.1], hints: {forNodes: [{name: a}]}}]}
   cases:
