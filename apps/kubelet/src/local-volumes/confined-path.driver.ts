@@ -64,14 +64,14 @@ export class ConfinedPath {
   }
 
   /** Undefined for all but a regular file: opening a FIFO would block. */
-  read(bytesMax: number): Uint8Array | undefined {
+  read(bytesMax: number, side?: 'end'): Uint8Array | undefined {
     const path = this.resolve();
     const stats = statsOf(path);
     if (!stats?.isFile()) return undefined;
     const data = new Uint8Array(Math.min(stats.size, bytesMax));
     const file = openSync(path, 'r');
     try {
-      return data.subarray(0, readSync(file, data, 0, data.length, 0));
+      return data.subarray(0, readSync(file, data, 0, data.length, side ? stats.size - data.length : 0));
     } finally {
       closeSync(file);
     }

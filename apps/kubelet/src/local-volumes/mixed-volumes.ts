@@ -22,7 +22,8 @@ export function mixedVolumes(memory: MemoryVolumes, locate: Locate): VolumeDrive
       onDisk(folder, (file) => writeAtomically(file.resolve(), ownedByUser(files, group))) ??
       memory.writePayload(folder, files),
     writeFile: (path, data, mode) => onDisk(path, (file) => file.write(data, mode)) ?? memory.writeFile(path, data),
-    readFile: (path, bytesMax) => ifAccessible(path, (file) => file.read(bytesMax)) ?? memory.readFile(path, bytesMax),
+    readFile: (path, bytesMax, side) =>
+      ifAccessible(path, (file) => file.read(bytesMax, side)) ?? memory.readFile(path, bytesMax, side),
     readInside: (folder, path, bytesMax) =>
       ifAccessible(folder, (volume) => inside(volume, path).read(bytesMax)) ??
       memory.readInside(folder, path, bytesMax),
