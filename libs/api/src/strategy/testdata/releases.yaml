@@ -261,6 +261,7 @@
   cases:
     - name: declared features out of order
       report: {declaredFeatures: [B, A, A, lower]}
+      from: '1.36'
       since: '1.36'
       after: {errors: ['[1]: Invalid value: "A": list must be sorted', '[2]: Duplicate value', '[3]: Invalid value: "lower": invalid feature name']}
     - name: clearing podCIDRs
