@@ -3,6 +3,7 @@ import { basename, delimiter } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { isLong } from '../../tools/test/variations.ts';
 import { recentNatsServer } from '../hosts/harness/nats-server.ts';
+import { eventually } from '../support/eventually.ts';
 import { repository, succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 import { Campaign } from './campaign/campaign.ts';
@@ -88,7 +89,7 @@ describe('in a namespace that allows only restricted pods [ordered]', () => {
     const image = await outer('get', 'deployment/scheduler', '-o=jsonpath={..image}');
     expect(image).toMatch(/:[\d.]+-[\da-f]{12}$/);
     // On a busy host, one status request can time out.
-    await machine.shell(retried('"$@"'), ...inner.commandLine('status', '--check', `--deployment=${inner.folder}`));
+    await eventually('the scheduler is healthy', async () => (await inner.statusOf('scheduler'))[0]?.healthy === true);
     expect(await inner.statusOf('scheduler')).toMatchObject([{ build: image.split(':')[1] }]);
     expect(await inner.json('chaos', 'list')).toMatchObject({ faults: [] });
     expect(succeeded(await inner.orrery('logs', 'kubelet'))).toContain('kubelet-node-1 service started');
