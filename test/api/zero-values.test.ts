@@ -178,7 +178,6 @@ describe('zero values that are the same as none', () => {
   );
 
   it.each([
-    [{ overhead: {} }, 'Pod Overhead set without corresponding RuntimeClass'],
     [{ resources: { claims: [] } }, 'spec.resources.claims: Forbidden'],
     [{ ephemeralContainers: [{ name: 'b', image: 'b', ports: [] }] }, 'spec.ephemeralContainers[0].ports: Forbidden'],
   ])("do not include a pod's %j", async (fields, message) => {

@@ -41,5 +41,5 @@ it('on a full disk, upgrade changes nothing, down works, and up names the cause 
   await machine.shell('rm "$1/filler"', machine.data);
   succeeded(await machine.orrery('up'));
   expect(await machine.kubectl('get', 'configmaps')).toContain('kept');
-  expect(await machine.kubectl('get', '--raw', '/version')).toContain('v1.36');
+  expect(await machine.kubectl('get', '--raw', '/version')).toContain('v1.38');
 });

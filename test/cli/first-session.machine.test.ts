@@ -50,7 +50,7 @@ describe('the first session, with real containers', () => {
     };
 
     it('sees the cluster', async () => {
-      expect(await kubectl('version')).toMatch(/v?1\.36|Minor:"36"/);
+      expect(await kubectl('version')).toMatch(/v?1\.38|Minor:"38"/);
       expect(await kubectl('get', 'nodes', '-o', 'wide')).toMatch(/node-1 +Ready .*node-2 +Ready .*node-3 +Ready /s);
       expect(await kubectl('get', '--raw', '/readyz')).toContain('ok');
     });

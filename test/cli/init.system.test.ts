@@ -20,7 +20,7 @@ const kubectl = (name: string, line: string) =>
   user.run(kubectlPath(), `--kubeconfig=.local/state/orrery/${name}/kubeconfig`, ...line.split(' '));
 afterAll(() => user.leave());
 
-const header = { apiVersion: 'orrery.dev/v1', kubernetesVersion: '1.36' };
+const header = { apiVersion: 'orrery.dev/v1', kubernetesVersion: '1.38' };
 
 /** The condition with which a Job ends whose program does not exist. */
 async function unrunJob(cluster: string, name: string): Promise<string> {
@@ -38,7 +38,7 @@ it('up does not read a file of v1alpha1, and init does not replace it', async ()
   expect(await orrery('up bare --bus memory')).not.toContain('orrery.yaml');
 });
 
-it('a cluster from flags fails a Job that did not run, and treats fields and PVCs as Kubernetes 1.36 does', async () => {
+it('a cluster from flags fails a Job that did not run, and treats fields and PVCs as Kubernetes 1.38 does', async () => {
   expect(await unrunJob('bare', 'tests')).toBe('Failed');
   const volume = 'accessModes: [ReadWriteOnce]';
   writeFileSync(
@@ -102,7 +102,7 @@ it('a fork keeps the version and the configuration [long]', async () => {
 it('a deployment and a test cluster get the version and the add-ons [long]', async () => {
   await orrery('deployment write inner --config orrery.yaml');
   expect(JSON.parse(read('inner/node/config/volume-provisioner-node-1.json'))).toHaveProperty('settings');
-  expect(JSON.parse(read('inner/apiserver/config/apiserver.json')).settings.kubernetesVersion).toBe('1.36');
+  expect(JSON.parse(read('inner/apiserver/config/apiserver.json')).settings.kubernetesVersion).toBe('1.38');
 
   const cluster = await startCluster({ config: join(user.home, 'new/project/orrery.yaml') });
   const { items } = await cluster.api.list(StorageClass).finally(() => cluster.close());

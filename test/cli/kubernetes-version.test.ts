@@ -78,12 +78,12 @@ describe('a data directory [ordered]', () => {
     await orrery('down old');
   });
 
-  it('that names no version is 1.36, also without its keys [long]', async () => {
+  it('that names no version is 1.38, also without its keys [long]', async () => {
     const { data } = JSON.parse(await orrery('up plain --bus memory --json'));
     await orrery('down plain');
     rmSync(join(data, 'certificates.json'));
     expect(await attempt('up plain --kubernetes-version 1.35')).toMatchObject(
-      rejected('is Kubernetes 1.36 and cannot'),
+      rejected('is Kubernetes 1.38 and cannot'),
     );
   });
 });

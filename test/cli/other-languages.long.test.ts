@@ -41,7 +41,7 @@ it("the guide's line runs examples/controller-runtime through a Makefile that as
   const line = commandIn('docs/guides/other-languages.md', 'make test').replace('--preset bare', '');
   const output = await project.run('sh', ['-c', `export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$PWD"; ${line}`]);
   expect(output).toMatch(/Ran ([1-9]\d*) of \1 Specs/);
-  expect(output).toContain('orrery: make started 1 Orrery API server (Kubernetes 1.36)');
+  expect(output).toContain('orrery: make started 1 Orrery API server (Kubernetes 1.38)');
 });
 
 it('the Go helper compiles with controller-runtime 0.24, and changes no version [needs go] [1 of toolchains]', async () => {

@@ -84,7 +84,7 @@ const namesOf = (listed: ListedCluster, kind: string) => objectsOf(listed, kind)
 it('reads all namespaces and pages, and the storage version where a conversion webhook is down', async () => {
   const listed = await listCluster(api, { contextNamespace: 'shop' });
   expect(listed).toMatchObject({
-    version: expect.stringMatching(/^v1\.36\./),
+    version: expect.stringMatching(/^v1\.38\./),
     namespace: undefined,
     skipped: new Map(),
   });

@@ -124,6 +124,7 @@ describe('horizontal pod autoscalers', () => {
           message: 'the HPA was able to successfully calculate a replica count from pods metric packets',
         },
         { type: 'ScalingLimited', status: 'False', reason: 'DesiredWithinRange' },
+        { type: 'ScaledToZero', status: 'False', reason: 'NotScaledToZero' },
       ],
     });
   });

@@ -143,7 +143,7 @@ it('gives a cluster the defaults of orrery init, also after a restart', async ()
   expect(await inProject('orrery up fresh')).toContain('using orrery.yaml');
   expect(await inProject('orrery down fresh; orrery up fresh')).not.toContain('is not used');
   const shown = JSON.parse(await inProject('orrery config view fresh --json'));
-  expect(shown).toMatchObject({ kubernetesVersion: '1.36', containers: 'runc' });
+  expect(shown).toMatchObject({ kubernetesVersion: '1.38', containers: 'runc' });
   expect(await inProject('orrery snapshot save first --volumes --name fresh')).toContain('and the volumes');
   await inProject('orrery down fresh --remove');
 });

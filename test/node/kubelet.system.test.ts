@@ -20,7 +20,7 @@ describe('a node', () => {
   it('registers itself, is Ready at once and holds a Lease', async () => {
     const node = await cluster.settle(cluster.api.get(Node, { namespace: '', name: 'node-1' }));
     expect(node?.metadata.labels).toMatchObject({ 'kubernetes.io/hostname': 'node-1', 'kubernetes.io/os': 'linux' });
-    expect(node?.status.nodeInfo?.kubeletVersion).toBe('v1.36.0-orrery');
+    expect(node?.status.nodeInfo?.kubeletVersion).toBe('v1.38.0-orrery');
     expect(node?.status.conditions?.at(-1)).toMatchObject({ type: 'Ready', status: 'True', reason: 'KubeletReady' });
     expect(node?.status.conditions?.at(-1)?.lastTransitionTime).toBe(node?.metadata.creationTimestamp);
 

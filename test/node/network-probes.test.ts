@@ -40,7 +40,7 @@ function answerServing(request: Http2ServerRequest, response: Http2ServerRespons
 }
 
 it.each([
-  [undefined, 'kube-probe/1.36'],
+  [undefined, 'kube-probe/1.38'],
   ['1.33', 'kube-probe/1.33'],
   ['1.38', 'kube-probe/1.38'],
 ])('an HTTP probe of version %s has the user agent %s', async (version, output) => {

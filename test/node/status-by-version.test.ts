@@ -6,7 +6,7 @@ let cluster: TestCluster;
 afterEach(() => cluster.close());
 
 it.each([
-  { version: undefined, signals: [], inUserNamespace: undefined },
+  { version: '1.36', signals: [], inUserNamespace: undefined },
   { version: '1.37', signals: [], inUserNamespace: false },
   { version: '1.38', signals: ['SIGTERM', 'SIGUSR1'], inUserNamespace: false },
 ])(

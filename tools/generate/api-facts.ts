@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  defaultKubernetesVersion,
   existsIn,
   factIn,
   nearestIn,
+  typedVersion,
   type Versioned,
 } from '../../libs/api/src/version/versioned-fact.ts';
 
@@ -25,10 +25,10 @@ export function readFacts<T>(factsFolder: string, file: string): T {
   return JSON.parse(readFileSync(join(factsFolder, file), 'utf8')) as T;
 }
 
-/** The types and fields of all versions, each as in the default version or the closest one that has it. */
+/** The types and fields of all versions, each as in `typedVersion` or the closest one that has it. */
 export function readAllTypes(factsFolder: string): Record<string, TypeFact> {
   const types = Object.entries(readFacts<Record<string, TypeFact>>(factsFolder, 'types.json')).map(([name, type]) => {
-    const version = nearestIn(type, defaultKubernetesVersion);
+    const version = nearestIn(type, typedVersion);
     const fields = Object.entries(type.fields ?? {}).map(([field, fact]) => [
       field,
       { ...factIn(fact, version), isOfOtherVersions: !existsIn(fact, version) },

@@ -1,10 +1,10 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  defaultKubernetesVersion,
   existsIn,
   factIn,
   kubernetesVersions,
+  typedVersion,
   type VersionRange,
 } from '../../libs/api/src/version/versioned-fact.ts';
 import { readAllTypes, readFacts, type TypeFact } from './api-facts.ts';
@@ -56,7 +56,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
     if (typeName in scalarTypes) continue;
     const { module, file, name } = locate(typeName);
     modules.set(module, file);
-    if (isInDefault(fact)) namesSeen.set(name, (namesSeen.get(name) ?? 0) + 1);
+    if (isTyped(fact)) namesSeen.set(name, (namesSeen.get(name) ?? 0) + 1);
     const lines = files.get(file) ?? [];
     files.set(file, lines);
     lines.push(interfaceOf(name, fact, module, typeName, types));
@@ -73,7 +73,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
   const kindsSeen = new Map<string, number>();
   for (const { kind } of resources) kindsSeen.set(kind, (kindsSeen.get(kind) ?? 0) + 1);
   const chosen = new Map<string, ResourceFact>();
-  for (const fact of resources.filter(isInDefault)) {
+  for (const fact of resources.filter(isTyped)) {
     const best = chosen.get(fact.kind);
     if (!best || rank(fact) > rank(best)) chosen.set(fact.kind, fact);
   }
@@ -90,7 +90,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
   }
   const kinds = new Set(chosen.keys());
   const flat: string[] = [];
-  for (const [typeName] of Object.entries(types).filter(([, fact]) => isInDefault(fact))) {
+  for (const [typeName] of Object.entries(types).filter(([, fact]) => isTyped(fact))) {
     const { module, file, name } = locate(typeName);
     if (typeName in scalarTypes || kinds.has(name) || namesSeen.get(name) !== 1 || !/-v\d+$/.test(file)) continue;
     flat.push(`export type ${name} = ${module}.${name};`);
@@ -112,9 +112,9 @@ export function generateApi(factsFolder: string, outFolder: string): void {
   writeTables(outFolder, readFacts(factsFolder, 'types.json'), resources);
 }
 
-/** Tokens and unqualified names are those of the default version. */
-function isInDefault(fact: VersionRange): boolean {
-  return existsIn(fact, defaultKubernetesVersion);
+/** Tokens and unqualified names are those of `typedVersion`. */
+function isTyped(fact: VersionRange): boolean {
+  return existsIn(fact, typedVersion);
 }
 
 function writeTables(outFolder: string, types: Record<string, TypeFact>, resources: readonly ResourceFact[]): void {

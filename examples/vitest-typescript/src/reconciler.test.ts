@@ -9,7 +9,7 @@ const timeout = process.env.ORRERY_KEEP_CLUSTER ? 0 : 120_000;
 test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(WebsiteReconciler, {
     providers: [WebsiteSettings],
-    cluster: { version: '1.36', skipIdle: true },
+    cluster: { version: '1.38', skipIdle: true },
     steps: [
       {
         name: 'create',

@@ -1,3 +1,4 @@
+import { storedVersion } from '@orrery/api/basics';
 import { badRequest, chosenVersion, isBefore, timeout as timedOut } from '@orrery/api/objects';
 import { recordOperation } from '@orrery/history';
 import { formatDuration, type Milliseconds } from '@orrery/runtime';
@@ -244,7 +245,7 @@ export class ClusterControl {
   }
 
   private checkVersion(snapshot: Snapshot): void {
-    const [saved, own] = [chosenVersion(snapshot), chosenVersion(this.cluster)];
+    const [saved, own] = [storedVersion(snapshot), chosenVersion(this.cluster)];
     if (isBefore(own, saved)) throw badRequest(`a snapshot of Kubernetes ${saved} cannot be downgraded to ${own}`);
   }
 

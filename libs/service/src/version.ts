@@ -1,4 +1,5 @@
 import type { KubernetesVersion } from '@orrery/api/objects';
+import { defaultKubernetesVersion } from '@orrery/runtime';
 
 /** Version of Orrery as a whole; the same as in the root `package.json` (a test compares them). */
 export const ORRERY_VERSION = '0.6.0';
@@ -27,4 +28,4 @@ export function versionInfo(version: KubernetesVersion) {
 }
 
 /** That of the default version. */
-export const kubernetesVersion = versionInfo('1.36');
+export const kubernetesVersion = versionInfo(defaultKubernetesVersion);

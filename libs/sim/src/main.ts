@@ -18,7 +18,7 @@ const USAGE = `usage: npm run sim -- storage|cluster [OPTION]...
   --steps N             cluster: user actions and faults for each seed (default 16)
   --fault NAME          cluster: inject only this fault
   --kubernetes-version VERSION
-                        cluster: such as 1.33 or 1.38 (default 1.36)
+                        cluster: such as 1.33 or 1.36 (default 1.38)
   --minutes N           storage: virtual time with faults for each seed (default 10; 4 with a planted bug)
   --lines N             storage: lines printed of a failure's history (default 60)`;
 

@@ -15,7 +15,7 @@ export type TestSettings = {
 export interface TestClusterOptions {
   /** The file of `orrery up --config`, or its fields. The other options override it, and `addOns` is on by default. Default: none. */
   readonly config?: string | ClusterSpec;
-  /** The Kubernetes version, from `1.33` to `1.38`. Default `1.36`. */
+  /** The Kubernetes version, from `1.33` to `1.38`. Default `1.38`. */
   readonly version?: string;
   /** As upstream's `--feature-gates`: `{ HPAScaleToZero: true }`. A gate without effect gets a process warning. */
   readonly featureGates?: Readonly<Record<string, boolean>>;

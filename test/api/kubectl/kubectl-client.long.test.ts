@@ -44,11 +44,11 @@ describe('kubectl', () => {
   );
 
   it(
-    'version reports the server as 1.36',
+    'version reports the server as 1.38',
     withKubectl('version', async (kubectl) => {
       const output = await kubectl.ok(['version']);
       expect(output).toContain('Client Version: ');
-      expect(output).toMatch(/Server Version: .*v1\.36/);
+      expect(output).toMatch(/Server Version: .*v1\.38/);
     }),
   );
 

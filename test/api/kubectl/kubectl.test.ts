@@ -29,7 +29,7 @@ describe('kubectl', () => {
   const ok = (args: string, input?: string): Promise<string> => cluster.kubectlOk(args, input);
 
   it('finds the server and its namespaces', async () => {
-    expect(await ok('version')).toContain('v1.36');
+    expect(await ok('version')).toContain('v1.38');
     expect(await ok('get --raw /readyz')).toBe('ok');
     expect(await ok('get namespaces')).toMatch(/NAME +STATUS +AGE\ndefault +Active/);
     expect(await ok('api-resources')).toContain('deployments');

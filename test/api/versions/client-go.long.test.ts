@@ -26,7 +26,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(directory, { recursive: true }));
 
 it.each(['application/json', protobufMediaType])(
-  'client-go 0.37 creates, lists and watches every stable kind in %s',
+  'client-go 0.38 creates, lists and watches every stable kind in %s',
   async (mediaType) => {
     const server = await HttpsCluster.start({ version });
     try {

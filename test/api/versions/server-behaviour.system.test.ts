@@ -17,7 +17,7 @@ const creating = (resource: string) => [
   { operations: ['CREATE'], apiGroups: ['*'], apiVersions: ['*'], resources: [resource] },
 ];
 
-describe.each([undefined, '1.33', '1.37', '1.38'])('the API server of version %s', (version) => {
+describe.each(['1.33', '1.36', '1.37', '1.38'])('the API server of version %s', (version) => {
   const isNew = version === '1.37' || version === '1.38';
   let cluster: TestCluster;
   const at = (path: string) => new ResourceRequests(cluster, path);

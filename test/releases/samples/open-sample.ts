@@ -24,6 +24,7 @@ export async function expectWholeCluster(session: Session, release: string): Pro
   const crane = `${deployments}/crane`;
   expect(Object.keys(stored)).toContain(crane);
   expect(await storedObjects(session)).toMatchObject(stored);
+  expect(await session.get('/version')).toMatchObject({ minor: '36' });
   if (release === lenientRelease) await assertLenientObjects(session);
   await session.send('PATCH', crane, { spec: { replicas: 2 } });
   await until(

@@ -1,10 +1,10 @@
 import {
   type ApiObject,
-  defaultRelease,
   isNotFound,
   type KubernetesRelease,
   type ObjectList,
   resourceType,
+  typedRelease,
 } from '@orrery/api/objects';
 import { type ApiClient, portableType, withSharedResults } from '@orrery/client';
 import { backoffDelay, forEachBounded, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
@@ -138,8 +138,8 @@ export class ResourceLister extends ResourceReader {
   private async listServed({ group, version, resource }: GraphResource): Promise<ObjectList<ApiObject> | undefined> {
     const stored = resourceType<ApiObject>(group, version, resource);
     try {
-      // The default release prefers the storage versions, so trying others would only cost requests.
-      return await withSharedResults(this.api).list(this.release === defaultRelease ? stored : portableType(stored));
+      // That release prefers the storage versions, so trying others would only cost requests.
+      return await withSharedResults(this.api).list(this.release === typedRelease ? stored : portableType(stored));
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;

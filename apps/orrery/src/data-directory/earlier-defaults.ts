@@ -1,4 +1,4 @@
-import { storedReleaseChoice } from '@orrery/api/basics';
+import { storedReleaseChoice, storedVersion } from '@orrery/api/basics';
 import {
   type ClusterSpec,
   defaultsOf,
@@ -47,10 +47,11 @@ export function withKept<T extends ClusterSpec>(spec: T, kept: ClusterSpec): T {
 export function backedUpOptions(options: ResolvedOptions): ResolvedOptions {
   const spec: ClusterSpec & { readonly apiVersion?: string } = options.spec ?? specOf(options);
   if (spec.apiVersion === specHeader.apiVersion) return options;
-  return { ...options, spec: withKept(spec, earlierDefaults(options)) };
+  return { ...options, kubernetesVersion: storedVersion(options), spec: withKept(spec, earlierDefaults(options)) };
 }
 
 /** What a new server takes over from the cluster's. Only those before 0.6.0 offer a specification that leaves these fields open. */
 export function joinedSpec(offered: ClusterSpec, nodeIps: readonly string[]): ClusterSpec {
-  return withKept(offered, earlierDefaults({ ...offered, containers: 'runc', nodeIps }));
+  const kept = earlierDefaults({ ...offered, containers: 'runc', nodeIps });
+  return { ...withKept(offered, kept), kubernetesVersion: storedVersion(offered) };
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import { chosenVersion, isBefore, type ReleaseChoice } from '@orrery/api/basics';
+import { chosenVersion, isBefore, type ReleaseChoice, storedVersion } from '@orrery/api/basics';
 import {
   type ClusterSpec,
   type FieldEntry,
@@ -64,7 +64,7 @@ export async function lastSpec(
   const kept = mapFields(keptSpec(readRecord(root)), (value, _, field) =>
     field === 'featureGates' ? value : (options[field] ?? value),
   );
-  const spec = withKept(options.spec ?? specOf(options), kept);
+  const spec = { ...withKept(options.spec ?? specOf(options), kept), kubernetesVersion: storedVersion(options) };
   return withContents(withoutDefaults(spec), await launcherFolder(root), isWanted);
 }
 
@@ -90,7 +90,7 @@ export function storedRelease(root: string): ReleaseChoice | undefined {
   if (kubernetesVersion !== undefined) return { kubernetesVersion };
   // `orrery storage restore` writes neither options nor keys: its snapshot may be of any version.
   const hasRun = resolved !== undefined || existsSync(join(root, 'certificates.json'));
-  return hasRun && entriesOf(join(root, 'services')).length > 0 ? {} : undefined;
+  return hasRun && entriesOf(join(root, 'services')).length > 0 ? { kubernetesVersion: storedVersion({}) } : undefined;
 }
 
 /** The options with the version of the data directory. Only an upgrade may ask for another, and only for a later one. Throws `UsageError`. */

@@ -1,4 +1,4 @@
-import { chosenVersion } from '@orrery/api/basics';
+import { storedVersion } from '@orrery/api/basics';
 import {
   CertificateKeeper,
   type ClusterLayout,
@@ -73,7 +73,7 @@ export async function prepareServer(
   const externalBroker = await externalBrokerOf(root, options, takesOver, host);
   if (wasLeft) await removeOtherNodes(layout, resolved, options, host.logger);
 
-  const isBuildUpgrade = takesOver && chosenVersion(directory ?? {}) === options.kubernetesVersion;
+  const isBuildUpgrade = takesOver && storedVersion(directory ?? {}) === options.kubernetesVersion;
   // Flags with which a service does not start must not replace those that worked.
   const proven = rememberedFlags(root) ?? flags;
   const { spec } = withContents(

@@ -41,7 +41,7 @@ describe('feature gates', () => {
     const property = fc.property(fc.string({ unit }), fc.boolean(), (text, isVersion) => {
       try {
         const choice = isVersion ? { kubernetesVersion: text } : { featureGates: parseFeatureGates(text) };
-        return KubernetesRelease.of(choice).version === (isVersion ? '1.35' : '1.36');
+        return KubernetesRelease.of(choice).version === (isVersion ? '1.35' : '1.38');
       } catch (error) {
         return error instanceof ReleaseChoiceError;
       }
@@ -73,8 +73,8 @@ describe('feature gates', () => {
     expect(releases.flatMap(gatesOf).filter((gate) => !(gate in featureGates))).toEqual([]);
   });
 
-  it('are those of 1.36 in a cluster that names no version', () => {
-    expect(defaultRelease).toBe(KubernetesRelease.of({ kubernetesVersion: '1.36' }));
+  it('are those of 1.38 in a cluster that names no version', () => {
+    expect(defaultRelease).toBe(KubernetesRelease.of({ kubernetesVersion: '1.38' }));
   });
 });
 

@@ -1,5 +1,11 @@
 import { TypeSchemas } from '../schema/type-schemas.ts';
-import { existsIn, hasReached, type KubernetesVersion, type VersionRange } from '../version/versioned-fact.ts';
+import {
+  existsIn,
+  hasReached,
+  type KubernetesVersion,
+  typedVersion,
+  type VersionRange,
+} from '../version/versioned-fact.ts';
 import { type FeatureGate, featureGates } from './feature-gates.ts';
 import { releaseChanges } from './release-changes.ts';
 import { chosenVersion, type ReleaseChoice } from './release-choice.ts';
@@ -51,6 +57,9 @@ export class KubernetesRelease {
 }
 
 export const defaultRelease = KubernetesRelease.of();
+
+/** It has each token's API version, and each storage version. */
+export const typedRelease = KubernetesRelease.of({ kubernetesVersion: typedVersion });
 
 /** The release of the cluster that serves a resource. */
 export function releaseOf({ release }: { readonly release?: KubernetesRelease | undefined }): KubernetesRelease {

@@ -5,7 +5,7 @@ export { parseFeatureGates, parseKubernetesVersion, ReleaseChoiceError } from '@
 
 /** Which Kubernetes a cluster is. */
 export interface ReleaseChoice {
-  /** The Kubernetes version, such as `1.35`. Default: 1.36. */
+  /** The Kubernetes version, such as `1.35`. Default: 1.38. */
   readonly kubernetesVersion?: string | undefined;
   /** As upstream's `--feature-gates`. Default: those of the version. */
   readonly featureGates?: Readonly<Record<string, boolean>> | undefined;

@@ -1,5 +1,6 @@
+import type { KubernetesVersion } from '../version/versioned-fact.ts';
 import type { featureGates as knownGates } from './feature-gates.ts';
-import type { ReleaseChoice } from './release-choice.ts';
+import { chosenVersion, type ReleaseChoice } from './release-choice.ts';
 
 /** Until Orrery 0.5.0, a cluster that named no version stored the fields and resources of these gates, which are off in Kubernetes 1.36. */
 const gatesOfVersionlessData = {
@@ -25,6 +26,11 @@ const gatesOfVersionlessData = {
 export function storedReleaseChoice(stored: ReleaseChoice): ReleaseChoice {
   if (stored.kubernetesVersion !== undefined) return stored;
   return { kubernetesVersion: '1.36', featureGates: { ...gatesOfVersionlessData, ...stored.featureGates } };
+}
+
+/** The version of stored data, whatever the default for a new cluster is. */
+export function storedVersion(stored: ReleaseChoice): KubernetesVersion {
+  return chosenVersion(storedReleaseChoice(stored));
 }
 
 /** The gates of `choice` that a user has set, as opposed to `storedReleaseChoice`. */

@@ -1,5 +1,5 @@
 import { invariant } from '@orrery/runtime';
-import { defaultRelease, type KubernetesRelease, releaseOf } from '../release/kubernetes-release.ts';
+import { type KubernetesRelease, releaseOf, typedRelease } from '../release/kubernetes-release.ts';
 import type { Strategy } from '../strategy/strategy.ts';
 import { existsIn, type VersionRange } from '../version/versioned-fact.ts';
 import { builtInRows } from './built-in-rows.ts';
@@ -66,13 +66,13 @@ export class ResourceTable implements ResourceCatalog {
     }
   }
 
-  /** All resources that a release can serve. */
-  static builtIn(release = defaultRelease): ResourceTable {
+  /** All resources that a release can serve. By default, the one that has the tokens and the storage versions. */
+  static builtIn(release = typedRelease): ResourceTable {
     return ResourceTable.tablesOf(release).own;
   }
 
   /** Also those that only other Kubernetes versions have. */
-  static ofAnyVersion(release = defaultRelease): ResourceTable {
+  static ofAnyVersion(release = typedRelease): ResourceTable {
     return ResourceTable.tablesOf(release).any;
   }
 

@@ -1,11 +1,11 @@
 import { invariant } from '@orrery/runtime';
 import { typeNamesByKind, typeTexts } from '../generated/types-table.ts';
 import {
-  defaultKubernetesVersion,
   existsIn,
   factIn,
   type KubernetesVersion,
   nearestIn,
+  typedVersion,
   type Versioned,
 } from '../version/versioned-fact.ts';
 
@@ -42,7 +42,7 @@ export interface FieldSchema {
   readonly type: FieldType;
   /** Where upstream's type is a named string, list or map, or holds one: `[]v1.Capability`. */
   readonly goType?: string | undefined;
-  /** As in the default version: upstream often corrects the marker without changing what it accepts. */
+  /** As in `typedVersion`: upstream often corrects the marker without changing what it accepts. */
   readonly required: boolean;
   /** As the OpenAPI document of this version says. */
   readonly listedAsRequired?: boolean;
@@ -152,12 +152,12 @@ export class TypeSchemas {
     /** The JSON of each `TypeFact`. */
     private readonly texts: Readonly<Record<string, string>>,
     private readonly kinds: Readonly<Record<string, string>> = {},
-    private readonly version = defaultKubernetesVersion,
+    private readonly version = typedVersion,
   ) {}
 
-  /** The types of the default Kubernetes version. */
+  /** The types of `typedVersion`. */
   static builtIn(): TypeSchemas {
-    return TypeSchemas.ofVersion(defaultKubernetesVersion);
+    return TypeSchemas.ofVersion(typedVersion);
   }
 
   /** A type that `version` lacks is not among the `names`, but can be read, as in the closest version that has it: objects may be stored as one. */
@@ -234,7 +234,7 @@ function fieldSchema(
 ): FieldSchema {
   const fact = factIn(history, version);
   const type = parseType(fact.t);
-  const required = factIn(history, defaultKubernetesVersion).req === 1;
+  const required = factIn(history, typedVersion).req === 1;
   const zero = fact.zero ?? 'omitted';
   return {
     name,

@@ -2,6 +2,12 @@ import { defaultKubernetesVersion, type KubernetesVersion, kubernetesVersions } 
 
 export { defaultKubernetesVersion, type KubernetesVersion, kubernetesVersions };
 
+/**
+ * The TypeScript types, the tokens and the shape of stored objects follow this version, whatever the default is. Later ones rename types and make
+ * fields optional without changing what they accept, which would break users' programs.
+ */
+export const typedVersion: KubernetesVersion = '1.36';
+
 /** The first and the last version that has something. Absent: the oldest, and the newest. */
 export interface VersionRange {
   readonly since?: KubernetesVersion;

@@ -12,7 +12,7 @@ export type TextFile = string | { readonly text: string };
 
 /** What a cluster is, however it is started. Each field has a flag of `orrery up`, and takes that flag's default where it is left out. */
 export interface ClusterSpec {
-  /** Such as `1.35`. Default: `1.36`. */
+  /** Such as `1.35`. Default: `1.38`. */
   readonly kubernetesVersion?: string;
   /** As upstream's `--feature-gates`. */
   readonly featureGates?: Readonly<Record<string, boolean>>;

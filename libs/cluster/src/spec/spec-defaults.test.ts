@@ -6,7 +6,7 @@ import { withDefaults, withoutDefaults } from './spec-defaults.ts';
 import { withoutRedundant } from './spec-fields.ts';
 import { flagsOfSpec, flagWords, specOfFlags } from './spec-flags.ts';
 
-const kubernetesVersion = '1.36';
+const kubernetesVersion = '1.38';
 const simulated: ClusterSpec = { bus: 'nats', containers: 'simulated' };
 const real: ClusterSpec = { bus: 'nats', containers: 'runc' };
 const hosts: ClusterSpec = { ...real, nodeIps: ['192.0.2.1'], loadBalancerCidr: '192.0.2.224/28' };

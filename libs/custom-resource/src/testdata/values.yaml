@@ -53,7 +53,7 @@ cases:
       - 'spec.ratio: Invalid value: 0: spec.ratio in body should be greater than 0'
   - name: bounds texts
     object: {spec: {count: 2, name: a}}
-    errors: ['spec.name: Invalid value: "a": spec.name in body should be at least 2 chars long']
+    errors: ['spec.name: Too short: must be at least 2 characters']
   - name: bounds long texts
     object: {spec: {count: 2, name: abcde}}
     errors: ['spec.name: Too long: may not be more than 4 bytes']
@@ -99,7 +99,7 @@ cases:
   - name: forgives what an update leaves as it was, but not the object as a whole
     old: {spec: {count: 3, name: A}}
     object: {spec: {count: 3, name: B}}
-    errors: ["spec.name: Invalid value: \"B\": spec.name in body should be at least 2 chars long"]
+    errors: ["spec.name: Too short: must be at least 2 characters"]
   - name: wants a required field also where it has never been
     old: {}
     object: {spec: {tags: [a]}}

@@ -1,4 +1,4 @@
-import { chosenVersion, featureGateWarnings, isBefore, storedReleaseChoice } from '@orrery/api/basics';
+import { chosenVersion, featureGateWarnings, isBefore, storedReleaseChoice, storedVersion } from '@orrery/api/basics';
 import {
   type ClusterSpec,
   fitToMode,
@@ -35,7 +35,7 @@ export function deployedSpec(command: Command, last: State | undefined): Deploye
   const { nodes, containers, topology, natsUrl, userServices, ...spec } = fitted.spec;
   // Nothing is written before the components' files have proved good.
   shapeOf(spec, { warn: (message, fields) => command.warn?.(`${message}: ${fields?.problem}`) });
-  const [from, to] = [chosenVersion(last?.spec ?? {}), chosenVersion(spec)];
+  const [from, to] = [storedVersion(last?.spec ?? {}), chosenVersion(spec)];
   if (last && isBefore(to, from))
     throw new UsageError(
       `${command.folder} is Kubernetes ${from} and cannot be downgraded to ${to}: take a new folder`,

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { accessSync, constants, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { kubernetesVersions } from '@orrery/api/basics';
+import { chosenVersion, kubernetesVersions, storedVersion } from '@orrery/api/basics';
 import { checkValue, faultIds, faultSpellings } from '@orrery/chaos';
 import { manifestsIn } from '@orrery/manifests';
 import { field } from '@orrery/operator';
@@ -76,7 +76,7 @@ export class FindingFiles {
       ? [['Failing or waiting at the end:', ...outcome.problems].join('\n  ')]
       : [];
     const story = plainLines(storyText(title, outcome.lines, finding.detail, ...problems, commands));
-    const { kubernetesVersion } = this.scenario;
+    const kubernetesVersion = chosenVersion(this.scenario);
     const steps = stepsWith(this.scenario.steps, update)
       .slice(0, to + 1)
       .map((step) => step.name);
@@ -126,14 +126,17 @@ export function readAcceptedFindings(path: string | undefined): AcceptedFindings
 /** Throws `ExploreError`. */
 export function readPlan(path: string, steps: readonly Step[]): TrialPlan & Pick<Scenario, 'kubernetesVersion'> {
   try {
-    const saved = JSON.parse(decodeText(readFileSync(path))) as TrialPlan & { steps: string[] };
+    const saved = JSON.parse(decodeText(readFileSync(path))) as TrialPlan & {
+      steps: string[];
+      kubernetesVersion?: string;
+    };
     checkValue(planField, saved, 'plan');
     if (saved.steps.some((name, index) => name !== stepsWith(steps, saved.update)[index]?.name))
       throw new Error(`it was found with other steps: ${saved.steps.join(', ')}`);
     for (const object of saved.update?.steps.flatMap(({ objects }) => objects) ?? [])
       manifestsIn(object, 'plan.update');
     const chances = saved.chances.flatMap((one) => faultIds('explore', one.fault).map((fault) => ({ ...one, fault })));
-    return { ...saved, chances, from: 0, to: saved.steps.length - 1 };
+    return { ...saved, kubernetesVersion: storedVersion(saved), chances, from: 0, to: saved.steps.length - 1 };
   } catch (error) {
     throw new ExploreError(`${path} cannot be replayed: ${errorMessage(error)}`);
   }

@@ -6,7 +6,7 @@ export const kubernetesVersions = ['1.33', '1.34', '1.35', '1.36', '1.37', '1.38
 export type KubernetesVersion = (typeof kubernetesVersions)[number];
 
 /** The version that upstream's conformance suite has judged. */
-export const defaultKubernetesVersion: KubernetesVersion = '1.36';
+export const defaultKubernetesVersion: KubernetesVersion = '1.38';
 
 /** A version is unknown, or feature gates cannot be read. */
 export class ReleaseChoiceError extends Error {

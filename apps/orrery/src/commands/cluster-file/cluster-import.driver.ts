@@ -1,6 +1,6 @@
 import { createReadStream, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { chosenVersion, isBefore } from '@orrery/api/basics';
+import { chosenVersion, isBefore, storedVersion } from '@orrery/api/basics';
 import { flagText, nodeNames, UsageError, type WrittenSpec, writtenSpec } from '@orrery/cluster';
 import {
   type ImageCheck,
@@ -109,7 +109,7 @@ export class ClusterImport {
     const changed = fixedFields.find((field) => String(options[field] || '') !== String(own[field] || ''));
     if (changed)
       throw new UsageError(`--from and ${flagText(changed, options)} exclude each other: the snapshot decides that`);
-    const [saved, asked] = [chosenVersion(this.head.snapshot), chosenVersion(options)];
+    const [saved, asked] = [storedVersion(this.head.snapshot), chosenVersion(options)];
     if (isBefore(asked, saved))
       throw new UsageError(`a snapshot of Kubernetes ${saved} cannot be downgraded to ${asked}`);
   }

@@ -44,7 +44,7 @@ export const exploreFlags = {
     value: 'FILE',
     about: 'steps, checks and settings as YAML (default: create, delete and recreate the samples)',
   },
-  'kubernetes-version': { value: 'VERSION', about: "such as 1.33 or 1.38 (default: a replayed plan's, or 1.36)" },
+  'kubernetes-version': { value: 'VERSION', about: "such as 1.33 or 1.36 (default: a replayed plan's, or 1.38)" },
   budget: { value: 'DURATION', default: '10m', about: 'for the whole run; running trials are abandoned' },
   jobs: {
     value: 'N',

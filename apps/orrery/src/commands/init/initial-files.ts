@@ -14,7 +14,7 @@ kind: Cluster
 # port: 0                     # any free port, in place of 6443
 # containers: simulated       # runc: real containers
 # processes: true             # each service in its own process; needs nats-server
-# kubernetesVersion: "1.35"   # default: 1.36
+# kubernetesVersion: "1.35"   # default: 1.38
 
 # Each of these lines switches off one default:
 # runStrict: false            # a simulated Job or Helm test passes although it did not run

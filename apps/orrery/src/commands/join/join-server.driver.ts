@@ -1,4 +1,5 @@
 import { lookup } from 'node:dns/promises';
+import { storedVersion } from '@orrery/api/basics';
 import { PROTOCOL_VERSION } from '@orrery/bus';
 import {
   type ClusterSpec,
@@ -77,7 +78,7 @@ export async function enrollServer(
   await storeSharedKeys(new FileDisk(root), keys);
   const copied = await withReloadedFiles(root, { spec: joinedSpec(spec, nodeIps), paths }, terminal);
   await writeOwnConfig(root, { ...copied, ...withAbsolutePaths(own, '.'), nodeIps, nodeNames: [node] });
-  await updateRecord(root, { ...marking(spec.kubernetesVersion), server: note });
+  await updateRecord(root, { ...marking(storedVersion(spec)), server: note });
 }
 
 /** A server is started as any cluster is. The launcher of an interrupted join may still be running. */

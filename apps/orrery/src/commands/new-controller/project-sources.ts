@@ -62,7 +62,7 @@ const timeout = process.env.ORRERY_KEEP_CLUSTER ? 0 : 120_000;
 test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(${kind}Reconciler, {
     providers: [${kind}Settings],
-    cluster: { version: '1.36', skipIdle: true },
+    cluster: { version: '1.38', skipIdle: true },
     steps: [
       {
         name: 'create',

@@ -10,7 +10,7 @@ const at = (path) => join(user.directory, path);
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
 await user.orrery('init');
-await user.orrery(`up --bus memory --containers simulated --port 0 --without dashboard --run-strict --owner ${process.pid}`);
+await user.orrery(`up --kubernetes-version 1.36 --bus memory --containers simulated --port 0 --without dashboard --run-strict --owner ${process.pid}`);
 await user.send('POST', configMaps, { metadata: { name: 'tides' }, data: { next: 'high' } });
 
 test('the cluster of orrery init is healthy, and has its version', async () => {
