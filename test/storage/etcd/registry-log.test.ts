@@ -1,4 +1,5 @@
 /** @needs etcd, etcdctl */
+import { promisify } from 'node:util';
 import { credentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Log, type LogEntry, MemoryBroker, Subjects } from '@orrery/bus';
@@ -63,6 +64,11 @@ class World {
     return new Promise((resolve, reject) =>
       this.kv.put(request, (error, answer) => (error ? reject(error) : resolve(answer.header?.revision ?? 0))),
     );
+  }
+
+  /** gRPC fails calls at once while it backs off from a connection that was refused. */
+  async reconnected(): Promise<void> {
+    await Promise.all([this.kv, this.watches].map((client) => promisify(client.waitForReady).call(client, Infinity)));
   }
 
   async revision(): Promise<number> {
@@ -197,6 +203,7 @@ describe('the registry log of a real etcd', () => {
     await world.published();
     await etcd.stopMember('etcd-1', 'SIGKILL');
     await etcd.startMember('etcd-1');
+    await world.reconnected();
     await world.put(pod('b'), object('b'));
     expect((await world.published()).at(-1)?.position).toBe(3);
     expect(await world.faults()).toEqual([]);
