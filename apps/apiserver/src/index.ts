@@ -79,6 +79,7 @@ export const apiServerService: BuiltInService<ApiServerConfig> = {
     runtimeConfig: true,
     kubelet: true,
     admission: true,
+    deletesDefaultNamespace: true,
     audit: true,
     recordsCauses: true,
     sharesObjects: true,

@@ -12,6 +12,7 @@ export * from './errors/api-error.ts';
 export * from './errors/api-errors.ts';
 export * from './errors/field-error.ts';
 export * from './generated/kinds.ts';
+export * from './metadata/finalize-error.ts';
 export * from './network-policy/policy-rule.ts';
 export { convertVersion } from './object/convert-version.ts';
 export { deepEqual } from './object/deep-equal.ts';

@@ -1,4 +1,4 @@
-import { CustomResourceDefinition, Namespace } from '@orrery/api/objects';
+import { ClusterRoleBinding, CustomResourceDefinition, Namespace } from '@orrery/api/objects';
 import type { LocalWebhooks } from '@orrery/apiserver';
 import { BusApiClient, type InformerContext, type Informers } from '@orrery/client';
 import {
@@ -49,7 +49,11 @@ export class TestedControllers {
     const namespaces = [operator.namespace, ...(operator.namespaces ?? [])].map(
       (name): Manifest => ({ type: Namespace, object: { metadata: { name } } }),
     );
-    for (const { type, object } of [...namespaces, ...manifestsOf(operator)]) {
+    const manifests = manifestsOf(operator);
+    // An earlier version's would hide a permission that this one lacks.
+    if (!manifests.some(({ type }) => type === ClusterRoleBinding))
+      await cluster.settle(cluster.api.delete(ClusterRoleBinding, { namespace: '', name: operator.name }));
+    for (const { type, object } of [...namespaces, ...manifests]) {
       const { namespace = '', name = '' } = object.metadata;
       const patch = { type: 'apply', body: object, force: true } as const;
       await cluster.settle(cluster.api.patch(type, { namespace, name }, patch, { fieldManager: 'test' }));

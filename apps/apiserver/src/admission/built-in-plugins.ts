@@ -44,15 +44,17 @@ export interface PluginDependencies {
   readonly objects: ObjectStore;
   readonly authorizer: Authorizer;
   readonly host: Host;
+  readonly deletesDefaultNamespace?: boolean | undefined;
 }
 
 /** All plugins that are part of the server, whether they run or not. Policies and webhooks come from elsewhere. */
-export function builtInPlugins({ reader, objects, authorizer, host }: PluginDependencies): AdmissionPlugin[] {
+export function builtInPlugins(dependencies: PluginDependencies): AdmissionPlugin[] {
+  const { reader, objects, authorizer, host, deletesDefaultNamespace } = dependencies;
   const signers = new SignerAuthorization(authorizer);
   return [
     new AlwaysAdmit(),
     new NamespaceAutoProvision(reader, objects, host),
-    new NamespaceLifecycle(reader),
+    new NamespaceLifecycle(reader, deletesDefaultNamespace),
     new NamespaceExists(reader),
     new LimitPodHardAntiAffinityTopology(),
     new LimitRanger(reader),

@@ -63,6 +63,8 @@ export interface ApiServerConfig extends ReleaseChoice {
   readonly kubelet?: KubeletClientConfig;
   /** Admission plugins that run, or do not, other than by default. */
   readonly admission?: AdmissionSelection;
+  /** The namespace `default` may be deleted, as `testReconciler` does. Default false. */
+  readonly deletesDefaultNamespace?: boolean;
   /** Which requests are written down, and where. Default: none. */
   readonly audit?: AuditConfig;
   /** Stores the cause of each request's write with it, for `orrery why`. Default true. */

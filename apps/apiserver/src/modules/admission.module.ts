@@ -89,7 +89,13 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
         const reader = new AdmissionReader(ResourceTable.ofAnyVersion(release), lookup, cache);
         const shared = { ...parts, table: catalog, matcher, metrics, calls: requestLog.webhookCalls };
         const plugins = [
-          ...builtInPlugins({ reader, objects, authorizer, host }),
+          ...builtInPlugins({
+            reader,
+            objects,
+            authorizer,
+            host,
+            deletesDefaultNamespace: config.deletesDefaultNamespace,
+          }),
           // Each of these plugins runs once for each source, static manifests first.
           ...[...(manifests ? [manifests] : []), storedConfigurations(cache)].flatMap((source) => [
             ...webhookPlugins({ ...shared, source }),

@@ -139,6 +139,11 @@ export const faultCatalogue = {
     ids: inSearches('recreate'),
     note: '`testReconciler` deletes a new object itself, and needs all built-in controllers',
   },
+  'delete-namespace': {
+    effect: 'the namespaces of the reconciled objects are deleted, and no finalizer may stay',
+    ids: { testReconciler: 'delete-namespace' },
+    note: "It needs all built-in controllers, and spares the namespaces that hold the operator's own Roles",
+  },
   haste: { effect: 'the next step does not wait for the controller', ids: { testReconciler: 'haste' } },
   'round-trip': {
     effect: 'each object is read and written back in every other version, which may change only its metadata',

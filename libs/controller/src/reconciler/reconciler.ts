@@ -68,7 +68,7 @@ export interface ReconcilerOptions<T extends ApiObject> {
   readonly timeout?: Milliseconds;
   /** What it asks of the API beyond what `for`, `owns` and `watches` imply; for the operator's manifests. */
   readonly rights?: readonly Right[];
-  /** After a `sync` that returns, deletes the objects that earlier runs have applied and this one has not. `when-done` spares them if it returns `requeueAfter`. Default false. */
+  /** After a `sync` that returns, deletes the objects that earlier runs have applied and this one has not. `when-done` spares them while it waits with `requeueAfter`, but not for a periodic requeue. Default false. */
   readonly prune?: boolean | 'when-done';
   /** Lets `apply` take an existing object that has no controller: `orphans` if this reconciler has applied it before, or `any`. Default: none. */
   readonly adopt?: 'orphans' | 'any';

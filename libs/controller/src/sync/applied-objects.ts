@@ -24,7 +24,7 @@ const attemptsMax = 3;
 
 /** The objects that one run applies for their owner. */
 export class AppliedObjects {
-  private readonly uids = new Set<string>();
+  readonly uids = new Set<string>();
   private readonly requests: Promise<unknown>[] = [];
 
   constructor(
@@ -42,19 +42,27 @@ export class AppliedObjects {
     return request;
   }
 
-  /** Deletes the owner's objects that this run has not applied. Throws instead where an apply has failed: its object is still wanted. */
-  async prune(): Promise<void> {
-    await Promise.all(this.requests);
+  /** Deletes the owner's objects that this run has not applied. Throws instead where an apply has failed: its object is still wanted. Returns their uids. */
+  async prune(mayPrune: (uid: string) => boolean = () => true): Promise<string[]> {
+    await this.settled();
+    const pruned: string[] = [];
     for (const type of this.settings.owns) {
       for (const object of this.informers.for(type).lister.ownedBy(this.owner)) {
         const { uid, resourceVersion } = object.metadata;
         // Another reconciler of the same owner prunes its own.
-        if (this.uids.has(uid) || !this.hasApplied(object) || isTerminating(object)) continue;
+        if (this.uids.has(uid) || !this.hasApplied(object) || isTerminating(object) || !mayPrune(uid)) continue;
         // It may just have changed hands, or left the selection.
         const preconditions = { uid, resourceVersion };
         await this.api.delete(wholeTypeOf(type), keyOf(object), { preconditions, propagationPolicy: 'Background' });
+        pruned.push(uid);
       }
     }
+    return pruned;
+  }
+
+  /** Waits for the applies that the run has not awaited. Rejects if one has failed. */
+  async settled(): Promise<void> {
+    await Promise.all(this.requests);
   }
 
   private async send<T extends ApiObject>(type: ResourceType<T>, desired: Desired<T>): Promise<T> {

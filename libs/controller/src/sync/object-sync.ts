@@ -35,8 +35,10 @@ import { TerminalError } from '../reconciler/terminal-error.ts';
 import { AppliedObjects } from './applied-objects.ts';
 import { BlockedOwners } from './blocked-owners.ts';
 import { DeselectedObjects } from './deselected-objects.ts';
+import { finalizeReport } from './finalize-report.ts';
 import { Finalizers } from './finalizers.ts';
 import { PendingStatus } from './pending-status.ts';
+import { PeriodicRequeues } from './periodic-requeues.ts';
 
 export interface SyncParts {
   readonly informers: Informers;
@@ -55,6 +57,7 @@ export class ObjectSync implements ReconcilerInstance {
   private readonly type: ResourceType<ApiObject>;
   private readonly events: ApiEventRecorder;
   private readonly reportedFinalizers = new Set<string>();
+  private readonly requeues = new PeriodicRequeues();
   private blocked: BlockedOwners | undefined;
   private deselected: DeselectedObjects | undefined;
 
@@ -82,7 +85,10 @@ export class ObjectSync implements ReconcilerInstance {
   async reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
     this.blocked?.remove(key);
     const object = this.cached(this.type).get(key);
-    if (object === undefined) return done();
+    if (object === undefined) {
+      this.requeues.forget(keyText(key));
+      return done();
+    }
     const { finalizers = [] } = object.metadata;
     for (const finalizer of finalizers) this.reportIfUnhandled(key, finalizer);
     if (isTerminating(object))
@@ -121,7 +127,7 @@ export class ObjectSync implements ReconcilerInstance {
       };
       const result = await this.reconciler[method]?.(copyJson(object), given);
       outcome = result?.kind === 'requeue-after' ? result : done();
-      if (method === 'sync' && this.prunesAfter(outcome) && !context.signal.aborted) await applied.prune();
+      if (method === 'sync' && !context.signal.aborted) await this.prune(object, outcome, applied, status);
     } catch (error) {
       const isLast = error instanceof TerminalError;
       if (isLast) this.events.event(object, 'Warning', 'Failed', error.message);
@@ -130,6 +136,7 @@ export class ObjectSync implements ReconcilerInstance {
         if (isLast) throw unwritten;
         logger.debug('status of a failed run not written', { error: unwritten });
       });
+      if (method === 'finalize' && !context.signal.aborted) await this.reportFinalizeError(object, error, context);
       throw error;
     }
     // A run that has returned because its signal aborted is not done, here and for pruning.
@@ -141,9 +148,37 @@ export class ObjectSync implements ReconcilerInstance {
     return outcome;
   }
 
-  private prunesAfter({ kind }: Outcome): boolean {
+  private async prune(owner: ApiObject, outcome: Outcome, applied: AppliedObjects, status: PendingStatus) {
     const { prune } = this.settings;
-    return prune === 'when-done' ? kind === 'done' : Boolean(prune);
+    if (!prune) return;
+    const key = keyText(keyOf(owner));
+    if (prune === true || outcome.kind === 'done') {
+      this.requeues.forget(key);
+      await applied.prune();
+      return;
+    }
+    // A run may wait because an apply has failed.
+    const isWhole = await applied.settled().then(
+      () => true,
+      () => false,
+    );
+    if (!isWhole) return;
+    const run = {
+      delay: outcome.delay,
+      now: this.parts.host.clock.now(),
+      applied: applied.uids,
+      isReady: status.isReady,
+    };
+    this.requeues.forgetChildren(key, await applied.prune(this.requeues.note(key, run)));
+  }
+
+  private async reportFinalizeError(object: ApiObject, error: unknown, { api, logger }: ReconcileContext) {
+    const [finalizer = ''] = this.finalizers.removed.filter((name) => object.metadata.finalizers?.includes(name));
+    const patch = finalizeReport(object, finalizer, error, this.parts.host.clock.now());
+    if (patch === undefined) return;
+    await api
+      .patch(wholeTypeOf(this.type), keyOf(object), patch)
+      .catch((unwritten: unknown) => logger.debug('error of finalize not recorded', { error: unwritten }));
   }
 
   private tools(

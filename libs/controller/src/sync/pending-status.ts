@@ -8,6 +8,8 @@ interface Status {
 
 /** Gathers what one run says of its object's status, so that it costs one write at most. */
 export class PendingStatus {
+  /** What this run has set the condition `Ready` to; Unknown counts as false. */
+  isReady: boolean | undefined;
   private status: Status | undefined;
 
   constructor(
@@ -22,6 +24,7 @@ export class PendingStatus {
   }
 
   setCondition(type: string, holds: boolean | undefined, reason: string, message = ''): void {
+    if (type === 'Ready') this.isReady = holds === true;
     const status = holds === undefined ? 'Unknown' : holds ? 'True' : 'False';
     const condition = { type, status, reason, message, observedGeneration: this.object.metadata.generation };
     this.set({ conditions: withCondition(this.status?.conditions, condition, this.clock.now()) });

@@ -12,7 +12,7 @@ import { stringify } from 'yaml';
 import type { Operator } from '../operator/operator.ts';
 import { deploymentManifest } from './deployment-manifest.ts';
 import { type Manifest, manifest } from './manifest.ts';
-import { manifestRules } from './rights.ts';
+import { manifestRules, type Rule } from './rights.ts';
 import { definitionOf, webhookManifests } from './webhook-manifests.ts';
 
 export type { Manifest };
@@ -43,22 +43,26 @@ export function manifestsOf(operator: Operator, options: ManifestOptions = {}): 
   ];
 }
 
-/** The ClusterRole is there even without rules, so that applying the manifests takes away those of an earlier version. */
 function roleManifests(operator: Operator): Manifest[] {
   const { name } = operator;
   const subjects = [{ kind: 'ServiceAccount', namespace: operator.namespace, name }];
   const roleRef = (kind: string) => ({ apiGroup: Role.group, kind, name });
-  return [...manifestRules(operator)].flatMap(([namespace, rules]) =>
-    namespace === ''
-      ? [
-          manifest(ClusterRole, { metadata: { name }, rules }),
-          manifest(ClusterRoleBinding, { metadata: { name }, subjects, roleRef: roleRef('ClusterRole') }),
-        ]
-      : [
-          manifest(Role, { metadata: { namespace, name }, rules }),
-          manifest(RoleBinding, { metadata: { namespace, name }, subjects, roleRef: roleRef('Role') }),
-        ],
-  );
+  // Without `namespaces`, an empty ClusterRole takes away the rules of an earlier version.
+  const isNeeded = ([namespace, rules]: [string, Rule[]]) =>
+    namespace !== '' || rules.length > 0 || !operator.namespaces;
+  return [...manifestRules(operator)]
+    .filter(isNeeded)
+    .flatMap(([namespace, rules]) =>
+      namespace === ''
+        ? [
+            manifest(ClusterRole, { metadata: { name }, rules }),
+            manifest(ClusterRoleBinding, { metadata: { name }, subjects, roleRef: roleRef('ClusterRole') }),
+          ]
+        : [
+            manifest(Role, { metadata: { namespace, name }, rules }),
+            manifest(RoleBinding, { metadata: { namespace, name }, subjects, roleRef: roleRef('Role') }),
+          ],
+    );
 }
 
 /** The manifests as `kubectl apply -f` takes them. */

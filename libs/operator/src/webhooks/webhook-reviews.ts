@@ -2,6 +2,7 @@ import { type ApiObject, apiVersionOf, copyJson, isRecord, keyOf, keyText } from
 import type { ApiClient } from '@orrery/client';
 import { errorMessage, type Logger } from '@orrery/runtime';
 import { createPatch } from 'rfc6902';
+import { isFinalizerRemoval } from './finalizer-removal.ts';
 import {
   type AdmissionHooks,
   type AdmissionRequest,
@@ -69,6 +70,7 @@ export class WebhookReviews {
     const original = question.object ?? old;
     if (original === undefined) throw new Error('the review holds no object');
     if (method === 'mutate' && operation === 'DELETE') return { allowed: true };
+    if (operation === 'UPDATE' && old && isFinalizerRemoval(old, original)) return { allowed: true };
     const object = copyJson(original);
     const warnings: string[] = [];
     try {

@@ -28,7 +28,7 @@ interface Disturbance {
   };
 }
 
-interface DisturbedTrial {
+export interface DisturbedTrial {
   readonly cluster: TestCluster;
   readonly test: ReconcilerTest;
   readonly record: TrialRecord;
@@ -43,7 +43,7 @@ interface DisturbedTrial {
 export class Disturbances {
   private readonly offered = new Set<string>();
 
-  constructor(private readonly trial: DisturbedTrial) {}
+  constructor(readonly trial: DisturbedTrial) {}
 
   /** Each once, after the first step that makes it possible. */
   async *offers(): AsyncIterable<Disturbance> {
@@ -55,6 +55,19 @@ export class Disturbances {
         yield { ...one, strike: () => one.strike().catch((error: unknown) => this.noteDenial(error)) };
       }
     }
+  }
+
+  /** The namespace controller and the garbage collector run. */
+  get hasAllControllers(): boolean {
+    const { cluster, test } = this.trial;
+    return cluster.units.includes('controller-manager-1') && !test.cluster?.controllers;
+  }
+
+  /** The objects that the reconcilers are for. */
+  async reconciled(): Promise<ApiObject[]> {
+    const objects: ApiObject[] = [];
+    for (const type of this.trial.kinds) objects.push(...(await this.list(type)));
+    return objects;
   }
 
   /** An operator may protect its objects with a webhook instead of repairing them. */
@@ -94,9 +107,8 @@ export class Disturbances {
 
   /** Only of objects with their first spec, because a check may depend on an object's past, and only with the garbage collector. */
   private async *recreations(): AsyncIterable<Disturbance> {
-    const { cluster, test, kinds } = this.trial;
-    if (!cluster.units.includes('controller-manager-1') || test.cluster?.controllers) return;
-    for (const type of kinds) {
+    if (!this.hasAllControllers) return;
+    for (const type of this.trial.kinds) {
       const object = (await this.list(type)).find(
         ({ metadata }) => metadata.generation === 1 && !metadata.ownerReferences,
       );

@@ -23,10 +23,11 @@ const mixRates: Readonly<Record<Fault, number>> = {
   recreate: 0,
   'lost-pod': 0,
   'lost-node': 0,
+  'delete-namespace': 0,
 };
 
 /** What others do to the objects of a controller at rest. */
-export const faultsAtRest: readonly Fault[] = ['drift', 'recreate', 'lost-pod', 'lost-node'];
+export const faultsAtRest: readonly Fault[] = ['drift', 'recreate', 'lost-pod', 'lost-node', 'delete-namespace'];
 
 export const roundTrips: FaultPlan = { name: 'round-trip', strikes: ({ fault }) => fault === 'round-trip' };
 

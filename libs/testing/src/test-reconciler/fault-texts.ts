@@ -18,6 +18,7 @@ const faultTexts: Readonly<Record<Fault, (target: string) => string>> = {
   'round-trip': (resource) => `a client reads ${resource} and writes them back unchanged`,
   drift: (change) => `somebody ${change}`,
   recreate: (object) => `${object} is deleted, and created again under its name`,
+  'delete-namespace': (namespace) => `the namespace ${namespace} is deleted`,
   'lost-node': (node) => `${node} is down until its pods are evicted`,
 };
 

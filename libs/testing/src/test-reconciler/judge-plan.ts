@@ -40,6 +40,7 @@ function shrunk(first: TrialRecord, run: Run): Promise<TrialRecord> {
  * seen the value; a real bug fails either way.
  */
 async function missesGeneratedValue({ struck, checkTimes }: TrialRecord, run: Run): Promise<boolean> {
+  if (struck.some(({ fault }) => fault === 'delete-namespace')) return false;
   if (struck.length === 0 || !struck.every(({ fault }) => faultsAtRest.includes(fault))) return false;
   const unobserved = new Map(struck.map(({ step }) => [step, checkTimes.get(step) ?? 0]));
   const record = await run(exactly('unobserved', struck), { unobserved });

@@ -8,6 +8,7 @@ import type { FaultPlan } from '../trials/fault-plan.ts';
 import { changesOfIdleRestart } from '../trials/idle-faults.ts';
 import { Disturbances } from './disturbances.ts';
 import { namesIn } from './fault-choice.ts';
+import { deleteNamespaces } from './namespace-deletion.ts';
 import { instantiate, type OperatorVersion } from './operator-versions.ts';
 import { pendingClaimsHint } from './pending-claims.ts';
 import type { ReconcilerTest, ReconcilerUpgrade, Step } from './reconciler-test.ts';
@@ -48,7 +49,9 @@ export async function runTrial(
   plan: FaultPlan,
   { https = false, inspect, unobserved }: TrialOptions = {},
 ): Promise<TrialRecord> {
-  const options = { ...test.cluster, seed: test.seed, https };
+  const { settings } = test.cluster ?? {};
+  const apiserver = { deletesDefaultNamespace: true, ...settings?.apiserver };
+  const options = { ...test.cluster, settings: { ...settings, apiserver }, seed: test.seed, https };
   const cluster = await assembleCluster({ ...options, time: 'virtual', storage: 'orrery' }, undefined);
   const closers: (() => Promise<void>)[] = [];
   const install = async (version: OperatorVersion): Promise<void> => {
@@ -80,6 +83,8 @@ class Trial {
   private isBehind = false;
   /** Somebody else may have broken what `always` demands, and the controller is repairing it. */
   private isDisturbed = false;
+  /** No step can follow the deletion of a namespace. */
+  private hasEnded = false;
 
   constructor(
     private readonly tried: TriedVersions,
@@ -149,7 +154,7 @@ class Trial {
   }
 
   private get goesOn(): boolean {
-    return this.record.finding === undefined;
+    return this.record.finding === undefined && !this.hasEnded;
   }
 
   private async take(step: Step, index: number, isLast: boolean): Promise<void> {
@@ -173,6 +178,17 @@ class Trial {
     await this.roundTrips();
     await this.restart(step);
     await this.disturb(step);
+    await this.deleteNamespaces();
+  }
+
+  /** Offered once, after the first step that leaves objects: later steps may delete them all. It ends the trial. */
+  private async deleteNamespaces(): Promise<void> {
+    const { disturbances, record } = this;
+    if (!disturbances.hasAllControllers || record.offered.has('delete-namespace')) return;
+    this.isDisturbed = true;
+    const reconciled = () => disturbances.reconciled();
+    this.hasEnded = await deleteNamespaces(disturbances.trial, this.tried.current.operator, reconciled);
+    this.isDisturbed = this.hasEnded;
   }
 
   private async firstCheck(step: Step, index: number): Promise<void> {

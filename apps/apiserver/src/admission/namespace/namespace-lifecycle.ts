@@ -14,12 +14,15 @@ const accessReview = 'localsubjectaccessreviews';
 export class NamespaceLifecycle implements AdmissionPlugin {
   readonly name = 'NamespaceLifecycle';
 
-  constructor(private readonly reader: AdmissionReader) {}
+  constructor(
+    private readonly reader: AdmissionReader,
+    private readonly deletesDefault = false,
+  ) {}
 
   *admit(attributes: AdmissionAttributes): Task<void> {
     const { operation, info, namespace, name } = attributes;
     if (isAbout(attributes, Namespace)) {
-      if (operation !== 'DELETE' || !undeletable.has(name)) return;
+      if (operation !== 'DELETE' || !undeletable.has(name) || (name === 'default' && this.deletesDefault)) return;
       throw admissionForbidden(attributes, 'this namespace may not be deleted');
     }
     if (!info.namespaced || operation !== 'CREATE' || info.resource === accessReview) return;

@@ -1,6 +1,7 @@
 import {
   type ApiObject,
   type CustomResourceDefinition,
+  finalizeErrorOf,
   type PersistentVolume,
   PersistentVolumeClaim,
 } from '@orrery/api/objects';
@@ -46,6 +47,16 @@ export const finalizerRule: DescribedRule = {
       const text = `is held by ${listText(finalizers)}, and an update by ${rejection.user} was rejected: ${rejection.message}`;
       return finding('FinalizerUpdateRejected', text, { fields });
     }
+    const failure = finalizeErrorOf(object.metadata);
+    if (failure) {
+      const text = `is held by the finalizer ${failure.finalizer}, whose operator last failed with: ${failure.error}`;
+      return finding('FinalizerFailing', text, { fields });
+    }
+    const denied = deniedToFinalizer(object, view);
+    if (denied) {
+      const text = `is held by ${listText(finalizers)}, and the last rejected request of ${denied.user} got: ${denied.message}`;
+      return finding('FinalizerFailing', text, { fields });
+    }
     // The Job controller removes its finalizer only once the pod has stopped, so that one is not what holds the pod.
     if (object.kind === 'Pod' && finalizers.every((name) => ofControllerManager.test(name))) return undefined;
     const warning = view
@@ -62,6 +73,21 @@ function rejectedUpdates(view: ClusterView) {
     ({ verb, subresource }) => subresource === '' && (verb === 'update' || verb === 'patch'),
   );
   return new Map(updates.map((rejection) => [idKey(idOfRef(view, rejection)), rejection]));
+}
+
+/** The last rejection in the object's namespace, since its deletion, of a client that has set one of its finalizers. A client's default field manager is the first word of its user agent. */
+function deniedToFinalizer({ metadata }: ApiObject, view: ClusterView) {
+  const managers = (metadata.managedFields ?? [])
+    .filter(({ fieldsV1 }) => Object(fieldsV1)['f:metadata']?.['f:finalizers'])
+    .map(({ manager }) => manager);
+  return view.observations.rejections?.findLast(
+    ({ namespace, resource, userAgent, last }) =>
+      namespace === (metadata.namespace ?? '') &&
+      resource !== 'events' &&
+      !userAgent.startsWith('kube') &&
+      managers.includes(userAgent.split('/')[0]) &&
+      view.nowMs - last.timeMs <= view.ageMs(metadata.deletionTimestamp),
+  );
 }
 
 /** What a built-in finalizer waits for. */
