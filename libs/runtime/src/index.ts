@@ -42,6 +42,7 @@ export * from './machine/compiler-tiers.ts';
 export * from './machine/dial.ts';
 export * from './machine/elf.ts';
 export * from './machine/heap-growth.ts';
+export * from './machine/host-overload.driver.ts';
 export { containerHostSocket, containerHostVariable } from './machine/host-socket.ts';
 export * from './machine/idle-memory.ts';
 export * from './machine/interface-counters.ts';

@@ -7,6 +7,8 @@ export interface ExaminedHost {
   readonly instances: readonly ExaminedInstance[];
   /** How far its clock is ahead of the asking host's. */
   readonly clockOffsetMs?: number | undefined;
+  /** Its load, if it is too busy for response times to mean anything. */
+  readonly overload?: string | undefined;
   /** Why there is no report, or only a part. `isUp`: its kernel accepts connections for the launcher. */
   readonly trouble?: { readonly message: string; readonly isUp?: boolean; readonly isStarting?: boolean } | undefined;
 }

@@ -164,3 +164,14 @@ it("blames the host whose clock differs from most, also if it is the asking one'
     "The clock of the host host-1 is 60 s ahead of the other hosts'; synchronize the hosts with NTP.",
   ]);
 });
+
+it('names the load of a busy host instead of its slow instance, but still a frozen one', () => {
+  const busy = { 'host-1': { overload: 'a load average of 12 on 2 CPUs' } };
+  expect(judgeServices(servers({ 'dns-1': slow }, busy))).toMatchObject([
+    {
+      isCause: false,
+      sentence: 'The host host-1 is overloaded, with a load average of 12 on 2 CPUs, so these are slow: dns-1.',
+    },
+  ]);
+  expect(causesOf(servers({ 'dns-1': silent, 'dns-2': slow }, busy))).toEqual(['Unresponsive dns-1', 'Slow dns-2']);
+});

@@ -27,7 +27,11 @@ type Blame = Record<'causes' | 'overloaded', readonly Seen[]>;
 export function judgeServices(hosts: readonly ExaminedHost[], known: readonly ServiceProblem[] = []): ServiceProblem[] {
   const all = signsOn(hosts);
   const ofHosts = [...hostProblems(hosts), ...known];
-  const blame = blameAmong(all, ofHosts.length > 0);
+  const { starved = [], others = [] } = Object.groupBy(all, (seen) =>
+    isSlow(seen) && seen.host.overload !== undefined ? 'starved' : 'others',
+  );
+  const among = blameAmong(others, ofHosts.length > 0);
+  const blame = { ...among, overloaded: [...starved, ...among.overloaded] };
   const isDown = (instance: string) => blame.causes.some(({ one }) => one.instance === instance && !one.healthy);
   const quorum = quorumProblem(hosts, isDown);
   const ofInstances = [...Map.groupBy(all, ({ one }) => one).values()]
@@ -143,7 +147,10 @@ function overloadNote(overloaded: readonly Seen[]): ServiceProblem[] {
   if (instances.length === 0) return [];
   const names = instances.slice(0, namedMax);
   if (instances.length > namedMax) names.push(`${instances.length - namedMax} more`);
-  const sentence = `Several services are slow at once, as on an overloaded host: ${names.join(', ')}.`;
+  const { node, overload } = overloaded.find(({ host }) => host.overload)?.host ?? {};
+  const sentence = overload
+    ? `${node === undefined ? 'This host' : `The host ${node}`} is overloaded, with ${overload}, so these are slow: ${names.join(', ')}.`
+    : `Several services are slow at once, as on an overloaded host: ${names.join(', ')}.`;
   const ageMs = Math.min(...overloaded.map((seen) => seen.ageMs ?? 0));
   return [{ reason: 'Overloaded', instances, isCause: false, ageMs, sentence }];
 }

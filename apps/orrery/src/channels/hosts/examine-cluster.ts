@@ -65,7 +65,12 @@ async function examineOwn({ adminSocket }: ClusterLayout) {
   try {
     const report = await askAdmin(adminSocket, ['host', 'examined'], timeoutMs);
     // A launcher may have been started with another clock than this command.
-    return { report, instances: report.units.map(withLosses), clockOffsetMs: offsetOf(report) };
+    return {
+      report,
+      instances: report.units.map(withLosses),
+      clockOffsetMs: offsetOf(report),
+      overload: report.overload,
+    };
   } catch (error) {
     return { instances: [], trouble: { message: errorMessage(error), isUp: error instanceof AdminTimeoutError } };
   }
@@ -86,6 +91,7 @@ async function examineOther(host: OtherHost) {
     report,
     instances: report.units.map((unit) => withLosses({ ...unit, instance: host.nameOf(unit.instance) })),
     clockOffsetMs: offsetOf(report),
+    overload: report.overload,
     trouble: report.isStarted ? undefined : { message: 'starting', isStarting: true },
   };
 }

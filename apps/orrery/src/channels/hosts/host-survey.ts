@@ -19,6 +19,8 @@ export interface HostReport {
   readonly processes: boolean;
   /** All its services have been started. */
   readonly isStarted: boolean;
+  /** Its load, where it was examined and is too busy. */
+  readonly overload?: string | undefined;
   /** Of a server. */
   readonly kubernetesVersion?: string | undefined;
   /** Of a server's specification, by field, where it was examined. */
