@@ -26,6 +26,7 @@ export * from './protocol-version.ts';
 export { mirrorRegistryLog, openRegistryLog, openRegistryLogToWrite, REGISTRY_LOG_AGE_MAX_MS } from './registry-log.ts';
 export { type ConsumerReport, isFailing } from './streams/consumer-report.ts';
 export * from './streams/dead-letters.ts';
+export * from './streams/declared-message.ts';
 export * from './streams/declared-stream.ts';
 export * from './streams/event-survey.ts';
 export * from './streams/plain-handlers.ts';

@@ -20,11 +20,19 @@ export type { Probe } from './description/probe.ts';
 export type * from './description/result.ts';
 export { strikesText } from './description/result.ts';
 export { readyExperiment, readyExperiments } from './library/ready-experiments.ts';
+export { type JunitCase, junitXml } from './report/junit.ts';
 export { html } from './report/markup.ts';
 export { reportPage } from './report/report-page.ts';
 export { matrixPage } from './sweep/matrix/matrix-page.ts';
 export { matrixFaultsNamed } from './sweep/matrix/matrix-plan.ts';
-export { isFailure, type Matrix, type MatrixCell, matrixGaps, needsAttention } from './sweep/matrix/matrix-result.ts';
+export {
+  isFailure,
+  type Matrix,
+  type MatrixCell,
+  needsAttention,
+  verdictOfCell,
+  verdictOfMatrix,
+} from './sweep/matrix/matrix-result.ts';
 export { cellFindings, cellLine, matrixLines, matrixSummary, plannedCount } from './sweep/matrix/matrix-text.ts';
 export { sweepMatrix } from './sweep/matrix/sweep-matrix.ts';
 export { sweep } from './sweep/sweep.ts';

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import type * as chaos from '@orrery/chaos';
 import type { Experiment } from '@orrery/chaos';
 import { checkOptions, errorMessage, rule } from '@orrery/runtime';
@@ -12,6 +13,8 @@ export type {
   ExperimentSpec,
   Fault as ChaosFault,
   FaultRound,
+  Matrix,
+  MatrixCell,
   Probe,
 } from '@orrery/chaos';
 
@@ -32,9 +35,33 @@ type Spec = chaos.ExperimentSpec;
 interface TestExperiment extends Omit<chaos.NamedExperiment, 'spec'> {
   readonly spec: WithMilliseconds<Omit<Spec, 'faults' | 'probes' | 'changes'>, 'interval' | 'recovery'> & {
     readonly faults: readonly TestFault[];
-    readonly probes: readonly WithMilliseconds<chaos.Probe, 'tolerate'>[];
+    readonly probes: readonly WithMilliseconds<chaos.Probe, 'tolerate' | 'within'>[];
     readonly changes?: readonly WithMilliseconds<NonNullable<Spec['changes']>[number], 'after'>[] | undefined;
   };
+}
+
+/** Options of `cluster.chaos.sweep`. */
+export interface TestSweepOptions {
+  /** An experiment, or the path of its file. Its setup, changes and probes run in each cell, and its faults are ignored. */
+  readonly with: SweptExperiment | string | URL;
+  /** Names of services, or API clients as `user=NAME`. Default: those of `moreServices`. */
+  readonly services?: readonly string[];
+  /** Default: all that apply. */
+  readonly faults?: readonly string[];
+  /** Of each fault. Default: until 4 s after the last change. */
+  readonly duration?: string | number;
+}
+
+/** The rows of a sweep, and their verdict. */
+export interface SweepResult extends chaos.Matrix {
+  /** `Passed` only if every cell has. */
+  readonly verdict: 'Passed' | 'Failed' | 'Inconclusive';
+  /** The counts, and each cell that has not passed, with its probe and the options that repeat it alone. */
+  readonly reason: string;
+}
+
+interface SweptExperiment extends Omit<TestExperiment, 'spec'> {
+  readonly spec: Omit<TestExperiment['spec'], 'faults'>;
 }
 
 /** The parts of a cluster's plan that chaos needs. */
@@ -116,9 +143,42 @@ export class TestChaos {
     return { ...result, recording };
   }
 
-  /** The HTML page of a result. */
-  async report(result: chaos.ExperimentResult): Promise<string> {
-    return (await this.loaded()).library.reportPage(result);
+  /** Runs an experiment under each fault in turn, as `orrery chaos sweep --with` does. Each cell has to end within the cluster's `patience`. */
+  async sweep(options: TestSweepOptions): Promise<SweepResult> {
+    const names = rule.array(rule.string);
+    checkOptions('cluster.chaos.sweep', options, {
+      with: rule.any,
+      services: names,
+      faults: names,
+      duration: rule.duration(),
+    });
+    const { chaos, library } = await this.loaded();
+    const { with: given, ...chosen } = withDurationTexts(options, ['duration']);
+    const isFile = typeof given === 'string' || given instanceof URL;
+    const experiment = isFile ? await experimentIn(given) : experimentOf(given as TestExperiment);
+    let next = Promise.withResolvers<undefined>();
+    const progressed = () => next.resolve(undefined);
+    const { signal } = this.closing;
+    const swept = this.track(
+      library.sweepMatrix(chaos, { ...(chosen as { duration?: string }), experiment, signal, progressed }),
+    );
+    for (; ; next = Promise.withResolvers()) {
+      const matrix = await this.cluster.settle(Promise.race([swept, next.promise]));
+      if (!matrix) continue;
+      const lines = matrix.cells.filter(library.needsAttention).flatMap((cell) => {
+        const repeat = `To repeat it alone: services: ${JSON.stringify([cell.service])}, faults: ${JSON.stringify([cell.fault])}`;
+        return [library.cellLine(cell), ...[...library.cellFindings(cell), repeat].map((text) => `  ${text}`)];
+      });
+      const end = matrix.endedEarly === undefined ? [] : [`The sweep has ended early: ${matrix.endedEarly}`];
+      const reason = [library.matrixSummary(matrix), ...lines, ...end].join('\n');
+      return { ...matrix, verdict: library.verdictOfMatrix(matrix), reason };
+    }
+  }
+
+  /** The HTML page of an experiment's or a sweep's result. */
+  async report(result: chaos.ExperimentResult | chaos.Matrix): Promise<string> {
+    const { library } = await this.loaded();
+    return 'cells' in result ? library.matrixPage(result) : library.reportPage(result);
   }
 
   /** The faults that services have now. */
@@ -162,11 +222,23 @@ export class TestChaos {
       const onBus = library.clusterOnBus(await this.cluster.connect('chaos'), instances);
       return {
         library,
-        chaos: new library.Chaos({ ...onBus, operations: this.operations, diagnose: () => this.cluster.problems() }),
+        chaos: new library.Chaos({
+          ...onBus,
+          operations: this.operations,
+          diagnose: (namespace) => this.cluster.problems({ namespace }),
+        }),
       };
     })();
     return this.loading;
   }
+}
+
+async function experimentIn(file: string | URL): Promise<chaos.NamedExperiment> {
+  const { documentsOf } = await import('@orrery/cluster/user-files');
+  const path = file instanceof URL ? fileURLToPath(file) : file;
+  const documents = documentsOf(path);
+  if (documents.length !== 1) throw new Error(`a sweep takes one Experiment, and ${path} has ${documents.length}`);
+  return documents[0] as chaos.NamedExperiment;
 }
 
 function emitWarning(warning: string): void {
@@ -177,7 +249,7 @@ function experimentOf(given: TestExperiment): chaos.NamedExperiment {
   let spec = withDurationTexts(given?.spec, ['interval', 'recovery']);
   const lists = [
     ['faults', faultDurationFields],
-    ['probes', ['tolerate']],
+    ['probes', ['tolerate', 'within']],
     ['changes', ['after']],
   ] as const;
   for (const [name, fields] of lists) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Fault, matrixGaps, type SweepRow, sweep, sweepCells, sweepMatrix, sweepPage } from '@orrery/chaos';
+import { type Fault, type SweepRow, sweep, sweepCells, sweepMatrix, sweepPage } from '@orrery/chaos';
 import { startCluster, type TestClusterOptions } from '@orrery/testing';
 import * as fc from 'fast-check';
 import { repetitions } from '../../../tools/test/variations.ts';
@@ -120,7 +120,6 @@ describe('a sweep with all faults [long]', () => {
     expect(partition).toMatchObject({ isNoticed: true, stops: { writes: 0 }, naming: { state: 'not measured' } });
     expect(partition?.duration).toBeGreaterThanOrEqual(partition?.stops.scheduling ?? Number.NaN);
     expect(repeat?.outcome).toBe('unnoticed');
-    expect(matrixGaps({ rows: [], cells }, ['partition', 'disk-full'])).toEqual(['disk-full never struck']);
     expect(repeat?.instance).not.toBe(partition?.instance);
     expect(repeat?.duration).toBeLessThan(partition?.duration ?? 0);
   });
@@ -128,6 +127,14 @@ describe('a sweep with all faults [long]', () => {
   it('restarts a storage member after disk-no-sync [long]', async () => {
     const { cells, endedEarly } = await matrixOf('storage', ['disk-no-sync']);
     expect([endedEarly, cells]).toMatchObject([undefined, [{ outcome: 'noticed', lost: 'no' }]]);
+  });
+
+  it.each([
+    ['volume-provisioner', ['api-error', 'watch-break', 'disk-full'], { volumeProvisioner: true }],
+    ['kube-proxy', ['watch-expire'], {}],
+  ])('gives %s work, so that its faults strike', async (service, faults, options) => {
+    const { cells } = await matrixOf(service, faults, options);
+    expect(cells.filter(({ strikes }) => strikes > 0).map(({ fault }) => fault)).toEqual(faults);
   });
 
   it('finds a lost write', async () => {

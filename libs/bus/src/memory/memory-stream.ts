@@ -79,6 +79,7 @@ export class MemoryStream {
     const consumers = [...this.consumers].map(([name, { delivered, deliveries, unacknowledged }]) => ({
       name,
       delivered,
+      acknowledged: (unacknowledged.keys().next().value ?? delivered + 1) - 1,
       deliveries,
       pending: last - delivered,
       unacknowledged: unacknowledged.size,

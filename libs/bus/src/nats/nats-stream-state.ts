@@ -48,6 +48,7 @@ export function streamStateOf(
     consumers: (list.consumers ?? []).map((one) => ({
       name: one.name,
       delivered: one.delivered.stream_seq,
+      acknowledged: one.num_ack_pending === 0 ? one.delivered.stream_seq : one.ack_floor.stream_seq,
       deliveries: one.delivered.consumer_seq,
       pending: one.num_pending,
       unacknowledged: one.num_ack_pending,

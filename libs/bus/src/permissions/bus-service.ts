@@ -2,6 +2,7 @@ import type { BusRights } from '../bus.ts';
 import { catchUpSubject } from '../catch-up/catch-up.ts';
 import { groupSubject, withMembers } from '../messaging/member-subjects.ts';
 import { STREAM_ADVISORY } from '../nats/nats-log-conventions.ts';
+import type { DeclaredMessage } from '../streams/declared-message.ts';
 import type { DeclaredStream } from '../streams/declared-stream.ts';
 import { Subjects, subjectToken } from '../subjects.ts';
 
@@ -19,6 +20,8 @@ export interface BusService {
   readonly follows?: 'everything' | readonly FollowedResource[];
   /** The streams of events that it emits to or consumes. */
   readonly streams?: readonly DeclaredStream[] | undefined;
+  /** The events that it consumes and the requests that it answers. */
+  readonly messages?: readonly DeclaredMessage[] | undefined;
   /** What else it may use on the bus; `node` for one that runs on each. */
   rights?(subjects: Subjects, node?: string): BusRights;
 }

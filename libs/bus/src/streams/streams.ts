@@ -50,6 +50,8 @@ export interface ConsumerState {
   readonly name: string;
   /** The highest sequence that it has been given. */
   readonly delivered: number;
+  /** It has acknowledged all events up to this sequence. */
+  readonly acknowledged: number;
   /** Counts redeliveries too. */
   readonly deliveries: number;
   /** Events that it has not been given yet. */

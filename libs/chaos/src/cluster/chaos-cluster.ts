@@ -3,8 +3,11 @@ import {
   type BusService,
   type EventSurvey,
   isUnanswered,
+  type ProbeMessage,
+  type ProbeReply,
   RemoteError,
   type Subjects,
+  sendProbeMessage,
   surveyEvents,
 } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, type DynamicClient } from '@orrery/client';
@@ -56,13 +59,17 @@ export interface ChaosCluster {
   /** The cluster's time, where `host.clock` is not its clock. */
   clusterNow?(): Promise<Milliseconds>;
   /** For the report of an experiment that does not pass. */
-  readonly diagnose?: (() => Promise<ProblemReport>) | undefined;
+  readonly diagnose?: ((namespace?: string) => Promise<ProblemReport>) | undefined;
   /** What `orrery why` says of the services and hosts, by symptoms alone. It asks every instance, and may take seconds. */
   readonly examine?: (() => Promise<ServiceProblem[]>) | undefined;
   /** This process reaches real pods through cluster IPs and load balancer addresses. */
   readonly routesServices?: boolean;
   /** Left out: none of the instances has event streams. */
   readonly events?: (() => Promise<EventSurvey>) | undefined;
+  /** A sentence while this host is too busy for times to mean anything. Left out: time is virtual. */
+  readonly overload?: (() => string | undefined) | undefined;
+  /** Sends an event or a request to the users' services. */
+  send(message: ProbeMessage): Promise<ProbeReply>;
   ask(topic: 'chaos' | 'status', instance: ServiceInstance, data: Uint8Array): Promise<Reply>;
 }
 
@@ -96,6 +103,12 @@ export function clusterOnBus(
     host,
     instances,
     api: new BusApiClient(bus, subjects, 'system:admin', options),
+    send: (message) =>
+      sendProbeMessage(
+        { bus, subjects },
+        instances.map(({ service }) => service),
+        message,
+      ),
     ask: (topic, { service, instance }, data) => askOnBus(bus, subjects[topic](service.name, instance), data),
   };
 }

@@ -58,6 +58,13 @@ export async function leaderAmong(
   return instances.find((_, index) => statuses[index]?.leader);
 }
 
+/** A user's service has an election only if it has reconcilers. */
+export async function hasReconcilers(cluster: ChaosCluster, instance: ServiceInstance): Promise<boolean> {
+  const status = await statusOf(cluster, instance);
+  if (status === undefined) throw new ChaosError(`${instance.unit} does not answer`);
+  return status.leader !== undefined;
+}
+
 async function statusOf(cluster: ChaosCluster, instance: ServiceInstance) {
   const { data } = await cluster.ask('status', instance, new Uint8Array());
   return data && statusv1.StatusResponse.decode(data);

@@ -1,4 +1,4 @@
-import { parseCronSchedule } from '@orrery/api/objects';
+import { isRecord, parseCronSchedule } from '@orrery/api/objects';
 import { defineKind, field, type ObjectOf } from '@orrery/operator';
 import { shownValue } from '@orrery/runtime';
 import { ChaosError, messageOf } from './chaos-error.ts';
@@ -19,6 +19,7 @@ const changeField = field.object({
   after: durationField('Default: at once.'),
   apply: field.json<Manifest>().optional().describe('A whole object.'),
   patch: field.json<Manifest>().optional().describe('apiVersion, kind, name and the fields that change.'),
+  delete: field.json<Manifest>().optional().describe('apiVersion, kind and name.'),
 });
 
 const spec = {
@@ -38,7 +39,7 @@ const spec = {
   changes: field
     .array(changeField, { maxItems: 50 })
     .optional()
-    .describe('Objects that are applied or patched while the faults strike.'),
+    .describe('Objects that are applied, patched or deleted while the faults strike.'),
   probes: field.array(probeField, { maxItems: 20 }).describe('The steady state: asked before, during and after.'),
   interval: durationField('Between two questions of a probe. Default 1s.'),
   recovery: durationField('How long all probes may take to hold, before the faults and after them. Default 2m.'),
@@ -80,9 +81,10 @@ export interface NamedExperiment {
 /** What the API server takes in one request; a character counts as one byte. */
 const specBytesMax = 3 * 1024 * 1024;
 
-/** Throws `ChaosError`. */
-export function checkExperiment(value: unknown): NamedExperiment {
-  const { kind = 'Experiment', metadata, spec: given } = (value ?? {}) as Partial<Experiment>;
+/** A sweep brings its own faults. Throws `ChaosError`. */
+export function checkExperiment(value: unknown, needsFaults = true): NamedExperiment {
+  const { kind = 'Experiment', metadata, spec: written } = (value ?? {}) as Partial<Experiment>;
+  const given = needsFaults || !isRecord(written) ? written : { ...written, faults: [] };
   if (kind !== 'Experiment') throw new ChaosError(`kind must be Experiment, not ${shownValue(kind)}`);
   if (typeof metadata?.name !== 'string') throw new ChaosError('an Experiment needs metadata.name');
   checkValue(textField(''), metadata.name, 'metadata.name');
@@ -91,14 +93,16 @@ export function checkExperiment(value: unknown): NamedExperiment {
     throw new ChaosError(`spec must be at most ${specBytesMax} bytes of JSON`);
   const checked = given as ExperimentSpec;
   const { faults, probes, setup = [], changes = [], interval, recovery, schedule } = checked;
-  if (faults.length === 0 || probes.length === 0) throw new ChaosError('spec needs a fault and a probe at least');
+  if ((needsFaults && faults.length === 0) || probes.length === 0)
+    throw new ChaosError('spec needs a fault and a probe at least');
   for (const [index, fault] of faults.entries()) checkFault(fault, `spec.faults[${index}]`);
   for (const [index, probe] of probes.entries()) checkProbe(probe, `spec.probes[${index}]`);
   for (const [index, object] of setup.entries()) checkManifest(object, `spec.setup[${index}]`);
-  for (const [index, { after, apply, patch }] of changes.entries()) {
+  for (const [index, { after, ...change }] of changes.entries()) {
     checkDurations({ [`spec.changes[${index}].after`]: after }, 0);
-    if (!apply === !patch) throw new ChaosError(`spec.changes[${index}] needs either apply or patch`);
-    checkManifest(apply ?? patch ?? {}, `spec.changes[${index}].${apply ? 'apply' : 'patch'}`);
+    const [first, second] = Object.entries(change).filter(([, object]) => object !== undefined);
+    if (!first || second) throw new ChaosError(`spec.changes[${index}] needs one of apply, patch and delete`);
+    checkManifest(first[1] ?? {}, `spec.changes[${index}].${first[0]}`);
   }
   checkDurations({ 'spec.interval': interval, 'spec.recovery': recovery }, 50);
   try {

@@ -50,6 +50,8 @@ export interface ProbeRecord {
   readonly tolerance?: Milliseconds;
   /** Why it counts against the experiment. Left out: it does not. */
   readonly objection?: string;
+  /** The objection is only that it missed its `tolerate` or `within`: it holds at the end. */
+  readonly isLate?: boolean;
 }
 
 /** Something that happened beside faults and answers. */

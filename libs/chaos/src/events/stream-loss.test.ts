@@ -3,7 +3,7 @@ import type { SurveyedStream } from '@orrery/bus';
 import { streamLoss } from './stream-loss.ts';
 
 const at = (delivered: number, deliveries = delivered) => [
-  { name: 'billing', delivered, deliveries, pending: 0, unacknowledged: 0, isPulling: false },
+  { name: 'billing', delivered, acknowledged: delivered, deliveries, pending: 0, unacknowledged: 0, isPulling: false },
 ];
 const before = {
   name: 'orders',

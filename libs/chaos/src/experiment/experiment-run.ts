@@ -17,9 +17,12 @@ import type {
 } from '../description/result.ts';
 import { EventWatch } from '../events/event-watch.ts';
 import { playFault } from '../faults/injection.ts';
+import type { ProbeTrack } from '../probes/probe-track.ts';
 import { RunningProbes } from '../probes/running-probes.ts';
 import { hidingFault } from '../probes/stale-statuses.ts';
+import { Changes } from './changes.ts';
 import { Happenings } from './happenings.ts';
+import { leftoversOf } from './leftovers.ts';
 import { ProgressReports } from './progress-reports.ts';
 import { RunProblems } from './run-problems.ts';
 import { Stage } from './stage.ts';
@@ -37,6 +40,8 @@ export interface RunOptions {
   readonly settleTime?: Milliseconds;
   /** Recovery includes that each service with waiting events handles one. */
   readonly awaitsConsumers?: boolean;
+  /** The run ends without waiting until its objects are gone, where none is the user's. */
+  readonly skipsLeftovers?: boolean;
 }
 
 /** Of each round; a result goes into an object's status. */
@@ -50,9 +55,14 @@ export function runNamespace(id: string): string {
 }
 
 /** Ends what a run has left, also one whose runner has died. `signal` ends the patience with an API that does not answer. */
-export async function clearRun(cluster: ChaosCluster, id: string, signal: AbortSignal): Promise<void> {
+export async function clearRun(
+  cluster: ChaosCluster,
+  id: string,
+  signal: AbortSignal,
+  stage = new Stage(cluster, runNamespace(id)),
+): Promise<void> {
   await endFaults(cluster, `${id}/`);
-  await new Stage(cluster, runNamespace(id)).close(signal);
+  await stage.close(signal);
 }
 
 /** One run of a checked experiment: steady state, faults, recovery, verdict. */
@@ -62,6 +72,10 @@ export class ExperimentRun {
   private readonly probes: RunningProbes;
   private readonly happenings: Happenings;
   private readonly problems: RunProblems;
+  private readonly changes: Changes;
+  private unnoticedChanges: string[] = [];
+  /** The faults could begin. */
+  hasBegun = false;
   private readonly rounds: FaultRound[] = [];
   private readonly warnings: string[] = [];
   private events: EventOutcome | undefined;
@@ -85,6 +99,7 @@ export class ExperimentRun {
     this.stage = new Stage(cluster, runNamespace(this.id));
     this.probes = new RunningProbes(cluster, this.interval);
     this.happenings = new Happenings(cluster, options.listener);
+    this.changes = new Changes(cluster, experiment.spec, this.stage, this.happenings);
     this.signal = AbortSignal.any([this.over.signal, ...(options.signal ? [options.signal] : [])]);
     this.problems = new RunProblems(cluster, this.stage.namespace, this.signal);
   }
@@ -114,10 +129,11 @@ export class ExperimentRun {
       this.probes.tracks.map(({ state }) => state),
     );
     reports.start();
-    const outcome = await this.conduct().catch((error: unknown) => this.ended('Inconclusive', messageOf(error)));
+    const judged = await this.conduct().catch((error: unknown) => this.ended('Inconclusive', messageOf(error)));
     const to = clock.now();
-    const problems = outcome.verdict === 'Passed' || this.signal.aborted ? [] : await this.problems.sentences();
-    await Promise.all([reports.end(outcome.verdict), this.clear()]);
+    const problems = judged.verdict === 'Passed' || this.signal.aborted ? [] : await this.problems.sentences();
+    const outcome = { ...judged, ...((await this.clear()) && (await this.judgeLeftovers(judged.verdict, problems))) };
+    await reports.end(outcome.verdict);
     const { question, lesson = '', seed = 1 } = spec;
     const rounds = this.rounds.toSorted((one, other) => one.from - other.from);
     const { from, happenings } = this;
@@ -145,12 +161,13 @@ export class ExperimentRun {
     await stage.open(signal);
     for (const object of setup) await stage.apply(object, signal);
     probes.start(wanted, { id: `${this.id}/`, namespace: stage.namespace });
-    if (!(await probes.allHold(recovery, signal)))
+    if (!(await probes.areSteady(recovery, signal)))
       return this.judged('Inconclusive', 'no steady state before the faults');
 
     const watch = cluster.events && new EventWatch(cluster.events, cluster.host, signal);
     if (watch) await watch.start();
     this.from = cluster.host.clock.now();
+    this.hasBegun = true;
     for (const track of probes.tracks) track.beginAt(this.from);
     probes.onObjection = () => this.problems.noteObjection();
     happenings.note('step', `steady state, in the namespace ${stage.namespace}`, { at: this.from });
@@ -165,6 +182,7 @@ export class ExperimentRun {
     const isSteady = await probes.allHold(recovery, signal);
     if (isSteady) happenings.note('step', 'steady state again');
     if (watch) await this.checkEvents(watch, isSteady);
+    if (isSteady) this.unnoticedChanges = await this.changes.unnoticed(probes.tracks);
     for (const doubt of this.doubts) this.warn(doubt);
     const isCutShort = probes.tracks.some((track) => track.isViolated);
     return this.judged('Failed', isCutShort ? undefined : `does not hold ${formatDuration(recovery)} after the faults`);
@@ -182,7 +200,7 @@ export class ExperimentRun {
   /** Plays faults and changes side by side. The first one that cannot be carried out ends the others. */
   private async disturb(): Promise<void> {
     const { cluster, stage, happenings } = this;
-    const { faults, changes = [], seed = 1, strict = true } = this.experiment.spec;
+    const { faults, seed = 1, strict = true } = this.experiment.spec;
     const struck = new Map<Fault, ServiceInstance[]>();
     this.probes.staleness = (probe, answer) => {
       const hiding = strict && hidingFault(probe, answer, struck);
@@ -190,12 +208,14 @@ export class ExperimentRun {
     };
     const failed = new AbortController();
     const signal = AbortSignal.any([this.signal, failed.signal]);
+    const beginnings = faults.map(() => Promise.withResolvers<void>());
     const played = faults.map((fault, index) =>
       playFault(
         cluster,
         { fault, id: `${this.id}/${index}/`, seed: `${seed}/${index}`, namespace: stage.namespace, signal },
         {
           begun: (targets, at) => {
+            beginnings[index]?.resolve();
             struck.set(
               fault,
               cluster.instances.filter(({ unit }) => targets.includes(unit)),
@@ -212,13 +232,13 @@ export class ExperimentRun {
         },
       ),
     );
-    const changed = changes.map(async ({ after, apply, patch }) => {
-      await sleepOrStop(cluster.host.timers, millisecondsOf(after), signal);
-      const object = apply ?? patch;
-      if (signal.aborted || object === undefined) return;
-      await (apply ? stage.apply(object, signal) : stage.patch(object, signal));
-      const label = `${object.kind} ${object.metadata.name}`;
-      happenings.note('change', `${label} is ${apply ? 'applied' : 'patched'}`, { label });
+    // A change that overtook its fault would test nothing.
+    const begun = faults.flatMap(({ after }, index) =>
+      millisecondsOf(after) > 0 ? [] : Promise.race([beginnings[index]?.promise, played[index]]),
+    );
+    const changed = this.changes.make(Promise.allSettled(begun), signal);
+    void Promise.allSettled([...begun, ...changed]).then(() => {
+      for (const track of this.probes.tracks) track.changedAt(cluster.host.clock.now());
     });
     await Promise.all([...played, ...changed].map((work) => work.catch((error: unknown) => failed.abort(error))));
     if (failed.signal.aborted) throw failed.signal.reason;
@@ -230,7 +250,7 @@ export class ExperimentRun {
   }
 
   private get doubts(): string[] {
-    return this.probes.tracks.flatMap(({ doubt }) => doubt ?? []);
+    return [...this.probes.tracks.flatMap(({ doubt }) => doubt ?? []), ...this.unnoticedChanges];
   }
 
   private get unwatchedEvents(): string[] {
@@ -247,7 +267,8 @@ export class ExperimentRun {
 
   /** `verdict` is that of a run against which a probe objects. */
   private judged(verdict: Verdict, missed: string | undefined) {
-    const probes = this.probes.tracks.map((track) => track.record(missed));
+    const isExcused = ({ within }: ProbeTrack) => within !== undefined && !this.hasBegun;
+    const probes = this.probes.tracks.map((track) => track.record(isExcused(track) ? undefined : missed));
     const objections = probes.flatMap(({ claim, objection }) => (objection ? [`"${claim}" ${objection}`] : []));
     const { lost = [], unavailable = [], stalled = [] } = this.events ?? {};
     objections.push(...lost.map((text) => `stored events were lost: ${text}`));
@@ -275,14 +296,30 @@ export class ExperimentRun {
       : { verdict, reason, probes };
   }
 
-  private async clear(): Promise<void> {
+  /** Returns whether the namespace has been deleted. */
+  private async clear(): Promise<boolean> {
     const { cluster, happenings, stage } = this;
     this.over.abort();
     await Promise.all([this.probes.stop(), this.watching]);
     const missing = (what: string) => (error: unknown) => happenings.note('step', `${what}: ${messageOf(error)}`);
     await happenings.addEvents(stage.namespace, this.from).catch(missing('events are not known'));
     const signal = this.options.signal ?? new AbortController().signal;
-    await clearRun(cluster, this.id, signal).catch(missing(`the namespace ${stage.namespace} is left`));
+    const cleared = clearRun(cluster, this.id, signal, stage).then(() => true);
+    return (await cleared.catch(missing(`the namespace ${stage.namespace} is left`))) === true;
+  }
+
+  /** Only a run that has passed gets another verdict. Any other has them among its `problems`. */
+  private async judgeLeftovers(verdict: Verdict, problems: string[]) {
+    const { signal = new AbortController().signal, skipsLeftovers } = this.options;
+    if (skipsLeftovers || !this.hasBegun || signal.aborted) return undefined;
+    const left = await leftoversOf(this.cluster, this.stage, verdict === 'Failed' ? 0 : this.recovery, signal);
+    if (signal.aborted) return { verdict: 'Aborted' as const, reason: 'it was ended early' };
+    if (left === undefined) return undefined;
+    const isLoose = left.kind === 'unfinished' && this.experiment.spec.strict === false;
+    if (left.kind === 'unattended' || isLoose) this.warn(left.text);
+    else if (verdict === 'Failed' || (verdict !== 'Passed' && left.kind !== 'stuck')) problems.push(left.text);
+    else return { verdict: left.kind === 'stuck' ? ('Failed' as const) : ('Inconclusive' as const), reason: left.text };
+    return undefined;
   }
 }
 

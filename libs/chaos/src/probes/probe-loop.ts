@@ -7,7 +7,7 @@ import {
   withDeadline,
 } from '@orrery/runtime';
 import type { ChaosCluster } from '../cluster/chaos-cluster.ts';
-import { messageOf } from '../description/chaos-error.ts';
+import { ChaosError, messageOf } from '../description/chaos-error.ts';
 import type { Answer, Question } from './question.ts';
 
 export interface Attempt {
@@ -77,7 +77,11 @@ export class ProbeLoop {
     } catch (error) {
       const isLate = error instanceof DeadlineExceededError;
       const message = isLate ? `no response within ${formatDuration(timeout)}` : messageOf(error);
-      return { state: question.needsAnswer ? 'failing' : 'unknown', message };
+      return {
+        state: question.needsAnswer ? 'failing' : 'unknown',
+        message,
+        ...(error instanceof ChaosError && { isMistake: true }),
+      };
     }
   }
 }

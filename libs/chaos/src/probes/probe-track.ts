@@ -18,19 +18,34 @@ export class ProbeTrack {
   private unanswered: Milliseconds = 0;
   private unconfirmedSince: Milliseconds | undefined;
   private longestUnconfirmed: Milliseconds | undefined;
+  /** It has `within`, and has not come true since the last change. */
+  private isAwaited: boolean;
+  private lastChangeAt: Milliseconds = Infinity;
+  private lateness: string | undefined;
+  private lateDoubt: string | undefined;
 
   /** `tolerance`: the longest failure that does not count against the experiment. */
   constructor(
     readonly claim: string,
     private readonly tolerance: Milliseconds,
     private readonly interval: Milliseconds = 0,
-  ) {}
+    /** It need not hold until so long after the last change. */
+    readonly within?: Milliseconds,
+  ) {
+    this.isAwaited = within !== undefined;
+  }
+
+  /** The last change is made. */
+  changedAt(at: Milliseconds): void {
+    this.lastChangeAt = at;
+  }
 
   /** A question that was put at `askedAt` has got this answer at `at`. A gap in what is known ends no failure. */
   note({ state, message: whole }: ProbeAnswer, askedAt: Milliseconds, at: Milliseconds): void {
     const message = whole.slice(0, messageLengthMax);
     const last = this.answers.at(-1);
     this.noteGap(state, askedAt, at);
+    if (this.isAwaited) this.noteAwaited({ state, message }, askedAt);
     if (last?.state !== state || last.message !== message) {
       this.answers[Math.min(this.answers.length, answersMax - 1)] = {
         state,
@@ -40,7 +55,7 @@ export class ProbeTrack {
     }
     this.lastAskedAt = askedAt;
     if (state === 'violated') this.violation ??= message;
-    if (state === 'failing') this.failure ??= { since: askedAt, message };
+    if (state === 'failing' && !this.isAwaited) this.failure ??= { since: askedAt, message };
     if (this.failure && at - this.failure.since >= (this.longest?.length ?? 0)) {
       this.longest = { length: at - this.failure.since, message: this.failure.message };
     }
@@ -49,7 +64,8 @@ export class ProbeTrack {
 
   /** A warning if a failure that it does not tolerate may have gone unseen. */
   get doubt(): string | undefined {
-    const { claim, longestUnconfirmed: longest, tolerance } = this;
+    const { claim, longestUnconfirmed: longest, tolerance, lateDoubt } = this;
+    if (lateDoubt !== undefined) return lateDoubt;
     if (longest === undefined || (longest <= tolerance && tolerance > 0)) return undefined;
     return `"${claim}" was not known to hold for ${formatDuration(longest)}, with ${formatDuration(tolerance)} tolerated`;
   }
@@ -72,6 +88,11 @@ export class ProbeTrack {
     return this.lastAskedAt >= time && this.answers.at(-1)?.state === 'ok';
   }
 
+  /** It has had another answer from `time` on than before. */
+  hasChangedSince(time: Milliseconds): boolean {
+    return this.answers.slice(1).some(({ at }) => at >= time - this.interval);
+  }
+
   /** The steady state is reached: failures on the way there do not count. */
   beginAt(at: Milliseconds): void {
     this.answers = this.answers.slice(-1).map((answer) => ({ ...answer, at }));
@@ -91,7 +112,19 @@ export class ProbeTrack {
       ...(longestUnconfirmed !== undefined && { unanswered, longestUnconfirmed }),
       ...(Number.isFinite(tolerance) && { tolerance }),
       ...(objection && { objection }),
+      ...(objection && this.state === 'ok' && { isLate: true }),
     };
+  }
+
+  private noteAwaited({ state, message }: ProbeAnswer, askedAt: Milliseconds): void {
+    const { claim, within = 0, lastChangeAt } = this;
+    if (askedAt < lastChangeAt) return;
+    const [isDue, time] = [askedAt >= lastChangeAt + within, `within ${formatDuration(within)} after the last change`];
+    if (state === 'failing' && isDue) this.lateness ??= `did not come true ${time}: ${message}`;
+    if (state !== 'ok') return;
+    if (isDue && this.answers.at(-1)?.state === 'unknown') this.lateDoubt = `"${claim}" was not known to hold ${time}`;
+    this.isAwaited = false;
+    this.longestUnconfirmed = undefined;
   }
 
   private noteGap(state: ProbeState, askedAt: Milliseconds, at: Milliseconds): void {
@@ -110,6 +143,7 @@ export class ProbeTrack {
     const { violation, longest, tolerance } = this;
     if (violation !== undefined) return violation;
     const { state, message = 'no answer' } = this.answers.at(-1) ?? {};
+    if (this.lateness !== undefined) return this.lateness;
     if (missed !== undefined && state !== 'ok') return `${missed}: ${message}`;
     if (longest === undefined || (longest.length <= tolerance && tolerance > 0)) return undefined;
     return `failed for ${formatDuration(longest.length)}, with ${formatDuration(tolerance)} tolerated: ${longest.message}`;

@@ -1,6 +1,8 @@
 import type { ProbeAnswer } from '../description/result.ts';
 
 export interface Answer extends ProbeAnswer {
+  /** The probe is described wrongly for this cluster. */
+  readonly isMistake?: boolean;
   /** Whether it would be `ok` whatever has become of the pods on these nodes. Left out: that is unknown. */
   holdsWithout?(nodes: readonly string[]): boolean;
 }

@@ -9,6 +9,8 @@ import type { ProbeAnswer } from '../description/result.ts';
 import { instancesNamed } from '../faults/targets.ts';
 import { commandAnswer } from './command-answer.driver.ts';
 import { leaderQuestion } from './leader-question.ts';
+import { eventQuestion, requestQuestion } from './message-questions.ts';
+import { objectQuestion } from './object-question.ts';
 import { prometheusAnswer } from './prometheus-answer.driver.ts';
 import { failing, ok, type Question } from './question.ts';
 import { replacementQuestion } from './replacement-question.ts';
@@ -62,6 +64,12 @@ export function questionOf(cluster: ChaosCluster, probe: Probe, place: ProbePlac
         instancesNamed(cluster, service, 'service'),
         `${place.id}probe-${place.index}/`,
       );
+    case 'object':
+      return objectQuestion(cluster, probe, namespace);
+    case 'request':
+      return requestQuestion(cluster, probe, namespace);
+    case 'event':
+      return eventQuestion(cluster, probe, namespace, `${place.id}probe-${place.index}/`);
     case 'nodes':
       return { claim: 'all nodes are ready', ask: () => askNodes(cluster) };
     case 'services':

@@ -4,6 +4,7 @@ import { page, reportBody } from '../report/report-page.ts';
 
 /** One experiment of a sweep. Its probes are those of writes, pods and services, in this order. */
 export interface SweepRow {
+  readonly service: string;
   readonly instance: string;
   readonly fault: 'kill' | 'freeze' | 'partition';
   readonly result: ExperimentResult;

@@ -42,8 +42,9 @@ export async function* sweep(chaos: Chaos, options: SweepOptions): AsyncGenerato
         signal,
         settleTime: replacementTime + 1_000,
         awaitsConsumers: true,
+        skipsLeftovers: true,
       });
-      yield { instance, fault, result };
+      yield { service: instances[0]?.service.name ?? '', instance, fault, result };
       // The faults of a cluster that has not recovered would be blamed on the next service.
       const isUnsteady = !hasLostWrite(result) && result.probes.some(({ objection }) => objection);
       const { stalled = [], unavailable = [] } = result.events ?? {};
@@ -54,7 +55,10 @@ export async function* sweep(chaos: Chaos, options: SweepOptions): AsyncGenerato
 }
 
 /** The instances of the chosen services that can be killed. Throws `ChaosError`. */
-export function sweptInstances(cluster: ChaosCluster, { services = [], warned }: SweepOptions): ServiceInstance[] {
+export function sweptInstances(
+  cluster: ChaosCluster,
+  { services = [], warned }: Pick<SweepOptions, 'services' | 'warned'>,
+): ServiceInstance[] {
   const selected =
     services.length > 0
       ? [...new Set(services)].flatMap((name) => instancesNamed(cluster, name, 'service'))

@@ -6,6 +6,7 @@ import {
   deadLetterSuffix,
   endsStreamsOf,
   mergedRights,
+  probeMessageSubjects,
   repliesTo,
   rightsOf,
   type Subjects,
@@ -47,7 +48,8 @@ export function busServices(plans: readonly ServicePlan[]): BusService[] {
     const publish = declaredStreams(plans)
       .filter(({ name }) => name.endsWith(deadLetterSuffix))
       .map(({ name }) => streamSubjects.stream({ cluster: subjects.cluster, name }, 'MSG.DELETE'));
-    return mergedRights(launcher.rights(subjects), { publish, subscribe: [] });
+    const probes = probeMessageSubjects(subjects.cluster, [...brought]);
+    return mergedRights(launcher.rights(subjects), { publish: [...publish, ...probes], subscribe: [] });
   };
   return [...own, ...brought, { ...launcher, rights }];
 }

@@ -1,15 +1,6 @@
-import { html } from '@orrery/chaos';
-import { plain } from '@orrery/runtime';
+import { type JunitCase, junitXml } from '@orrery/chaos';
 import type { ExploreReport, TrialResult } from './report.ts';
 import { notTriedOf, whyUnconfirmed } from './report-text.ts';
-
-interface TestCase {
-  readonly name: string;
-  readonly seconds?: number;
-  readonly element?: 'failure' | 'skipped';
-  readonly message?: string;
-  readonly text?: string;
-}
 
 /** A test case for each trial that has run, one for all that have not, and one for an inconclusive run, which fails if `isStrict`. */
 export function junitOf(report: ExploreReport, isStrict: boolean): string {
@@ -20,12 +11,10 @@ export function junitOf(report: ExploreReport, isStrict: boolean): string {
     const message = report.inconclusive.join('; ');
     cases.push({ name: 'inconclusive', element: isStrict ? 'failure' : 'skipped', message });
   }
-  const count = (element: TestCase['element']) => cases.filter((one) => one.element === element).length;
-  const suite = html`<testsuite name="orrery explore" tests="${cases.length}" failures="${count('failure')}" skipped="${count('skipped')}">\n${cases.map(xmlOf)}\n</testsuite>`;
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${suite.text.replace(/[\ufffe\uffff]/g, '\ufffd')}\n</testsuites>\n`;
+  return junitXml('orrery explore', cases);
 }
 
-function caseOf({ name, seconds, status, headlines }: TrialResult, report: ExploreReport): TestCase {
+function caseOf({ name, seconds, status, headlines }: TrialResult, report: ExploreReport): JunitCase {
   if (status === 'passed') return { name, seconds };
   if (status === 'skipped')
     return { name, seconds, element: 'skipped', message: 'no fault struck, and no change was accepted' };
@@ -40,9 +29,4 @@ function caseOf({ name, seconds, status, headlines }: TrialResult, report: Explo
   if (status === 'failed') return { name, seconds, element: 'failure', message, text };
   const label = status === 'accepted' ? status : `unconfirmed, ${findings.map(whyUnconfirmed).join('; ')}`;
   return { name, seconds, element: 'skipped', message: `${label}: ${message}`, text };
-}
-
-function xmlOf({ name, seconds = 0, element, message = '', text = '' }: TestCase) {
-  const content = element ? html`<${element} message="${plain(message)}">${text}</${element}>` : html``;
-  return html`<testcase classname="orrery explore" name="${plain(name)}" time="${seconds.toFixed(3)}">${content}</testcase>`;
 }

@@ -9,6 +9,8 @@ export interface MessageType<T = unknown> {
   decode(input: Uint8Array): T;
   /** For `orrery events` and the dashboard. */
   toJSON?(message: T): unknown;
+  /** For the data of probes. */
+  fromJSON?(json: unknown): T;
 }
 
 type EventTypes = Readonly<Record<string, MessageType>>;

@@ -1,10 +1,10 @@
 import type { ClientProxy, ReadPacket, WritePacket } from '@nestjs/microservices';
-import { packedHeaders, StreamProducer } from '@orrery/bus';
+import { packedHeaders, requestSubject, StreamProducer } from '@orrery/bus';
 import { DeclarationError } from '@orrery/controller';
 import { invariant } from '@orrery/runtime';
 import type { OwnNest, ServiceContext } from '@orrery/service';
 import { aliasesOf, eventsOf, type Messages, requestsOf, routeOf } from './define-messages.ts';
-import { type MessageRoles, requestSubject, streamAccess } from './message-roles.ts';
+import { type MessageRoles, streamAccess } from './message-roles.ts';
 import { undeclared } from './message-routes.ts';
 import { nestClasses, recordOf } from './nest-classes.ts';
 import { observableError, promiseError, responsesIn } from './replies.ts';

@@ -7,14 +7,16 @@ import {
   endsStreamsOf,
   producerSubjects,
   repliesTo,
+  requestSubject,
   type StreamHost,
   type Streams,
   withMembers,
 } from '@orrery/bus';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
-import { invariant } from '@orrery/runtime';
+import { invariant, orElse } from '@orrery/runtime';
 import type { OwnNest, ServiceContext } from '@orrery/service';
 import { eventsOf, type Messages, type MessageType } from './define-messages.ts';
+import { plainJson } from './message-json.ts';
 
 /** What a service does with the results of `defineMessages`. */
 export interface MessageRoles {
@@ -62,10 +64,6 @@ export function checkRoles(service: string, roles: MessageRoles): void {
   }
 }
 
-export function requestSubject(cluster: string, pattern: string): string {
-  return `${cluster}.requests.${pattern}`;
-}
-
 export function messageRights(cluster: string, service: string, roles: MessageRoles): BusRights {
   const { emits = [], consumes = [], calls = [], answers = [] } = roles;
   const written = [...emits.map(({ name }) => name), ...(consumes.length > 0 ? [deadLetterStream(service)] : [])];
@@ -103,15 +101,5 @@ export function streamAccess({ bus, host }: ServiceContext): [Streams, StreamHos
 }
 
 function jsonOf(type: MessageType | undefined, data: Uint8Array): Record<string, unknown> | undefined {
-  if (type === undefined) return undefined;
-  try {
-    const message = type.decode(data);
-    return JSON.parse(
-      JSON.stringify(type.toJSON?.(message) ?? message, (_, value) =>
-        typeof value === 'bigint' ? String(value) : value,
-      ),
-    );
-  } catch {
-    return undefined;
-  }
+  return type && orElse(() => plainJson(type.toJSON?.(type.decode(data)) ?? type.decode(data)), undefined);
 }

@@ -1,8 +1,8 @@
-import type { Message, PatternHandler, Subscription } from '@orrery/bus';
+import { type Message, type PatternHandler, requestSubject, type Subscription } from '@orrery/bus';
 import type { ServiceContext } from '@orrery/service';
 import { type MessageType, requestsOf } from './define-messages.ts';
 import type { EventConsumers } from './event-consumers.ts';
-import { type MessageRoles, requestSubject } from './message-roles.ts';
+import type { MessageRoles } from './message-roles.ts';
 import { matches, messageRoutes, type Route } from './message-routes.ts';
 import { type NestClasses, natsContext, nestClasses, recordOf } from './nest-classes.ts';
 import { chunkOf, readableError, responderError } from './replies.ts';

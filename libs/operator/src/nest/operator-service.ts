@@ -8,6 +8,7 @@ import { contextProviders, type Service, type ServiceContext } from '@orrery/ser
 import { serviceRules } from '../manifests/rights.ts';
 import { EventConsumers } from '../messages/event-consumers.ts';
 import { CLIENT, messageClient } from '../messages/message-client.ts';
+import { declaredMessagesOf } from '../messages/message-json.ts';
 import { checkRoles, declaredStreamsOf, type MessageRoles, messageRights } from '../messages/message-roles.ts';
 import { MessageServer } from '../messages/message-server.ts';
 import type { Operator } from '../operator/operator.ts';
@@ -46,6 +47,7 @@ export function operatorService(operator: Operator, options: OperatorServiceOpti
     nest,
     servesWebhooks,
     streams: declaredStreamsOf(name, roles),
+    messages: declaredMessagesOf(consumes, answers),
     settings: (cluster) => (servesWebhooks ? withSharedWebhooks(settings, name, cluster) : settings),
     apiRights: serviceRules(operator),
     follows: reconcilers

@@ -39,10 +39,11 @@ export const chaosCommands: readonly Command[] = [
   onRunningCluster({
     name: 'chaos run',
     operands: ['EXPERIMENT'],
-    summary: 'run a built-in experiment, or those in a file; exits with 1 unless all pass',
+    summary:
+      'run a built-in experiment, or those in a file; exits with 1 if one fails, and with 3 if one is inconclusive',
     examples: ['orrery chaos run scheduler-gone --report report.html', 'orrery chaos run ./mine.yaml --seed 7'],
     flags: experimentFlags,
-    inDocker: ([name = '']) => ({ inputs: /[./\\]/.test(name) ? [0] : [], outputs: ['report', 'recording'] }),
+    inDocker: ([name = '']) => ({ inputs: /[./\\]/.test(name) ? [0] : [], outputs: ['report', 'recording', 'junit'] }),
     run: async (call) => (await experiments()).run(call),
   }),
   onRunningCluster({
@@ -54,9 +55,11 @@ export const chaosCommands: readonly Command[] = [
       'orrery chaos sweep storage scheduler --duration 5s',
       'orrery chaos sweep --all-faults --report matrix.html',
       'orrery chaos sweep apiserver dns --faults freeze,delay',
+      'orrery chaos sweep website-operator --all-faults --with experiment.yaml --junit sweep.xml',
+      'orrery chaos sweep user=system:serviceaccount:default:operator --with experiment.yaml',
     ],
     flags: sweepFlags,
-    inDocker: { outputs: ['report', 'recording'] },
+    inDocker: { inputs: ['with'], outputs: ['report', 'junit'] },
     run: async (call) => (await import('./sweep-command.driver.ts')).sweepCommand(call),
   }),
   onRunningCluster({

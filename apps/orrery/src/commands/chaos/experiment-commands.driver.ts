@@ -8,6 +8,7 @@ import {
   checkExperiment,
   Experiment,
   ExperimentController,
+  type ExperimentResult,
   faultAliases,
   faultEffect,
   faultKinds,
@@ -27,6 +28,7 @@ import type { Call } from '../../command-line/command.ts';
 import { table } from '../../terminal/table.ts';
 import type { controllerFlags, experimentFlags, reachFlags } from './chaos-flags.ts';
 import { asUsage, seedOf, withChaos } from './reach-cluster.driver.ts';
+import { judgedRun, Verdicts } from './verdicts.driver.ts';
 
 const fileBytesMax = 8 * 2 ** 20;
 
@@ -53,7 +55,12 @@ export function library({ operands: [name], terminal }: Call): void {
 }
 
 /** Runs the experiments of a file one after the other, also after one has failed. */
-export async function run(call: Call<typeof experimentFlags>): Promise<void> {
+export function run(call: Call<typeof experimentFlags>): Promise<void> {
+  const verdicts = new Verdicts('chaos run', call.values.junit);
+  return verdicts.conclude(() => runAll(call, verdicts));
+}
+
+async function runAll(call: Call<typeof experimentFlags>, verdicts: Verdicts): Promise<undefined> {
   const {
     operands: [word = ''],
     values,
@@ -71,12 +78,13 @@ export async function run(call: Call<typeof experimentFlags>): Promise<void> {
     // A cluster without a recorder fails here, and not after the run.
     if (values.recording !== undefined) await history.span();
     for (const { metadata, spec } of experiments) {
-      await runOne(
+      const result = await runOne(
         chaos,
         { metadata, spec: { ...spec, seed: seed ?? spec.seed, strict: values.strict ?? spec.strict } },
         call,
         signal,
       );
+      verdicts.add(judgedRun(result));
       if (signal.aborted) break;
     }
     if (values.recording === undefined) return;
@@ -90,7 +98,7 @@ async function runOne(
   experiment: NamedExperiment,
   { values, terminal }: Call<typeof experimentFlags>,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<ExperimentResult> {
   const listener = progressLines(chaos.cluster.host.clock, (line) => terminal.note(plain(line)));
   terminal.note(plain(experiment.spec.question));
   const result = await chaos.run(experiment, { signal, listener });
@@ -103,7 +111,7 @@ async function runOne(
     ...(result.problems ?? []).map((text) => `  ${plain(text)}`),
   );
   if (values.report !== undefined) writeFileSync(values.report, reportPage(result));
-  if (!isPassed) process.exitCode = 1;
+  return result;
 }
 
 /** Times count from the steady state, as in the report. What is noticed late keeps its place, and says when it began. */
@@ -144,7 +152,7 @@ export async function report(call: Call<typeof reachFlags>): Promise<void> {
 }
 
 /** A word with a dot or a slash is a file. All its documents and the items of a `List` count, as with `kubectl apply`. */
-function experimentsOf(word: string): NamedExperiment[] {
+export function experimentsOf(word: string, needsFaults = true): NamedExperiment[] {
   if (!/[./]/.test(word)) return [asUsage(() => readyExperiment(word))];
   const file = statSync(word, { throwIfNoEntry: false });
   if (!file)
@@ -157,6 +165,9 @@ function experimentsOf(word: string): NamedExperiment[] {
   );
   if (objects.length === 0) throw new UsageError(`${word} contains no Experiment`);
   return objects.map((object, index) =>
-    asUsage(() => checkExperiment(object), objects.length > 1 ? `${word}, object ${index + 1}: ` : `${word}: `),
+    asUsage(
+      () => checkExperiment(object, needsFaults),
+      objects.length > 1 ? `${word}, object ${index + 1}: ` : `${word}: `,
+    ),
   );
 }

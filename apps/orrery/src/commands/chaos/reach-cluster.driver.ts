@@ -1,10 +1,10 @@
-import { NatsBus, Subjects } from '@orrery/bus';
+import { type BusService, NatsBus, Subjects, sendProbeMessage } from '@orrery/bus';
 import { Chaos, type ChaosCluster, ChaosError, clusterOnBus, serviceInstance } from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
 import { firstDocumentOf } from '@orrery/cluster/user-files';
 import { type History, RemoteHistory, RemoteOperationLog } from '@orrery/history';
-import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
+import { type Host, hostOverload, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
 import { callRoll, type ServiceFile } from '@orrery/service';
 import { askAdmin } from '../../channels/admin/admin-socket.driver.ts';
 import {
@@ -39,20 +39,20 @@ interface Reached {
 
 /** Does `work` on the cluster that the command line means. The first SIGINT or SIGTERM aborts its signal; a second one ends the process. */
 export async function withChaos<T>(
-  { values, terminal }: Call<typeof reachFlags>,
+  { values, terminal, deployment }: Call<typeof reachFlags>,
   work: (chaos: Chaos, signal: AbortSignal, history: History) => Promise<T>,
 ): Promise<T> {
   const host = systemHost({ dataFolder: '.', logger: warningsOn(terminal) });
   const file = values['bus-file'];
   const { cluster, history, close } = await (file === undefined
     ? throughLauncher(chosenCluster(values), host)
-    : overBus(file, host));
+    : overBus(file, host, deployment));
   for (const { node, problem } of cluster.unreachable ?? [])
     terminal.warn(plain(`the services of ${node} are left out: ${problem}`));
-  const diagnose = async () => {
+  const diagnose = async (namespace?: string) => {
     const { liveProblems } = await import('../../launcher/live-diagnosis.ts');
     const nowMs = (await cluster.clusterNow?.()) ?? host.clock.now();
-    return liveProblems({ history, api: cluster.api, kubeconfig: cluster.kubeconfig, nowMs });
+    return liveProblems({ history, api: cluster.api, kubeconfig: cluster.kubeconfig, nowMs }, namespace);
   };
   const interrupted = new AbortController();
   const interrupt = (): void => {
@@ -61,7 +61,7 @@ export async function withChaos<T>(
   };
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   try {
-    return await work(new Chaos({ ...cluster, diagnose }), interrupted.signal, history);
+    return await work(new Chaos({ ...cluster, diagnose, overload: hostOverload }), interrupted.signal, history);
   } finally {
     interrupt();
     await close();
@@ -85,6 +85,7 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
     events: units.some(({ serves }) => serves)
       ? () => askAdmin(adminSocket, ['event-survey', 'identified'])
       : undefined,
+    send: (message) => askAdmin(adminSocket, ['probe-message', message]),
     examine: () => examineCluster(place),
     // The rules of a rootless cluster are in a network namespace of its own.
     routesServices: containers === 'runc' && !rootless && units.some(({ service }) => service === 'kube-proxy'),
@@ -99,7 +100,7 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
   };
 }
 
-async function overBus(path: string, host: Host): Promise<Reached> {
+async function overBus(path: string, host: Host, deployment: Call['deployment']): Promise<Reached> {
   const { cluster, bus: access, instances: names, serves } = (firstDocumentOf(path) ?? {}) as Partial<BusFile>;
   if (typeof cluster !== 'string' || !Array.isArray(access?.servers) || !names) {
     throw new UsageError(`${path} needs cluster, bus with servers, and instances`);
@@ -121,9 +122,16 @@ async function overBus(path: string, host: Host): Promise<Reached> {
     return found.map((name) => serviceInstance(service, name, true));
   });
   const instances = (await Promise.all(discoveries)).flat();
+  let own: Promise<readonly BusService[]> | undefined;
   return {
     cluster: {
       ...clusterOnBus({ host, bus, subjects }, instances),
+      send: async (message) => {
+        if (!deployment) return { mistake: 'with --bus-file the types of messages are unknown; give --deployment' };
+        const { importUserServices } = await import('../../launcher/user-services/import-user-services.driver.ts');
+        own ??= importUserServices(deployment.state.services?.map(({ file }) => file));
+        return sendProbeMessage({ bus, subjects }, await own, message);
+      },
       operations: new RemoteOperationLog(bus, subjects, logger),
     },
     history: new RemoteHistory(bus, subjects),

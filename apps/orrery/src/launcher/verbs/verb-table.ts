@@ -1,7 +1,7 @@
 import { chosenVersion } from '@orrery/api/basics';
-import { PROTOCOL_VERSION, type ReplayRequest } from '@orrery/bus';
+import { PROTOCOL_VERSION, type ProbeMessage, type ReplayRequest, sendProbeMessage } from '@orrery/bus';
 import { examineUnits } from '@orrery/cluster';
-import { replaceFile } from '@orrery/runtime';
+import { hostOverload, replaceFile } from '@orrery/runtime';
 import { UnknownVerbError, unknownVerbMessage } from '../../channels/admin/verb-requests.ts';
 import type { HostReport } from '../../channels/hosts/host-survey.ts';
 import { writeNewFile } from '../../data-directory/backup-file.driver.ts';
@@ -86,6 +86,13 @@ export const verbs = {
   ),
   'event-survey': ({ launcher, host, layout }, detail?: 'identified') =>
     eventSurvey(launcher, host, detail === 'identified', readRecord(layout.root).server?.list.servers),
+  'probe-message': jsonVerb(({ launcher }, message: ProbeMessage) =>
+    sendProbeMessage(
+      launcher,
+      launcher.allPlans.flatMap(({ definition }) => definition ?? []),
+      message,
+    ),
+  ),
   replay: jsonVerb(({ launcher }, request: ReplayRequest) => replayFeed(launcher, request)),
   'delete-consumer': ({ launcher, host }, service: string, stream: string) =>
     deleteConsumer(launcher, host, service, stream),
@@ -145,6 +152,7 @@ async function hostReport(
     build: ownBuild,
     processes: options?.processes === true,
     kubernetesVersion: hosts.own().isServer ? chosenVersion(options ?? {}) : undefined,
+    overload: detail && hostOverload(),
     fieldDigests: detail && servers?.fieldDigests(),
   };
 }

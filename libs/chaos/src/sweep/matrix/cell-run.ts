@@ -9,9 +9,10 @@ import { durationOf, type Fault } from '../../description/fault.ts';
 import type { FaultRound } from '../../description/result.ts';
 import { EventWatch } from '../../events/event-watch.ts';
 import { Happenings } from '../../experiment/happenings.ts';
-import type { CellTarget } from './cell-target.ts';
+import { type CellTarget, cellFault } from './cell-target.ts';
 import { awaitsNaming, type CellView, freezeTime, isNoticed, judgeCell, needsMoreTime } from './judge-cell.ts';
 import type { Examination } from './judge-naming.ts';
+import { isIn, isUsers } from './matrix-plan.ts';
 import { type MatrixProbes, recoveryTime } from './matrix-probes.ts';
 import type { MatrixCell } from './matrix-result.ts';
 
@@ -37,6 +38,7 @@ export class CellRun {
   private readonly happenings: Happenings;
   private readonly examinations: Examination[] = [];
   private readonly over = new AbortController();
+  private readonly id: string;
   private from: Milliseconds = 0;
   private round: FaultRound | undefined;
   private rejection: string | undefined;
@@ -48,6 +50,7 @@ export class CellRun {
     private readonly signal: AbortSignal,
   ) {
     this.happenings = new Happenings(chaos.cluster);
+    this.id = chaos.cluster.host.ids.suffix(8);
   }
 
   /** When the signal aborts, it ends the fault and rejects. */
@@ -76,6 +79,7 @@ export class CellRun {
         losses: [...this.probes.writes.takeLosses(), ...lost],
         isLossKnown: isConfirmed && unavailable.length + unchecked.length === 0,
         unrecovered: unrecovered ?? [...unreadable, ...stalled][0],
+        overload: this.chaos.cluster.overload?.(),
         happenings: this.happenings.sorted(),
       });
     } finally {
@@ -95,12 +99,13 @@ export class CellRun {
     const { target, fault: name, durationMax } = this.plan;
     const isFreeze = name === 'freeze';
     const length = isFreeze ? Math.min(freezeTime, durationMax) : durationMax;
-    const fault = { kind: name, instance: target.instance } as Fault;
+    const fault = cellFault(name, this.plan.struck);
     const isLasting = durationOf(fault) > 0;
     const enough = new AbortController();
     const injecting = this.inject(isLasting ? { ...fault, duration: formatDuration(length) } : fault, enough.signal);
     if (!isFreeze) {
-      await this.until(this.from + length, () => this.rejection !== undefined || !needsMoreTime(this.view()));
+      const isEnough = async () => !needsMoreTime(this.view()) && (await this.hasStruck());
+      await this.until(this.from + length, () => this.rejection !== undefined || isEnough());
       // The round of `disk-corrupt` lasts until the repair.
       if (isLasting) enough.abort();
     }
@@ -112,9 +117,18 @@ export class CellRun {
     });
   }
 
+  /** A service's requests and watch events may be seconds apart. What a user's service does is not known, and is not waited for. */
+  private async hasStruck(): Promise<boolean> {
+    const { fault, struck } = this.plan;
+    const needsWork = (['API requests', 'watches', 'disk'] as const).some((group) => isIn(group, fault));
+    if (!needsWork || this.round || isUsers(struck.service)) return true;
+    return (await this.chaos.strikesOf(this.id, [struck.unit])) > 0;
+  }
+
   private async inject(fault: Fault, enough: AbortSignal): Promise<void> {
     try {
       await this.chaos.inject(fault, {
+        id: this.id,
         signal: AbortSignal.any([this.signal, enough]),
         ended: (round) => {
           this.round = round;

@@ -1,6 +1,7 @@
 import type { ChaosCluster, ServiceInstance } from '../../cluster/chaos-cluster.ts';
 import { leaderAmong } from '../../cluster/instance-orders.ts';
 import { ChaosError } from '../../description/chaos-error.ts';
+import type { Fault } from '../../description/fault.ts';
 import { replicasOf } from './matrix-plan.ts';
 
 /** The instance that a cell strikes. */
@@ -40,4 +41,9 @@ export async function chooseTarget(
     hasPeers: replicas.includes(struck) && replicas.length > 1,
   };
   return { struck, target };
+}
+
+/** Only the API server can lose a response, so that fault is aimed at the operator's user. */
+export function cellFault(kind: string, { unit, service }: ServiceInstance): Fault {
+  return { kind, ...(kind === 'lost-response' ? { user: `operator:${service.name}` } : { instance: unit }) } as Fault;
 }

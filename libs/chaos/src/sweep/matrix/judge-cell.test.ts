@@ -4,9 +4,8 @@ import type { Attempt } from '../../probes/probe-loop.ts';
 import type { CellTarget } from './cell-target.ts';
 import { type CellObservation, judgeCell, needsMoreTime } from './judge-cell.ts';
 import { matrixPage } from './matrix-page.ts';
-import { isFailure, type ProbeName } from './matrix-result.ts';
+import { isFailure, type ProbeName, verdictOfMatrix } from './matrix-result.ts';
 import { cellFindings, cellLine, matrixLines } from './matrix-text.ts';
-import { confirmedCell } from './sweep-matrix.ts';
 
 const target: CellTarget = { service: 'dns', instance: 'dns-2', hosts: ['host-2'], hasPeers: true };
 
@@ -120,20 +119,33 @@ it.each<[boolean, string, Partial<CellObservation>[]]>([
 });
 
 describe('a cell that an overloaded host could explain', () => {
-  const late = judged(attempts('.2.......'));
-  const blaming = (reason: 'Slow' | 'Unresponsive') => judged(said(2_000, { reason, instances: ['dns-1'] }));
+  const late = attempts('.2.......');
+  const blaming = (reason: 'Slow' | 'Unresponsive') => said(2_000, { reason, instances: ['dns-1'] });
+  const busy = { overload: 'a load average of 12 on 2 CPUs' };
 
-  it.each([
-    ['late probes once', [late, judged()], 'unnoticed', 1],
-    ['a slow bystander once', [blaming('Slow'), judged()], 'unnoticed', 1],
-    ['late probes each time', [late, late, late, judged()], 'unnamed', 2],
-    ['a failed probe', [judged(noticed), judged()], 'unnamed', 0],
-    ['a bystander that is called frozen', [blaming('Unresponsive'), judged()], 'blames', 0],
-    ['a loss beside late probes', [judged(attempts('.2.......'), { losses: ['a write'] }), judged()], 'lost', 0],
-  ])('is repeated, and says so: %s', async (_, cells, outcome, repetitions) => {
-    const cell = await confirmedCell(async () => cells.shift() ?? late);
-    const notes = cellFindings(cell).filter((text) => text.startsWith('Repeated'));
-    expect([cell.outcome, notes.length]).toEqual([outcome, repetitions]);
+  it.each<[string, string, Partial<CellObservation>[]]>([
+    ['inconclusive', 'late probes on a busy host', [late, busy]],
+    ['inconclusive', 'a slow bystander on a busy host', [blaming('Slow'), busy]],
+    [
+      'inconclusive',
+      'late probes, where why names the load',
+      [late, said(2_000, { reason: 'Overloaded', isCause: false })],
+    ],
+    ['unnamed', 'late probes on an idle host', [late]],
+    ['unnamed', 'a failed probe', [noticed, busy]],
+    ['blames', 'a bystander that is called frozen', [blaming('Unresponsive'), busy]],
+    ['lost', 'a loss beside late probes', [late, { losses: ['a write'] }, busy]],
+  ])('is %s with %s', (outcome, _, changes) => {
+    expect(judged(...changes).outcome).toBe(outcome);
+  });
+
+  it('names the load, and keeps the matrix from passing', () => {
+    const cells = [judged(), judged(late, busy)];
+    expect(cells.flatMap(cellFindings)).toEqual([expect.stringContaining('too busy to judge it, with a load average')]);
+    expect([verdictOfMatrix({ rows: [], cells }), verdictOfMatrix({ rows: [], cells }, false)]).toEqual([
+      'Inconclusive',
+      'Passed',
+    ]);
   });
 });
 

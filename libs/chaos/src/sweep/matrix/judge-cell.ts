@@ -37,6 +37,8 @@ export interface CellObservation extends CellView {
   /** All writes and event streams were read back. */
   readonly isLossKnown: boolean;
   readonly unrecovered?: string | undefined;
+  /** The load of the command's host, if it was too busy. */
+  readonly overload?: string | undefined;
   readonly happenings: readonly Happening[];
 }
 
@@ -82,7 +84,23 @@ export function judgeCell(observed: CellObservation): MatrixCell {
     blames: blamesOf(observed),
     ...{ missedAims, unrecovered, timeLine: timeLineOf(observed) },
   } as const;
-  return { ...facts, outcome: outcomeOf(facts) };
+  const cell = { ...facts, outcome: outcomeOf(facts) };
+  const reason = mayBeOverload(cell) ? overloadOf(observed) : undefined;
+  return reason === undefined ? cell : { ...cell, outcome: 'inconclusive', reason };
+}
+
+/** A late probe, or an instance that is slow, need not come from the fault: an overloaded host brings both about. */
+function mayBeOverload({ outcome, blames, hasFailedProbe }: MatrixCell): boolean {
+  return outcome === 'blames' ? blames.every(({ isSlowness }) => isSlowness) : outcome === 'unnamed' && !hasFailedProbe;
+}
+
+function overloadOf(observed: CellObservation): string | undefined {
+  if (observed.overload !== undefined) return tooBusy(observed.overload);
+  return freshProblems(observed).find(({ problem }) => problem.reason === 'Overloaded')?.problem.sentence;
+}
+
+export function tooBusy(overload: string): string {
+  return `the host is too busy to judge it, with ${overload}`;
 }
 
 function outcomeOf(cell: Omit<MatrixCell, 'outcome'>): CellOutcome {

@@ -2,12 +2,20 @@ import { strikesText } from '../../description/result.ts';
 import { html, Markup } from '../../report/markup.ts';
 import { page, storyTable, timeLineFigure } from '../../report/report-page.ts';
 import { faultGroups } from './matrix-plan.ts';
-import { isFailure, type Matrix, type MatrixCell, needsAttention, probeNames, probeTitles } from './matrix-result.ts';
+import {
+  type Matrix,
+  type MatrixCell,
+  needsAttention,
+  probeNames,
+  probeTitles,
+  verdictOfCell,
+} from './matrix-result.ts';
 import {
   cellAt,
   cellFindings,
   cellLine,
   columnsOf,
+  isOfExperiment,
   longestStopOf,
   matrixSummary,
   namingText,
@@ -31,7 +39,7 @@ body { max-width: 76rem; margin-top: 1.2rem; }
 .matrix a:is(:hover, :focus) { outline: 2px solid var(--fault); } .matrix b { font-size: 11.5px; } .matrix small { font-size: 10px; letter-spacing: -.04em; }
 .key { margin: .5rem 0 0; font-size: .85rem; } .key span { display: inline-block; padding: 0 .5em; margin-right: .3em; border-radius: 3px; }
 .unnoticed { background: light-dark(#d9f0e0, #1c3a28); } .noticed { background: #23804a; color: #fff; } .missesAim { background: #f5c242; color: #000; }
-.unstruck { background: #8882; color: var(--dim); } .unnamed { background: #c93a26; color: #fff; } .blames { background: #8040c0; color: #fff; }
+.unstruck, .inconclusive { background: #8882; color: var(--dim); } .unnamed, .failed { background: #c93a26; color: #fff; } .blames { background: #8040c0; color: #fff; }
 .unrecovered, .lost { background: #6b0a0a; color: #fff; } .unrun { box-shadow: inset 0 0 0 1px var(--line); color: var(--dim); }
 section.cell:not(:target) { display: none; } section.cell { min-height: 100vh; margin-top: 3rem; padding-top: 1rem; }
 .facts { width: auto; margin: .5rem 0; }
@@ -41,7 +49,11 @@ section.cell:not(:target) { display: none; } section.cell { min-height: 100vh; m
 export function matrixPage(matrix: Matrix): string {
   const { cells, endedEarly } = matrix;
   const attention = cells.filter(needsAttention);
-  const title = 'Every service, every fault';
+  const isOwn = cells.length > 0 && cells.every(isOfExperiment);
+  const title = isOwn ? 'Your experiment, under every fault' : 'Every service, every fault';
+  const shown = isOwn
+    ? html`the longest failure of a probe`
+    : html`the longest stop of writes, scheduling, DNS or Ingress, and below it how soon <code>orrery why</code> named the instance`;
   const key = Object.entries(outcomeTexts).map(([name, one]) => html`<span class="${name}">${one.title}</span>`);
   return page(
     title,
@@ -51,7 +63,7 @@ export function matrixPage(matrix: Matrix): string {
 ${endedEarly === undefined ? '' : html`<p class="verdict Failed"><strong>The sweep ended early</strong>: ${endedEarly}</p>`}
 <div class="picture">${picture(matrix)}</div>
 <p class="key">${key}</p>
-<p class="dim">A cell shows the longest stop of writes, scheduling, DNS or Ingress, and below it how soon <code>orrery why</code> named the instance. It links to its time line. Where the matrix is blank, the fault does not apply.</p>
+<p class="dim">A cell shows ${shown}. It links to its time line. Where the matrix is blank, the fault does not apply.</p>
 ${attention.length > 0 ? html`<h2>Cells that need attention</h2><ul>${attention.map((cell) => html`<li><a href="#${anchorOf(cell)}">${cellLine(cell)}</a>`)}</ul>` : ''}
 ${cells.map(cellSection)}`,
   );
@@ -87,6 +99,8 @@ function squareTexts(cell: MatrixCell): [string, string] {
   const above = stop === 0 ? '' : `${length}${cell.missedAims.length > 0 ? '!' : ''}`;
   const named = naming.state === 'named' ? `why ${Math.ceil(naming.after / 1_000)}s` : '';
   if (outcome === 'unstruck') return ['', 'no hit'];
+  if (outcome === 'inconclusive') return ['', 'unsure'];
+  if (outcome === 'failed') return ['FAIL', ''];
   if (outcome === 'lost') return ['LOST', ''];
   if (outcome === 'unrecovered') return ['DOWN', ''];
   if (outcome === 'blames') return [above, 'blames'];
@@ -98,11 +112,14 @@ function cellSection(cell: MatrixCell): Markup {
   const { fault, instance, outcome, naming, stops, timeLine } = cell;
   const facts = [
     ['fault', `${strikesText(cell)}, in ${seconds(cell.duration)}`],
-    ...probeNames.map((name) => [`longest stop of ${probeTitles[name]}`, stopText(stops[name])]),
+    ...(isOfExperiment(cell) ? [] : probeNames).map((name) => [
+      `longest stop of ${probeTitles[name]}`,
+      stopText(stops[name]),
+    ]),
     ['lost writes or events', cell.lost],
     ['orrery why', `${namingText(cell)}${naming.state === 'named' ? `: ${naming.sentence}` : ''}`],
   ];
-  const verdict = isFailure(cell) ? 'Failed' : outcome === 'noticed' || outcome === 'unnoticed' ? 'Passed' : '';
+  const verdict = outcome === 'missesAim' ? '' : verdictOfCell(cell);
   return html`<section class="cell" id="${anchorOf(cell)}"><a href="#matrix">Back to the matrix</a>
 <h1>${fault} ${instance}</h1>
 <p class="verdict ${verdict}"><strong>${outcomeTexts[outcome].title}</strong>${cellFindings(cell).map((text) => html`<br>${text}`)}</p>
@@ -112,5 +129,5 @@ ${storyTable(timeLine)}</section>`;
 }
 
 function anchorOf({ service, fault }: MatrixCell): string {
-  return `${service}.${fault}`;
+  return `${service.replace(/[^\w.-]/g, '-')}.${fault}`;
 }

@@ -30,7 +30,7 @@ interface Sampler extends ProbeSamples {
 export class MatrixProbes {
   readonly samplers = new Map<ProbeName, Sampler>();
   readonly writes: WriteLanes;
-  private readonly stage: Stage;
+  readonly stage: Stage;
   private node: string | undefined;
 
   constructor(

@@ -1,5 +1,5 @@
 import type { Milliseconds } from '@orrery/runtime';
-import type { StrikeCount, TimeLine } from '../../description/result.ts';
+import type { StrikeCount, TimeLine, Verdict } from '../../description/result.ts';
 
 export const probeNames = ['writes', 'scheduling', 'dns', 'ingress'] as const;
 export type ProbeName = (typeof probeNames)[number];
@@ -13,7 +13,16 @@ export const probeTitles: Readonly<Record<ProbeName, string>> = {
 
 /** The first that applies to a cell. */
 export type CellOutcome =
-  'lost' | 'unrecovered' | 'blames' | 'unnamed' | 'unstruck' | 'missesAim' | 'noticed' | 'unnoticed';
+  | 'lost'
+  | 'failed'
+  | 'unrecovered'
+  | 'blames'
+  | 'unnamed'
+  | 'unstruck'
+  | 'inconclusive'
+  | 'missesAim'
+  | 'noticed'
+  | 'unnoticed';
 
 /** What `orrery why` said of the struck instance. `after` counts from the beginning of the fault. */
 export type Naming =
@@ -31,10 +40,13 @@ export interface Blame {
 
 /** One fault of one instance. Plain data. */
 export interface MatrixCell extends StrikeCount {
+  /** Or `user=NAME`. */
   readonly service: string;
-  /** Its name in the catalogue. */
+  /** Its name in the catalogue, or `none`. */
   readonly fault: string;
+  /** The one that was struck. */
   readonly instance: string;
+  /** `unnoticed`, `noticed` and `missesAim` pass, `unstruck` and `inconclusive` prove nothing, and the others fail. */
   readonly outcome: CellOutcome;
   /** How long the fault lasted. */
   readonly duration: Milliseconds;
@@ -44,12 +56,15 @@ export interface MatrixCell extends StrikeCount {
   readonly stops: Readonly<Record<ProbeName, Milliseconds | null>>;
   /** Whether an acknowledged write or a stored event was lost. */
   readonly lost: 'yes' | 'no' | 'unknown';
+  /** A sentence for each loss. */
   readonly losses: readonly string[];
   /** A probe failed or was late. */
   readonly isNoticed: boolean;
   /** A probe failed, and was not only late. */
   readonly hasFailedProbe: boolean;
+  /** Whether `orrery why` named the instance. */
   readonly naming: Naming;
+  /** The other instances that it gave as a cause. */
   readonly blames: readonly Blame[];
   /** Empty too where no other instance could take over. */
   readonly missedAims: readonly {
@@ -59,8 +74,11 @@ export interface MatrixCell extends StrikeCount {
   }[];
   /** What did not work again after the fault. */
   readonly unrecovered?: string | undefined;
-  /** The lines of earlier attempts at this cell, which an overloaded host may have spoilt. */
-  readonly earlierAttempts?: readonly string[];
+  /** Of a cell that is `failed` or `inconclusive`: why, with the probe of the user's experiment. */
+  readonly reason?: string | undefined;
+  /** Of such a cell: the sentences of `orrery why`. */
+  readonly problems?: readonly string[] | undefined;
+  /** The fault, the probes' answers and what else happened. */
   readonly timeLine: TimeLine;
 }
 
@@ -74,31 +92,33 @@ export interface Matrix {
   readonly endedEarly?: string | undefined;
 }
 
-const failures: readonly CellOutcome[] = ['lost', 'unrecovered', 'blames', 'unnamed'];
+/** How the cells of one sweep are run and judged. */
+export interface CellRunner {
+  start?(warn: (warning: string) => void): Promise<void>;
+  /** `end` says why no further cell can be judged. */
+  run(service: string, fault: string): Promise<{ readonly cell: MatrixCell; readonly end?: string | undefined }>;
+  close?(): Promise<void>;
+}
+
+const failures: readonly CellOutcome[] = ['lost', 'failed', 'unrecovered', 'blames', 'unnamed'];
 
 export function isFailure({ outcome }: MatrixCell): boolean {
   return failures.includes(outcome);
 }
 
-/** What a matrix was meant to show and does not. Of all faults, some have nothing to strike, so only the `named` ones must. */
-export function matrixGaps({ cells }: Matrix, named: readonly string[] = []): string[] {
-  const struck = new Set(cells.filter(({ strikes }) => strikes > 0).map(({ fault }) => fault));
-  if (struck.size === 0) return ['no fault struck'];
-  return [
-    ...[...new Set(named)].filter((fault) => !struck.has(fault)).map((fault) => `${fault} never struck`),
-    ...cells
-      .filter(({ lost }) => lost === 'unknown')
-      .map(({ fault, instance }) => `it is unknown whether ${fault} of ${instance} lost anything`),
-  ];
+export function verdictOfCell(cell: MatrixCell): Exclude<Verdict, 'Aborted'> {
+  if (isFailure(cell)) return 'Failed';
+  return ['unstruck', 'inconclusive'].includes(cell.outcome) || cell.lost === 'unknown' ? 'Inconclusive' : 'Passed';
 }
 
-/** A late probe, or an instance that is slow, need not come from the fault: an overloaded host brings both about. Only a repetition tells. */
-export function mayBeOverload({ outcome, blames, hasFailedProbe }: MatrixCell): boolean {
-  return outcome === 'blames' ? blames.every(({ isSlowness }) => isSlowness) : outcome === 'unnamed' && !hasFailedProbe;
+/** Without `isStrict`, inconclusive cells count only if no cell has passed. */
+export function verdictOfMatrix({ cells, endedEarly }: Matrix, isStrict = true): Exclude<Verdict, 'Aborted'> {
+  const verdicts = cells.map(verdictOfCell);
+  if (verdicts.includes('Failed')) return 'Failed';
+  const isOpen = endedEarly !== undefined || !verdicts.includes('Passed');
+  return isOpen || (isStrict && verdicts.includes('Inconclusive')) ? 'Inconclusive' : 'Passed';
 }
 
 export function needsAttention(cell: MatrixCell): boolean {
-  return (
-    isFailure(cell) || cell.missedAims.length > 0 || cell.rejection !== undefined || cell.earlierAttempts !== undefined
-  );
+  return verdictOfCell(cell) !== 'Passed' || cell.missedAims.length > 0;
 }

@@ -1,7 +1,14 @@
 import type { Milliseconds } from '@orrery/runtime';
 import { strikesText } from '../../description/result.ts';
-import { matrixFaults } from './matrix-plan.ts';
-import { type CellOutcome, type Matrix, type MatrixCell, probeNames, probeTitles } from './matrix-result.ts';
+import { matrixFaults, noFault } from './matrix-plan.ts';
+import {
+  type CellOutcome,
+  type Matrix,
+  type MatrixCell,
+  probeNames,
+  probeTitles,
+  verdictOfCell,
+} from './matrix-result.ts';
 
 /** From good to bad. `mark` follows the longest stop in the terminal. */
 export const outcomeTexts: Readonly<Record<CellOutcome, { readonly mark: string; readonly title: string }>> = {
@@ -9,18 +16,28 @@ export const outcomeTexts: Readonly<Record<CellOutcome, { readonly mark: string;
   noticed: { mark: 's', title: 'noticed' },
   missesAim: { mark: '!', title: 'over the aim' },
   unstruck: { mark: 'o', title: 'struck nothing' },
+  inconclusive: { mark: 'I', title: 'inconclusive' },
   unnamed: { mark: '?', title: 'noticed and unnamed' },
   blames: { mark: 'B', title: 'blames a healthy instance' },
   unrecovered: { mark: 'R', title: 'not recovered' },
+  failed: { mark: 'F', title: 'failed' },
   lost: { mark: 'L', title: 'lost data' },
 };
+
+const idleAdvice =
+  'The fault found nothing to strike. The changes and probes of an experiment, given with --with, create work.';
 
 export function seconds(time: Milliseconds): string {
   return `${(time / 1_000).toFixed(1)}s`;
 }
 
-export function longestStopOf({ stops }: MatrixCell): Milliseconds {
-  return Math.max(...probeNames.map((name) => stops[name] ?? 0));
+export function longestStopOf({ timeLine }: MatrixCell): Milliseconds {
+  return Math.max(0, ...timeLine.probes.map(({ longestFailure }) => longestFailure));
+}
+
+/** The user's experiment has judged it, and not the built-in probes. */
+export function isOfExperiment({ stops }: MatrixCell): boolean {
+  return stops.writes === null && stops.scheduling === null && stops.dns === null && stops.ingress === null;
 }
 
 /** The faults that some row has. */
@@ -51,6 +68,11 @@ export function namingText({ naming, isNoticed }: MatrixCell): string {
 export function cellLine(cell: MatrixCell): string {
   const { instance, fault, stops, lost, rejection, blames, missedAims, unrecovered } = cell;
   const stopped = probeNames.flatMap((name) => (stops[name] ? `${probeTitles[name]} ${stopText(stops[name])}` : []));
+  if (isOfExperiment(cell)) {
+    const stop = longestStopOf(cell);
+    const facts = [fault !== noFault && strikesText(cell), stop > 0 && `a probe failed for ${seconds(stop)}`];
+    return `${fault} ${instance}: ${[verdictOfCell(cell), ...facts].filter(Boolean).join('; ')}`;
+  }
   const parts = [
     rejection !== undefined ? 'rejected' : cell.outcome === 'unstruck' ? unstruckText(cell) : strikesText(cell),
     stopped.length > 0 && `stopped ${stopped.join(', ')}`,
@@ -59,7 +81,7 @@ export function cellLine(cell: MatrixCell): string {
     blames.length > 0 && `blames ${[...new Set(blames.flatMap(({ blamed }) => blamed))].join(', ')}`,
     lost !== 'no' && `lost: ${lost}`,
     unrecovered !== undefined && 'not recovered',
-    cell.earlierAttempts && `attempt ${cell.earlierAttempts.length + 1}`,
+    cell.outcome === 'inconclusive' && 'inconclusive',
   ];
   return `${fault} ${instance}: ${parts.filter(Boolean).join('; ')}`;
 }
@@ -71,9 +93,13 @@ export function cellFindings({
   rejection,
   blames,
   missedAims,
-  earlierAttempts = [],
+  outcome,
+  reason,
+  problems = [],
 }: MatrixCell): string[] {
   return [
+    ...(reason === undefined ? [] : [reason]),
+    ...(outcome === 'unstruck' && rejection === undefined ? [idleAdvice] : []),
     ...losses.map((text) => `Lost: ${text}`),
     ...(unrecovered === undefined ? [] : [`Not recovered: ${unrecovered}`]),
     ...(rejection === undefined ? [] : [`Rejected: ${rejection}`]),
@@ -82,7 +108,7 @@ export function cellFindings({
       ({ probe, stop, aim }) =>
         `Over the aim of ${aim / 1_000}s: ${probeTitles[probe]} stopped for ${seconds(stop)}, although another instance exists`,
     ),
-    ...earlierAttempts.map((line) => `Repeated, because an overloaded host could explain this attempt: ${line}`),
+    ...problems,
   ];
 }
 
@@ -90,24 +116,28 @@ export function cellFindings({
 export function matrixSummary(matrix: Matrix): string {
   const { cells } = matrix;
   const count = (test: (cell: MatrixCell) => boolean) => cells.filter(test).length;
+  const verdicts = cells.map(verdictOfCell);
+  const [failed, open] = (['Failed', 'Inconclusive'] as const).map(
+    (one) => verdicts.filter((other) => other === one).length,
+  );
+  const ran = `${cells.length} of ${plannedCount(matrix)} cells ran: ${failed} failed, and ${open} ${open === 1 ? 'is' : 'are'} inconclusive.`;
+  if (cells.every(isOfExperiment)) return ran;
   const noticed = cells.filter(({ isNoticed, outcome }) => isNoticed && outcome !== 'unstruck');
   const namings = noticed.flatMap(({ naming }) => (naming.state === 'named' ? naming.after : []));
   const slowest = namings.length > 0 ? `, the slowest after ${seconds(Math.max(...namings))}` : '';
   const isExamined = cells.some(({ naming }) => naming.state !== 'not measured');
   const unknown = count(({ lost }) => lost === 'unknown');
-  const repeated = count(({ earlierAttempts }) => earlierAttempts !== undefined);
   const unmeasured = [
     ...probeNames.filter((name) => cells.every(({ stops }) => stops[name] === null)).map((name) => probeTitles[name]),
     ...(isExamined ? [] : ['naming']),
   ];
   return [
-    `${cells.length} of ${plannedCount(matrix)} cells ran, and ${count(({ outcome }) => outcome === 'unstruck')} struck nothing.`,
+    ran,
     `Data was lost in ${count(({ lost }) => lost === 'yes')}${unknown > 0 ? `, and that is unknown for ${unknown}` : ''}.`,
     `Users would notice ${noticed.length}${isExamined ? `, of which orrery why named ${namings.length}${slowest}` : ''}.`,
     isExamined && `It blamed a healthy instance in ${count(({ blames }) => blames.length > 0)}.`,
     `The aim for the longest stop was missed in ${count(({ missedAims }) => missedAims.length > 0)}.`,
-    repeated > 0 && `It repeated ${repeated} in which probes were only late, or an instance only slow.`,
-    cells.length > 0 && unmeasured.length > 0 && `Not measured: ${unmeasured.join(', ')}.`,
+    unmeasured.length > 0 && `Not measured: ${unmeasured.join(', ')}.`,
   ]
     .filter(Boolean)
     .join(' ');
