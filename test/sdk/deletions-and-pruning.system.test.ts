@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api';
 import { may, requeueAfter, type SyncContext } from '@orrery/controller';
 import { manifestsOf, Webhook } from '@orrery/operator';
+import { operatorService } from '@orrery/operator/nest';
 import { type ReconcilerTest, testReconciler } from '@orrery/testing';
 import { Note } from './known-bugs.ts';
 import { noteReconciler, notesOperator, OperatorBed } from './operator-bed.ts';
@@ -68,6 +69,20 @@ it('a webhook that has become stricter lets a finalizer be removed, and nothing 
   failure = undefined;
   await bed.cluster.time.advance('10s');
   expect(await notes().get('a')).toBeUndefined();
+});
+
+it('the webhook of a killed service stops answering', async () => {
+  @Webhook({ for: Note })
+  class Lenient {
+    validate() {}
+  }
+  const cluster = await bed.start({
+    services: ['storage', 'apiserver'],
+    moreServices: [operatorService(notesOperator({}, { sync() {} }, { webhooks: [Lenient] }))],
+  });
+  await bed.after(notes().create('a', { text: 'one' }));
+  await cluster.crash('notes-1');
+  await expect(cluster.settle(notes().create('b', { text: 'two' }))).rejects.toThrow('failed calling webhook');
 });
 
 it('testReconciler finds a finalizer that fails in a terminating namespace', async () => {

@@ -44,6 +44,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
   'simulator-storage-bugs': { files: /^libs\/sim\/src\/mutations\//, sources: [simulator, storage] },
   simulator: { files: /^libs\/sim\//, sources: [simulator, storage, controllers] },
   libs: { files: /^libs\//, sources: [] },
+  'planted-bugs': { files: /\/new-controller\/planted-bugs\./, sources: [chaos, sdk] },
   apps: { files: /^apps\//, sources: [/^libs\/packet-filter\//] },
 
   'api-clients': { files: /^test\/api\/(bad-input|contract|kubectl|versions)\//, sources: [api] },

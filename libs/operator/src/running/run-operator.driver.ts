@@ -165,7 +165,9 @@ export class OperatorInstance implements RunningOperator {
     if (monitoringPort !== undefined) {
       registerProcessMetrics(metrics);
       const server = monitoringServer(metrics, this.probes());
-      await startup.run(listening(server, monitoringPort, inPod ? undefined : '127.0.0.1', 'monitoringPort'));
+      await startup.run(
+        listening(server, monitoringPort, inPod ? undefined : '127.0.0.1', 'monitoringPort', cluster.host.death),
+      );
     }
     this.controllers = new LeadingControllers(operator, cluster, { ...options, ...this.service }, metrics);
     await startup.run(this.controllers);

@@ -58,7 +58,7 @@ export async function serveReviews(
       response.writeHead(400, { 'content-type': 'text/plain' }).end(`${String(error)}\n`);
     }
   });
-  await startup.run(listening(server, endpoint.port, endpoint.address, 'webhookUrl'));
+  await startup.run(listening(server, endpoint.port, endpoint.address, 'webhookUrl', cluster.host.death));
   const attempt = async (): Promise<boolean> => {
     try {
       server.setSecureContext(await tls());

@@ -26,6 +26,7 @@ export async function newController(
   say('  src/reconciler.test.ts   its test, in a whole cluster');
   say('  src/service.ts           the operator as a service, for orrery up --service');
   if (hasEvents) say('  src/ledger.ts            a second service, which consumes the events of proto/changes.proto');
+  say('  experiment.yaml          what must hold under faults, for npm run chaos');
   say('  orrery.yaml              the cluster that orrery up starts in that directory');
   say('  README.md                how to run it, with manifests.yaml and Dockerfile');
   say('next, in that directory: npm install && npm test');

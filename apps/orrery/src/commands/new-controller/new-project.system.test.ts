@@ -43,6 +43,12 @@ it('passes its test', async () => {
   expect(await run('npm', 'test')).toContain('1 passed');
 });
 
+it('sweeps its experiment', async () => {
+  expect(await run(process.execPath, 'dist/chaos.js', 'backup-plan-operator', 'kill')).toContain(
+    'Passed: 1 of 1 cells',
+  );
+});
+
 it('shows why its test fails [long]', async () => {
   const test = readFileSync(join(project, 'src/reconciler.test.ts'), 'utf8');
   mkdirSync(join(project, 'src/failing'));

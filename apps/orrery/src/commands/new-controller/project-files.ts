@@ -1,5 +1,6 @@
 import { pluralOf } from '@orrery/runtime';
 import { initialFiles } from '../init/initial-files.ts';
+import { chaosFiles, chaosReadme } from './project-chaos.ts';
 import { eventDependencies, eventDevDependencies, eventSources, eventsReadme } from './project-events.ts';
 import { projectManifests } from './project-manifests.ts';
 import type { ProjectNames } from './project-names.ts';
@@ -23,6 +24,7 @@ export function projectFiles(names: ProjectNames, archive: string, hasEvents = f
     scripts: {
       build,
       test: 'vitest run --dir src',
+      chaos: `${build} && node dist/chaos.js`,
       start: `${build} && node dist/main.js`,
       manifests: `${build} >&2 && node dist/main.js manifests`,
       undeploy: undeployScript(names),
@@ -38,13 +40,14 @@ export function projectFiles(names: ProjectNames, archive: string, hasEvents = f
   return {
     ...projectSources(names),
     ...(hasEvents && eventSources(names)),
+    ...chaosFiles(names, hasEvents),
     ...initialFiles(),
     'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
     'manifests.yaml': projectManifests(names),
-    'README.md': readme(names) + (hasEvents ? eventsReadme : ''),
+    'README.md': readme(names) + (hasEvents ? eventsReadme : '') + chaosReadme(hasEvents),
     Dockerfile: dockerfile,
     '.dockerignore': 'node_modules\ndist\n.orrery\n.git\n',
-    '.gitignore': 'node_modules\ndist\n.orrery\n',
+    '.gitignore': 'node_modules\ndist\n.orrery\nchaos.html\nchaos.xml\n',
   };
 }
 
