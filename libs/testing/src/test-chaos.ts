@@ -13,7 +13,6 @@ export type {
   ExperimentSpec,
   Fault as ChaosFault,
   FaultRound,
-  Matrix,
   MatrixCell,
   Probe,
 } from '@orrery/chaos';

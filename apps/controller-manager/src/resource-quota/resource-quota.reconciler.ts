@@ -11,6 +11,7 @@ import {
   parseAmounts,
   type QuotaEvaluator,
   quotaEvaluatorOf,
+  ResourceClaim,
   ResourceQuota,
   type ResourceType,
   Service,
@@ -100,7 +101,11 @@ export class ResourceQuotaReconciler {
       for (const subscription of subscriptions) void subscription.stop();
     });
     this.graph.onChange(({ previous, current }) => {
-      if (previous !== undefined && current === undefined) recount(previous.key.namespace);
+      if (previous?.key.namespace && current === undefined) {
+        const isClaim = previous.type.resource === ResourceClaim.resource;
+        for (const quota of this.quotas.list(previous.key.namespace))
+          if (countsResource(quota, previous.type) || (isClaim && limitsDevices(quota))) enqueue(keyOf(quota));
+      }
       // A class decides which extended resources its claims use.
       const type = (current ?? previous)?.type;
       if (type?.group !== DeviceClass.group || type.resource !== DeviceClass.resource) return;
@@ -144,7 +149,7 @@ export class ResourceQuotaReconciler {
   }
 }
 
-function countsResource({ spec }: ResourceQuota, { group, resource }: GraphResource): boolean {
+function countsResource({ spec }: ResourceQuota, { group, resource }: Pick<GraphResource, 'group' | 'resource'>): boolean {
   return Object.keys(spec.hard ?? {}).some((name) => {
     const counted = countedResourceOf(name);
     return counted?.group === group && counted.resource === resource;
