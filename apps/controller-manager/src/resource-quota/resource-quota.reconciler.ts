@@ -149,7 +149,10 @@ export class ResourceQuotaReconciler {
   }
 }
 
-function countsResource({ spec }: ResourceQuota, { group, resource }: Pick<GraphResource, 'group' | 'resource'>): boolean {
+function countsResource(
+  { spec }: ResourceQuota,
+  { group, resource }: Pick<GraphResource, 'group' | 'resource'>,
+): boolean {
   return Object.keys(spec.hard ?? {}).some((name) => {
     const counted = countedResourceOf(name);
     return counted?.group === group && counted.resource === resource;

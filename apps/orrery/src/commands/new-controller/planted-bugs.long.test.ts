@@ -38,7 +38,9 @@ it.each<[string, string, string, ...(readonly [file: string, old: string | RegEx
     'swallows a failed write',
     'api-error website-operator-1',
     replicas,
-    applyFails('return { status: { readyReplicas: 9 } };'),
+    applyFails('return { status: undefined };'),
+    ['src/reconciler.ts', '    const ready =', 'if (!status) return;\n$&'],
+    ['src/reconciler.ts', " prune: 'when-done',", ''],
   ],
   [
     'gives up at a conflict',
@@ -49,8 +51,8 @@ it.each<[string, string, string, ...(readonly [file: string, old: string | RegEx
   ],
   [
     'forgets its objects at a restart',
-    'kill website-operator-1',
-    ready,
+    'crash-loop website-operator-1',
+    replicas,
     beforeSync(
       'if (metadata.generation === 1) this.known.add(metadata.uid); if (!this.known.has(metadata.uid)) return;',
     ),

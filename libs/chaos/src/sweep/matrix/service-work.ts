@@ -39,8 +39,10 @@ function objectFor(service: string, node: string, namespace: string): Manifest |
   switch (service) {
     case 'dns':
     case 'kube-proxy':
-    case 'cloud-controller-manager':
-      return { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } };
+    case 'cloud-controller-manager': {
+      const type = service === 'cloud-controller-manager' ? 'LoadBalancer' : 'ClusterIP';
+      return { apiVersion: 'v1', kind: 'Service', metadata, spec: { type, ports: [{ port: 80 }] } };
+    }
     case 'ingress-controller': {
       const paths = [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'work', port: { number: 80 } } } }];
       const rules = [{ host: `work.${namespace}.test`, http: { paths } }];
