@@ -239,8 +239,12 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                         description: apiVersion, kind, name and the fields that change.
+                      delete:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: apiVersion, kind and name.
                   maxItems: 50
-                  description: Objects that are applied or patched while the faults strike.
+                  description: Objects that are applied, patched or deleted while the faults strike.
                 probes:
                   type: array
                   items:
@@ -259,6 +263,9 @@ spec:
                           - nodes
                           - services
                           - replacement
+                          - object
+                          - request
+                          - event
                         description: What is asked.
                       url:
                         type: string
@@ -291,11 +298,48 @@ spec:
                       service:
                         type: string
                         maxLength: 253
-                        description: "leader: only the instance that holds the Lease of this service writes to the API."
+                        description: "leader: only the instance that holds the Lease of this service writes to the API. event: only this consumer counts."
+                      resource:
+                        type: string
+                        maxLength: 253
+                        description: "object: the resource, spelled as for kubectl. request, event: that of the objects in its CEL."
+                      name:
+                        type: string
+                        maxLength: 253
+                        description: Selects one object, which is `object` in CEL, or null. Without it, CEL has the list `objects`.
+                      labels:
+                        type: string
+                        maxLength: 253
+                        description: "Selects the objects with these labels. Default: all."
+                      condition:
+                        type: string
+                        maxLength: 253
+                        description: "object: each has this condition for its current generation: Ready, or Degraded=False."
+                      expression:
+                        type: string
+                        maxLength: 4096
+                        description: "object, request: this CEL expression is true. That of a request also has `response`."
+                      message:
+                        type: string
+                        maxLength: 253
+                        description: "request, event: the pattern, as NAME.KEY."
+                      data:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: "request, event: the message, in protobuf's JSON."
+                      dataExpression:
+                        type: string
+                        maxLength: 4096
+                        description: "request, event: a CEL map of further fields of the message."
                       namespace:
                         type: string
                         maxLength: 253
-                        description: "Of the Deployment or the pods. Default: the experiment's own."
+                        description: "Of the objects, the Deployment or the pods. Default: the experiment's own."
+                      within:
+                        type: string
+                        pattern: ^-?([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                        maxLength: 32
+                        description: It need not hold at first, and must come true within this time after the last change.
                       tolerate:
                         type: string
                         pattern: ^-?([0-9]+(\.[0-9]+)?(ms|s|m|h))+$

@@ -4,6 +4,8 @@ import { describe, expect, it } from '@jest/globals';
 import { commonFlags, type Flags } from '../../apps/orrery/src/command-line/command.ts';
 import { findCommand, parseCommandLine } from '../../apps/orrery/src/command-line/command-line.ts';
 import { commands } from '../../apps/orrery/src/command-table.ts';
+import { projectFiles } from '../../apps/orrery/src/commands/new-controller/project-files.ts';
+import { projectNames } from '../../apps/orrery/src/commands/new-controller/project-names.ts';
 import { fetchesFromRegistry, npmScripts, orreryCalls, shellLines } from './documented-commands.ts';
 import { MarkdownPage, repository } from './markdown-page.ts';
 
@@ -43,7 +45,9 @@ describe('documented commands', () => {
   });
 
   it('name npm scripts that exist', () => {
-    const { scripts } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as { scripts: object };
+    const scaffolded = projectFiles(projectNames('website'), 'orrery.tgz')['package.json'] ?? '';
+    const manifests = [readFileSync(join(repository, 'package.json'), 'utf8'), scaffolded];
+    const scripts: object = Object.assign({}, ...manifests.map((text) => JSON.parse(text).scripts));
     const unknown = lines.filter(({ line }) => npmScripts(line).some((name) => !Object.hasOwn(scripts, name)));
     expect(unknown).toEqual([]);
   });

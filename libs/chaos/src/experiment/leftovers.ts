@@ -29,12 +29,14 @@ export async function leftoversOf(
   const { namespace: name } = stage;
   const { clock } = cluster.host;
   const [from, timeout] = [clock.monotonic(), Math.max(recovery, deletionTimeMin)];
+  const hasController = cluster.instances.some(({ service }) => service.name === 'controller-manager');
   let left: Leftovers | undefined;
   const look = async (): Promise<Leftovers | undefined> => {
     const namespace = await cluster.api.get(Namespace, { namespace: '', name });
     if (!namespace) return undefined;
     const own = (await stage.remaining()).map((one) => `${labelOf(one)}${finalizersText(one.metadata.finalizers)}`);
     const { conditions = [] } = namespace.status ?? {};
+    if (own.length + conditions.length === 0 && !hasController) return undefined;
     if (own.length + conditions.length === 0)
       return { kind: 'unattended', text: `the namespace ${name} is left, because no namespace controller removes it` };
     const others = conditions.flatMap(({ status, message = '' }) => (status === 'True' ? message : []));
