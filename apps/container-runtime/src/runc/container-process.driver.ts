@@ -193,7 +193,8 @@ export class ContainerProcess {
 
   /** The shim's process group copies the output from the container's pipes. The container has a session of its own, and runs until those are full. */
   private async signalShim(signal: NodeJS.Signals): Promise<void> {
-    if (await this.shimLives()) signalEach([-Number(await this.read('shim'))], signal);
+    const pid = await this.read('shim');
+    if (await this.isShim(pid)) signalEach([-Number(pid)], signal);
   }
 
   private async feed(stdin: AsyncIterable<Uint8Array>): Promise<void> {
@@ -256,7 +257,10 @@ export class ContainerProcess {
   }
 
   async shimLives(): Promise<boolean> {
-    const pid = await this.read('shim');
+    return this.isShim(await this.read('shim'));
+  }
+
+  private async isShim(pid: string): Promise<boolean> {
     const commandLine = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');
     return commandLine.includes(this.options.id);
   }
