@@ -22,7 +22,7 @@ import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
 import type { ExecCommand, ProcessIo } from '../cri-service/runtime-driver.ts';
 import type { ExecWrites } from './exec-writes.ts';
-import { isSimulated, isUtility } from './shell/known-programs.ts';
+import { isShell, isSimulated, isUtility } from './shell/known-programs.ts';
 import { aborted, performCommand } from './shell/perform-command.ts';
 import { notRun, type Outcome } from './shell/run-command.ts';
 import type { ShellWorld, Stream } from './shell/shell-world.ts';
@@ -216,8 +216,16 @@ export class SimulatedContainer {
 
   async exec({ argv, tty, isSync }: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
     const write = async (to: Stream, bytes: Uint8Array) => {
-      await (to === 'stdout' ? io.stdout?.(bytes) : io.stderr?.(bytes));
+      // A terminal has one output.
+      await (to === 'stdout' || tty ? io.stdout?.(bytes) : io.stderr?.(bytes));
     };
+    if (tty && argv.length === 1 && isShell(argv[0] ?? '')) {
+      await write(
+        'stdout',
+        encode('this container is simulated: it has no interactive shell, but runs sh -c COMMAND\r\n'),
+      );
+      return 127;
+    }
     const gaps: string[] = [];
     const files = this.execWrites.recording(this.run, this.surroundings.files);
     const world = { ...this.world(), files, noteGap: (gap: string) => void (gaps.length === 0 && gaps.push(gap)) };
@@ -233,11 +241,10 @@ export class SimulatedContainer {
       await write(io.stderr ? 'stderr' : 'stdout', encode(`orrery: ${skippedExecMessage(strictImage, gaps[0])}\n`));
       return 127;
     }
-    if (outcome !== 'healthy') return outcome ?? 137;
     // Only for people: a program that reads the output gets none.
-    if (tty)
+    if (tty && (outcome === 'healthy' || (outcome === 0 && gaps.length > 0)))
       await write('stdout', encode('this container is simulated: programs of its image succeed without running\r\n'));
-    return 0;
+    return outcome === 'healthy' ? 0 : (outcome ?? 137);
   }
 
   /** Shows what the container prints from now on, and lets it read what the client sends. */
