@@ -1,6 +1,8 @@
 import { type ApiError, copyJson, fromStatus, type Status, unknownResource } from '@orrery/api/objects';
 import type { ApiTransportResponse } from './api-transport.ts';
 
+export type JsonParser = (text: string) => unknown;
+
 const decoder = new TextDecoder();
 
 export function isSuccess(status: number): boolean {
@@ -8,11 +10,11 @@ export function isSuccess(status: number): boolean {
 }
 
 /** The object that an answer holds. Throws the `ApiError` that it is otherwise. */
-export function readAnswer<R>(answer: ApiTransportResponse): R {
+export function readAnswer<R>(answer: ApiTransportResponse, parseJson: JsonParser): R {
   if (!isSuccess(answer.status)) throw failureOf(answer);
   // The caller may change its result.
   if (answer.object !== undefined) return copyJson(answer.object) as R;
-  return JSON.parse(decoder.decode(answer.body)) as R;
+  return parseJson(decoder.decode(answer.body)) as R;
 }
 
 export function failureOf({ status: code, body, retryAfterSeconds }: ApiTransportResponse): ApiError {

@@ -1,4 +1,5 @@
 import type { ApiObject, ObjectList } from '@orrery/api/objects';
+import type { JsonParser } from './api-answer.ts';
 
 /** The characters that give JSON its structure. */
 const quote = 0x22;
@@ -31,7 +32,10 @@ export class ObjectListReader<T extends ApiObject> {
   private bytes = 0;
 
   /** A list of up to `wholeBytesMax` is parsed at once, which is much quicker than finding its items first. */
-  constructor(private readonly wholeBytesMax = 256 * 1024) {}
+  constructor(
+    private readonly wholeBytesMax = 256 * 1024,
+    private readonly parseJson: JsonParser = JSON.parse,
+  ) {}
 
   take(piece: Uint8Array): void {
     this.bytes += piece.length;
@@ -47,7 +51,7 @@ export class ObjectListReader<T extends ApiObject> {
   /** The whole list. Throws `SyntaxError` where the text was none, or not whole. */
   end(): ObjectList<T> {
     if (this.unread.length > 0) {
-      const list = JSON.parse(Buffer.concat(this.unread).toString()) as ObjectList<T>;
+      const list = this.parseJson(Buffer.concat(this.unread).toString()) as ObjectList<T>;
       return { ...list, items: list.items ?? [] };
     }
     const frame = Buffer.from(this.frame, 'latin1').toString('utf8');
@@ -88,7 +92,7 @@ export class ObjectListReader<T extends ApiObject> {
   private parse(ended: Buffer): void {
     const text = Buffer.concat([...this.begun, ended]).toString('utf8');
     this.begun = [];
-    for (const item of JSON.parse(`[${text.replace(/^\s*,/, '')}]`) as T[]) this.items.push(item);
+    for (const item of this.parseJson(`[${text.replace(/^\s*,/, '')}]`) as T[]) this.items.push(item);
   }
 
   /** Position of the next bracket or brace that is not in a string, from `start` on; `depth` is then what it is behind it. */

@@ -10,6 +10,7 @@ import {
   keyOf,
   type LookupKey,
   type ObjectList,
+  parseExactJson,
   ResourceTable,
   type ResourceType,
 } from '@orrery/api/objects';
@@ -26,7 +27,7 @@ import {
 import { causeText, type WriteCause } from '../cause/write-cause.ts';
 import { guardedWrite } from '../election/guarded-write.ts';
 import type { LeaseGuard } from '../election/lease-guard.ts';
-import { failureOf, isSuccess, readAnswer } from './api-answer.ts';
+import { failureOf, isSuccess, type JsonParser, readAnswer } from './api-answer.ts';
 import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, WriteOptions } from './api-client.ts';
 import {
   type ApiTransport,
@@ -58,6 +59,8 @@ export interface RestApiClientOptions {
   readonly resources?: ResourceTable;
   /** Counts the requests. */
   readonly observer?: ApiObserver;
+  /** Reads an integer that a number would round as a bigint. Default: no. */
+  readonly exactIntegers?: boolean;
 }
 
 /** Names, paths, bodies and errors of the REST API, over any transport. */
@@ -67,6 +70,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   private readonly fieldManager: string | undefined;
   private readonly resources: ResourceTable;
   private readonly transport: ApiTransport;
+  private readonly parseJson: JsonParser;
   /** By resource name, as of the last discovery that a write has needed. */
   private readonly discoveredKinds = new Map<string, string>();
   private readonly portableTransports = new Map<GroupVersionResource, ApiTransport>();
@@ -83,6 +87,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     this.watchSeconds = transport.host === undefined ? undefined : httpsWatchSeconds;
     this.attemptsMax = options.attemptsMax;
     this.fieldManager = options.fieldManager;
+    this.parseJson = options.exactIntegers ? parseExactJson : JSON.parse;
     this.resources = options.resources ?? ResourceTable.ofAnyVersion();
   }
 
@@ -148,7 +153,8 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     };
     const limits = { signal, silenceMaxMs: watchSilenceMax(options), attemptsMax: this.attemptsMax };
     const answer = await openResponse({ open: transport.open.bind(transport) }, request, this.timers, limits);
-    return isPortable(type) ? eventsInVersionOf(type, eventsOf(answer.body)) : eventsOf(answer.body);
+    const events = eventsOf<T>(answer.body, this.parseJson);
+    return isPortable(type) ? eventsInVersionOf(type, events) : events;
   }
 
   create<T extends ApiObject, D = never>(
@@ -265,7 +271,8 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   private *calling<R>(method: ApiTransportRequest['method'], path: string, options: CallOptions = {}): Task<R> {
     const { type } = options;
     const response = yield* this.succeeding(method, path, options);
-    const result = this.sharesResults && response.object ? (response.object as R) : readAnswer<R>(response);
+    const result =
+      this.sharesResults && response.object ? (response.object as R) : readAnswer<R>(response, this.parseJson);
     return type && isPortable(type) ? inVersionOf(type, result) : result;
   }
 
@@ -312,7 +319,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     transport: ApiTransport,
     request: ApiTransportRequest,
   ): Promise<ObjectList<T>> {
-    const reader = new ObjectListReader<T>();
+    const reader = new ObjectListReader<T>(undefined, this.parseJson);
     if (transport.open === undefined) {
       const response = await transport.send(request);
       if (!isSuccess(response.status)) throw failureOf(response);
@@ -426,12 +433,15 @@ function getRequest(path: string): ApiTransportRequest {
 }
 
 /** One for each line; a line that is cut off is no event. */
-async function* eventsOf<T extends ApiObject>(body: AsyncIterable<Uint8Array>): AsyncIterable<WatchEvent<T>> {
+async function* eventsOf<T extends ApiObject>(
+  body: AsyncIterable<Uint8Array>,
+  parseJson: JsonParser,
+): AsyncIterable<WatchEvent<T>> {
   const decoder = new TextDecoder();
   let rest = '';
   for await (const piece of body) {
     const lines = (rest + decoder.decode(piece, { stream: true })).split('\n');
     rest = lines.pop() ?? '';
-    for (const line of lines) if (line !== '') yield JSON.parse(line) as WatchEvent<T>;
+    for (const line of lines) if (line !== '') yield parseJson(line) as WatchEvent<T>;
   }
 }
