@@ -52,20 +52,30 @@ it('opens the browser with a fresh address', async () => {
 
 it("signs in as a kubeconfig's user, whose key orrery events does not print", async () => {
   const own = readFileSync(join(user.home, '.orrery/kubeconfig'), 'utf8');
-  writeFileSync(join(user.home, 'jane.yaml'), own.replace('  user:\n', '  user:\n    as: jane\n'));
+  const jane = own
+    .replace('  user:\n', '  user:\n    as: jane\n')
+    .replace('context:\n', 'context:\n    namespace: team\n');
+  writeFileSync(join(user.home, 'jane.yaml'), jane);
   const events = user.start(orreryScript, 'events', '-f');
   await events.prints(/following/);
 
-  const { problem } = (await whyThrough(await user.orrery('dashboard', '--kubeconfig=jane.yaml'))) as {
-    problem: object;
-  };
+  const printed = await user.orrery('dashboard', '--kubeconfig=jane.yaml');
+  expect(printed).toContain('/?namespace=team#token=');
+  const { problem } = (await whyThrough(printed.replace('?namespace=team', ''))) as { problem: object };
   expect(problem).toEqual({ reason: 'forbidden', message: expect.stringContaining('signed in as jane') });
   expect((await events.stop()).stdout).not.toMatch(/→ dashboard|BEGIN|#token/);
 });
 
 it('serves a recording until Ctrl-C, and rejects other files [long]', async () => {
   await user.orrery('recording', 'save', 'run.orrery');
-  const serving = user.start(orreryScript, 'dashboard', 'run.orrery', '--no-open');
+  const serving = user.start(
+    'env',
+    'KUBECONFIG=.orrery/kubeconfig',
+    orreryScript,
+    'dashboard',
+    'run.orrery',
+    '--no-open',
+  );
   expect(await whyThrough(await serving.prints(address))).toMatchObject(explained);
   expect((await serving.stop('SIGINT')).exitCode).toBe(0);
 

@@ -40,7 +40,11 @@ export function useBrowser(): TestBrowser {
     allowErrors: (pattern) => void allowed.push(pattern),
     async open(url) {
       const viewport = { width: 1360, height: 820 };
-      const context = await browser.newContext({ viewport, reducedMotion: 'reduce', timezoneId: 'UTC' });
+      const context = await browser.newContext({
+        viewport,
+        reducedMotion: 'reduce',
+        timezoneId: 'America/Los_Angeles',
+      });
       context.setDefaultTimeout(timeoutMs);
       // Chromium logs each CSP violation as an error.
       context.on('console', (message) => message.type() === 'error' && problems.push(message.text()));

@@ -57,6 +57,9 @@ it('notes a dead letter, names a frozen sole API server, also after a reload, an
 
     await services.getByRole('link', { name: 'Show the services' }).click();
     await page.getByRole('button', { name: /^nats.*healthy/ }).waitFor();
+    await page.getByText('The API server is unreachable.').waitFor();
+    await page.getByText('Nodes and pods are unknown').waitFor();
+    expect(await page.getByRole('button', { name: 'Advance clock' }).isDisabled()).toBe(true);
     await page.getByRole('button', { name: /this host \d+ unhealthy/ }).click();
     await page.locator('.orrery-hosted', { hasText: 'apiserver-1' }).getByText('unhealthy').waitFor();
     await checkScreen(page, 'orrery-host');

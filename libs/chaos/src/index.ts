@@ -10,7 +10,7 @@ export {
   type ServiceInstance,
   serviceInstance,
 } from './cluster/chaos-cluster.ts';
-export { ExperimentController, runNamespaceOf } from './controller/experiment-controller.ts';
+export { dueAt, ExperimentController, runNamespaceOf } from './controller/experiment-controller.ts';
 export { ChaosError } from './description/chaos-error.ts';
 export { checkValue } from './description/check-value.ts';
 export { checkExperiment, Experiment, type ExperimentSpec, type NamedExperiment } from './description/experiment.ts';

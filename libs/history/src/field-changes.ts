@@ -61,6 +61,14 @@ export function valueAt(root: unknown, path: FieldPath): unknown {
   return value;
 }
 
+/** The paths of the object's fields that have this name. */
+export function pathsNamed(name: string, value: unknown, path = ''): string[] {
+  return (childrenOf(value, value) ?? []).flatMap(([key, text]) => {
+    const below = path === '' ? text.replace(/^\./, '') : path + text;
+    return key === name ? [below] : pathsNamed(name, valueAt(value, [key]), below);
+  });
+}
+
 function changedPaths(before: unknown, after: unknown, steps: FieldPath, path: string): [FieldPath, string][] {
   if (bookkeeping.has(path) || isDeepStrictEqual(before, after)) return [];
   const children = childrenOf(before, after);

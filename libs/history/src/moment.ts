@@ -1,9 +1,7 @@
-import { formatTime, type Milliseconds, parseDurationWithDays, parseTime } from '@orrery/runtime';
+import { formatTime, lastTimeOfDay, type Milliseconds, parseDurationWithDays, parseTime } from '@orrery/runtime';
 import { type History, HistoryError, type Moment, type Span } from './history.ts';
 import { periodAt, periodsOf } from './periods.ts';
 import type { Range } from './spans.ts';
-
-const day: Milliseconds = 86_400_000;
 
 /** A revision (`412`), a duration ago (`10m`), a time of day in UTC (`14:05`), an RFC 3339 time, `start` or `now`. */
 export type When = number | string;
@@ -78,16 +76,8 @@ function timeOf(text: string, nowMs: Milliseconds): Milliseconds | undefined {
   return ago === undefined ? (parseTime(text) ?? lastTimeOfDay(text, nowMs)) : nowMs - ago;
 }
 
-/** When the clock last showed `14:05` or `14:05:30.250`. In UTC, as Orrery prints times. */
-function lastTimeOfDay(text: string, nowMs: Milliseconds): Milliseconds | undefined {
-  const [, hours, minutes, seconds = '0'] = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?Z?$/.exec(text) ?? [];
-  if (hours === undefined) return undefined;
-  const sinceMidnight = Math.round(((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000);
-  const today = Math.floor(nowMs / day) * day + sinceMidnight;
-  return today <= nowMs ? today : today - day;
-}
-
-function agoOf(text: string): Milliseconds | undefined {
+/** How long ago `10m` is; `undefined` for any other form. */
+export function agoOf(text: string): Milliseconds | undefined {
   return parseDurationWithDays(text.replace(/^-| ago$/g, ''));
 }
 

@@ -1,5 +1,12 @@
 import { logsv1 } from '@orrery/proto';
-import { formatMicroTime, type Milliseconds, parseDurationWithDays, parseTime } from '@orrery/runtime';
+import {
+  formatMicroTime,
+  formatTime,
+  lastTimeOfDay,
+  type Milliseconds,
+  parseDurationWithDays,
+  parseTime,
+} from '@orrery/runtime';
 
 /** Of one search. */
 export const logLinesMax = 10_000;
@@ -25,7 +32,7 @@ export interface LogQuery {
   readonly service?: string | undefined;
   /** Only pods on this node. */
   readonly node?: string | undefined;
-  /** A duration ago (`10m`) or an RFC 3339 time; inclusive. */
+  /** A duration ago (`10m`), a time of day in UTC (`14:05`) or an RFC 3339 time; inclusive. */
   readonly since?: string | undefined;
   /** The end of the time range, written as `since` is. */
   readonly until?: string | undefined;
@@ -61,9 +68,12 @@ export function requestOf(query: LogQuery, nowMs: Milliseconds): logsv1.Query {
 
 function boundOf(text: string, nowMs: Milliseconds, filler: string): string {
   const ago = /^[\d.]/.test(text) ? parseDurationWithDays(text) : undefined;
-  const time = sortableTime(ago === undefined ? text : formatMicroTime(Math.max(0, nowMs - ago)), filler);
+  const at = ago === undefined ? lastTimeOfDay(text, nowMs) : Math.max(0, nowMs - ago);
+  // A time of day in whole seconds includes its second, as the same time in RFC 3339 does.
+  const format = ago === undefined && !text.includes('.') ? formatTime : formatMicroTime;
+  const time = sortableTime(at === undefined ? text : format(at), filler);
   if (time !== undefined) return time;
-  const forms = 'a duration ago (10m) or an RFC 3339 time (2026-01-01T12:00:00Z)';
+  const forms = 'a duration ago (10m), a time of day in UTC (14:05) or an RFC 3339 time (2026-01-01T12:00:00Z)';
   throw new LogQueryError(`${JSON.stringify(text)} is not a point in time: use ${forms}`);
 }
 

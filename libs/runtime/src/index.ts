@@ -95,6 +95,7 @@ export * from './time/recovery-timers.ts';
 export { sleepOrStop } from './time/sleep.ts';
 export * from './time/system-clock.ts';
 export * from './time/system-timers.ts';
+export * from './time/time-of-day.ts';
 export * from './time/timers.ts';
 export * from './time/timestamp.ts';
 export * from './time/token-bucket.ts';

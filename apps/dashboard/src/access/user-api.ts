@@ -5,7 +5,7 @@ import type { UserApi } from '../endpoint/index.ts';
 
 const userAgent = 'orrery-dashboard';
 /** The page tries again by itself, and shows meanwhile what is wrong. */
-const clientOptions = { fieldManager: userAgent, attemptsMax: 2 };
+const clientOptions = { fieldManager: userAgent, attemptsMax: 2, exactIntegers: true };
 const busTimeoutMs = 10_000;
 
 export function httpsUserApi(credentials: ClusterAccess, timers: Timers): UserApi {

@@ -1,4 +1,4 @@
-import { type Experiment, type ExperimentResult, runNamespaceOf } from '@orrery/chaos';
+import { dueAt, type Experiment, type ExperimentResult, runNamespaceOf } from '@orrery/chaos';
 
 /** A row of the list. */
 export interface ExperimentRow {
@@ -18,6 +18,8 @@ export interface ExperimentDetails extends ExperimentRow {
   readonly faults: readonly string[];
   readonly probes: readonly string[];
   readonly schedule: string | undefined;
+  /** The next time of its schedule. */
+  readonly dueMs?: number | undefined;
   /** Of the run, once that is over. */
   readonly result: ExperimentResult | undefined;
   /** Of a run without an object: who started it, and when by the cluster's clock. */
@@ -91,11 +93,13 @@ function rowOf({ metadata, spec, status }: Experiment): ExperimentRow {
 function detailsOf(experiment: Experiment): ExperimentDetails {
   const { faults = [], probes = [], schedule } = experiment.spec ?? {};
   const result = experiment.status?.result;
+  const dueMs = schedule === undefined ? Number.MAX_VALUE : dueAt(experiment);
   return {
     ...rowOf(experiment),
     faults: faults.map(wordsOf),
     probes: probes.map(wordsOf),
     schedule,
+    dueMs: dueMs < Number.MAX_VALUE ? dueMs : undefined,
     result: isResult(result) ? result : undefined,
   };
 }

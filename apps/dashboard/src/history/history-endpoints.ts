@@ -1,4 +1,5 @@
-import { checkedRevision, diff, type Moment, refOf, resolveMoment, why } from '@orrery/history';
+import { agoOf, checkedRevision, diff, type Moment, refOf, resolveMoment, why } from '@orrery/history';
+import { formatMicroTime } from '@orrery/runtime';
 import {
   type Context,
   call,
@@ -47,7 +48,7 @@ export const historyEndpoints = {
     async ({ at, ...filter }, context: FeedContext<ChangePage>) => {
       const history = historyOf(context);
       const log = new ChangeLog(history, filter);
-      if (at !== 'live') return context.send(await log.upTo(at, context.signal));
+      if (at !== 'live') return context.send(await log.upTo(await revisionOf(at, context), context.signal));
       await poll(context, changesIntervalMs, async () =>
         log.upTo((await history.span()).last.revision, context.signal),
       );
@@ -58,7 +59,8 @@ export const historyEndpoints = {
     { from: text, at: moment, all: flag, system: optional(flag), namespace: optional(text), kind: optional(text) },
     async ({ from, at, ...filter }, context) => {
       const history = historyOf(context);
-      const [first, last] = [await resolve(from, context), await revisionOf(at, context)];
+      const last = await revisionOf(at, context);
+      const first = await resolve(at === 'live' ? from : await countedFrom(last, from, context), context);
       return {
         from: { revision: first, timeMs: await timeOf(history, first) },
         to: { revision: last, timeMs: await timeOf(history, last) },
@@ -83,6 +85,15 @@ export const historyEndpoints = {
 /** In a recording, durations count back from its end. */
 function resolve(when: string, context: Context): Promise<number> {
   return resolveMoment(historyOf(context), when, context.session.api && context.host.clock.now());
+}
+
+/** A duration before that revision, as a time. Any other form stays as it is. */
+async function countedFrom(revision: number, when: string, context: Context): Promise<string> {
+  const ago = /^#?\d+$/.test(when) ? undefined : agoOf(when);
+  if (ago === undefined) return when;
+  const history = historyOf(context);
+  const timeMs = (await timeOf(history, revision)) - ago;
+  return timeMs < (await history.span()).first.timeMs ? 'start' : formatMicroTime(timeMs);
 }
 
 async function revisionOf(at: number | 'live', context: Context): Promise<number> {

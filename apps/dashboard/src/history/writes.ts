@@ -5,6 +5,8 @@ import {
   fieldChanges,
   type History,
   isUserRequest,
+  maskedData,
+  maskedValue,
   type ObjectRef,
   objectOf,
   refOf,
@@ -100,7 +102,11 @@ function writeOf(step: Omit<WhyStep, 'repeats' | 'triggeredBy'>, asked?: string)
 
 /** The new value gets most of the room. One that is too long is shown from where it differs. */
 function shownField(change: FieldChange, lengthMax: number): ShownField {
-  const [was = '', is = ''] = [JSON.stringify(change.before), JSON.stringify(change.after)];
+  const [was = '', is = ''] = [change.before, change.after].map((value) =>
+    JSON.stringify(value)?.replaceAll(maskedData, maskedValue),
+  );
+  // Only masked values look the same after a change.
+  if (was === is) return { path: change.path, before: undefined, after: 'a new value (masked)', isShortened: false };
   let same = 0;
   while (same < was.length && was[same] === is[same]) same += 1;
   const from = Math.max(0, same - contextLength);

@@ -131,8 +131,10 @@ export const objectEndpoints = {
     versionsOf(historyOf(context), ref, at === 'live' ? undefined : at),
   ),
 
-  'objects.edit': call({ ...address, original: text, edited: text, dryRun: flag }, (request, context) =>
-    outcomeOf(async () => editObject(apiOf(context).client, await kindOf(request, context), request)),
+  'objects.edit': call(
+    { ...address, original: text, edited: text, overrides: optional(listOf(text)), dryRun: flag },
+    (request, context) =>
+      outcomeOf(async () => editObject(apiOf(context).client, await kindOf(request, context), request)),
   ),
   'objects.scale': call({ ...address, replicas: count }, async (input, context) =>
     scale(apiOf(context).client, await kindOf(input, context), input, input.replicas),

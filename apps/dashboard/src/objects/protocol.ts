@@ -34,7 +34,7 @@ export interface ListQuery {
   readonly kind: string;
   /** Empty: all namespaces. */
   readonly namespace: string;
-  /** Words that a row must contain. Those with `=` are label selectors. */
+  /** Words that a row must contain. Terms with an operator or a comma are label selectors. */
   readonly search: string;
   /** A column's name, or `Namespace`; descending after `-`. Empty: by namespace and name, and Events newest first. */
   readonly sort: string;
@@ -166,6 +166,8 @@ export interface EditRequest extends ObjectAddress {
   /** The YAML that the editor was opened with. Only what differs from it is written. */
   readonly original: string;
   readonly edited: string;
+  /** The fields of an earlier conflict, in which the user's values replace the newer ones. */
+  readonly overrides?: readonly string[] | undefined;
   readonly dryRun: boolean;
 }
 

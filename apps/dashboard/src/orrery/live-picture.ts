@@ -22,6 +22,7 @@ export class LivePicture {
   private ofNodes: ReadonlyMap<string, PlannedUnit[]> = new Map();
   /** `undefined` after a change. */
   private census: Census | undefined;
+  private isListed = false;
 
   constructor(private readonly parts: LiveParts) {
     this.nodes = parts.informers.for(Node);
@@ -32,6 +33,11 @@ export class LivePicture {
     this.nodes.onChange(outdate);
     this.pods.onChange(outdate);
     this.plan();
+  }
+
+  async start(): Promise<void> {
+    await this.parts.informers.start();
+    this.isListed = true;
   }
 
   private plan(): void {
@@ -69,7 +75,7 @@ export class LivePicture {
       instances: this.central.map((one) => this.viewOf(one)),
       nodes: drawn.map((node) => ({ ...node, instances: this.unitsOn(node.name).map((one) => this.viewOf(one)) })),
       belt,
-      totals: census.totals,
+      totals: this.isListed ? census.totals : undefined,
       clients,
       flows: mergedFlows(flows),
       writers: busiest(writers),

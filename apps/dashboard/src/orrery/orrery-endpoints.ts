@@ -178,7 +178,7 @@ async function sendPictures(context: FeedContext<Picture>): Promise<void> {
   };
   const poll = () => briefly(Promise.all([cluster.otherHosts?.refresh(), live.poll(chosen)]).catch(unlessEnded));
   try {
-    await briefly(informers.start().then(frames.changed, unlessEnded));
+    await briefly(live.start().then(frames.changed, unlessEnded));
     await poll();
     await Promise.all([
       frames.run(() => ({ ...live.compose(chosen, writers), hosts, brokers: brokersOf(hosts) })),
@@ -207,9 +207,15 @@ async function writersNow(counter: LiveWriters | undefined): Promise<Writers | u
 
 export function logLineOf(line: Readonly<Record<string, unknown>>): ServiceLogLine {
   const { time = '', level = '', message, unit: _unit, service: _service, instance: _instance, ...others } = line;
-  const shown = Object.entries(others).map(([name, value]) => [name, value instanceof Error ? value.message : value]);
+  const shown = Object.entries(others).map(([name, value]) => [name, messageOnly(value)]);
   const whole = `${plain(String(message))} ${plainFields(Object.fromEntries(shown))}`.trim();
   return { time: String(time), level: String(level), text: whole.slice(0, logLineLengthMax) };
+}
+
+/** An error, also one that was read from a log file, has a stack that is too long for the panel. */
+function messageOnly(value: unknown): unknown {
+  const { message, stack } = Object(value);
+  return typeof stack === 'string' ? (message ?? stack.split('\n')[0]) : value;
 }
 
 async function asRequest<T>(work: Promise<T>): Promise<T> {

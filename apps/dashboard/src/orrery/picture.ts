@@ -11,7 +11,8 @@ export interface Picture {
   readonly nodes: readonly NodeView[];
   /** All other nodes. */
   readonly belt: BeltView | undefined;
-  readonly totals: Totals;
+  /** `undefined` until the API server has listed the nodes and pods. */
+  readonly totals: Totals | undefined;
   /** Users that are none of the cluster's services, the busiest first. */
   readonly clients: readonly string[];
   readonly flows: readonly Flow[];

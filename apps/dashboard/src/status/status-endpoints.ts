@@ -22,6 +22,8 @@ export interface Status {
 
 const spanIntervalMs = 250;
 const apiIntervalMs = 1000;
+/** A frozen API server accepts a request, and fails it only much later. */
+const apiPatienceMs = 2000;
 
 export const statusEndpoints = {
   status: feed({}, async (_, context: FeedContext<Status>) => {
@@ -37,6 +39,10 @@ export const statusEndpoints = {
     const readSpan = async (): Promise<void> => {
       const historyProblem = await messageOfFailure(async () => report({ span: await history?.span() }));
       report({ historyProblem });
+    };
+    const readApi = async (): Promise<void> => {
+      const late = host.timers.after(apiPatienceMs, () => report({ apiProblem: 'The API server does not respond.' }));
+      report({ apiProblem: await probeApi(context).finally(() => late.cancel()) });
     };
     const render = (): Status | undefined => {
       const nowMs = isRecording ? (found.span?.last.timeMs ?? 0) : Math.ceil(host.clock.now() / 1000) * 1000;
@@ -54,7 +60,7 @@ export const statusEndpoints = {
     await Promise.all([
       frames.run(render),
       repeat(context, spanIntervalMs, readSpan),
-      repeat(context, apiIntervalMs, async () => report({ apiProblem: await probeApi(context) })),
+      repeat(context, apiIntervalMs, readApi),
     ]);
   }),
 };

@@ -6,9 +6,10 @@ import type { LogBatch, LogSource, LogsQuery, PodLogLine } from './protocol.ts';
 import { containerStatusesOf, getRequest, listPods, podSelectionOf } from './workload-pods.ts';
 
 const streamsMax = 30;
-const tailLines = 200;
-/** Of one batch; the oldest lines are dropped. */
-const linesMax = streamsMax * tailLines;
+/** Of each container, unless the page wants older lines. */
+const tailLinesDefault = 200;
+/** Of one batch, and as many as the page keeps; the oldest lines are dropped. */
+const linesMax = 10_000;
 const batchInterval: Milliseconds = 100;
 const retryDelay: Milliseconds = 2_000;
 const silenceMaxMs: Milliseconds = 24 * 3_600_000;
@@ -37,6 +38,8 @@ export class MergedLogs {
   private lines: PodLogLine[] = [];
   private dropped = 0;
   private leftOut = 0;
+  /** A container has sent as many lines as were asked for, so it may have older ones. */
+  private isCut = false;
   private problem: string | undefined;
   private batchTimer: Timer | undefined;
 
@@ -112,6 +115,8 @@ export class MergedLogs {
   private async read({ id, pod, container }: Run, source: string, position: { time: string }): Promise<void> {
     const { transport, timers, signal } = this.context;
     const after = position.time;
+    const tailLines = this.query.older ? linesMax : tailLinesDefault;
+    let count = 0;
     const parameters = {
       ...{ container, timestamps: 'true' },
       ...(this.query.previous ? { previous: 'true' } : { follow: 'true' }),
@@ -125,6 +130,8 @@ export class MergedLogs {
     const splitter = new LogLines();
     const take = (lines: readonly Omit<PodLogLine, 'source'>[]): void => {
       for (const line of lines) if (after === '' || line.time > after) this.lines.push({ source, ...line });
+      count += lines.length;
+      this.isCut ||= after === '' && count >= tailLines;
       position.time = lines.at(-1)?.time ?? position.time;
       this.dropped += this.lines.splice(0, Math.max(0, this.lines.length - linesMax)).length;
       this.sendSoon();
@@ -137,11 +144,11 @@ export class MergedLogs {
   private sendSoon(): void {
     if (this.context.signal.aborted) return;
     this.batchTimer ??= this.context.timers.after(batchInterval, () => {
-      const { lines, dropped, leftOut, problem } = this;
+      const { lines, dropped, leftOut, isCut, problem } = this;
       this.batchTimer = undefined;
       this.lines = [];
       this.dropped = 0;
-      this.context.send({ lines, dropped, leftOut, problem, sources: [...this.sources.values()] });
+      this.context.send({ lines, dropped, leftOut, isCut, problem, sources: [...this.sources.values()] });
     });
   }
 }

@@ -6,6 +6,8 @@ export type WorkloadRef = ObjectRef;
 export interface LogsQuery extends WorkloadRef {
   /** Of each container's run before its last restart. */
   readonly previous: boolean;
+  /** As many lines of each container as the page keeps, instead of the last few. */
+  readonly older?: boolean | undefined;
 }
 
 export interface PodLogLine {
@@ -30,6 +32,8 @@ export interface LogBatch {
   readonly sources: readonly LogSource[];
   /** Containers beyond the limit of streams. */
   readonly leftOut: number;
+  /** There may be older lines than those that were sent. */
+  readonly isCut: boolean;
   readonly problem: string | undefined;
 }
 

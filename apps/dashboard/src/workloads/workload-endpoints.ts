@@ -1,4 +1,15 @@
-import { apiOf, call, type FeedContext, feed, flag, listOf, objectRef, RequestError, text } from '../endpoint/index.ts';
+import {
+  apiOf,
+  call,
+  type FeedContext,
+  feed,
+  flag,
+  listOf,
+  objectRef,
+  optional,
+  RequestError,
+  text,
+} from '../endpoint/index.ts';
 import { runExec } from './exec-session.driver.ts';
 import { MergedLogs } from './merged-logs.ts';
 import type { LogBatch, ShellMessage } from './protocol.ts';
@@ -9,12 +20,15 @@ const shellQuery = { namespace: text, pod: text, container: text, command: listO
 
 /** All with the user's credentials. */
 export const workloadEndpoints = {
-  'workloads.logs': feed({ ...objectRef, previous: flag }, ({ previous, ...ref }, context: FeedContext<LogBatch>) => {
-    const { client, raw } = viaKubelets(context);
-    const { signal, host, send } = context;
-    const parts = { api: client, transport: raw, timers: host.timers, signal, send };
-    return new MergedLogs(parts, { ...checkedRef(ref), previous }).run();
-  }),
+  'workloads.logs': feed(
+    { ...objectRef, previous: flag, older: optional(flag) },
+    ({ previous, older, ...ref }, context: FeedContext<LogBatch>) => {
+      const { client, raw } = viaKubelets(context);
+      const { signal, host, send } = context;
+      const parts = { api: client, transport: raw, timers: host.timers, signal, send };
+      return new MergedLogs(parts, { ...checkedRef(ref), previous, older }).run();
+    },
+  ),
 
   'workloads.containers': call(objectRef, async (ref, context) => shellTargets(apiOf(context).raw, checkedRef(ref))),
 

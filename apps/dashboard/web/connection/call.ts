@@ -1,5 +1,6 @@
 import type { Call, Feed, Problem } from '../../src/endpoint/index.ts';
 import type { Endpoints } from '../../src/endpoints.ts';
+import { parseMessage } from './parse-message.ts';
 
 export type { Problem };
 
@@ -34,7 +35,7 @@ export async function post<T>(name: string, input: unknown, signal?: AbortSignal
   try {
     const headers = { 'content-type': 'application/json' };
     const response = await fetch(`/api/${name}`, { method: 'POST', headers, body: JSON.stringify(input), signal });
-    return await response.json();
+    return parseMessage(await response.text());
   } catch {
     throw new CallError('unavailable', 'The dashboard is unreachable.');
   }

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import type { PageMessage, ServerMessage } from '../../src/http/live-channel.ts';
 import type { FeedName, InputOf, OutputOf, Problem } from './call.ts';
+import { parseMessage } from './parse-message.ts';
 import { signIn } from './session.ts';
 
 export interface FeedListener<Message> {
@@ -61,7 +62,7 @@ export async function connect(bearerToken?: string): Promise<void> {
     isDisconnected.value = false;
     for (const id of [...feeds.keys()]) start(id);
   };
-  socket.onmessage = ({ data }) => receive(JSON.parse(data));
+  socket.onmessage = ({ data }) => receive(parseMessage(data));
   socket.onclose = () => {
     socket = undefined;
     isDisconnected.value = true;

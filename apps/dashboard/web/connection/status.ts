@@ -9,6 +9,7 @@ subscribe('status', {}, { onMessage: (message) => (status.value = message) });
 export const isAdmin = computed(() => status.value?.isAdmin ?? false);
 export const isRecording = computed(() => status.value?.isRecording ?? false);
 export const isPaused = computed(() => status.value?.isPaused ?? false);
+export const apiProblem = computed(() => status.value?.apiProblem);
 export const hasBus = computed(() => status.value?.hasBus ?? false);
 export const hasHistory = computed(() => status.value?.span !== undefined);
 /** The newest recorded revision. */

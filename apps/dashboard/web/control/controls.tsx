@@ -12,8 +12,9 @@ const opened = signal<keyof typeof dialogs | undefined>(undefined);
 
 /** What acts on the whole cluster. A button that is unavailable keeps the focus, and says why when it is pressed. */
 export function Controls() {
-  const { data: obstacles } = useCall('control.obstacles', {}, String(isAdmin.value));
+  const { data: obstacles, problem } = useCall('control.obstacles', {}, String(isAdmin.value));
   const inPast = moment.value === 'live' ? undefined : 'This acts on the present. Go to Live first.';
+  const unknown = obstacles ? undefined : (problem?.message ?? 'The API server has not responded yet.');
   const controls = (
     [
       ['advance', 'advance', 'Advance clock'],
@@ -22,7 +23,7 @@ export function Controls() {
       ['fork', 'fork', 'Fork from here'],
     ] as const
   ).map(([name, icon, title]) => {
-    const obstacle = obstacles?.[name] ?? (name === 'fork' ? undefined : inPast);
+    const obstacle = unknown ?? obstacles?.[name] ?? (name === 'fork' ? undefined : inPast);
     const run = (): void => {
       if (obstacle) toast(obstacle, 'bad');
       else if (name === 'pause') togglePause();

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useLayoutEffect, useRef } from 'preact/hooks';
-import type { Problem, Remote } from '../connection/index.ts';
+import { apiProblem, type Problem, type Remote } from '../connection/index.ts';
 import { sentence } from './format.ts';
 import { Icon, Logo } from './icons.tsx';
 
@@ -55,6 +55,7 @@ export function Loading() {
   return (
     <div class="empty loading" role="status" aria-label="Loading">
       <Logo size={40} />
+      {apiProblem.value && <p>Waiting for the API server…</p>}
     </div>
   );
 }

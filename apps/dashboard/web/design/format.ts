@@ -16,14 +16,14 @@ export function durationText(ms: number): string {
   return `${Math.floor(ms / size)}${unit}${rest > 0 ? `${rest}${nextUnit}` : ''}`;
 }
 
-const timeOfDay = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+const timeOfDay = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium', timeZone: 'UTC' });
 
-/** `14:03:27`, in the browser's time zone. */
+/** `14:03:27`, in UTC, as objects and commands have their times, and as each field reads one. */
 export function timeText(timeMs: number): string {
   return timeOfDay.format(timeMs);
 }
 
-const dayOfYear = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
+const dayOfYear = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
 
 /** `5 May`. */
 export function dayText(timeMs: number): string {

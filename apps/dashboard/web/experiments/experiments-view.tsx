@@ -1,7 +1,7 @@
 import type { ExperimentDetails, Experiments } from '../../src/experiments/experiment-views.ts';
 import { useCall, useFeed } from '../connection/index.ts';
-import { Badge, durationText, Empty, Loaded, Page, type Tone, timeText } from '../design/index.ts';
-import { href, moment, objectHref, param, path } from '../navigation/index.ts';
+import { Badge, dayText, durationText, Empty, Loaded, Page, type Tone, timeText } from '../design/index.ts';
+import { href, moment, nowMs, objectHref, param, path } from '../navigation/index.ts';
 import './experiments.css';
 import { Story, Timeline } from './timeline.tsx';
 
@@ -60,7 +60,7 @@ function List({ rows, history, chosen, name }: Experiments & { name: string | un
 }
 
 function Details({ experiment, history }: { experiment: ExperimentDetails; history: Experiments['history'] }) {
-  const { name, question, phase, reason, runs, schedule, result, run } = experiment;
+  const { name, question, phase, reason, runs, schedule, dueMs, result, run } = experiment;
   const facts = [
     runs > 0 && `run ${runs}`,
     run && `by ${run.user}`,
@@ -69,9 +69,11 @@ function Details({ experiment, history }: { experiment: ExperimentDetails; histo
       `at ${timeText(run?.timeMs ?? result.from)} for ${durationText(result.to - result.from)}`,
     result && `seed ${result.seed}`,
     schedule && `schedule ${schedule}`,
+    dueMs !== undefined && phase !== 'Running' && `next run on ${dayText(dueMs)} at ${timeText(dueMs)}`,
   ];
-  const waiting =
-    phase === 'Running' ? 'The timeline appears with the verdict.' : 'It waits for orrery chaos controller.';
+  const isEarly = dueMs !== undefined && dueMs > nowMs.value;
+  const pending = isEarly ? 'It waits for its schedule.' : 'It waits for orrery chaos controller.';
+  const waiting = phase === 'Running' ? 'The timeline appears with the verdict.' : pending;
   return (
     <article class="experiment card">
       <div class="row">

@@ -1,9 +1,9 @@
 import { computed } from '@preact/signals';
-import { isPaused, status } from '../connection/index.ts';
+import { apiProblem, isPaused, status } from '../connection/index.ts';
 import { isDisconnected } from '../connection/live.ts';
+import { session } from '../connection/session.ts';
 import { Icon, sentence } from '../design/index.ts';
 
-const apiProblem = computed(() => status.value?.apiProblem);
 const historyProblem = computed(() => status.value?.historyProblem);
 
 export function Banners() {
@@ -11,6 +11,9 @@ export function Banners() {
     return <Banner title="The dashboard is unreachable." detail="What you see may be out of date. Reconnecting…" />;
   return (
     <>
+      {session.value?.problem && (
+        <Banner title={session.value.problem.message} detail={`You are still signed in as ${status.peek()?.user}.`} />
+      )}
       {isPaused.value && (
         <Banner
           title="The cluster's clock is paused."

@@ -107,6 +107,7 @@ function Rail({ views, current }: { readonly views: readonly View[]; readonly cu
         <div class="truncate spacer rail-text" title={user.value}>
           <div class="truncate">{isRecording.value ? 'Recording' : user.value}</div>
           <div class="muted">{isRecording.value ? 'read-only' : isAdmin.value ? 'administrator' : 'user'}</div>
+          <div class="muted">times in UTC</div>
         </div>
         <button type="button" class="button quiet" aria-label={otherTheme} title={otherTheme} onClick={toggleTheme}>
           <Icon name="theme" />
@@ -119,6 +120,9 @@ function Rail({ views, current }: { readonly views: readonly View[]; readonly cu
           onClick={() => (overlay.value = 'shortcuts')}
         >
           <Icon name="keyboard" />
+        </button>
+        <button type="button" class="button quiet" aria-label="Sign out" title="Sign out" onClick={signOut}>
+          <Icon name="leave" />
         </button>
       </div>
     </header>

@@ -11,7 +11,11 @@ export function Palette({ onClose }: { onClose(): void }) {
   const named = commands.value.filter(({ group, title }) =>
     words.every((word) => `${group} ${title}`.toLowerCase().includes(word)),
   );
-  const matches = [...timeCommands(query.trim()), ...named, ...searchCommands(query.trim())];
+  // `web` more likely names an object than the middle of MutatingWebhookConfigurations.
+  const { leading = [], inner = [] } = Object.groupBy(named, ({ group, title }) =>
+    words.every((word) => ` ${group} ${title}`.toLowerCase().includes(` ${word}`)) ? 'leading' : 'inner',
+  );
+  const matches = [...timeCommands(query.trim()), ...leading, ...searchCommands(query.trim()), ...inner];
   const selected = Math.min(index, matches.length - 1);
   useEffect(() => {
     document.getElementById(`command-${selected}`)?.scrollIntoView({ block: 'nearest' });

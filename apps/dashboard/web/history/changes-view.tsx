@@ -1,7 +1,9 @@
 import { useRef } from 'preact/hooks';
 import type { ChangePage } from '../../src/history/change-log.ts';
+import type { OperationMark } from '../../src/history/operation-marks.ts';
+import type { Write } from '../../src/history/writes.ts';
 import { useFeed } from '../connection/index.ts';
-import { Checkbox, Empty, Loaded, Page, timeText } from '../design/index.ts';
+import { Badge, Checkbox, Empty, Loaded, Page, timeText } from '../design/index.ts';
 import {
   href,
   moment,
@@ -14,6 +16,9 @@ import {
 } from '../navigation/index.ts';
 import { Fields } from './fields.tsx';
 import { RoutineSwitch, TypeBadge, Writer, WrittenObject } from './write-parts.tsx';
+
+/** These replace objects, though no request of a user writes them. */
+const replacingKinds = new Set(['restore', 'import']);
 
 export function ChangesView() {
   const input = useRef<HTMLInputElement>(null);
@@ -58,6 +63,13 @@ export function ChangesView() {
 }
 
 function ChangeTable({ writes, older, byUsers }: ChangePage & { readonly byUsers: boolean }) {
+  const newest = moment.value === 'live' ? Number.POSITIVE_INFINITY : moment.value;
+  // Which objects an operation has touched is not known here, so a filter hides none.
+  const operations = (useFeed('history.operations', {}).data ?? []).filter(
+    ({ kind, revision }) => replacingKinds.has(kind) && revision < newest && revision >= (older ?? 0),
+  );
+  // An operation begins after the write of its revision.
+  const rows = [...operations.toReversed(), ...writes].sort((one, other) => other.revision - one.revision);
   const olderLink = older !== undefined && (
     <a
       class="button"
@@ -72,7 +84,7 @@ function ChangeTable({ writes, older, byUsers }: ChangePage & { readonly byUsers
       Older changes
     </a>
   );
-  if (writes.length === 0) {
+  if (rows.length === 0) {
     return (
       <Empty title="No matching changes">
         <div class="stack">
@@ -96,29 +108,51 @@ function ChangeTable({ writes, older, byUsers }: ChangePage & { readonly byUsers
           </tr>
         </thead>
         <tbody>
-          {writes.map((write) => (
-            <tr key={write.revision}>
-              <td class="number">
-                {timeText(write.timeMs)} <span class="muted changes-revision">#{write.revision}</span>
-              </td>
-              <td>
-                <TypeBadge type={write.type} />
-              </td>
-              <td>
-                <WrittenObject write={write} />
-                <Fields of={write} at={write.revision} max={write.isUserRequest ? 2 : 1} />
-              </td>
-              <td>
-                <Writer write={write} />
-              </td>
-              <td>
-                <a href={whyHref(write, { at: write.revision })}>Why</a>
-              </td>
-            </tr>
-          ))}
+          {rows.map((row) =>
+            'text' in row ? <OperationRow key={row.id} {...row} /> : <WriteRow key={row.revision} write={row} />,
+          )}
         </tbody>
       </table>
       {olderLink && <div class="history-more">{olderLink}</div>}
     </div>
+  );
+}
+
+function WriteRow({ write }: { readonly write: Write }) {
+  return (
+    <tr>
+      <td class="number">
+        {timeText(write.timeMs)} <span class="muted changes-revision">#{write.revision}</span>
+      </td>
+      <td>
+        <TypeBadge type={write.type} />
+      </td>
+      <td>
+        <WrittenObject write={write} />
+        <Fields of={write} at={write.revision} max={write.isUserRequest ? 2 : 1} />
+      </td>
+      <td>
+        <Writer write={write} />
+      </td>
+      <td>
+        <a href={whyHref(write, { at: write.revision })}>Why</a>
+      </td>
+    </tr>
+  );
+}
+
+function OperationRow({ timeMs, kind, text, user, revision }: OperationMark) {
+  return (
+    <tr>
+      <td class="number">{timeText(timeMs)}</td>
+      <td>
+        <Badge tone="warn">{kind}</Badge>
+      </td>
+      <td>{text}</td>
+      <td class="truncate">{user}</td>
+      <td>
+        <a href={href(['diff'], { from: revision })}>Diff</a>
+      </td>
+    </tr>
   );
 }

@@ -63,7 +63,7 @@ function Slider({ span, endMs }: { readonly span: Span; readonly endMs: number }
       <Track span={span} />
       <div class="time-readout number">
         <strong>{timeText(nowMs.value)}</strong> <span class="muted">#{position.value}</span>
-        <div class="muted truncate">{isLive ? 'now' : ago}</div>
+        <div class="muted truncate">UTC, {isLive ? 'now' : ago}</div>
       </div>
       <a class="button" href={diffHref} title="Compare this moment with the newest">
         <Icon name="diff" />

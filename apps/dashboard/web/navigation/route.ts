@@ -14,9 +14,10 @@ export function param(name: string): string | undefined {
   return address.value.searchParams.get(name) ?? undefined;
 }
 
-/** The address of a view. It keeps the moment, unless `query` has `at`. */
+/** The address of a view. It keeps the moment and the chosen namespace, unless `query` has them. */
 export function href(segments: readonly string[], query: Query = {}): string {
-  return `/${segments.map(encodeURIComponent).join('/')}${search(new URLSearchParams(), { at: param('at'), ...query })}`;
+  const kept = { at: param('at'), namespace: param('namespace') };
+  return `/${segments.map(encodeURIComponent).join('/')}${search(new URLSearchParams(), { ...kept, ...query })}`;
 }
 
 /** Browsers limit how often the address may be replaced. */

@@ -44,7 +44,7 @@ export function KindList({ current }: { readonly current: string }) {
   const groups = grouped(
     exact.length > 0 ? exact : kinds.filter(({ id, kind }) => `${id} ${kind.toLowerCase()}`.includes(word)),
   );
-  const hrefOf = ({ id }: Kind) => listHref(id, { namespace: param('namespace'), system: param('system') });
+  const hrefOf = ({ id }: Kind) => listHref(id, { system: param('system') });
   useCommands(
     kinds.map((kind) => ({
       title: `${pluralOf(kind)} (${kind.group || 'core'})`,
@@ -72,7 +72,7 @@ export function KindList({ current }: { readonly current: string }) {
       <div>
         <a
           class="objects-all"
-          href={listHref('all', { namespace: param('namespace'), q: param('q') })}
+          href={listHref('all', { q: param('q') })}
           aria-current={current === 'all' ? 'page' : undefined}
         >
           Search across kinds

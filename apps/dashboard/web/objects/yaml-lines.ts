@@ -132,7 +132,7 @@ function isBlock(text: string): boolean {
 }
 
 function hasChildren(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !isEmpty(value);
+  return typeof value === 'object' && value !== null && !JSON.isRawJSON(value) && !isEmpty(value);
 }
 
 function isEmpty(value: object): boolean {

@@ -28,6 +28,8 @@ export function FaultControls({ aim, instances }: ControlsProps) {
       (error) => toast(problemOf(error).message, 'bad'),
     );
   };
+  /** The second click of a double click would inject a second fault. */
+  const onClickOf = (kind: FaultRequest['kind']) => (event: MouseEvent) => event.detail <= 1 && inject(kind);
   return (
     <Section title={aim.node === undefined ? 'Inject a fault' : 'Inject a fault in all of them'}>
       <div class="row orrery-controls">
@@ -41,10 +43,10 @@ export function FaultControls({ aim, instances }: ControlsProps) {
             <option key={one}>{one}</option>
           ))}
         </select>
-        <button type="button" class="button" onClick={() => inject('cut')}>
+        <button type="button" class="button" onClick={onClickOf('cut')}>
           Partition
         </button>
-        <button type="button" class="button" disabled={isSilent} onClick={() => inject('pause')}>
+        <button type="button" class="button" disabled={isSilent} onClick={onClickOf('pause')}>
           Pause
         </button>
         <button

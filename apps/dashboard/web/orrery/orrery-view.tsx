@@ -49,6 +49,7 @@ function Orrery() {
 }
 
 function summaryOf({ isLive, totals }: Picture): string {
+  if (!totals) return 'Nodes and pods are unknown until the API server responds.';
   const counts = `${countText(totals.nodes, 'node')} and ${countText(podCount(totals.pods), 'pod')}`;
   if (isLive) return `${counts}, with the traffic of the last ten seconds.`;
   return `${counts} at this moment of the ${isRecording.value ? 'recording' : 'log'}. Health and faults are live only.`;

@@ -85,11 +85,13 @@ function Overview({ picture, select }: Omit<PanelProps, 'selected'>) {
       <Head title="The cluster" />
       {picture.problem && <p class="orrery-problem">Nodes and pods may be out of date: {picture.problem}</p>}
       <dl class="orrery-figures">
-        <Figure name="nodes Ready" value={`${totals.nodesReady}/${totals.nodes}`} />
-        <Figure name="pods ready" value={`${totals.pods.running}/${podCount(totals.pods)}`} />
+        <Figure name="nodes Ready" value={totals ? `${totals.nodesReady}/${totals.nodes}` : '?'} />
+        <Figure name="pods ready" value={totals ? `${totals.pods.running}/${podCount(totals.pods)}` : '?'} />
         <Figure name={isLive ? 'API requests' : 'API writes'} value={rateText(requests)} />
       </dl>
-      {totals.unscheduled > 0 && <p class="orrery-problem">{countText(totals.unscheduled, 'pod')} without a node</p>}
+      {totals && totals.unscheduled > 0 && (
+        <p class="orrery-problem">{countText(totals.unscheduled, 'pod')} without a node</p>
+      )}
       {troubled.length > 0 && (
         <Section title="Needs attention">
           {troubled.map(({ id, name, tone, text }) => (

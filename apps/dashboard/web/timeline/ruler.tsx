@@ -7,6 +7,8 @@ type Mark = Timeline['marks'][number];
 /** In percent. */
 const tickDistanceMin = 13;
 const letterWidth = 1.5;
+/** A caption with less room says nothing. Its mark has the whole text. */
+const captionWidthMin = 4 * letterWidth;
 
 /** The cluster's times along the axis, and a row for each sort of operation. */
 export function Ruler({ stops, marks }: Timeline) {
@@ -56,7 +58,7 @@ function drawMarks(marks: readonly Mark[]) {
           onClick={() => goTo(revision)}
         />
         <div class={isBefore ? 'lanes-note before' : 'lanes-note'} style={extentStyle(room)} aria-hidden="true">
-          <div class="truncate">{caption}</div>
+          {room.right - room.left >= captionWidthMin && <div class="truncate">{caption}</div>}
         </div>
       </div>
     );

@@ -19,7 +19,7 @@ interface Logs extends Omit<LogBatch, 'lines'> {
 }
 
 export function LogsTab({ target }: { target: WorkloadRef }) {
-  const query = { ...target, previous: param('previous') === 'true' };
+  const query = { ...target, previous: param('previous') === 'true', older: param('older') === 'true' };
   return (
     <LiveOnly subject="Logs are">
       <MergedLogs query={query} />
@@ -38,6 +38,10 @@ function MergedLogs({ query }: { query: LogsQuery }) {
     return lines.filter(({ source, text }) => `${source} ${text}`.toLowerCase().includes(wanted));
   }, [lines, filter]);
   const follow = (isOn: boolean): void => setHeld(isOn ? undefined : lines);
+  const loadOlder = (): void => {
+    follow(true);
+    setParams({ older: 'true' });
+  };
   return (
     <div class="workload-tab">
       <div class="row">
@@ -69,6 +73,18 @@ function MergedLogs({ query }: { query: LogsQuery }) {
                 {problem}
               </p>
             ))}
+            {logs.isCut && (
+              <p class="row muted">
+                Older lines are not loaded, and the filter does not search them.
+                {query.older ? (
+                  ' kubectl logs prints them all.'
+                ) : (
+                  <button type="button" class="button" onClick={loadOlder}>
+                    Load older lines
+                  </button>
+                )}
+              </p>
+            )}
             {matching.length > 0 ? (
               <Lines lines={matching.slice(-linesShownMax)} isFollowing={!held} leave={() => follow(false)} />
             ) : (
@@ -160,8 +176,8 @@ function problemsOf({ problem, sources, leftOut, dropped }: Logs): string[] {
   ].flatMap((text) => text || []);
 }
 
-function whyEmpty({ lines, sources }: Logs, { previous }: LogsQuery): string {
-  if (lines.length > 0) return 'No line matches the filter.';
+function whyEmpty({ lines, sources, isCut }: Logs, { previous }: LogsQuery): string {
+  if (lines.length > 0) return `No ${isCut ? 'loaded ' : ''}line matches the filter.`;
   if (sources.length > 0)
     return previous ? 'The previous run logged nothing.' : 'New lines appear here as they are logged.';
   return previous ? 'No container has restarted.' : 'No container has started yet.';

@@ -148,7 +148,7 @@ export class ExperimentController {
 }
 
 /** When an experiment is to run next. One whose schedule cannot be read runs once, and is told so. */
-function dueAt({ metadata, spec, status }: Experiment): Milliseconds {
+export function dueAt({ metadata, spec, status }: Experiment): Milliseconds {
   const created = parseTime(metadata.creationTimestamp) ?? 0;
   const once = status?.observedGeneration === metadata.generation ? Number.MAX_VALUE : created;
   if (spec.schedule === undefined) return once;

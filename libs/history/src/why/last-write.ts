@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type FieldChange, fieldChanges, parseFieldPath, valueAt } from '../field-changes.ts';
+import { type FieldChange, fieldChanges, parseFieldPath, pathsNamed, valueAt } from '../field-changes.ts';
 import {
   type Change,
   type History,
@@ -12,6 +12,7 @@ import {
 import { objectOf } from '../mask-secrets.ts';
 
 const pageSize = 100;
+const suggestionsMax = 3;
 
 /** The object's last write up to `upTo`, or the last one that changed `field`. Throws `HistoryError`. */
 export async function lastWrite(history: History, ref: ObjectRef, upTo: number, field?: string): Promise<Change> {
@@ -29,7 +30,9 @@ export async function lastWrite(history: History, ref: ObjectRef, upTo: number, 
     newer = change;
     if (change.type !== 'ADDED') continue;
     if (fieldOf(change) !== undefined) return change;
-    throw new HistoryError('not-recorded', `${refText(ref)} never had the field ${field}`);
+    const similar = pathsNamed(path.at(-1) ?? '', objectOf(change)).slice(0, suggestionsMax);
+    const advice = similar.length > 0 ? `: try ${similar.join(' or ')}` : '';
+    throw new HistoryError('not-recorded', `${refText(ref)} never had the field ${field}${advice}`);
   }
   const { first } = await history.span();
   const [oldest] = await history.objectsAt(first.revision, refOf(ref));

@@ -52,13 +52,21 @@ export async function scale(api: ApiClient, kind: Kind, address: ObjectAddress, 
   );
 }
 
-/** As `kubectl rollout restart` does. */
-export async function restart(api: ApiClient, kind: Kind, address: ObjectAddress, nowMs: Milliseconds): Promise<void> {
+/** As `kubectl rollout restart` does. Returns whether the update strategy replaces the pods. */
+export async function restart(
+  api: ApiClient,
+  kind: Kind,
+  address: ObjectAddress,
+  nowMs: Milliseconds,
+): Promise<boolean> {
   if (!restartable.has(kind.id)) throw badRequest(`A ${kind.kind} cannot be restarted.`);
-  const { spec } = (await existing(api, kind, address)) as ApiObject & { spec?: { paused?: boolean } };
+  const { spec } = (await existing(api, kind, address)) as ApiObject & {
+    spec?: { paused?: boolean; updateStrategy?: { type?: string } };
+  };
   if (spec?.paused) throw badRequest('A paused Deployment cannot be restarted. Resume it first.');
   const metadata = { annotations: { 'kubectl.kubernetes.io/restartedAt': formatTime(nowMs) } };
   await api.patch(kind, address, { type: 'merge', body: { spec: { template: { metadata } } } }, { fieldManager });
+  return spec?.updateStrategy?.type !== 'OnDelete';
 }
 
 /** Deletes the object that the user saw, and not a successor of the same name. */

@@ -13,17 +13,6 @@ export function editPatch(original: Fields, edited: Fields): Fields {
   return Object.fromEntries(changes);
 }
 
-/** The fields of the patch that somebody else has changed to something else since `original`. */
-export function conflictingFields(patch: Fields, original: Fields, current: Fields, prefix = ''): string[] {
-  return Object.entries(patch).flatMap(([key, wanted]) => {
-    const [was, is] = [own(original, key), own(current, key)];
-    if (isDeepStrictEqual(was, is) || isDeepStrictEqual(wanted, is ?? null)) return [];
-    if (isRecord(wanted) && isRecord(is))
-      return conflictingFields(wanted, isRecord(was) ? was : {}, is, `${prefix}${key}.`);
-    return prefix + key;
-  });
-}
-
-function own(fields: Fields, key: string): unknown {
+export function own(fields: Fields, key: string): unknown {
   return Object.hasOwn(fields, key) ? fields[key] : undefined;
 }

@@ -1,7 +1,6 @@
-import { parseLabelSelector, SelectorError } from '@orrery/api/objects';
-import { badRequest } from '../problem.ts';
 import type { ListColumn, ListQuery, Tone } from '../protocol.ts';
 import type { Row } from './row.ts';
+import { searchTerms } from './search-terms.ts';
 
 export type OrderQuery = Pick<ListQuery, 'search' | 'sort' | 'tone' | 'about'> & { readonly hidesSystem?: boolean };
 
@@ -114,21 +113,11 @@ function cellValue(cell: string): SortValue {
 }
 
 function matcherOf({ search, about }: OrderQuery): (row: Row) => boolean {
-  const terms = search.split(/\s+/).filter((term) => term !== '');
-  const words = terms.filter((term) => !term.includes('=')).map((word) => word.toLowerCase());
-  const labels = labelMatcher(terms.filter((term) => term.includes('=')).join(','));
+  const { words, labels } = searchTerms(search);
   return (row) => {
     if ((about !== undefined && row.about !== about) || !labels.matches(row.labels)) return false;
     if (words.length === 0) return true;
     const text = `${row.key} ${row.cells.join(' ')}`.toLowerCase();
     return words.every((word) => text.includes(word));
   };
-}
-
-function labelMatcher(selector: string): ReturnType<typeof parseLabelSelector> {
-  try {
-    return parseLabelSelector(selector);
-  } catch (error) {
-    throw error instanceof SelectorError ? badRequest(`Invalid label selector: ${error.message}`) : error;
-  }
 }

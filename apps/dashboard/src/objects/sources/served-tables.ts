@@ -1,4 +1,4 @@
-import type { ApiObject, ObjectList } from '@orrery/api/objects';
+import { type ApiObject, type ObjectList, parseExactJson } from '@orrery/api/objects';
 import {
   type ApiTransportRequest,
   collectionPath,
@@ -40,12 +40,15 @@ export async function servedTables(raw: UserApi['raw'], timers: Timers, kind: Ki
       collectionPath(kind, options.namespace ?? '') + queryText({ limit, fieldSelector, continue: options.continue });
     const response = await raw.send(asTable({ method: 'GET', path, contentType: '', body: new Uint8Array() }));
     if (response.status >= 300) throw failureOf(response);
-    return JSON.parse(Buffer.from(response.body).toString());
+    return parseExactJson(Buffer.from(response.body).toString()) as Table;
   };
   const sample = await outcomeOf(() => get({ namespace, limit: 1 }));
   const definitions = sample.problem ? undefined : sample.value.columnDefinitions;
   if (!definitions)
-    return { printer: await printerOf(kind), lister: new RestApiClient(raw, timers, { attemptsMax: 1 }) };
+    return {
+      printer: await printerOf(kind),
+      lister: new RestApiClient(raw, timers, { attemptsMax: 1, exactIntegers: true }),
+    };
 
   const cellsOf = new WeakMap<ApiObject, unknown[]>();
   const objectsOf = ({ rows }: Table) =>
@@ -62,6 +65,7 @@ export async function servedTables(raw: UserApi['raw'], timers: Timers, kind: Ki
   const watcher = new RestApiClient(
     { send: (request) => raw.send(request), open: (request, options) => raw.open(asTable(request), options) },
     timers,
+    { exactIntegers: true },
   );
   const lister = {
     async list(_: Kind, options: ListOptions): Promise<ObjectList<ApiObject>> {

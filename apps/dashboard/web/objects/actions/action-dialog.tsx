@@ -60,8 +60,9 @@ function ScaleDialog(props: DialogProps) {
 
 function RestartDialog(props: DialogProps) {
   const run = async () => {
-    await call('objects.restart', addressOf(props.target));
-    return `Restarting ${props.target.name}.`;
+    const { name } = props.target;
+    if (await call('objects.restart', addressOf(props.target))) return `Restarting ${name}.`;
+    return `No pod of ${name} restarts until you delete it, because its update strategy is OnDelete.`;
   };
   return (
     <Confirmation {...props} verb="Restart" run={run}>

@@ -17,43 +17,81 @@ function editable(object: ShownObject): string {
   } as ShownObject);
 }
 
+/** An edit that is not applied yet. It is kept for the browser's tab, so that it outlasts a closed dialog and a reload. */
+interface Draft {
+  readonly original: string;
+  readonly edited: string;
+}
+
 /** Edit, review the result of a dry run, apply. */
 export function EditDialog({ target, object, latest, state, onClose }: DialogProps) {
-  const [original, setOriginal] = useState(() => editable(object));
-  const [edited, setEdited] = useState(original);
+  const draftKey = `edit ${object.metadata.uid}`;
+  const [draft] = useState<Draft | null>(() => JSON.parse(sessionStorage.getItem(draftKey) ?? 'null'));
+  const [original, setOriginal] = useState(() => draft?.original ?? editable(object));
+  const [edited, setEdited] = useState(draft?.edited ?? original);
+  const [overrides, setOverrides] = useState<readonly string[]>([]);
   const [review, setReview] = useState<EditResult & { readonly edited: string }>();
   const [problem, setProblem] = useState<Problem>();
   const [isBusy, setBusy] = useState(false);
   const isChanged = edited !== original;
 
-  const submit = async () => {
+  const isSecret = state.kind.id === 'secrets';
+  // The values that the user types into a Secret are stored nowhere.
+  useEffect(() => {
+    if (isChanged && !isSecret) sessionStorage.setItem(draftKey, JSON.stringify({ original, edited }));
+    else sessionStorage.removeItem(draftKey);
+  }, [original, edited]);
+  const discard = () => {
+    sessionStorage.removeItem(draftKey);
+    onClose();
+  };
+
+  const submit = async (kept = overrides) => {
     if (isBusy || !isChanged) return;
     // What is applied is what was reviewed, even if the user typed on during the dry run.
     setBusy(true);
-    const request = { ...addressOf(target), original, edited: review?.edited ?? edited, dryRun: review === undefined };
+    const request = {
+      ...addressOf(target),
+      original,
+      edited: review?.edited ?? edited,
+      overrides: kept,
+      dryRun: review === undefined,
+    };
     const outcome = await call('objects.edit', request).catch((error) => ({ problem: problemOf(error) }));
     setBusy(false);
     setProblem(outcome.problem);
+    if (outcome.problem?.reason === 'unavailable') return;
     if (outcome.problem || request.dryRun) setReview(outcome.problem ? undefined : { ...outcome.value, edited });
     else {
       toast(`Applied your changes to ${target.name}.`);
-      onClose();
+      discard();
     }
   };
   const restart = () => {
     setOriginal(editable(latest));
     setEdited(editable(latest));
+    setOverrides([]);
     setProblem(undefined);
   };
-  const isSecret = state.kind.id === 'secrets';
+  const keepMine = () => {
+    const kept = [...overrides, ...(problem?.causes ?? []).map(({ field }) => field)];
+    setOverrides(kept);
+    void submit(kept);
+  };
   const hint = review
     ? `Dry run: ${countText(review.fields.length, 'field')} would change, after defaults and admission.`
-    : `Only the fields that you change are written.${isSecret ? ' Masked values stay; set new ones under stringData.' : ''}`;
+    : `${draft && isChanged ? 'This is your unfinished edit; Cancel discards it. ' : ''}Only the fields that you change are written.${isSecret ? ' Masked values stay; set new ones under stringData.' : ''}`;
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: Escape must not discard an edit
     <div onKeyDown={(event) => event.key === 'Escape' && isChanged && event.preventDefault()}>
       <Dialog wide title={`${review ? 'Review' : 'Edit'} ${state.kind.kind} ${target.name}`} onClose={onClose}>
-        <Editor key={original} text={original} isHidden={review !== undefined} onChange={setEdited} onSubmit={submit} />
+        <Editor
+          key={original}
+          text={edited}
+          isHidden={review !== undefined}
+          onChange={setEdited}
+          onSubmit={() => submit()}
+        />
         {review && <Diff result={review} />}
         {review && isSecret && (
           <p>
@@ -62,6 +100,11 @@ export function EditDialog({ target, object, latest, state, onClose }: DialogPro
         )}
         {problem && (
           <ProblemNote problem={problem}>
+            {problem.reason === 'conflict' && problem.causes && (
+              <button type="button" class="button" onClick={keepMine}>
+                Keep my values
+              </button>
+            )}
             {problem.reason === 'conflict' && (
               <button type="button" class="button" onClick={restart}>
                 Discard my changes and load the newest version
@@ -71,10 +114,10 @@ export function EditDialog({ target, object, latest, state, onClose }: DialogPro
         )}
         <div class="row">
           <span class="muted spacer">{hint}</span>
-          <button type="button" class="button" onClick={review ? () => setReview(undefined) : onClose}>
+          <button type="button" class="button" onClick={review ? () => setReview(undefined) : discard}>
             {review ? 'Back' : 'Cancel'}
           </button>
-          <button type="button" class="button primary" disabled={isBusy || !isChanged} onClick={submit}>
+          <button type="button" class="button primary" disabled={isBusy || !isChanged} onClick={() => submit()}>
             {review ? 'Apply' : 'Review changes'}
           </button>
         </div>

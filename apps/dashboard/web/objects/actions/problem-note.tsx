@@ -13,6 +13,7 @@ export function ProblemNote({ problem, children }: { readonly problem: Problem; 
           <code>{cause.field}</code> {cause.message}
         </div>
       ))}
+      {problem.reason === 'unavailable' && <div>The change may or may not have been made. Try again.</div>}
       {children}
     </div>
   );

@@ -15,7 +15,7 @@ export async function currentCluster(
   kubeconfig: string | undefined,
   terminal: Terminal,
 ): Promise<{ name: string } | { data: string } | undefined> {
-  const hasOperand = command.operands?.[0] === '[CLUSTER]' && operands.length > 0;
+  const hasOperand = ['[CLUSTER]', '[FILE]'].includes(command.operands?.[0] ?? '') && operands.length > 0;
   if (!kubeconfig || hasOperand || choosingFlags.some((flag) => flag in given)) return undefined;
   const local = chosenCluster({});
   if ((command.cluster !== 'running' && command.cluster !== 'stored') || resolve(kubeconfig) === local.kubeconfig)

@@ -18,8 +18,11 @@ export async function openDashboard(call: DashboardCall): Promise<void> {
   if (operands[0] !== undefined) return openFile(operands[0], call);
   if (values.port !== undefined)
     throw new UsageError("--port is for a recording; a cluster's is set by orrery up --dashboard-port");
-  const user = values.kubeconfig === undefined ? undefined : await userOf(values.kubeconfig);
-  const { url } = await askAdmin(chosenCluster(values).adminSocket, ['dashboard', user], launcherTimeoutMs);
+  const { user, namespace } = values.kubeconfig === undefined ? {} : await contextOf(values.kubeconfig);
+  const answer = await askAdmin(chosenCluster(values).adminSocket, ['dashboard', user], launcherTimeoutMs);
+  const address = new URL(answer.url);
+  if (namespace) address.searchParams.set('namespace', namespace);
+  const url = address.href;
   if (call.deployment?.platform.name !== 'Kubernetes') return show(url, call, 'This address signs in one browser.');
   await showUntilStopped(url, call);
 }
@@ -47,13 +50,15 @@ async function showUntilStopped(url: string, call: DashboardCall): Promise<void>
 }
 
 /** A credential plugin runs here, as the caller, and never in the cluster's process. */
-async function userOf(kubeconfig: string): Promise<SignIn> {
-  const access = (await import('@orrery/client')).readKubeconfigFile(kubeconfig);
+async function contextOf(kubeconfig: string): Promise<{ user: SignIn; namespace: string | undefined }> {
+  const config = (await import('@orrery/client')).loadKubeconfig([kubeconfig]);
+  const access = config.access();
   const { clientCertificate, clientKey, bearerToken } = (await access.credentialSource?.current(access)) ?? access;
   if (!clientCertificate && !bearerToken)
     throw new UsageError(`the user in ${kubeconfig} has neither a client certificate nor a token`);
   const { user: impersonateUser, groups = [] } = access.impersonate ?? {};
-  return { clientCertificate, clientKey, bearerToken, impersonateUser, impersonateGroups: [...groups] };
+  const user = { clientCertificate, clientKey, bearerToken, impersonateUser, impersonateGroups: [...groups] };
+  return { user, namespace: config.namespace() };
 }
 
 function show(url: string, { values, terminal }: DashboardCall, remark: string): void {

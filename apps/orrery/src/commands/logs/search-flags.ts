@@ -10,7 +10,10 @@ export const searchFlags = {
   node: { value: 'NODE', about: 'only what this node has collected' },
   search: { short: 's', value: 'TEXT', about: 'only lines of pods and services with this text, in any case' },
   regex: { value: 'PATTERN', about: 'only lines that match this RE2 regular expression' },
-  since: { value: 'WHEN', about: 'only lines from a duration ago (10m) or an RFC 3339 time on' },
+  since: {
+    value: 'WHEN',
+    about: 'only lines from a duration ago (10m), a time of day in UTC (14:05) or an RFC 3339 time on',
+  },
   until: { value: 'WHEN', about: 'only lines up to then' },
 } satisfies Flags;
 
