@@ -145,10 +145,10 @@ export const subjects: Readonly<Record<string, Subject>> = {
     files: /^test\/hosts\/matrix\./,
     sources: [...hosts, chaos],
     parts: [
-      'kill,crash-loop,freeze',
+      'none,kill,crash-loop,freeze',
       'cpu,memory,clock-skew,disk-slow,disk-full,disk-no-sync,disk-corrupt',
       'partition,delay,lose,repeat,reorder',
-      'api-error,api-conflict,api-throttle,api-late,stale-cache,watch-break,watch-expire',
+      'api-error,api-conflict,api-throttle,api-late,lost-response,stale-cache,watch-break,watch-expire',
     ].map((faults) => ({ ORRERY_MATRIX_FAULTS: faults })),
   },
   'hosts-operator': {
