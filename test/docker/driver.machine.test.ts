@@ -74,7 +74,7 @@ it("runs a pod from the user's own registry, and publishes its port and the dash
   started = JSON.parse(
     await type(
       `SSL_CERT_FILE=company.crt DOCKER_DEFAULT_PLATFORM=linux/${otherArchitecture} ${up} --bus memory --containers runc --control-api on \\
-        --publish 8080:30080 --publish 5353:30053/udp --driver-capabilities WAKE_ALARM --json`,
+        --publish 8080:30080 --publish 5353:30053/udp --driver-capabilities WAKE_ALARM --json 2> notes || cat notes`,
     ),
   );
   await type(

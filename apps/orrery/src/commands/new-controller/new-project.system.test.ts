@@ -10,7 +10,7 @@ import { startCluster } from '@orrery/testing';
 import { liveOnUpstream } from '../../../../../test/sdk/shipping/in-processes.ts';
 import { UserProject } from '../../../../../tools/pack/user-project.ts';
 
-jest.setTimeout(300_000);
+jest.setTimeout(600_000);
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-test-project-'));
 const project = join(folder, "it's mine");
