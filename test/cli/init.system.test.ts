@@ -54,7 +54,7 @@ it('a cluster from flags fails a Job that did not run, and treats fields and PVC
   );
   await kubectl('bare', 'create -f objects.yaml');
   expect(await kubectl('bare', 'get pvc a -ojsonpath={.spec.storageClassName}')).toBe('orrery-local');
-  expect(await kubectl('bare', 'get statefulset a -ojsonpath={..maxUnavailable}')).toBe('');
+  expect(await kubectl('bare', 'get statefulset a -ojsonpath={..maxUnavailable}')).toBe('2');
   await orrery('down bare');
 });
 

@@ -20,6 +20,8 @@ describe.each(controllers)('%s', (controller) => {
     cluster = await startCluster({
       services: ['storage', 'apiserver', 'controller-manager'],
       controllers: [controller],
+      // Orrery serves PodGroups only in that version.
+      ...(controller === 'podgroup-protection-controller' && { version: allApis.version }),
       featureGates: allApis.featureGates,
       settings: { apiserver: { ...allApis.settings.apiserver, admission } },
     });
