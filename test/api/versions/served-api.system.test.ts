@@ -126,15 +126,15 @@ describe('a cluster', () => {
     );
 
   it.each([
-    [{}, undefined],
-    [{ featureGates: { ContainerStopSignals: true } }, 'SIGUSR1'],
+    [{ version: '1.37' }, undefined],
+    [{ version: '1.37', featureGates: { ContainerStopSignals: true } }, 'SIGUSR1'],
   ])('with %j stores an alpha field as %s', async (options, expected) => {
     const { body } = await (await start(options)).raw.post(pods, podWith(stopSignal));
     expect(body.spec.containers[0].lifecycle?.stopSignal).toBe(expected);
   });
 
   it('keeps a disabled field in the objects that already use it', async () => {
-    const before = await start({ featureGates: { ContainerStopSignals: true } });
+    const before = await start({ version: '1.36', featureGates: { ContainerStopSignals: true } });
     await before.raw.post(pods, podWith(stopSignal));
     const after = await start({ from: await before.snapshot(), version: '1.37', featureGates: {} });
     expect((await label(after)).spec.containers[0]?.lifecycle?.stopSignal).toBe('SIGUSR1');
@@ -144,7 +144,7 @@ describe('a cluster', () => {
     ['1.36', undefined],
     [undefined, 'SIGUSR1'],
   ])('from a snapshot file of the version %s stores an alpha field as %s', async (kubernetesVersion, expected) => {
-    const { content } = await (await start({})).snapshot();
+    const { content } = await (await start({ version: '1.36' })).snapshot();
     expect(content.kubernetesVersion).toBe('1.36');
     const file = new ClusterSnapshot({ ...content, kubernetesVersion }, {}).toBytes();
     const { raw } = await start({ from: ClusterSnapshot.fromBytes(file) });
@@ -180,7 +180,9 @@ describe('a cluster', () => {
     const from = ClusterSnapshot.fromBytes((await (await start({ version: 'v1.37' })).snapshot()).toBytes());
     expect((await (await start({ from })).raw.get('/version')).body.minor).toBe('37');
     await expect(start({ from, version: '1.35' })).rejects.toThrow('Kubernetes 1.37 cannot be downgraded to 1.35');
-    await expect((await start({})).restore(from)).rejects.toThrow('Kubernetes 1.37 cannot be downgraded to 1.36');
+    await expect((await start({ version: '1.36' })).restore(from)).rejects.toThrow(
+      'Kubernetes 1.37 cannot be downgraded to 1.36',
+    );
   });
 
   it.each([
