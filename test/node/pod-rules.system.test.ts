@@ -43,9 +43,9 @@ describe('a resize', () => {
     expect(conditionOf(status, 'PodResizeInProgress')).toBeUndefined();
   });
 
-  it('finds no limit on a pod that only requests as a whole', async () => {
+  it('finds the limit of a pod raised to what it requests as a whole', async () => {
     const { spec } = await pods.create('whole', { resources: { limits: { cpu: '1' } } }, cpu('2'));
-    expect(spec.resources).toEqual(cpu('2').resources);
+    expect(spec.resources).toEqual({ requests: { cpu: '2' }, limits: { cpu: '2' } });
   });
 
   it('is refused with its cause where the node could never give it', async () => {

@@ -448,6 +448,7 @@ describe('admission webhooks', () => {
     expect(scaled.body.spec.replicas).toBe(5);
     await cluster.raw.post('/api/v1/namespaces/default/pods/p/eviction', { metadata: { name: 'p' } });
     await cluster.raw.post('/api/v1/namespaces/default/serviceaccounts/default/token', { spec: {} });
+    // From 1.37, no webhook sees a review.
     await cluster.raw.post('/apis/authentication.k8s.io/v1/tokenreviews', { spec: { token: 'x' } });
     await cluster.raw.post('/api/v1/namespaces', { metadata: { name: 'new' } });
     const seen = server.at('/sub').map(({ review: { request } }) => {
@@ -458,7 +459,6 @@ describe('admission webhooks', () => {
       'UPDATE Scale of deployments scale: Scale default',
       'CREATE Eviction of pods eviction: Eviction default',
       'CREATE TokenRequest of serviceaccounts token: TokenRequest default',
-      'CREATE TokenReview of tokenreviews : TokenReview ',
       'CREATE Namespace of namespaces : Namespace new',
     ]);
   });

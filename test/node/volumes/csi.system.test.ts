@@ -185,7 +185,7 @@ describe('the volume provisioner [ordered]', () => {
     await merge(PersistentVolumeClaim, named('kept'), { spec: ofSize('24Mi') });
     await told('kept', 'FileSystemResizeRequired');
     await create(Pod, podWith('grower', claimed('kept')));
-    expect((await hasSize('kept', '24Mi'))?.status.conditions ?? []).toEqual([]);
+    expect((await hasSize('kept', '24Mi'))?.status.conditions).toMatchObject([{ type: 'Unused', status: 'False' }]);
     await remove(Pod, named('grower'));
     await remove(PersistentVolumeClaim, named('kept'));
     await remove(PersistentVolume, clusterWide(`pvc-${metadata.uid}`));

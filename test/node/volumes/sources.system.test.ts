@@ -7,6 +7,7 @@ import { named, podWith } from './volume-objects.ts';
 
 const { cluster, create, merge, running, told } = volumeCluster({
   https: true,
+  version: '1.36',
   featureGates: { ClusterTrustBundle: true, ClusterTrustBundleProjection: true, PodCertificateRequest: true },
   settings: { apiserver: { runtimeConfig: ['api/beta=true'] } },
 });
