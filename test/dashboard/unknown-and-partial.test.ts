@@ -47,6 +47,14 @@ it('shows why a simulated container ran nothing or failed [long]', async () => {
   }
 });
 
+it("lets a rule give the result of a simulated container's shell [long]", async () => {
+  await cluster.simulate({ match: { image: 'ruled' }, exec: [{ command: 'sh', stdout: 'from the rule' }] });
+  await cluster.apply([deployment('ruled', 1)]);
+  const page = await open('/objects/deployments.apps/default/ruled?tab=shell');
+  await press(page, 'Connect');
+  await page.locator('.xterm-rows').getByText('from the rule').waitFor();
+});
+
 it('lists a restore and a changed Secret, and shows no revision that is yet to come [long]', async () => {
   const snapshot = await cluster.snapshot();
   await cluster.apply([configMap('doomed')]);

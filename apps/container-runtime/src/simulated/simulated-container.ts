@@ -219,7 +219,7 @@ export class SimulatedContainer {
       // A terminal has one output.
       await (to === 'stdout' || tty ? io.stdout?.(bytes) : io.stderr?.(bytes));
     };
-    if (tty && argv.length === 1 && isShell(argv[0] ?? '')) {
+    if (tty && argv.length === 1 && isShell(argv[0] ?? '') && !findExecResponse(this.script.exec, argv)) {
       await write(
         'stdout',
         encode('this container is simulated: it has no interactive shell, but runs sh -c COMMAND\r\n'),
