@@ -4,13 +4,13 @@ import { Deployment } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
 import { press, useBrowser } from './browser.ts';
-import { deployment, planet, planets } from './objects-fixture.ts';
+import { deployment, lastRevision, planet, planets } from './objects-fixture.ts';
 
 const browser = useBrowser();
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 0 });
+  cluster = await startCluster({ nodes: 0, recorder: true });
   await cluster.apply([deployment('web', 0), deployment('api', 0)]);
 });
 afterAll(() => cluster.close());
@@ -95,6 +95,17 @@ it('writes back an integer above 2^53 unchanged, also when the response to Apply
   await page.reload();
   await page.getByText('granite').waitFor();
   await page.getByText(String(grams)).waitFor();
+});
+
+it('shows the past of an integer above 2^53 unrounded [long]', async () => {
+  const grams = 2n ** 60n + 1n;
+  await cluster.apply([planets]);
+  for (const one of [grams, grams + 1n]) await cluster.apply([{ ...planet('venus', 0), spec: { grams: one } }]);
+  const page = await browser.open((await cluster.dashboard({ path: '/changes?by=users' })).url);
+  await page.getByText(`spec.grams ${grams} → ${grams + 1n}`).waitFor();
+  const past = `/objects/planets.example.com/default/venus?tab=yaml&at=${await lastRevision(cluster)}`;
+  await page.goto(new URL(past, page.url()).href);
+  await page.getByText(String(grams + 1n)).waitFor();
 });
 
 it('claims no drain whose response is lost, and finishes it at the next attempt [long]', async () => {

@@ -1,4 +1,4 @@
-import { type ApiObject, isEncrypted } from '@orrery/api/objects';
+import { type ApiObject, isEncrypted, parseExactJson } from '@orrery/api/objects';
 import { tryParseJson } from '@orrery/runtime';
 import type { ObjectRef, ObjectVersion } from './history.ts';
 
@@ -34,7 +34,8 @@ export function maskSecrets<T extends ApiObject>(ref: Pick<ObjectRef, 'group' | 
 /** The parsed object, with its values. `undefined` where it is encrypted, or where an etcd client stored something else under its key. */
 export function objectOf({ object }: Pick<ObjectVersion, 'object'>): ApiObject | undefined {
   if (isEncrypted(object)) return undefined;
-  const parsed = Object(tryParseJson(Buffer.from(object.buffer, object.byteOffset, object.length).toString()));
+  const text = Buffer.from(object.buffer, object.byteOffset, object.length).toString();
+  const parsed = Object(tryParseJson(text, parseExactJson));
   return typeof parsed.metadata === 'object' && parsed.metadata !== null ? parsed : undefined;
 }
 

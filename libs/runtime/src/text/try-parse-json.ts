@@ -1,7 +1,7 @@
 /** `undefined` for a text that is not JSON. */
-export function tryParseJson(text: string): unknown {
+export function tryParseJson(text: string, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
-    return JSON.parse(text);
+    return parse(text);
   } catch {
     return undefined;
   }
