@@ -118,6 +118,23 @@ it('marks an advance of virtual time, which cannot be paused [long]', async () =
   await page.getByText('+90s').waitFor({ state: 'attached' });
 });
 
+it('gives crowded marks no caption of single letters [long]', async () => {
+  for (let round = 0; round < 25; round++) {
+    await cluster.chaos.inject({ kind: 'cut', service: 'scheduler', duration: '1s' });
+    await cluster.clock.advance('2s');
+  }
+  const page = await open();
+  await page
+    .getByRole('button', { name: /scheduler/ })
+    .nth(24)
+    .waitFor();
+  const widths = await page.evaluate<number[]>(
+    `[...document.querySelectorAll('.lanes-note > div')].map((caption) => caption.parentElement.clientWidth)`,
+  );
+  expect(Math.min(...widths)).toBeGreaterThan(40);
+  expect(widths.length).toBeGreaterThan(0);
+});
+
 it('folds many dependents, and pages many lanes [long]', async () => {
   await apply(deployment('many', 15), ...Array.from({ length: 100 }, (_, index) => configMap(`many-${index}`)));
   const page = await open('?q=many');

@@ -94,6 +94,9 @@ it('keeps the namespace of a reader from view to view [long]', async () => {
   const page = await open('/?namespace=default', 'reader');
   await page.getByRole('link', { name: 'Objects' }).click();
   await page.getByRole('row', { name: /web-/ }).waitFor();
+  const kinds = page.getByRole('navigation', { name: 'Kinds' });
+  await kinds.getByRole('link', { name: 'ConfigMaps' }).waitFor();
+  expect(await kinds.getByRole('link', { name: /^(Secrets|Nodes|Roles)$/ }).count()).toBe(0);
   await page.keyboard.press('Control+k');
   await page.keyboard.type('web');
   await page.getByRole('option', { name: '“web” in objects', selected: true }).waitFor();
@@ -119,6 +122,14 @@ it('injects one fault for a double click [long]', async () => {
   await page.getByText('The faults have ended.').waitFor();
   const operations = await (await cluster.recording()).operations();
   expect(operations.filter(({ kind }) => kind === 'fault')).toHaveLength(1);
+});
+
+it('keeps the names in the orrery legible at 390 px [long]', async () => {
+  const page = await open('/orrery');
+  await page.setViewportSize({ width: 390, height: 800 });
+  const box = await page.locator('.orrery-sky').getByText('scheduler-1').boundingBox();
+  expect(box?.height).toBeGreaterThan(10);
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
 });
 
 it('leaves room for the text of Changes at 390 px [long]', async () => {

@@ -31,6 +31,7 @@ import type { Kind, ListWindow, ObjectState, OwnerTree, SearchResult } from './p
 import { type ApplicationGraph, applicationGraph } from './relations/application-graph.ts';
 import { type RelatedPods, relatedPods } from './relations/related-pods.ts';
 import { searchKinds } from './search.ts';
+import { deniedKinds } from './sources/denied-kinds.ts';
 import { LiveObjects } from './sources/live-objects.ts';
 import { type PastMoment, PastObjects } from './sources/past-objects.ts';
 import { versionsOf } from './versions.ts';
@@ -65,6 +66,10 @@ export const objectEndpoints = {
     poll(context, kindsIntervalMs, () => liveOf(context).kinds()),
   ),
   'objects.kindsAt': call({ at: count }, ({ at }, context) => past(context, at, (then) => then.kinds())),
+
+  'objects.deniedKinds': call({ namespace: segment }, async ({ namespace }, context) =>
+    deniedKinds(apiOf(context).client, await liveOf(context).kinds(), namespace),
+  ),
 
   /** `null` for a user who may not list them. */
   'objects.namespaces': feed({}, async (_, context: FeedContext<string[] | null>) => {

@@ -14,6 +14,8 @@ export interface Status {
   readonly nowMs: Milliseconds;
   /** Somebody has paused the cluster's clock. */
   readonly isPaused: boolean;
+  /** Whether this user has a history, also before its span is known. */
+  readonly hasHistory: boolean;
   /** Absent without access to a history. The last known while the recorder is down. */
   readonly span?: Span | undefined;
   readonly apiProblem?: string | undefined;
@@ -48,7 +50,8 @@ export const statusEndpoints = {
       const nowMs = isRecording ? (found.span?.last.timeMs ?? 0) : Math.ceil(host.clock.now() / 1000) * 1000;
       const { isPaused = false } = host.clock;
       const { user, isAdmin } = session;
-      const status = { user, isAdmin, isRecording, hasBus: cluster !== undefined, nowMs, isPaused, ...found };
+      const has = { hasBus: cluster !== undefined, hasHistory: history !== undefined };
+      const status = { user, isAdmin, isRecording, ...has, nowMs, isPaused, ...found };
       const json = JSON.stringify(status);
       if (json === last) return undefined;
       last = json;

@@ -10,12 +10,13 @@ const speeds = [1, 4, 16];
 
 /** Under every view. Its axis is revisions, so a burst of writes gets room and each of them can be reached. */
 export function TimeSlider() {
-  const { span, isAdmin, nowMs: endMs = 0 } = status.value ?? {};
+  const { span, isAdmin, hasHistory, nowMs: endMs = 0 } = status.value ?? {};
   if (span) return <Slider span={span} endMs={endMs} />;
+  const lacking = isAdmin ? 'history needs the recorder' : 'history is for administrators';
   return (
     <footer class="time time-off muted">
       <Icon name="changes" />
-      {isAdmin ? 'Live only: history needs the recorder.' : 'Live only: history is for administrators.'}
+      {hasHistory ? 'Waiting for the recorder…' : `Live only: ${lacking}.`}
     </footer>
   );
 }

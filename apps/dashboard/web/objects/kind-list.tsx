@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Kind } from '../../src/objects/protocol.ts';
+import { isAdmin, useCall } from '../connection/index.ts';
 import { navigate, param, useCommands } from '../navigation/index.ts';
 import { useAtMoment } from '../navigation/use-moment.ts';
 import { listHref, pluralOf } from './links.ts';
@@ -36,8 +37,16 @@ function grouped(kinds: readonly Kind[]): [string, Kind[]][] {
   return all.filter(([, members]) => members.length > 0);
 }
 
-export function KindList({ current }: { readonly current: string }) {
+/** If the permissions cannot be reviewed, all kinds are offered. */
+function useListableKinds(): readonly Kind[] {
   const kinds = useAtMoment('objects.kinds', {}).data ?? [];
+  const input = isAdmin.value || kinds.length === 0 ? undefined : { namespace: param('namespace') ?? '' };
+  const { data: denied, isLoading } = useCall('objects.deniedKinds', input, kinds.length);
+  return isLoading && !denied ? [] : kinds.filter(({ id }) => !denied?.includes(id));
+}
+
+export function KindList({ current }: { readonly current: string }) {
+  const kinds = useListableKinds();
   const [filter, setFilter] = useState('');
   const word = filter.trim().toLowerCase();
   const exact = kinds.filter(({ shortNames }) => shortNames.includes(word));

@@ -55,47 +55,59 @@ export function OrreryDrawing({ picture, selected, select }: DrawingProps) {
     selected !== undefined && flow.from !== selected && flow.to !== selected;
   return (
     <div class="orrery-stage">
-      <div class={`orrery-sky${isMoving ? ' is-moving' : ''}`}>
-        <svg viewBox={viewBox} aria-hidden="true">
-          <Instrument />
-          <path class="arms" d={carried.map(armOf).join('')} />
-          {picture.belt && <Asteroids count={picture.belt.count} notReady={picture.belt.notReady} />}
-          {lanes.map((lane) => (
-            <path
-              key={`${lane.flow.from} ${lane.flow.to} ${lane.flow.kind}`}
-              class={`lane flow-${lane.flow.kind}${isDimmed(lane) ? ' is-dimmed' : ''}`}
-              d={pathOf(lane.curve)}
-              stroke-width={Math.min(5, 1.2 + Math.log10(1 + lane.flow.perSecond) * 1.3)}
-            />
-          ))}
-        </svg>
-        {isMoving && <SparkLayer lanes={lanes} />}
-        {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot hold a drawing's coordinates */}
-        <svg viewBox={viewBox} role="group" aria-label="Services and nodes">
-          {picture.clients.map((user) => (
-            <Client key={user} user={user} place={choice(`client/${user}`).place} rate={rateOf(`client/${user}`)} />
-          ))}
-          {picture.instances.map((one) => (
-            <InstanceBody
-              key={one.unit}
-              {...choice(`instance/${one.unit}`)}
-              instance={one}
-              rate={rateOf(`instance/${one.unit}`)}
-            />
-          ))}
-          {picture.brokers?.map((one) => (
-            <InstanceBody key={one.unit} {...choice(`broker/${one.unit}`)} instance={one} rate="" />
-          ))}
-          {picture.nodes.map((node) => (
-            <NodeBody key={node.name} {...choice(`node/${node.name}`)} node={node} rate={rateOf(`node/${node.name}`)} />
-          ))}
-          {picture.belt && <BeltBody {...choice('belt')} belt={picture.belt} />}
-        </svg>
+      <div ref={centre} class="orrery-window">
+        <div class={`orrery-sky${isMoving ? ' is-moving' : ''}`}>
+          <svg viewBox={viewBox} aria-hidden="true">
+            <Instrument />
+            <path class="arms" d={carried.map(armOf).join('')} />
+            {picture.belt && <Asteroids count={picture.belt.count} notReady={picture.belt.notReady} />}
+            {lanes.map((lane) => (
+              <path
+                key={`${lane.flow.from} ${lane.flow.to} ${lane.flow.kind}`}
+                class={`lane flow-${lane.flow.kind}${isDimmed(lane) ? ' is-dimmed' : ''}`}
+                d={pathOf(lane.curve)}
+                stroke-width={Math.min(5, 1.2 + Math.log10(1 + lane.flow.perSecond) * 1.3)}
+              />
+            ))}
+          </svg>
+          {isMoving && <SparkLayer lanes={lanes} />}
+          {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot hold a drawing's coordinates */}
+          <svg viewBox={viewBox} role="group" aria-label="Services and nodes">
+            {picture.clients.map((user) => (
+              <Client key={user} user={user} place={choice(`client/${user}`).place} rate={rateOf(`client/${user}`)} />
+            ))}
+            {picture.instances.map((one) => (
+              <InstanceBody
+                key={one.unit}
+                {...choice(`instance/${one.unit}`)}
+                instance={one}
+                rate={rateOf(`instance/${one.unit}`)}
+              />
+            ))}
+            {picture.brokers?.map((one) => (
+              <InstanceBody key={one.unit} {...choice(`broker/${one.unit}`)} instance={one} rate="" />
+            ))}
+            {picture.nodes.map((node) => (
+              <NodeBody
+                key={node.name}
+                {...choice(`node/${node.name}`)}
+                node={node}
+                rate={rateOf(`node/${node.name}`)}
+              />
+            ))}
+            {picture.belt && <BeltBody {...choice('belt')} belt={picture.belt} />}
+          </svg>
+        </div>
       </div>
       <HostStrip hosts={picture.hosts ?? []} selected={selected} select={select} />
       <Legend lanes={lanes} isMoving={isMoving} />
     </div>
   );
+}
+
+/** A narrow window shows a part of the drawing, at first its middle. */
+function centre(window: HTMLElement | null): void {
+  window?.scrollTo({ left: (window.scrollWidth - window.clientWidth) / 2 });
 }
 
 function Instrument() {
