@@ -43,7 +43,7 @@ it('shows an experiment while it runs, with its timeline afterwards, and as it w
   expect(await article.getByRole('img').count()).toBe(0);
 }, 60_000);
 
-it("shows a schedule's next time in the browser's zone [long]", async () => {
+it("shows a schedule's next time in UTC, whatever the browser's zone [long]", async () => {
   const spec = {
     question: 'Once a year?',
     schedule: '30 12 1 7 *',
@@ -54,7 +54,7 @@ it("shows a schedule's next time in the browser's zone [long]", async () => {
     { apiVersion: 'chaos.orrery.local/v1', kind: 'Experiment', metadata: { name: 'yearly' }, spec },
   ]);
   const page = await browser.open((await cluster.dashboard({ path: '/experiments/yearly' })).url);
-  await page.getByText(/next run on .* at 05:30/).waitFor();
+  await page.getByText('next run on 1 Jul at 12:30:00').waitFor();
 });
 
 it('folds 300 nodes into a belt, from which one can be chosen, while virtual time stands still [long]', async () => {

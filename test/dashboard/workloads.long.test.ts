@@ -72,7 +72,7 @@ it('runs commands in a terminal, with input and exit codes', async () => {
   await page.getByRole('textbox', { name: 'Command' }).fill('echo $HOSTNAME; exit 3');
   await page.getByRole('button', { name: 'Connect' }).click();
   await screen.getByText(/^web-\w+-\w+$/).waitFor();
-  await screen.getByText(/exit code.* 3/).waitFor();
+  await screen.getByText('exited with code 3').waitFor();
 
   await page.getByRole('textbox', { name: 'Command' }).fill('cat');
   await page.getByRole('button', { name: 'Connect', exact: true }).click();

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { Pod } from '@orrery/api/objects';
+import { Pod, type Status } from '@orrery/api/objects';
 import {
   ApiUnreachableError,
   accessOptions,
@@ -84,8 +84,10 @@ async function rejectionOf(response: IncomingMessage): Promise<Error> {
 /** Of the `Status` with which the command ends. */
 function failureIn(json: string): string | undefined {
   try {
-    const { status, message } = JSON.parse(json);
-    return status === 'Success' ? undefined : String(message);
+    const { status, message, details }: Status = JSON.parse(json);
+    if (status === 'Success') return undefined;
+    const exit = details?.causes?.find(({ reason }) => reason === 'ExitCode');
+    return exit ? `exited with code ${exit.message}` : String(message);
   } catch {
     return json;
   }
