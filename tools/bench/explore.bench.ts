@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { ExploreReport } from '@orrery/explore';
 import type { Benchmark } from './report/figure.ts';
 import { standingTargets } from './report/standing-targets.ts';
+import { median } from './report/statistics.ts';
 
 const root = join(import.meta.dirname, '../..');
 const operators = join(root, 'test/explore/operators');
@@ -23,7 +24,7 @@ export const explore: Benchmark = {
     const times = trials.flatMap(({ name, seconds }) => (name.startsWith('calm') ? [] : seconds)).sort((a, b) => a - b);
     const note = `median of ${times.length}; the slowest ${times.at(-1)?.toFixed(1)} s`;
     return [
-      { name: 'a trial', value: times[times.length >> 1], unit: 's', note },
+      { name: 'a trial', value: median(times), unit: 's', note },
       { ...standingTargets.explorePlan, value: core?.seconds && core.seconds / 60, note: `${core?.planned} trials` },
     ];
   },

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { runProgram } from './cluster/child-process.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import type { Benchmark } from './report/figure.ts';
+import { median } from './report/statistics.ts';
 
 const project = join(import.meta.dirname, '../../test/explore/operators/quorum');
 const sample = { apiVersion: 'example.com/v1', kind: 'Quorum', metadata: { name: 'db' }, spec: { members: 1 } };
@@ -41,6 +42,6 @@ export const rebuild: Benchmark = {
     }
     times.sort((a, b) => a - b);
     const note = `with leader election; median of ${times.length}, the slowest ${times.at(-1)?.toFixed(1)} s`;
-    return [{ name: 'rebuilt binary to reconciled sample', value: times[times.length >> 1], unit: 's', note }];
+    return [{ name: 'rebuilt binary to reconciled sample', value: median(times), unit: 's', note }];
   },
 };
